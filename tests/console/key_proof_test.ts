@@ -12,8 +12,7 @@ import { Bytes, Fault, ProofError, sha256 } from '../../http/console/web/proof/t
 import { TestLedger, toBase64 } from './test_ledger';
 import { isEqual, run } from './testing';
 
-const EXAMPLE_KEY =
-  'keys.example.com/ledger+1c507ab4+AUkseZhU3mfU3ET2hzAbEvODFOAbQ/a+1jFZLk44JKhB';
+const EXAMPLE_KEY = 'keys.example.com/ledger+1c507ab4+AUkseZhU3mfU3ET2hzAbEvODFOAbQ/a+1jFZLk44JKhB';
 const KEY = 'key_01MAG8AEV2F9YAN7J5Y83F7GWC';
 const [OTHER, ABSENT] = ['key_01MAG8AEV2F9YAN7J5Y83F7GWD', 'key_01MAG8AEV2F9YAN7J5Y83F7GWE'];
 const LAST = 'key_01MAG8AEV2F9YAN7J5Y83F7GWF';
@@ -38,30 +37,32 @@ const halves = (key: bigint): bigint[] => [key >> 64n, BigInt.asUintN(64, key)];
  * `shown` are the events that the proof has.
  */
 async function proofAfterRemoval(
-    checks: number,
-    {until, shown, details = 0}: {until: number; shown: number[]; details?: number},
-    ): Promise<{proof: ProofDocument; verifierKey: string}> {
-    const ledger = await TestLedger.create();
-    const key = parseKeyId(KEY);
-    await ledger.add(2, 1, key, [undefined, ...NOTHING], {words: [0n], pointers: []});
-    for (let seq = 1; seq <= checks; seq++) {
-        const numbers = [BigInt(2) << 32n, 0n, 0n, BigInt(2 * seq), BigInt(seq - 1)];
-        const rows = [{words: [...halves(key), ...numbers]}];
-        await ledger.add(
-            9, seq, undefined, [undefined, ...NOTHING], {words: [0n], pointers: [rows]});
-    }
-    const body = {words: [BigInt(details), BigInt(until), 1_800_000_000_000n]};
-    const removal = await ledger.add(23, 1, undefined, [undefined, ...NOTHING], body);
-    const seal = await ledger.seal([{key, revision: 1, lastSeq: checks, total: 2 * checks}]);
-    const proof = {
-        keyId: KEY,
-        checkpoint: await ledger.checkpoint(),
-        withUses: true,
-        items: await Promise.all(shown.map((seq) => ledger.prove(seq))),
-        removal: await ledger.prove(removal),
-        seal: {...(await ledger.prove(seal)), heads: [await ledger.proveHead(0)]},
-    } as ProofDocument;
-    return {proof, verifierKey: ledger.verifierKey};
+  checks: number,
+  { until, shown, details = 0 }: { until: number; shown: number[]; details?: number },
+): Promise<{ proof: ProofDocument; verifierKey: string }> {
+  const ledger = await TestLedger.create();
+  const key = parseKeyId(KEY);
+  await ledger.add(2, 1, key, [undefined, ...NOTHING], { words: [0n], pointers: [] });
+  for (let seq = 1; seq <= checks; seq++) {
+    const numbers = [BigInt(2) << 32n, 0n, 0n, BigInt(2 * seq), BigInt(seq - 1)];
+    const rows = [{ words: [...halves(key), ...numbers] }];
+    await ledger.add(9, seq, undefined, [undefined, ...NOTHING], {
+      words: [0n],
+      pointers: [rows],
+    });
+  }
+  const body = { words: [BigInt(details), BigInt(until), 1_800_000_000_000n] };
+  const removal = await ledger.add(23, 1, undefined, [undefined, ...NOTHING], body);
+  const seal = await ledger.seal([{ key, revision: 1, lastSeq: checks, total: 2 * checks }]);
+  const proof = {
+    keyId: KEY,
+    checkpoint: await ledger.checkpoint(),
+    withUses: true,
+    items: await Promise.all(shown.map((seq) => ledger.prove(seq))),
+    removal: await ledger.prove(removal),
+    seal: { ...(await ledger.prove(seal)), heads: [await ledger.proveHead(0)] },
+  } as ProofDocument;
+  return { proof, verifierKey: ledger.verifierKey };
 }
 
 /** A ledger in which a key is created with an owner, used twice, and revoked after the seal. */
@@ -111,126 +112,123 @@ const summary = ({ existed, completeUpTo, events }: ProvedHistory): unknown => [
 ];
 
 export default run({
-    'the documented example is complete': async () => {
-        const history = await verifyKeyProof(example, KEY, EXAMPLE_KEY);
-        isEqual([history.existed, history.completeUpTo, history.withChecks], [true, 14, true]);
-        isEqual(
-            history.events.map(({type}) => type),
-            ['KeyCreated', 'KeysUsed', 'KeyRevoked'],
-        );
-    },
+  'the documented example is complete': async () => {
+    const history = await verifyKeyProof(example, KEY, EXAMPLE_KEY);
+    isEqual([history.existed, history.completeUpTo, history.withChecks], [true, 14, true]);
+    isEqual(
+      history.events.map(({ type }) => type),
+      ['KeyCreated', 'KeysUsed', 'KeyRevoked'],
+    );
+  },
 
-    'what an event did is read from its bytes': async () => {
-        const history = await verifyKeyProof(example, KEY, EXAMPLE_KEY);
-        const [created, , revoked] = history.events.map(toLedgerEvent);
-        isEqual([created?.seq, created?.workspace, created?.stream], [8, 'acme', KEY]);
-        const {owner, environment, scopes} = created?.data ?? {};
-        isEqual([owner, environment, scopes], ['initech', 'live', ['leads:read']]);
-        isEqual([revoked?.type, revoked?.reason], ['KeyRevoked', 'contract ended']);
-    },
+  'what an event did is read from its bytes': async () => {
+    const history = await verifyKeyProof(example, KEY, EXAMPLE_KEY);
+    const [created, , revoked] = history.events.map(toLedgerEvent);
+    isEqual([created?.seq, created?.workspace, created?.stream], [8, 'acme', KEY]);
+    const { owner, environment, scopes } = created?.data ?? {};
+    isEqual([owner, environment, scopes], ['initech', 'live', ['leads:read']]);
+    isEqual([revoked?.type, revoked?.reason], ['KeyRevoked', 'contract ended']);
+  },
 
-    'no item can be changed, removed, repeated or moved': async () => {
-        for (const i of example.items.keys()) {
-            const [changed, removed, repeated, moved] = [copy(), copy(), copy(), copy()];
-            const bytes = atob(changed.items[i].entry);
-            changed.items[i].entry = btoa(`${bytes.slice(0, -1)}\x01`);
-            isEqual(await faultOf(changed, EXAMPLE_KEY), 'notInLog', `changed ${i}`);
-            removed.items.splice(i, 1);
-            isEqual(
-                await faultOf(removed, EXAMPLE_KEY), i === 0 ? 'broken' : 'incomplete', `no ${i}`);
-            repeated.items.splice(i, 0, repeated.items[i]);
-            isEqual(await faultOf(repeated, EXAMPLE_KEY), 'broken', `repeated ${i}`);
-            moved.items.push(...moved.items.splice(i, 1));
-            const isSame = i === example.items.length - 1;
-            isEqual(await faultOf(moved, EXAMPLE_KEY), isSame ? 'none' : 'broken', `moved ${i}`);
-        }
-    },
+  'no item can be changed, removed, repeated or moved': async () => {
+    for (const i of example.items.keys()) {
+      const [changed, removed, repeated, moved] = [copy(), copy(), copy(), copy()];
+      const bytes = atob(changed.items[i].entry);
+      changed.items[i].entry = btoa(`${bytes.slice(0, -1)}\x01`);
+      isEqual(await faultOf(changed, EXAMPLE_KEY), 'notInLog', `changed ${i}`);
+      removed.items.splice(i, 1);
+      isEqual(await faultOf(removed, EXAMPLE_KEY), i === 0 ? 'broken' : 'incomplete', `no ${i}`);
+      repeated.items.splice(i, 0, repeated.items[i]);
+      isEqual(await faultOf(repeated, EXAMPLE_KEY), 'broken', `repeated ${i}`);
+      moved.items.push(...moved.items.splice(i, 1));
+      const isSame = i === example.items.length - 1;
+      isEqual(await faultOf(moved, EXAMPLE_KEY), isSame ? 'none' : 'broken', `moved ${i}`);
+    }
+  },
 
-    'a value that is shown must be the one in the event': async () => {
-        const document = copy();
-        document.items[0].disclosed[0].value += ' ';
-        isEqual(await faultOf(document, EXAMPLE_KEY), 'disclosed');
-    },
+  'a value that is shown must be the one in the event': async () => {
+    const document = copy();
+    document.items[0].disclosed[0].value += ' ';
+    isEqual(await faultOf(document, EXAMPLE_KEY), 'disclosed');
+  },
 
-    'the checkpoint must be signed by the key that the reader has': async () => {
-        const document = copy();
-        document.checkpoint = document.checkpoint.replace('\n23\n', '\n24\n');
-        isEqual(await faultOf(document, EXAMPLE_KEY), 'signature');
-        const {verifierKey} = await TestLedger.create('keys.example.com/ledger');
-        isEqual(await faultOf(copy(), verifierKey), 'otherLog');
-        isEqual(await faultOf(copy(), EXAMPLE_KEY, OTHER), 'otherKey');
-    },
+  'the checkpoint must be signed by the key that the reader has': async () => {
+    const document = copy();
+    document.checkpoint = document.checkpoint.replace('\n23\n', '\n24\n');
+    isEqual(await faultOf(document, EXAMPLE_KEY), 'signature');
+    const { verifierKey } = await TestLedger.create('keys.example.com/ledger');
+    isEqual(await faultOf(copy(), verifierKey), 'otherLog');
+    isEqual(await faultOf(copy(), EXAMPLE_KEY, OTHER), 'otherKey');
+  },
 
-    'events after the seal are true, but not sealed': async () => {
-        const {ledger, proof} = await ledgerWithHistory();
-        const history = await verifyKeyProof(proof, KEY, ledger.verifierKey);
-        isEqual(
-            summary(history), [true, 2, ['KeyCreated true', 'KeysUsed true', 'KeyRevoked false']]);
-        isEqual(history.events[0].disclosed.get('owner'), 'José');
-    },
+  'events after the seal are true, but not sealed': async () => {
+    const { ledger, proof } = await ledgerWithHistory();
+    const history = await verifyKeyProof(proof, KEY, ledger.verifierKey);
+    isEqual(summary(history), [true, 2, ['KeyCreated true', 'KeysUsed true', 'KeyRevoked false']]);
+    isEqual(history.events[0].disclosed.get('owner'), 'José');
+  },
 
-    'checks can be left out, but not passed off as none': async () => {
-        const {ledger, proof} = await ledgerWithHistory();
-        proof.items.splice(1, 1);
-        isEqual(await faultOf(proof, ledger.verifierKey), 'incomplete');
-        proof.withUses = false;
-        isEqual(await faultOf(proof, ledger.verifierKey), 'none');
-    },
+  'checks can be left out, but not passed off as none': async () => {
+    const { ledger, proof } = await ledgerWithHistory();
+    proof.items.splice(1, 1);
+    isEqual(await faultOf(proof, ledger.verifierKey), 'incomplete');
+    proof.withUses = false;
+    isEqual(await faultOf(proof, ledger.verifierKey), 'none');
+  },
 
-    'removed checks are counted, whether any are left or not': async () => {
-        for (const shown of [[0, 3, 4, 5], [0]]) {
-            const checks = shown.at(-1) || 2;
-            const {proof, verifierKey} = await proofAfterRemoval(checks, {until: 3, shown});
-            const {removed} = await verifyKeyProof(proof, KEY, verifierKey);
-            isEqual(removed, {checks: 4, until: 3});
-        }
-    },
+  'removed checks are counted, whether any are left or not': async () => {
+    for (const shown of [[0, 3, 4, 5], [0]]) {
+      const checks = shown.at(-1) || 2;
+      const { proof, verifierKey } = await proofAfterRemoval(checks, { until: 3, shown });
+      const { removed } = await verifyKeyProof(proof, KEY, verifierKey);
+      isEqual(removed, { checks: 4, until: 3 });
+    }
+  },
 
-    'checks that no rule has removed are missed': async () => {
-        const faultWith = async(
-            checks: number,
-            how: Parameters<typeof proofAfterRemoval>[1],
-            change: Partial<ProofDocument> = {},
-            ): Promise<Fault|'none'> => {
-            const {proof, verifierKey} = await proofAfterRemoval(checks, how);
-            return faultOf({...proof, ...change}, verifierKey);
-        };
-        isEqual(await faultWith(5, {until: 3, shown: [0, 4, 5]}), 'broken');
-        isEqual(await faultWith(5, {until: 3, shown: [0, 3, 5]}), 'broken');
-        isEqual(await faultWith(5, {until: 3, shown: [0, 3, 4]}), 'incomplete');
-        isEqual(await faultWith(5, {until: 3, shown: [0]}), 'incomplete');
-        isEqual(await faultWith(5, {until: 2, shown: [0, 3, 4, 5]}), 'broken');
-        const left = {until: 3, shown: [0, 3, 4, 5]};
-        isEqual(await faultWith(5, {...left, details: 1}), 'incomplete');
-        isEqual(await faultWith(5, left, {removal: undefined}), 'broken');
-        isEqual(await faultWith(2, {until: 3, shown: [0]}, {removal: undefined}), 'incomplete');
-        // Nothing was removed of a key whose checks are all shown.
-        isEqual(await faultWith(5, {until: 1, shown: [0, 1, 2, 3, 4, 5]}), 'none');
-    },
+  'checks that no rule has removed are missed': async () => {
+    const faultWith = async (
+      checks: number,
+      how: Parameters<typeof proofAfterRemoval>[1],
+      change: Partial<ProofDocument> = {},
+    ): Promise<Fault | 'none'> => {
+      const { proof, verifierKey } = await proofAfterRemoval(checks, how);
+      return faultOf({ ...proof, ...change }, verifierKey);
+    };
+    isEqual(await faultWith(5, { until: 3, shown: [0, 4, 5] }), 'broken');
+    isEqual(await faultWith(5, { until: 3, shown: [0, 3, 5] }), 'broken');
+    isEqual(await faultWith(5, { until: 3, shown: [0, 3, 4] }), 'incomplete');
+    isEqual(await faultWith(5, { until: 3, shown: [0] }), 'incomplete');
+    isEqual(await faultWith(5, { until: 2, shown: [0, 3, 4, 5] }), 'broken');
+    const left = { until: 3, shown: [0, 3, 4, 5] };
+    isEqual(await faultWith(5, { ...left, details: 1 }), 'incomplete');
+    isEqual(await faultWith(5, left, { removal: undefined }), 'broken');
+    isEqual(await faultWith(2, { until: 3, shown: [0] }, { removal: undefined }), 'incomplete');
+    // Nothing was removed of a key whose checks are all shown.
+    isEqual(await faultWith(5, { until: 1, shown: [0, 1, 2, 3, 4, 5] }), 'none');
+  },
 
-    'a key is absent only if its neighbors have no room between them': async () => {
-        const {ledger, proof} = await ledgerWithHistory();
-        const heads = await Promise.all([0, 1, 2].map((i) => ledger.proveHead(i)));
-        const faultWith = (id: string, ...shown: object[]): Promise<Fault|'none'> => {
-            const seal = {...proof.seal, heads: shown};
-            return faultOf({...proof, keyId: id, items: [], seal}, ledger.verifierKey, id);
-        };
-        isEqual(await faultWith(ABSENT, heads[1], heads[2]), 'none');
-        isEqual(await faultWith(ABSENT, heads[0], heads[2]), 'incomplete');
-        isEqual(await faultWith(ABSENT, heads[1]), 'incomplete');
-        isEqual(await faultWith(OTHER, heads[0], heads[2]), 'incomplete');
-        isEqual(await faultWith('key_00000000000000000000000000', heads[0]), 'none');
-        isEqual(await faultWith('key_7ZZZZZZZZZZZZZZZZZZZZZZZZZ', heads[2]), 'none');
-    },
+  'a key is absent only if its neighbors have no room between them': async () => {
+    const { ledger, proof } = await ledgerWithHistory();
+    const heads = await Promise.all([0, 1, 2].map((i) => ledger.proveHead(i)));
+    const faultWith = (id: string, ...shown: object[]): Promise<Fault | 'none'> => {
+      const seal = { ...proof.seal, heads: shown };
+      return faultOf({ ...proof, keyId: id, items: [], seal }, ledger.verifierKey, id);
+    };
+    isEqual(await faultWith(ABSENT, heads[1], heads[2]), 'none');
+    isEqual(await faultWith(ABSENT, heads[0], heads[2]), 'incomplete');
+    isEqual(await faultWith(ABSENT, heads[1]), 'incomplete');
+    isEqual(await faultWith(OTHER, heads[0], heads[2]), 'incomplete');
+    isEqual(await faultWith('key_00000000000000000000000000', heads[0]), 'none');
+    isEqual(await faultWith('key_7ZZZZZZZZZZZZZZZZZZZZZZZZZ', heads[2]), 'none');
+  },
 
-    'anything but a proof is refused, whatever its form': async () => {
-        const parts = ['checkpoint', 'items', 'seal'] as const;
-        for (const part of parts) {
-            for (const value of [undefined, null, 7, '', [], {}, [null]]) {
-                const fault = await faultOf({...copy(), [part]: value}, EXAMPLE_KEY);
-                if (fault === 'none')
-                    throw new Error(`${part} ${JSON.stringify(value)} is accepted`);
-            }
-        }
-    },
+  'anything but a proof is refused, whatever its form': async () => {
+    const parts = ['checkpoint', 'items', 'seal'] as const;
+    for (const part of parts) {
+      for (const value of [undefined, null, 7, '', [], {}, [null]]) {
+        const fault = await faultOf({ ...copy(), [part]: value }, EXAMPLE_KEY);
+        if (fault === 'none') throw new Error(`${part} ${JSON.stringify(value)} is accepted`);
+      }
+    }
+  },
 });

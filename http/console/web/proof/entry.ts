@@ -62,11 +62,7 @@ export class Struct {
     if (!found) return [];
     ensure((found.upper & 7) === OF_STRUCTS, 'format');
     const tag = new Struct(this.message, found.begin, 1, 0);
-    const [count, words, pointers] = [
-      tag.bits(0, 2, 30),
-      tag.bits(0, 32, 16),
-      tag.bits(0, 48, 16),
-    ];
+    const [count, words, pointers] = [tag.bits(0, 2, 30), tag.bits(0, 32, 16), tag.bits(0, 48, 16)];
     const size = words + pointers;
     ensure(size > 0 && count * size === found.upper >>> 3, 'format');
     return Array.from(
@@ -97,18 +93,18 @@ export class Struct {
 }
 
 export const TYPES = {
-    2: 'KeyCreated',
-    3: 'KeyScoped',
-    4: 'KeyChanged',
-    5: 'KeyRotated',
-    6: 'KeySuspended',
-    7: 'KeyResumed',
-    8: 'KeyRevoked',
-    9: 'KeysUsed',
-    14: 'StreamHeadsSealed',
-    19: 'QuotaLeased',
-    20: 'QuotaReturned',
-    23: 'DetailsRemoved',
+  2: 'KeyCreated',
+  3: 'KeyScoped',
+  4: 'KeyChanged',
+  5: 'KeyRotated',
+  6: 'KeySuspended',
+  7: 'KeyResumed',
+  8: 'KeyRevoked',
+  9: 'KeysUsed',
+  14: 'StreamHeadsSealed',
+  19: 'QuotaLeased',
+  20: 'QuotaReturned',
+  23: 'DetailsRemoved',
 } as const;
 export type EventType = (typeof TYPES)[keyof typeof TYPES];
 

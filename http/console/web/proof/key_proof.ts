@@ -49,7 +49,7 @@ export interface ProvedHistory {
   /** Without checks, the proof covers only changes. */
   withChecks: boolean;
   /** Checks before the event `until` that the proof doesn't show, since a rule has removed them. */
-  removed?: {checks: number; until: number};
+  removed?: { checks: number; until: number };
   checkpoint: Checkpoint;
 }
 
@@ -110,73 +110,73 @@ async function verifyItem(item: ProofItem, { size, root }: Checkpoint): Promise<
   return { entry, leaf, disclosed };
 }
 
-type State = Pick<SealedHead, 'revision'|'lastSeq'|'total'>;
+type State = Pick<SealedHead, 'revision' | 'lastSeq' | 'total'>;
 
 /** Step 4: each event continues where the one before it ended. */
 class History implements State {
-    revision = 0;
-    lastSeq = 0;
-    total = 0;
-    removed?: {checks: number; until: number};
-    private lastChange: Bytes = new Uint8Array();
+  revision = 0;
+  lastSeq = 0;
+  total = 0;
+  removed?: { checks: number; until: number };
+  private lastChange: Bytes = new Uint8Array();
 
-    /** As long as checks before the event `removedUntil` may be missing. */
-    constructor(
-        private readonly key: bigint,
-        private removedUntil?: number,
-    ) {}
+  /** As long as checks before the event `removedUntil` may be missing. */
+  constructor(
+    private readonly key: bigint,
+    private removedUntil?: number,
+  ) {}
 
-    /**
-     * What the key had come to at its last removed check. From there on, everything must follow.
-     */
-    private takeUp(total: number, lastSeq: number): void {
-        const until = this.removedUntil;
-        this.removedUntil = undefined;
-        if (until === undefined || total <= this.total) return;
-        if (lastSeq !== this.lastSeq && !(lastSeq > this.lastSeq && lastSeq < until)) return;
-        this.removed = {checks: total - this.total, until: Math.max(until, lastSeq)};
-        [this.total, this.lastSeq] = [total, lastSeq];
+  /**
+   * What the key had come to at its last removed check. From there on, everything must follow.
+   */
+  private takeUp(total: number, lastSeq: number): void {
+    const until = this.removedUntil;
+    this.removedUntil = undefined;
+    if (until === undefined || total <= this.total) return;
+    if (lastSeq !== this.lastSeq && !(lastSeq > this.lastSeq && lastSeq < until)) return;
+    this.removed = { checks: total - this.total, until: Math.max(until, lastSeq) };
+    [this.total, this.lastSeq] = [total, lastSeq];
+  }
+
+  /** The state at the seal. If no check is left that tells it, the key's head there does. */
+  seal(head?: SealedHead): State {
+    if (head) this.takeUp(head.total, head.lastSeq);
+    const { revision, lastSeq, total } = this;
+    return { revision, lastSeq, total };
+  }
+
+  add({ entry, leaf }: InLedger): void {
+    const { seq } = entry;
+    ensure(seq > this.lastSeq || (seq === 0 && this.revision === 0), 'broken', seq);
+    if (entry.key === this.key) {
+      ensure(entry.revision === this.revision + 1, 'broken', seq);
+      ensure(isSame(entry.previous, this.lastChange), 'broken', seq);
+      [this.revision, this.lastChange] = [entry.revision, leaf];
+    } else {
+      const rows = entry.type === 'KeysUsed' ? entry.body.structs(0) : [];
+      const own = rows.filter((row) => row.key(0) === this.key);
+      ensure(own.length > 0, 'broken', seq);
+      if (this.removedUntil !== undefined && seq >= this.removedUntil) {
+        this.takeUp(own[0].number(5) - own[0].bits(2, 32, 32), own[0].number(6));
+      }
+      own.forEach((row) => this.addChecks(row, seq));
     }
+    this.lastSeq = seq;
+  }
 
-    /** The state at the seal. If no check is left that tells it, the key's head there does. */
-    seal(head?: SealedHead): State {
-        if (head) this.takeUp(head.total, head.lastSeq);
-        const {revision, lastSeq, total} = this;
-        return {revision, lastSeq, total};
-    }
-
-    add({entry, leaf}: InLedger): void {
-        const {seq} = entry;
-        ensure(seq > this.lastSeq || (seq === 0 && this.revision === 0), 'broken', seq);
-        if (entry.key === this.key) {
-            ensure(entry.revision === this.revision + 1, 'broken', seq);
-            ensure(isSame(entry.previous, this.lastChange), 'broken', seq);
-            [this.revision, this.lastChange] = [entry.revision, leaf];
-        } else {
-            const rows = entry.type === 'KeysUsed' ? entry.body.structs(0) : [];
-            const own = rows.filter((row) => row.key(0) === this.key);
-            ensure(own.length > 0, 'broken', seq);
-            if (this.removedUntil !== undefined && seq >= this.removedUntil) {
-                this.takeUp(own[0].number(5) - own[0].bits(2, 32, 32), own[0].number(6));
-            }
-            own.forEach((row) => this.addChecks(row, seq));
-        }
-        this.lastSeq = seq;
-    }
-
-    private addChecks(row: Struct, seq: number): void {
-        this.total += row.bits(2, 32, 32);
-        ensure(row.number(5) === this.total && row.number(6) === this.lastSeq, 'broken', seq);
-    }
+  private addChecks(row: Struct, seq: number): void {
+    this.total += row.bits(2, 32, 32);
+    ensure(row.number(5) === this.total && row.number(6) === this.lastSeq, 'broken', seq);
+  }
 }
 
 /** Step 4: before which event a rule has removed all checks. */
 async function verifyRemoval(item: ProofItem, checkpoint: Checkpoint): Promise<number> {
-    const {entry} = await verifyItem(item, checkpoint);
-    const [details, until] = [entry.body.number(0), entry.body.number(1)];
-    const isOfChecks = entry.type === 'DetailsRemoved' && details === 0 && until <= entry.seq;
-    ensure(isOfChecks, 'incomplete', entry.seq);
-    return until;
+  const { entry } = await verifyItem(item, checkpoint);
+  const [details, until] = [entry.body.number(0), entry.body.number(1)];
+  const isOfChecks = entry.type === 'DetailsRemoved' && details === 0 && until <= entry.seq;
+  ensure(isOfChecks, 'incomplete', entry.seq);
+  return until;
 }
 
 /** Step 5: what the seal says about a key, as proved by the tree of all keys. */
@@ -247,28 +247,24 @@ export async function verifyKeyProof(
   const [sealItem] = objects([document.seal]);
   const { entry: seal } = await verifyItem(sealItem, checkpoint);
   ensure(seal.type === 'StreamHeadsSealed', 'seal', seal.seq);
-  const [keys, completeUpTo, root] = [
-    seal.body.number(0),
-    seal.body.number(1),
-    seal.body.bytes(0),
-  ];
+  const [keys, completeUpTo, root] = [seal.body.number(0), seal.body.number(1), seal.body.bytes(0)];
   ensure(completeUpTo < seal.seq, 'seal', seal.seq);
 
   const heads = objects(sealItem.heads);
   const found = await Promise.all(heads.map((head) => verifyHead(head, keys, root)));
   const removedUntil =
-      document.removal && (await verifyRemoval(objects([document.removal])[0], checkpoint));
+    document.removal && (await verifyRemoval(objects([document.removal])[0], checkpoint));
   ensure(completeUpTo + 1 >= (removedUntil ?? 0), 'incomplete');
 
   const history = new History(key, removedUntil);
   const ownHead = withChecks && found.length === 1 && found[0] === key ? heads[0] : undefined;
-  let sealed: State|undefined;
+  let sealed: State | undefined;
   const events: ProvedEvent[] = [];
   for await (const item of verifyItems(objects(document.items), checkpoint)) {
-      const isSealed = item.entry.seq <= completeUpTo;
-      if (!isSealed) sealed ??= history.seal(ownHead);
-      history.add(item);
-      events.push({...item.entry, isSealed, disclosed: item.disclosed});
+    const isSealed = item.entry.seq <= completeUpTo;
+    if (!isSealed) sealed ??= history.seal(ownHead);
+    history.add(item);
+    events.push({ ...item.entry, isSealed, disclosed: item.disclosed });
   }
   sealed ??= history.seal(ownHead);
   for await (const { entry } of verifyItems(objects(document.leases ?? []), checkpoint)) {
@@ -287,12 +283,12 @@ export async function verifyKeyProof(
     ensure(isAbsent(key, found, heads, keys), 'incomplete');
   }
   return {
-      completeUpTo,
-      existed,
-      events,
-      sealedAt: seal.time,
-      withChecks,
-      removed: history.removed,
-      checkpoint,
+    completeUpTo,
+    existed,
+    events,
+    sealedAt: seal.time,
+    withChecks,
+    removed: history.removed,
+    checkpoint,
   };
 }
