@@ -35,11 +35,16 @@ export function fromBase64(text: unknown, size?: number): Bytes {
   ensure(text.length % 4 === 0, 'format');
   const binary = atob(text);
   ensure(btoa(binary) === text && (size ?? binary.length) === binary.length, 'format');
-  return Uint8Array.from(binary, (letter) => letter.charCodeAt(0));
+  // Uint8Array.from() takes ten times as long, and a long proof has 20,000 hashes.
+  const bytes = new Uint8Array(binary.length);
+  for (let i = 0; i < binary.length; i++) bytes[i] = binary.charCodeAt(i);
+  return bytes;
 }
 
 export function isSame(left: Bytes, right: Bytes): boolean {
-  return left.length === right.length && left.every((byte, i) => byte === right[i]);
+  if (left.length !== right.length) return false;
+  for (let i = 0; i < left.length; i++) if (left[i] !== right[i]) return false;
+  return true;
 }
 
 export function join(...parts: Bytes[]): Bytes {
@@ -57,8 +62,18 @@ export async function sha256(...parts: Bytes[]): Promise<Bytes> {
 }
 
 export const leafHash = (entry: Bytes): Promise<Bytes> => sha256(Uint8Array.of(0), entry);
-const nodeHash = (left: Bytes, right: Bytes): Promise<Bytes> =>
-  sha256(Uint8Array.of(1), left, right);
+
+// The node that was last computed at each distance from the root. The paths of consecutive events
+// share their upper nodes, so this saves most of the hashing of a long proof.
+const recentNodes: { left: Bytes; right: Bytes; hash: Bytes }[] = [];
+
+async function nodeHash(left: Bytes, right: Bytes, depth: number): Promise<Bytes> {
+  const recent = recentNodes[depth];
+  if (recent && isSame(recent.left, left) && isSame(recent.right, right)) return recent.hash;
+  const hash = await sha256(Uint8Array.of(1), left, right);
+  recentNodes[depth] = { left, right, hash };
+  return hash;
+}
 
 /** Whether the hashes lead from leaf number `index` to the root of a tree with `size` leaves. */
 export async function isInTree(
@@ -73,13 +88,15 @@ export async function isInTree(
   const half = (number: number): number => Math.floor(number / 2);
   let last = size - 1;
   let hash = leaf;
+  let depth = hashes.length;
   for (const other of hashes) {
+    depth--;
     if (last === 0) return false;
     if (index % 2 === 1 || index === last) {
-      hash = await nodeHash(other, hash);
+      hash = await nodeHash(other, hash, depth);
       while (index !== 0 && index % 2 === 0) [index, last] = [half(index), half(last)];
     } else {
-      hash = await nodeHash(hash, other);
+      hash = await nodeHash(hash, other, depth);
     }
     [index, last] = [half(index), half(last)];
   }
