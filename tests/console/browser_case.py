@@ -52,7 +52,7 @@ class BrowserCase(unittest.TestCase):
         self.asked = []
 
     def context(self, **options):
-        context = self.browser.new_context(locale="en-GB", **options)
+        context = self.browser.new_context(**{"locale": "en-GB", **options})
         context.set_default_timeout(WAIT_MS)
         self.addCleanup(context.close)
         return context

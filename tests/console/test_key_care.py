@@ -29,30 +29,6 @@ class Care(BrowserCase):
         expect(names).to_have_text(["Stopped"])
         self.assert_quiet()
 
-    def test_one_key_is_found_among_thousands(self):
-        items = [
-            {
-                "digest": "sha256:" + hashlib.sha256(str(number).encode()).hexdigest(),
-                "name": f"Café {number}",
-                "owner": "chain",
-                "environment": "live",
-                "scopes": ["leads:read"],
-            }
-            for number in range(3000)
-        ]
-        for start in range(0, len(items), 1000):
-            body = {"items": items[start : start + 1000]}
-            made = self.root.post("/v1/workspaces/hostreach/keys:import", body)
-            self.assertEqual(made.status, 201, made.body)
-        page = self.signed_in("#/keys?owner=chain")
-        expect(page.get_by_text("The first 50 keys")).to_be_visible()
-        page.get_by_role("button", name="Show more").click()
-        expect(page.get_by_text("The first 100 keys")).to_be_visible()
-        names = page.get_by_role("table").get_by_role("rowheader")
-        expect(names.last).to_have_text("Café 2900")
-        page.get_by_label("Search keys").fill("cafe 1234")
-        expect(names).to_have_text(["Café 1234"])
-
     def test_an_old_secret_that_is_still_used_can_be_ended(self):
         key, old = self.key(name="Rotated")
         rotated = self.root.post(f"/v1/keys/{key['id']}:rotate", {"grace": "1h"})
@@ -68,7 +44,61 @@ class Care(BrowserCase):
         self.assertFalse(self.verify(old)["valid"])
         self.assertTrue(self.verify(rotated.json["token"])["valid"])
         expect(page.get_by_role("button", name="End now…")).to_have_count(0)
-        expect(page.get_by_text("everybody has moved")).to_be_visible()
+        newest = page.get_by_role("region", name="History").get_by_role("listitem").first
+        expect(newest).to_contain_text("Old secret ended early")
+        expect(newest).to_contain_text("everybody has moved")
+
+    def test_usage_appears_by_itself_and_is_split_by_secret_and_scope(self):
+        key, old = self.key(name="Split")
+        rotated = self.root.post(f"/v1/keys/{key['id']}:rotate", {"grace": "1h"}).json
+        page = self.signed_in(f"#/keys/{key['id']}")
+        usage = page.get_by_role("region", name="Usage")
+        expect(usage).to_contain_text("Not used in this period")
+        for token, scope in [(old, "leads:read")] * 3 + [(rotated["token"], "leads:write")]:
+            self.anonymous.post("/v1/verify", {"token": token, "scopes": [scope], "durable": True})
+        expect(usage).to_contain_text("4 checks")
+        usage.get_by_text("Show by secret and scope").click()
+        by_secret = usage.get_by_role("table", name="Secret").locator("tbody tr")
+        expect(by_secret).to_have_text([f"{key['hint']}30", f"{rotated['key']['hint']}01"])
+        by_scope = usage.get_by_role("table", name="Scope asked for").locator("tbody tr")
+        expect(by_scope).to_have_text(["leads:read30", "leads:write01"])
+        self.assert_accessible(page)
+
+        page.goto(f"{self.url}#/workspaces/hostreach")
+        page.get_by_text("Show the usage of all its keys").click()
+        expect(usage).to_contain_text("missing scope")
+        self.assert_accessible(page)
+        self.assert_quiet()
+
+    def test_the_history_tells_a_customer_from_an_operator(self):
+        session = {"owner": "customer-9", "person": "ana@example.com"}
+        token = self.root.post("/v1/workspaces/hostreach/portal-sessions", session).json["token"]
+        made = self.server.client(token).post(
+            "/portal/hostreach/v1/workspaces/hostreach/keys",
+            {"name": "Own", "environment": "live", "scopes": ["leads:read"]},
+        )
+        page = self.signed_in(f"#/keys/{made.json['key']['id']}")
+        expect(page.locator("[data-state=verified]")).to_be_visible()
+        created = page.get_by_role("region", name="History").get_by_role("listitem")
+        expect(created).to_contain_text("by a customer in the portal")
+        expect(created).to_contain_text("ana@example.com")
+
+    def test_a_number_with_separators_is_explained(self):
+        page = self.signed_in("#/keys/new")
+        page.locator("form summary").first.click()
+        field = page.locator("[inputmode=numeric]").first
+        for entered, message in (("1,000", "Enter a whole number"), ("1000", "")):
+            field.fill(entered)
+            self.assertEqual(field.evaluate("one => one.validationMessage")[:20], message)
+
+    def test_the_pages_that_may_frame_the_portal_are_set(self):
+        before = self.root.get("/v1/workspaces/hostreach").json["portal"]
+        page = self.signed_in("#/workspaces/hostreach")
+        page.get_by_label("Sites that may embed").fill("https://app.example.com")
+        page.get_by_role("button", name="Save").click()
+        expect(page.get_by_role("button", name="Save")).to_have_count(0)
+        after = self.root.get("/v1/workspaces/hostreach").json["portal"]
+        self.assertEqual(after, {**before, "origins": ["https://app.example.com"]})
 
     def test_a_workspace_begins_with_a_profile(self):
         page = self.signed_in("#/workspaces/new")
@@ -80,6 +110,37 @@ class Care(BrowserCase):
         expect(page.get_by_text("Bakery was created.")).to_be_visible()
         made = self.root.get("/v1/workspaces/bakery").json
         self.assertIn("agents:read", [scope["name"] for scope in made["scopes"]])
+
+
+class ManyKeys(BrowserCase):
+    def test_one_key_is_found_among_200_000(self):
+        for start in range(0, 200_000, 10_000):
+            items = [
+                {
+                    "digest": "sha256:" + hashlib.sha256(str(number).encode()).hexdigest(),
+                    "name": f"Café {number:06}",
+                    "owner": f"chain {number % 1000}",
+                    "environment": "live",
+                    "scopes": ["leads:read"],
+                }
+                for number in range(start, start + 10_000)
+            ]
+            made = self.root.post("/v1/workspaces/hostreach/keys:import", {"items": items})
+            self.assertEqual(made.status, 201, made.body)
+        page = self.signed_in()
+        expect(page.get_by_text("The first 50 keys")).to_be_visible()
+        page.get_by_role("button", name="Show more").click()
+        expect(page.get_by_text("The first 100 keys")).to_be_visible()
+        names = page.get_by_role("table").get_by_role("rowheader")
+        expect(names.last).to_have_text("Café 199900")
+        page.get_by_label("Search keys").fill("cafe 001234")
+        expect(names).to_have_text(["Café 001234"])
+
+        _, token = self.key(name="Leaked")
+        page.get_by_label("Search keys").fill(token)
+        expect(page.get_by_role("link", name="Leaked")).to_be_visible()
+        for request in self.asked:
+            self.assertNotIn(token, request.url + (request.post_data or ""))
 
 
 if __name__ == "__main__":

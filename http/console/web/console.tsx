@@ -13,12 +13,13 @@ import { Brand } from './parts/icons';
 import { Idle } from './parts/idle';
 import { PastStrip } from './parts/moment';
 import { Notice } from './parts/notice';
-import { address, pastMoment, replace, useRoute } from './routes';
+import { address, pastMoment, replace, route, useRoute } from './routes';
 import { openScreens } from './screens';
 import { SignIn, SignInAgain } from './screens/sign_in';
-import { ended, findSession, session } from './session';
+import { ended, findSession, session, wasSignedIn } from './session';
 import { useShared } from './store';
 import * as text from './text';
+import { askForWorkspaces } from './workspaces';
 
 function Banners(): ReactElement {
   const contact = useShared(cutOff);
@@ -36,15 +37,15 @@ function Banners(): ReactElement {
 }
 
 function Screen(): ReactElement | null {
-  const route = useRoute();
+  const { screen, id, query } = useRoute();
   const open = openScreens();
-  const shown = open.find((one) => one.name === route.screen);
+  const shown = open.find((one) => one.name === screen);
   const first = open[0]?.name;
   useEffect(() => {
     if (!shown && first) replace(address(first));
   }, [shown, first]);
   // After each change of the screen the focus is on its heading, for whoever does not see it.
-  const place = `${route.screen}/${route.id}`;
+  const place = `${screen}/${id}`;
   const [arrived, setArrived] = useState(place);
   useEffect(() => {
     if (arrived === place) return;
@@ -60,7 +61,7 @@ function Screen(): ReactElement | null {
       help={text.problemBrokenHelp}
       reload={text.problemReload}
     >
-      <shown.Screen id={route.id} query={route.query} />
+      <shown.Screen id={id} query={query} />
     </Boundary>
   );
 }
@@ -68,7 +69,6 @@ function Screen(): ReactElement | null {
 function Console(): ReactElement | null {
   const who = useShared(session);
   const isOver = useShared(ended);
-  useEffect(() => void findSession(), []);
   if (who === undefined) {
     return (
       <>
@@ -92,6 +92,10 @@ function Console(): ReactElement | null {
     </>
   );
 }
+
+// Before the first rendering, so that the answers are on their way meanwhile.
+if (wasSignedIn() && ['', 'keys'].includes(route.value.screen)) askForWorkspaces();
+void findSession();
 
 const root = document.getElementById('root');
 if (root) createRoot(root).render(<Console />);

@@ -14,6 +14,15 @@ export function useReturn(again: () => void): void {
   }, [again]);
 }
 
+// Calls it every few seconds while the tab is visible, for what changes without anybody's doing.
+export function useRefresh(again: () => void, isOn = true): void {
+  useEffect(() => {
+    if (!isOn) return undefined;
+    const timer = setInterval(() => document.hidden || again(), 5000);
+    return () => clearInterval(timer);
+  }, [again, isOn]);
+}
+
 export interface Reading<Body> {
   body: Body | null;
   problem: Problem | null;

@@ -29,8 +29,10 @@ let waiting: (() => void)[] = [];
 // asked.
 const mark = 'keyledger-signed-in';
 
+export const wasSignedIn = (): boolean => localStorage.getItem(mark) !== null;
+
 export async function findSession(): Promise<void> {
-  if (!localStorage.getItem(mark)) return session.set(null);
+  if (!wasSignedIn()) return session.set(null);
   try {
     return session.set((await call<Session>('session', { signsIn: true })).body);
   } catch (error) {

@@ -64,6 +64,13 @@ export interface UsageCounts {
 
 export interface Usage extends UsageCounts {
   items: (UsageCounts & { start: string })[];
+  // Set if a retention rule has removed the hours before it.
+  detailsFrom?: string | null;
+}
+
+export interface GroupedUsage extends Usage {
+  groups: (UsageCounts & { secretVersion?: number; scope?: string | null })[];
+  groupsSince: string;
 }
 
 export interface Environment {
@@ -97,6 +104,7 @@ export interface Workspace {
   onStale: 'deny' | 'serve';
   locale: 'en' | 'es';
   errors: { contentType?: string | null; body: unknown } | null;
+  portal?: { origins?: string[] } | null;
   revision: number;
   changedAt: string;
   // Only where it was asked for.
@@ -119,6 +127,7 @@ export interface LedgerEvent {
   stream: string;
   revision: number;
   actor: Actor;
+  requestId: string | null;
   reason: string | null;
   data: Record<string, unknown>;
 }

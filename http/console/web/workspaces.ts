@@ -1,6 +1,6 @@
 // The workspaces that somebody may see, read once for all screens, and the one they look at.
 
-import { read } from './api';
+import { call, read } from './api';
 import { Shared } from './store';
 import type { Page, Workspace } from './types';
 
@@ -10,13 +10,25 @@ export const workspaces = new Shared<Workspace[] | null>(null);
 export const systemWorkspace = 'system';
 const remembered = 'keyledger-workspace';
 
+const list = 'workspaces?limit=1000&cursor=';
+let early: Promise<Page<Workspace> | null> | null = null;
+
+// Asks before the session is known, which saves a round trip when the page opens.
+export function askForWorkspaces(): void {
+  early = call<Page<Workspace>>(list, { signsIn: true }).then(
+    ({ body }) => body,
+    () => null,
+  );
+}
+
 export async function readWorkspaces(): Promise<void> {
-  const all: Workspace[] = [];
-  let cursor: string | null = '';
-  while (cursor !== null) {
-    const page: Page<Workspace> = await read(`workspaces?limit=1000&cursor=${cursor}`);
+  const asked = early;
+  early = null;
+  let page = (await asked) ?? (await read<Page<Workspace>>(list));
+  const all = [...page.items];
+  while (page.nextCursor !== null) {
+    page = await read(list + page.nextCursor);
     all.push(...page.items);
-    cursor = page.nextCursor;
   }
   workspaces.set(all.filter((one) => one.slug !== systemWorkspace));
 }

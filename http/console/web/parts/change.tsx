@@ -64,7 +64,8 @@ function session(event: LedgerEvent): string | null {
   return resource.kind === 'link' ? text.changeLinkCreated : null;
 }
 
-export function changeOf(event: LedgerEvent): ReactNode {
+// `hintBefore` is that of the key's secret before the event, where it is known.
+export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
   const { data, type, time } = event;
   const before = isRecord(data.before) ? data.before : {};
   const after = isRecord(data.after) ? data.after : {};
@@ -79,6 +80,8 @@ export function changeOf(event: LedgerEvent): ReactNode {
     case 'KeyChanged':
       return settings(before, after, text.eventTypes.KeyChanged);
     case 'KeyRotated': {
+      // Ending the old secrets is recorded as a rotation to the secret that the key has already.
+      if (data.hint && data.hint === hintBefore) return text.changeRetired;
       const ends = data.olderValidUntil;
       if (!ends || Date.parse(String(ends)) <= Date.parse(time)) return text.changeRotatedNow;
       return text.changeRotatedUntil(until(ends, time));
@@ -92,9 +95,16 @@ export function changeOf(event: LedgerEvent): ReactNode {
   }
 }
 
-// Whoever signed in may have given a name; else it is the name of the admin key.
-export function Who({ actor }: { actor: Actor }): ReactElement {
+interface WhoProperties {
+  actor: Actor;
+  requestId?: string | null;
+}
+
+// The name given at sign-in, or else that of the admin key. A customer has no admin key: the
+// actor is then the key that opened their portal session, and the reason names them.
+export function Who({ actor, requestId }: WhoProperties): ReactElement {
   const { id, name, person } = actor;
   const nameOf = useKeyNames(id && !person && !name ? [id] : []);
+  if (requestId?.startsWith('portal:')) return <span>{text.customerInPortal}</span>;
   return <span>{person || name || (id ? nameOf(id) : text.system)}</span>;
 }

@@ -1,10 +1,19 @@
 // A field of a form: text with its help and its error.
 
-import { useId, type InputHTMLAttributes, type ReactElement } from 'react';
+import { useId, type FormEvent, type InputHTMLAttributes, type ReactElement } from 'react';
 import type { Problem } from '../api';
 import { common } from '../text/formats';
 
 export { Segments } from './segments';
+
+type Expectation = Pick<InputHTMLAttributes<HTMLInputElement>, 'pattern' | 'onInput'>;
+
+// A pattern with its own message: the browser's only asks to "match the requested format".
+export function expecting(pattern: string, message: string): Expectation {
+  const onInput = ({ currentTarget: input }: FormEvent<HTMLInputElement>): void =>
+    input.setCustomValidity(input.validity.patternMismatch ? message : '');
+  return { pattern, onInput };
+}
 
 interface TextProperties<Form>
   extends Omit<InputHTMLAttributes<HTMLInputElement>, 'form' | 'name' | 'onChange'> {

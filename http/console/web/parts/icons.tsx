@@ -30,6 +30,16 @@ export function Icon({ name }: { name: IconName }): ReactElement {
   );
 }
 
+// The line that opens a <details>.
+export function Opener({ children }: { children: string }): ReactElement {
+  return (
+    <summary className="quiet flush">
+      {children}
+      <Icon name="down" />
+    </summary>
+  );
+}
+
 function Logo(): ReactElement {
   return (
     <svg viewBox="0 0 24 24" aria-hidden="true">
@@ -48,7 +58,9 @@ export function Brand({ href }: { href?: string }): ReactElement {
   );
 }
 
+// Clockwise outlines are holes.
 const bow = 'M7.5 1a7 7 0 1 0 0 14 7 7 0 0 0 0-14M5 5a3 3 0 1 1 0 6 3 3 0 0 1 0-6';
+const groove = 'M17 5.2h26v.7H17z';
 
 // A key is cut from the letters of its hint, so each secret has its own teeth. Without a hint the
 // key is not cut yet.
@@ -59,8 +71,7 @@ export function Cut({ hint, large }: { hint: string | null; large?: boolean }): 
   const blade = hint ? `M13 4v8${teeth.join('')}L49 7l-3-3z` : 'M13 4v8h33L49 7l-3-3z';
   return (
     <svg className={large ? 'cut large' : 'cut'} viewBox="0 0 49 16" aria-hidden="true">
-      <path fillRule="evenodd" d={bow} />
-      <path fillRule="evenodd" d={large ? `${blade}M17 5.2h26v.7H17z` : blade} />
+      <path d={bow + blade + (large ? groove : '')} />
     </svg>
   );
 }

@@ -79,6 +79,7 @@ export function toLedgerEvent(event: ProvedEvent): LedgerEvent {
       id: actor === undefined ? null : formatKeyId(actor),
       address: disclosed.get('actorAddress') ?? null,
     },
+    requestId: event.event.text(2) || null,
     reason: disclosed.get('reason') ?? null,
     data: dataOf(event),
   };

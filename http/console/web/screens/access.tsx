@@ -14,12 +14,14 @@ import { Trouble } from '../parts/trouble';
 import { Hint, When } from '../parts/words';
 import { useReading } from '../reading';
 import { address, pastMoment } from '../routes';
+import { expecting } from '../parts/fields';
 import * as text from '../text';
 import { clock } from '../text/formats';
 import type { Actor, Page, Workspace } from '../types';
 import { asker, Changes } from './changes';
 import type { ScreenProperties } from './index';
 import { Readings } from './readings';
+import { resourcePattern } from './key_form';
 
 interface AccessItem {
   keyId: string;
@@ -106,7 +108,7 @@ function Answer({ path, day }: { path: string; day: string }): ReactElement {
           columns={[
             [
               text.keysKey,
-              'c2',
+              'c2 wide',
               (item) => (
                 <>
                   <KeyLink id={item.keyId} name={item.name} at={lastMoment(item)} />
@@ -114,7 +116,7 @@ function Answer({ path, day }: { path: string; day: string }): ReactElement {
                 </>
               ),
             ],
-            [text.keysOwner, 'c3', (item) => item.owner],
+            [text.keysOwner, 'c3 wide', (item) => item.owner],
             [
               text.auditHolding,
               'c2',
@@ -125,7 +127,7 @@ function Answer({ path, day }: { path: string; day: string }): ReactElement {
             [text.auditSince, 'named', (item) => <When at={item.since} />],
             [
               text.auditGrantedBy,
-              'named',
+              'named wide',
               (item) => (
                 <>
                   <Who actor={item.actor} />
@@ -200,7 +202,7 @@ function WhoCould({ query }: { query: URLSearchParams }): ReactElement {
             name="resource"
             size={14}
             placeholder={text.auditAnyResource}
-            pattern="[A-Za-z0-9._\-]+/.+"
+            {...expecting(resourcePattern, text.newKeyResourceWrong)}
             title={text.auditResourceForm}
             defaultValue={asked.resource ?? ''}
             spellCheck={false}

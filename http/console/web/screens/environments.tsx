@@ -1,6 +1,7 @@
 // The environments of a workspace, such as live and test, and what each key may do in a minute.
 
 import type { ReactElement } from 'react';
+import { expecting } from '../parts/fields';
 import { Icon } from '../parts/icons';
 import { Table } from '../parts/table';
 import * as text from '../text';
@@ -75,7 +76,7 @@ export function Environments({ item, form, change }: Properties): ReactElement {
                 className="limit"
                 aria-label={text.workspacesLimitOf(one.name)}
                 inputMode="numeric"
-                pattern="[0-9]+"
+                {...expecting('[0-9]+', text.wholeNumber)}
                 placeholder={placeholder(item, index)}
                 value={one.limit}
                 onChange={(event) => edit(index, { limit: event.target.value })}

@@ -149,14 +149,10 @@ export function Events(): ReactElement {
               ),
             ],
             [text.keyTime, 'c3 fit', time],
-            [text.eventsTo, 'c2', (event) => <Subject event={event} />],
-            [text.eventsChange, 'c2', changeOf],
-            [
-              text.eventsBy,
-              'c3',
-              (event) => event.type !== 'KeysUsed' && <Who actor={event.actor} />,
-            ],
-            [text.formReason, 'c2 muted', ({ reason }) => reason && <q>{reason}</q>],
+            [text.eventsTo, 'c2 wide', (event) => <Subject event={event} />],
+            [text.eventsChange, 'c2 wide', (event) => changeOf(event)],
+            [text.eventsBy, 'c3 wide', (event) => event.type !== 'KeysUsed' && <Who {...event} />],
+            [text.formReason, 'c2 wide muted', ({ reason }) => reason && <q>{reason}</q>],
           ]}
         />
       )}

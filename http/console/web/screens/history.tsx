@@ -38,18 +38,18 @@ interface ItemProperties extends Row {
   // What was changed, where the page shows more than one key.
   subject?: ReactNode;
   note?: string;
+  hintBefore?: unknown;
 }
 
-export function HistoryItem({ event, isSealed, subject, note }: ItemProperties): ReactElement {
+export function HistoryItem(properties: ItemProperties): ReactElement {
+  const { event, isSealed, subject, note, hintBefore } = properties;
   return (
     <li className={isSealed ? undefined : 'unsealed'}>
       <span>{number(event.seq)}</span>
       <div>
         {subject && <>{subject} · </>}
-        {changeOf(event)}{' '}
-        <span className="muted">
-          {fill(text.historyBy, { who: <Who actor={event.actor} /> })}
-        </span>
+        {changeOf(event, hintBefore)}{' '}
+        <span className="muted">{fill(text.historyBy, { who: <Who {...event} /> })}</span>
         {event.reason && (
           <>
             <br />
@@ -66,6 +66,11 @@ export function HistoryItem({ event, isSealed, subject, note }: ItemProperties):
       <When at={event.time} />
     </li>
   );
+}
+
+// Rows are newest first.
+function hintBefore(rows: Row[], index: number): unknown {
+  return rows.find(({ event }, at) => at > index && 'hint' in event.data)?.event.data.hint;
 }
 
 const step = 20;
@@ -87,10 +92,11 @@ export function History({ id, seq }: { id: string; seq: number }): ReactElement 
       <ProofBadge id={id} {...proof} />
       <Trouble problem={events.problem} again={events.again} />
       <ol className={isVerified ? 'history' : 'history unverified'} reversed>
-        {rows.slice(0, shown).map((row) => (
+        {rows.slice(0, shown).map((row, index) => (
           <HistoryItem
             key={row.event.seq}
             {...row}
+            hintBefore={hintBefore(rows, index)}
             note={isVerified && !row.isSealed ? text.historyNotSealed : undefined}
           />
         ))}

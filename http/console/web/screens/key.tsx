@@ -6,7 +6,7 @@ import { Reveal } from '../parts/reveal';
 import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
 import { Status } from '../parts/words';
-import { useReading, useWriting } from '../reading';
+import { useReading, useRefresh, useWriting } from '../reading';
 import { address, pastMoment } from '../routes';
 import { may } from '../session';
 import { announce } from '../store';
@@ -29,6 +29,8 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
   const [open, setOpen] = useState<Open>(null);
   const [made, setMade] = useState<KeyAndToken | null>(null);
   const resuming = useWriting();
+  // An open dialog goes on showing the key that it was opened for.
+  useRefresh(again, open === null && !problem && !pastMoment());
 
   const isAdmin = key?.workspace === systemWorkspace;
   const back = isAdmin ? address('admins') : address('keys', '', { workspace: key?.workspace });
@@ -85,7 +87,8 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
               />
               {!pastMoment() && (
                 <UsageChart
-                  id={key.id}
+                  of={`keys/${key.id}`}
+                  secrets={key.secrets}
                   onWhy={may('events:read') ? () => setOpen('why') : undefined}
                 />
               )}

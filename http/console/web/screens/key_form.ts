@@ -17,6 +17,8 @@ export interface KeyForm {
   reason: string;
 }
 
+export const resourcePattern = '[A-Za-z0-9._\\-]+/.+';
+
 export function emptyForm(workspace: Workspace): KeyForm {
   return {
     name: '',

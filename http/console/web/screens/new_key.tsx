@@ -3,7 +3,7 @@
 import { useState, type FormEvent, type ReactElement } from 'react';
 import { CopyButton } from '../parts/copy';
 import { curl } from '../parts/curl';
-import { Segments, TextField } from '../parts/fields';
+import { expecting, Segments, TextField } from '../parts/fields';
 import { Icon } from '../parts/icons';
 import { Reveal } from '../parts/reveal';
 import { Title } from '../parts/title';
@@ -12,7 +12,7 @@ import { useWriting } from '../reading';
 import { address, go } from '../routes';
 import * as text from '../text';
 import type { KeyAndToken, Workspace } from '../types';
-import { bodyOf, emptyForm, type KeyForm } from './key_form';
+import { bodyOf, emptyForm, resourcePattern, type KeyForm } from './key_form';
 import { ScopeChoice } from './scope_choice';
 import { Summary } from './key_summary';
 
@@ -107,7 +107,7 @@ export function NewKey({ workspace }: { workspace: Workspace }): ReactElement {
                 label={text.newKeyRate}
                 placeholder={text.newKeyRateDefault}
                 inputMode="numeric"
-                pattern="[0-9]+"
+                {...expecting('[0-9]+', text.wholeNumber)}
               />
               <TextField
                 {...field}
@@ -115,7 +115,7 @@ export function NewKey({ workspace }: { workspace: Workspace }): ReactElement {
                 label={text.newKeyQuota}
                 placeholder={text.newKeyNoLimit}
                 inputMode="numeric"
-                pattern="[0-9]+"
+                {...expecting('[0-9]+', text.wholeNumber)}
               />
               <TextField
                 {...field}
@@ -131,7 +131,7 @@ export function NewKey({ workspace }: { workspace: Workspace }): ReactElement {
                 label={text.newKeyResource}
                 placeholder="campaign/81"
                 help={text.newKeyResourceHelp}
-                pattern="[A-Za-z0-9._\-]+/.+"
+                {...expecting(resourcePattern, text.newKeyResourceWrong)}
               />
             </div>
           </details>

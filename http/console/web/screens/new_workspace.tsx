@@ -1,7 +1,7 @@
 // A new workspace. All the rest is set afterwards, on its own page.
 
 import { useState, type FormEvent, type ReactElement } from 'react';
-import { TextField } from '../parts/fields';
+import { expecting, TextField } from '../parts/fields';
 import { SelectField } from '../parts/select';
 import { Trouble } from '../parts/trouble';
 import { useReading, useWriting } from '../reading';
@@ -65,7 +65,7 @@ export function NewWorkspace(): ReactElement {
         name="slug"
         label={text.workspacesSlug}
         help={text.workspacesSlugHelp}
-        pattern="[a-z0-9][a-z0-9\-]*"
+        {...expecting('[a-z0-9][a-z0-9\\-]*', text.workspacesSlugWrong)}
         required
       />
       <TextField
@@ -73,7 +73,7 @@ export function NewWorkspace(): ReactElement {
         name="prefix"
         label={text.workspacesPrefix}
         help={text.workspacesPrefixHelp}
-        pattern="[A-Za-z0-9]+"
+        {...expecting('[A-Za-z0-9]+', text.workspacesPrefixWrong)}
         required
       />
       <Trouble problem={problem} change again={() => void create()} />

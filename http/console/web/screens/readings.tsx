@@ -59,8 +59,8 @@ export function Readings({ query }: { query: URLSearchParams }): ReactElement {
             items={found.items}
             keyOf={(event) => event.seq}
             columns={[
-              [text.auditReader, 'c2', (event) => <Who actor={event.actor} />],
-              [text.auditWhat, 'c2', (event) => <What event={event} />],
+              [text.auditReader, 'c2 wide', (event) => <Who actor={event.actor} />],
+              [text.auditWhat, 'c2 wide', (event) => <What event={event} />],
               [text.auditFilter, 'wraps', (event) => <code>{filterOf(event)}</code>],
               [text.screens.events, 'named', (event) => number(Number(event.data.events))],
               [text.auditLast, 'c3 fit', (event) => <When at={textIn(event, 'last')} />],

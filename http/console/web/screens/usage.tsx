@@ -1,25 +1,32 @@
-// How a key was used: a bar for each hour or day, and the same as a table.
+// How a key or a whole workspace was used: a bar for each hour or day, and the same as a table.
 
 import { useState, type ReactElement } from 'react';
 import { query } from '../api';
 import { allowedOf, barsOf, Chart, periods, type Bar, type Period } from '../parts/chart';
 import { Segments } from '../parts/fields';
+import { Opener } from '../parts/icons';
 import { Trouble } from '../parts/trouble';
-import { useReading } from '../reading';
+import { useReading, useRefresh } from '../reading';
 import * as text from '../text';
 import { clock, date, list, number } from '../text/formats';
-import type { Usage } from '../types';
+import type { Secret, Usage } from '../types';
+import { UsageGroups } from './usage_groups';
 
 interface Properties {
-  id: string;
+  // The path of the key or the workspace.
+  of: string;
+  // Of a key.
+  secrets?: Secret[];
   // Explains why checks are refused.
   onWhy?: () => void;
 }
 
-export function UsageChart({ id, onWhy }: Properties): ReactElement {
+export function UsageChart({ of, secrets, onWhy }: Properties): ReactElement {
   const [period, setPeriod] = useState<Period>('day');
   const { since, bucket } = periods[period];
-  const usage = useReading<Usage>(`keys/${id}/usage${query({ since, bucket })}`);
+  const usage = useReading<Usage>(`${of}/usage${query({ since, bucket })}`);
+  // The sums of a large workspace take seconds.
+  useRefresh(usage.again, secrets !== undefined && !usage.busy && !usage.problem);
   const { body } = usage;
   const bars = body ? barsOf(body, period) : [];
   const refused = body ? body.total - allowedOf(body) : 0;
@@ -70,12 +77,27 @@ export function UsageChart({ id, onWhy }: Properties): ReactElement {
           </p>
           <Chart bars={bars} label={label} said={text.keyChecks} now={text.timeNow} />
           <details>
-            <summary className="quiet flush">{text.keyTable}</summary>
+            <Opener>{text.keyTable}</Opener>
             <Table bars={bars.filter((bar) => bar.allowed + bar.refused > 0)} />
           </details>
+          {secrets && <UsageGroups key={period} {...{ of, since, secrets }} />}
         </>
       )}
+      {body?.detailsFrom && (
+        <p className="muted small">{text.keyDetailsFrom(date(body.detailsFrom))}</p>
+      )}
     </section>
+  );
+}
+
+// Read only on request: the server adds up the numbers of every key.
+export function WorkspaceUsage({ slug }: { slug: string }): ReactElement {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <details onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <Opener>{text.workspacesUsage}</Opener>
+      {isOpen && <UsageChart of={`workspaces/${slug}`} />}
+    </details>
   );
 }
 

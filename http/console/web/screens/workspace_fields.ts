@@ -1,6 +1,7 @@
 // The fields of a workspace as people edit them, and the merge patch that they become.
 
 import type { Environment, Scope, Workspace } from '../types';
+import { words } from './key_form';
 
 export interface EnvironmentFields {
   name: string;
@@ -19,6 +20,7 @@ export interface WorkspaceFields {
   locale: 'en' | 'es';
   shape: 'standard' | 'own';
   body: string;
+  origins: string;
 }
 
 const firstBody = { status: '{status}', message: '{message}' };
@@ -37,6 +39,7 @@ export function formOf(of: Workspace): WorkspaceFields {
     locale: of.locale,
     shape: of.errors ? 'own' : 'standard',
     body: JSON.stringify(of.errors?.body ?? firstBody, null, 2),
+    origins: of.portal?.origins?.join(', ') ?? '',
   };
 }
 
@@ -82,6 +85,7 @@ export function patchOf(
   if (JSON.stringify(form.environments) !== JSON.stringify(old.environments)) {
     patch.environments = environmentsOf(form, item);
   }
+  if (form.origins !== old.origins) patch.portal = { origins: words(form.origins) };
   const isOwn = form.shape === 'own';
   if (form.shape !== old.shape || (isOwn && form.body !== old.body)) {
     patch.errors = isOwn && isJson(form.body) ? { body: JSON.parse(form.body) } : null;

@@ -3,12 +3,9 @@
 import { useState, type FormEvent, type ReactElement } from 'react';
 import { Segments, TextField } from '../parts/fields';
 import { Trouble } from '../parts/trouble';
-import { When } from '../parts/words';
 import { useWriting } from '../reading';
-import { address } from '../routes';
 import { announce } from '../store';
 import * as text from '../text';
-import { fill } from '../text/formats';
 import type { Workspace } from '../types';
 import { Environments } from './environments';
 import { formOf, isJson, patchOf, type WorkspaceFields } from './workspace_fields';
@@ -43,20 +40,6 @@ export function WorkspaceForm({ item, mayChange, onSaved }: Properties): ReactEl
     <form onSubmit={submit} aria-busy={busy}>
       <fieldset className="sections" disabled={!mayChange}>
         <legend className="unseen">{item.name}</legend>
-        <header>
-          <div className="head">
-            <h2>{item.name}</h2>
-            <a className="button end" href={address('keys', '', { workspace: item.slug })}>
-              {text.workspacesKeys}
-            </a>
-          </div>
-          <p className="muted">
-            {fill(text.workspacesBegins, {
-              prefix: <code>{item.prefix}_</code>,
-              time: <When at={item.changedAt} inline />,
-            })}
-          </p>
-        </header>
         <TextField {...field} name="name" label={text.keysName} required />
         <Environments item={item} {...field} />
         <section className="stack">
@@ -134,6 +117,15 @@ export function WorkspaceForm({ item, mayChange, onSaved }: Properties): ReactEl
             { value: 'serve', label: text.workspacesStaleServe },
           ]}
           onChange={(onStale) => change({ onStale })}
+        />
+        <TextField
+          {...field}
+          name="origins"
+          pointer="/portal"
+          label={text.workspacesOrigins}
+          placeholder="https://app.example.com"
+          maxLength={3000}
+          optional
         />
       </fieldset>
       <Trouble problem={problem} change again={() => void save()} load={onSaved} />

@@ -5,13 +5,17 @@ import { asProblem, type Problem } from '../api';
 import { Icon } from '../parts/icons';
 import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
+import { When } from '../parts/words';
 import { address } from '../routes';
 import { may } from '../session';
 import { useShared } from '../store';
 import * as text from '../text';
+import { fill } from '../text/formats';
+import type { Workspace } from '../types';
 import { chosen, readWorkspaces, workspaces } from '../workspaces';
 import type { ScreenProperties } from './index';
 import { NewWorkspace } from './new_workspace';
+import { WorkspaceUsage } from './usage';
 import { WorkspaceForm } from './workspace_form';
 
 export function Workspaces({ id }: ScreenProperties): ReactElement {
@@ -55,12 +59,15 @@ export function Workspaces({ id }: ScreenProperties): ReactElement {
           )}
           {id === 'new' && <NewWorkspace />}
           {open && (
-            <WorkspaceForm
-              key={`${open.slug} ${open.revision}`}
-              item={open}
-              mayChange={mayChange}
-              onSaved={load}
-            />
+            <div className="stack">
+              <Summary key={open.slug} item={open} />
+              <WorkspaceForm
+                key={`${open.slug} ${open.revision}`}
+                item={open}
+                mayChange={mayChange}
+                onSaved={load}
+              />
+            </div>
           )}
           {!open && id !== 'new' && (
             <section className="empty">
@@ -71,5 +78,25 @@ export function Workspaces({ id }: ScreenProperties): ReactElement {
         </div>
       )}
     </main>
+  );
+}
+
+function Summary({ item }: { item: Workspace }): ReactElement {
+  return (
+    <header>
+      <div className="head">
+        <h2>{item.name}</h2>
+        <a className="button end" href={address('keys', '', { workspace: item.slug })}>
+          {text.workspacesKeys}
+        </a>
+      </div>
+      <p className="muted">
+        {fill(text.workspacesBegins, {
+          prefix: <code>{item.prefix}_</code>,
+          time: <When at={item.changedAt} inline />,
+        })}
+      </p>
+      {may('keys:read') && <WorkspaceUsage slug={item.slug} />}
+    </header>
   );
 }

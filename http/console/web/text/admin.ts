@@ -30,6 +30,22 @@ export const workspacesSlugHelp = say(
   'Appears in URLs and commands, and can’t be changed later.',
   'Aparece en direcciones y comandos. No se puede cambiar después.',
 );
+export const workspacesSlugWrong = say(
+  'Use lowercase letters, digits and hyphens, such as my-product.',
+  'Usar minúsculas, dígitos y guiones, como mi-producto.',
+);
+export const workspacesPrefixWrong = say(
+  'Use only letters and digits, such as acme.',
+  'Usar solo letras y dígitos, como acme.',
+);
+export const workspacesOrigins = say(
+  'Sites that may embed the customer portal',
+  'Sitios que pueden incrustar el portal de clientes',
+);
+export const workspacesUsage = say(
+  'Show the usage of all its keys',
+  'Mostrar el uso de todas sus claves',
+);
 export const workspacesPrefix = say('Prefix of its keys', 'Prefijo de sus claves');
 export const workspacesPrefixHelp = say(
   'Letters and digits, such as acme: keys then begin with acme_live_',

@@ -167,6 +167,11 @@ export const statusEnds = say(
 export const countKeys = plural('key', 'keys', 'clave', 'claves');
 export const countUses = plural('check', 'checks', 'consulta', 'consultas');
 export const system = say('the server', 'el servidor');
+export const customerInPortal = say('a customer in the portal', 'un cliente en el portal');
+export const wholeNumber = say(
+  'Enter a whole number without separators, such as 1000.',
+  'Escribir un número entero sin separadores, como 1000.',
+);
 export const momentPast = say('Past', 'Pasado');
 export const momentChoose = say('Show keys as they were on', 'Mostrar las claves como estaban el');
 export const momentGo = say('Go to this moment', 'Ir a este momento');

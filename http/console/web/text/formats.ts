@@ -5,9 +5,15 @@ import { Fragment, createElement, type ReactNode } from 'react';
 export type Language = 'en' | 'es';
 
 export let language: Language = 'en';
+// The reader's own way of writing dates and numbers, if it belongs to the language of the texts.
+let locale = 'en';
+// Making a formatter takes a hundred times as long as using it, and a list has hundreds of times.
+const formatters = new Map<string, unknown>();
 
 export function speak(next: Language): void {
   language = next;
+  locale = navigator.languages.find((one) => one.startsWith(next)) ?? next;
+  formatters.clear();
   document.documentElement.lang = next;
 }
 
@@ -44,23 +50,15 @@ export function fill(template: string, parts: Record<string, ReactNode>): ReactN
 
 // Where it doesn't stand within a sentence.
 export function capital(words: string): string {
-  return words.charAt(0).toLocaleUpperCase(language) + words.slice(1);
+  return words.charAt(0).toUpperCase() + words.slice(1);
 }
-
-// The reader's own way of writing dates and numbers, if it belongs to the language of the texts.
-function locale(): string {
-  return navigator.languages.find((one) => one.startsWith(language)) ?? language;
-}
-
-// Making a formatter takes a hundred times as long as using it, and a list has hundreds of times.
-const formatters = new Map<string, unknown>();
 
 function formatter<Options, Made>(
   Kind: new (locale: string, options: Options) => Made,
   options: Options,
 ): Made {
-  const key = `${Kind.name} ${locale()} ${JSON.stringify(options)}`;
-  if (!formatters.has(key)) formatters.set(key, new Kind(locale(), options));
+  const key = `${Kind.name} ${JSON.stringify(options)}`;
+  if (!formatters.has(key)) formatters.set(key, new Kind(locale, options));
   return formatters.get(key) as Made;
 }
 
@@ -69,11 +67,11 @@ function written(time: string | number, options: Intl.DateTimeFormatOptions): st
 }
 
 export function number(value: number): string {
-  return value.toLocaleString(locale());
+  return formatter(Intl.NumberFormat, {}).format(value);
 }
 
 export function list(items: string[]): string {
-  return new Intl.ListFormat(locale()).format(items);
+  return new Intl.ListFormat(locale).format(items);
 }
 
 export function date(time: string | number): string {

@@ -30,6 +30,17 @@ export const keyRefused = say(
 export const keyAllAllowed = say('none refused', 'ninguna rechazada');
 export const keyNotUsed = say('Not used in this period', 'Sin uso en este período');
 export const keyTable = say('Show as a table', 'Mostrar como tabla');
+export const keyGroups = say('Show by secret and scope', 'Mostrar por secreto y permiso');
+export const keyGroupScope = say('Scope asked for', 'Permiso pedido');
+export const keyGroupNoScope = say('None', 'Ninguno');
+export const keyGroupsSince = say(
+  (time: string) => `Counted since ${time}.`,
+  (time: string) => `Contado desde el ${time}.`,
+);
+export const keyDetailsFrom = say(
+  (day: string) => `The retention rule has removed hourly numbers from before ${day}.`,
+  (day: string) => `La regla de conservación eliminó las cifras por hora anteriores al ${day}.`,
+);
 export const keyTime = say('Time', 'Hora');
 export const keyAllowed = say('Allowed', 'Aceptadas');
 export const keyRefusedHead = say('Refused', 'Rechazadas');

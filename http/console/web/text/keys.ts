@@ -126,6 +126,10 @@ export const newKeyAddressesHelp = say(
 );
 export const newKeyResource = say('Only for one resource', 'Solo para un recurso');
 export const newKeyResourceHelp = say('As kind/ID', 'Como tipo/ID');
+export const newKeyResourceWrong = say(
+  'Enter a kind and an ID with a slash between them, such as campaign/81.',
+  'Escribir un tipo y un ID separados por una barra, como campaign/81.',
+);
 export const newKeyWill = say('This key will', 'Esta clave');
 export const newKeyUse = say(
   (scopes: string) => `have the scopes ${scopes}`,
