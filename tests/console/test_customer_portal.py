@@ -106,7 +106,10 @@ class Products(PortalCase):
         expect(page.get_by_label("Paste here")).to_have_value(token)
 
         expect(portal.get_by_role("button", name="Renew Lead import")).to_have_count(0)
+        # The list doesn't know of this check yet.
+        self.anonymous.post("/v1/verify", {"token": token, "durable": True})
         portal.get_by_role("button", name="Revoke Lead import").click()
+        expect(portal.get_by_role("dialog")).to_contain_text("just now")
         expect(portal.get_by_text("This can’t be undone.")).to_be_visible()
         portal.get_by_role("button", name="Revoke key").click()
         expect(portal.get_by_text("“Lead import” is revoked.")).to_be_visible()

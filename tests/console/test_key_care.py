@@ -70,6 +70,30 @@ class Care(BrowserCase):
         self.assert_accessible(page)
         self.assert_quiet()
 
+    def test_mistakes_are_named(self):
+        key, token = self.key(name="Mistyped")
+        page = self.signed_in()
+        page.get_by_label("Search keys").fill(token + "x")
+        expect(page.get_by_text("The secret was not sent")).to_be_visible()
+        expect(page.get_by_role("button", name="owner")).to_have_count(0)
+
+        page.get_by_role("link", name="Audit").click()
+        page.locator("#scope").fill("lead:wirte")
+        page.get_by_role("button", name="Show", exact=True).click()
+        expect(page.get_by_text("No workspace lists the scope lead:wirte.")).to_be_visible()
+
+        page.goto(f"{self.url}#/keys/{key['id']}")
+        page.get_by_role("button", name="Details").click()
+        page.get_by_role("dialog").get_by_role("textbox").fill("nonsense")
+        page.keyboard.press("Enter")
+        expect(page.get_by_text("Correct or clear it under Details.")).to_be_visible()
+        expect(page.locator(".proof.failed")).to_have_count(0)
+
+        admin = {"name": "reader", "environment": "admin", "scopes": ["keys:read"]}
+        reader = self.root.post("/v1/workspaces/system/keys", admin).json["token"]
+        page = self.signed_in(token=reader)
+        expect(page.get_by_text("also needs the scope workspaces:read")).to_be_visible()
+
     def test_the_history_tells_a_customer_from_an_operator(self):
         session = {"owner": "customer-9", "person": "ana@example.com"}
         token = self.root.post("/v1/workspaces/hostreach/portal-sessions", session).json["token"]

@@ -123,14 +123,15 @@ class Keys(BrowserCase):
         page = self.signed_in(f"#/keys/{key['id']}")
         expect(page.get_by_text("1 refused: missing scope")).to_be_visible()
         page.get_by_role("button", name="Why?").click()
-        expect(page.get_by_text("Such a check passes now.")).to_be_visible()
-        page.get_by_label("Scopes asked for").fill("leads:write")
-        page.get_by_role("button", name="Check", exact=True).click()
+        expect(page.get_by_label("Scopes asked for")).to_have_value("leads:write")
         expect(page.get_by_text("Such a check is refused now: missing scope.")).to_be_visible()
         rule = page.get_by_role("row", name="Missing scope")
         expect(rule).to_contain_text("Yes")
         expect(rule).to_contain_text("ticket 81")
         self.assert_accessible(page)
+        page.get_by_label("Scopes asked for").fill("leads:read")
+        page.get_by_role("button", name="Check", exact=True).click()
+        expect(page.get_by_text("Such a check passes now.")).to_be_visible()
         self.assert_quiet()
 
     def test_revoking_a_busy_key_asks_for_its_name(self):

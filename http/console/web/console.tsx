@@ -13,10 +13,11 @@ import { Brand } from './parts/icons';
 import { Idle } from './parts/idle';
 import { PastStrip } from './parts/moment';
 import { Notice } from './parts/notice';
+import { Title } from './parts/title';
 import { address, pastMoment, replace, route, useRoute } from './routes';
 import { openScreens } from './screens';
 import { SignIn, SignInAgain } from './screens/sign_in';
-import { ended, findSession, session, wasSignedIn } from './session';
+import { ended, findSession, may, session, wasSignedIn } from './session';
 import { useShared } from './store';
 import * as text from './text';
 import { askForWorkspaces } from './workspaces';
@@ -54,6 +55,14 @@ function Screen(): ReactElement | null {
     document.querySelector<HTMLElement>('h1')?.focus();
   }, [arrived, place]);
   if (!shown) return null;
+  if (['keys', 'audit'].includes(screen) && !may('workspaces:read')) {
+    return (
+      <main>
+        <Title>{text.screens[shown.name]}</Title>
+        <p className="banner warn note">{text.problemLacksScope('workspaces:read')}</p>
+      </main>
+    );
+  }
   return (
     <Boundary
       key={`${place} ${pastMoment()}`}

@@ -68,8 +68,13 @@ export interface Usage extends UsageCounts {
   detailsFrom?: string | null;
 }
 
+export interface UsageGroup extends UsageCounts {
+  secretVersion?: number;
+  scope?: string | null;
+}
+
 export interface GroupedUsage extends Usage {
-  groups: (UsageCounts & { secretVersion?: number; scope?: string | null })[];
+  groups: UsageGroup[];
   groupsSince: string;
 }
 

@@ -16,12 +16,18 @@ function faultOf(error: ProofError): string {
   return where + text.historyFault[error.fault];
 }
 
+// A verifier key that somebody has entered wrongly says nothing about the history.
+function isMistyped(verdict: Verdict): boolean {
+  return verdict.state === 'failed' && verdict.error.fault === 'verifierKey' && !!trustedKey();
+}
+
 function Summary({ verdict }: { verdict: Verdict }): ReactElement {
   const [title, rest, help] = ((): [string, string, string] => {
     switch (verdict.state) {
       case 'checking':
         return [text.historyChecking, '', text.historyCheckingHelp];
       case 'failed':
+        if (isMistyped(verdict)) return [text.historyUnavailable, '', faultOf(verdict.error)];
         return [text.historyFailed, '', `${faultOf(verdict.error)} ${text.historyFailedHelp}`];
       case 'unavailable': {
         const { why } = verdict;
@@ -141,7 +147,7 @@ export function ProofBadge({
   const isKnown = verdict.state === 'verified' || verdict.state === 'failed';
   const look = {
     verified: 'proof',
-    failed: 'proof failed',
+    failed: isMistyped(verdict) ? 'banner warn' : 'proof failed',
     checking: 'banner',
     unavailable: 'banner',
   };

@@ -3,7 +3,7 @@
 import type { ReactElement } from 'react';
 import { Dialog } from '../parts/dialog';
 import { When } from '../parts/when';
-import { useWriting } from '../reading';
+import { useReading, useWriting } from '../reading';
 import type { Key, KeyAndToken } from '../types';
 import { fill, nameOf, text } from './text';
 import { Trouble } from './trouble';
@@ -13,9 +13,16 @@ interface Properties {
   onClose: () => void;
 }
 
-function LastUse({ of }: { of: Key }): ReactElement {
-  if (!of.lastUsedAt) return <>{text.dialogs.neverUsed}</>;
-  return <>{fill(text.dialogs.used, { time: <When at={of.lastUsedAt} inline /> })}</>;
+// Read again, since the list may be older than the key's first use. `then` follows if it was used.
+function LastUse({ of, then }: { of: Key; then?: string }): ReactElement | null {
+  const { body } = useReading<Key>(`keys/${of.id}`);
+  const at = (body ?? of).lastUsedAt;
+  if (!at) return body && <>{text.dialogs.neverUsed}</>;
+  return (
+    <>
+      {fill(text.dialogs.used, { time: <When at={at} inline /> })} {then}
+    </>
+  );
 }
 
 interface ActionProperties {
@@ -82,7 +89,7 @@ export function RevokeDialog({ item, onClose, onRevoked }: RevokeProperties): Re
       onSubmit={() => void send()}
     >
       <p>
-        <LastUse of={item} /> {item.lastUsedAt && text.dialogs.refused} {text.dialogs.final}
+        <LastUse of={item} then={text.dialogs.refused} /> {text.dialogs.final}
       </p>
       <Trouble problem={problem} change again={() => void send()} />
       {busy && <p className="waiting delayed">{text.dialogs.waiting}</p>}

@@ -174,6 +174,7 @@ function WhoCould({ query }: { query: URLSearchParams }): ReactElement {
   const day = query.get('day');
 
   if (!workspace) return <Trouble problem={workspaces.problem} again={workspaces.again} />;
+  const isListed = all.some(({ scopes }) => scopes.some(({ name }) => name === asked.scope));
   return (
     <>
       <form className="question" onSubmit={asker('')}>
@@ -229,6 +230,9 @@ function WhoCould({ query }: { query: URLSearchParams }): ReactElement {
         </Field>
         <button className="primary">{text.auditShow}</button>
       </form>
+      {asked.scope && workspace.scopes.length > 0 && !isListed && (
+        <p className="banner warn note">{text.auditUnknownScope(asked.scope)}</p>
+      )}
       {asked.scope && isDay(day) ? (
         <Answer
           day={day}

@@ -1,9 +1,10 @@
 // Why checks of a key are refused: the rules in the order in which a check asks them, and the event
 // behind each.
 
-import { useState, type ReactElement } from 'react';
+import { useEffect, useState, type ReactElement } from 'react';
 import { query } from '../api';
 import { Who } from '../parts/change';
+import { allowedOf } from '../parts/chart';
 import { Dialog } from '../parts/dialog';
 import { TextField } from '../parts/fields';
 import { Icon } from '../parts/icons';
@@ -14,7 +15,7 @@ import { When } from '../parts/words';
 import { useReading } from '../reading';
 import * as text from '../text';
 import { capital, fill } from '../text/formats';
-import type { Key, LedgerEvent } from '../types';
+import type { GroupedUsage, Key, LedgerEvent, UsageGroup } from '../types';
 import { words as wordsIn } from './key_form';
 
 type Cause = Pick<LedgerEvent, 'seq' | 'type' | 'time' | 'actor' | 'reason'>;
@@ -31,11 +32,35 @@ interface Explanation {
   rules: Rule[];
 }
 
-export function Why({ item, onClose }: { item: Key; onClose: () => void }): ReactElement {
+// Of the key's checks by secret or by scope, the group in which most were refused.
+function useMostRefused(path: string, by: string): UsageGroup | undefined {
+  const groups = useReading<GroupedUsage>(`${path}&by=${by}`).body?.groups ?? [];
+  const refused = (group: UsageGroup): number => group.total - allowedOf(group);
+  return groups.filter(refused).sort((left, right) => refused(right) - refused(left))[0];
+}
+
+interface Properties {
+  item: Key;
+  // The start of the period whose refused checks it begins with.
+  since: string;
+  onClose: () => void;
+}
+
+export function Why({ item, since, onClose }: Properties): ReactElement {
   const secrets = [...item.secrets].reverse();
   const [form, setForm] = useState({ secret: String(secrets[0]?.version), scopes: '', ip: '' });
   const [asked, setAsked] = useState(form);
   const change = (part: Partial<typeof form>): void => setForm({ ...form, ...part });
+  const usage = `keys/${item.id}/usage?since=${since}`;
+  const refusedSecret = useMostRefused(usage, 'secret')?.secretVersion;
+  const refusedScopes = useMostRefused(usage, 'scope')?.scope;
+  useEffect(() => {
+    if (refusedSecret === undefined || refusedScopes === undefined) return;
+    const refused = { secret: String(refusedSecret), scopes: refusedScopes ?? '', ip: '' };
+    // Unless somebody has begun to type.
+    setForm((old) => (old.scopes || old.ip ? old : refused));
+    setAsked((old) => (old.scopes || old.ip ? old : refused));
+  }, [refusedSecret, refusedScopes]);
   const { secret, ip } = asked;
   const scopes = wordsIn(asked.scopes).join();
   const path = `keys/${item.id}/explanation${query({ secret, scopes, ip: ip.trim() })}`;
@@ -45,8 +70,8 @@ export function Why({ item, onClose }: { item: Key; onClose: () => void }): Reac
   return (
     <Dialog title={text.whyTitle} onClose={onClose} onSubmit={() => setAsked(form)} wide>
       <div className="fields asking">
-        <TextField {...field} name="scopes" label={text.whyScopes} placeholder={item.scopes[0]} />
-        <TextField {...field} name="ip" label={text.whyAddress} placeholder="203.0.113.7" />
+        <TextField {...field} name="scopes" label={text.whyScopes} />
+        <TextField {...field} name="ip" label={text.whyAddress} />
         {secrets.length > 1 && (
           <SelectField
             label={text.whySecret}

@@ -15,6 +15,9 @@ interface Found {
   tokenStatus?: KeyStatus;
 }
 
+// Such as a token with a typing error, which is still nearly the secret.
+const looksIssued = /\w_\w+_\w{32}/;
+
 async function digestOf(token: string): Promise<string> {
   const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(token));
   const hex = [...new Uint8Array(digest)].map((byte) => byte.toString(16).padStart(2, '0'));
@@ -64,6 +67,11 @@ export function FoundToken({ token, asOwner }: Properties): ReactElement | null 
               key: <a href={address('keys', key.id)}>{key.name ?? text.keysErased}</a>,
             })}
           </h2>
+          {key.owner && (
+            <p>
+              {text.keysOwner}: {key.owner}
+            </p>
+          )}
           <Status of={key} />
         </>
       ) : (
@@ -73,7 +81,7 @@ export function FoundToken({ token, asOwner }: Properties): ReactElement | null 
         <Icon name="seal" />
         {text.keysTokenPrivate}
       </p>
-      {!key && token.length <= 200 && (
+      {!key && token.length <= 200 && !looksIssued.test(token) && (
         <button type="button" onClick={() => asOwner(token)}>
           {text.keysAsOwner}
         </button>

@@ -21,13 +21,14 @@ import { KeyFacts } from './key_facts';
 import { RetireDialog, Secrets } from './secrets';
 import { UsageChart } from './usage';
 
-type Open = 'rotate' | 'retire' | 'suspend' | 'revoke' | 'edit' | 'why' | null;
+type Open = 'rotate' | 'retire' | 'suspend' | 'revoke' | 'edit' | null;
 
 export function KeyScreen({ id }: { id: string }): ReactElement {
   const { body: key, problem, again } = useReading<Key>(`keys/${encodeURIComponent(id)}`);
   const workspace = useReading<Workspace>(key && `workspaces/${key.workspace}`).body;
   const [open, setOpen] = useState<Open>(null);
   const [made, setMade] = useState<KeyAndToken | null>(null);
+  const [whySince, setWhySince] = useState('');
   const resuming = useWriting();
   // An open dialog goes on showing the key that it was opened for.
   useRefresh(again, open === null && !problem && !pastMoment());
@@ -89,7 +90,7 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
                 <UsageChart
                   of={`keys/${key.id}`}
                   secrets={key.secrets}
-                  onWhy={may('events:read') ? () => setOpen('why') : undefined}
+                  onWhy={may('events:read') ? setWhySince : undefined}
                 />
               )}
               {may('events:read') && <History id={key.id} seq={key.seq} />}
@@ -111,7 +112,7 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
             />
           )}
           {open === 'retire' && <RetireDialog item={key} onClose={close} />}
-          {open === 'why' && <Why item={key} onClose={() => setOpen(null)} />}
+          {whySince && <Why item={key} since={whySince} onClose={() => setWhySince('')} />}
           {open === 'suspend' && <SuspendDialog item={key} onClose={close} />}
           {open === 'revoke' && (
             <RevokeDialog item={key} onClose={close} onSuspend={() => setOpen('suspend')} />

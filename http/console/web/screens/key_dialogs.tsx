@@ -56,7 +56,7 @@ export function RotateDialog({ item, onClose, onRotated }: RotateProperties): Re
       >
         <p className="muted small beneath">
           {grace === '0s' ? text.dialogsEndsNow : fill(text.dialogsEndsAt, { time: end })}{' '}
-          <LastUse at={item.lastUsedAt} />
+          <LastUse at={item.secrets.at(-1)?.lastUsedAt ?? null} />
         </p>
       </Segments>
       <Reason form={form} change={(part) => setForm({ ...form, ...part })} />

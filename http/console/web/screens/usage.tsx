@@ -18,7 +18,7 @@ interface Properties {
   // Of a key.
   secrets?: Secret[];
   // Explains why checks are refused.
-  onWhy?: () => void;
+  onWhy?: (since: string) => void;
 }
 
 export function UsageChart({ of, secrets, onWhy }: Properties): ReactElement {
@@ -68,7 +68,7 @@ export function UsageChart({ of, secrets, onWhy }: Properties): ReactElement {
               <>
                 <span className="error">{text.keyRefused(refused)}</span>: {list(why)}{' '}
                 {onWhy && (
-                  <button type="button" className="link" onClick={onWhy}>
+                  <button type="button" className="link" onClick={() => onWhy(since)}>
                     {text.whyAsk}
                   </button>
                 )}

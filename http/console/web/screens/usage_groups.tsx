@@ -11,9 +11,7 @@ import { Hint } from '../parts/words';
 import { useReading } from '../reading';
 import * as text from '../text';
 import { exact, number } from '../text/formats';
-import type { GroupedUsage, Secret } from '../types';
-
-type Group = GroupedUsage['groups'][number];
+import type { GroupedUsage, Secret, UsageGroup } from '../types';
 
 interface Properties {
   // The path of the key.
@@ -25,11 +23,11 @@ interface Properties {
 export function UsageGroups({ of, since, secrets }: Properties): ReactElement {
   const [isOpen, setOpen] = useState(false);
   const path = (by: string): string => `${of}/usage${query({ since, by })}`;
-  const secretOf = ({ secretVersion }: Group): ReactNode => {
+  const secretOf = ({ secretVersion }: UsageGroup): ReactNode => {
     const hint = secrets.find(({ version }) => version === secretVersion)?.hint;
     return hint ? <Hint hint={hint} /> : `#${secretVersion}`;
   };
-  const scopeOf = ({ scope }: Group): ReactNode =>
+  const scopeOf = ({ scope }: UsageGroup): ReactNode =>
     scope ? <code>{scope}</code> : text.keyGroupNoScope;
   return (
     <details onToggle={(event) => setOpen(event.currentTarget.open)}>
@@ -43,7 +41,7 @@ export function UsageGroups({ of, since, secrets }: Properties): ReactElement {
 interface GroupsProperties {
   path: string;
   head: string;
-  nameOf: (group: Group) => ReactNode;
+  nameOf: (group: UsageGroup) => ReactNode;
 }
 
 function Groups({ path, head, nameOf }: GroupsProperties): ReactElement {

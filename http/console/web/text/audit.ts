@@ -14,6 +14,10 @@ export const auditTabs = say(
     read: 'Quién leyó el historial',
   },
 );
+export const auditUnknownScope = say(
+  (scope: string) => `No workspace lists the scope ${scope}. Is it spelled correctly?`,
+  (scope: string) => `Ningún espacio tiene el permiso ${scope}. ¿Está bien escrito?`,
+);
 export const auditWhoCouldUse = say('Who could use', 'Quién podía usar');
 export const auditOn = say('on', 'en');
 export const auditAnyResource = say('any resource', 'cualquier recurso');

@@ -172,6 +172,10 @@ export const wholeNumber = say(
   'Enter a whole number without separators, such as 1000.',
   'Escribir un número entero sin separadores, como 1000.',
 );
+export const problemLacksScope = say(
+  (scope: string) => `For this page, your admin key also needs the scope ${scope}.`,
+  (scope: string) => `Para esta página, la clave también necesita el permiso ${scope}.`,
+);
 export const momentPast = say('Past', 'Pasado');
 export const momentChoose = say('Show keys as they were on', 'Mostrar las claves como estaban el');
 export const momentGo = say('Go to this moment', 'Ir a este momento');

@@ -95,7 +95,7 @@ export const keyNotEverywhere = say(
 );
 export const keyOutcomes = say<Record<string, string>>(
   {
-    revoked: 'revoked',
+    revoked: 'revoked or replaced',
     suspended: 'suspended',
     pending: 'not valid yet',
     expired: 'expired',
@@ -108,7 +108,7 @@ export const keyOutcomes = say<Record<string, string>>(
     quota_exceeded: 'quota used up',
   },
   {
-    revoked: 'revocada',
+    revoked: 'revocada o sustituida',
     suspended: 'suspendida',
     pending: 'aún no válida',
     expired: 'caducada',

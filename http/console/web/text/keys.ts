@@ -82,7 +82,7 @@ export const keysTokenUnknown = say(
   'Ninguna clave visible tiene este secreto.',
 );
 export const keysTokenPrivate = say(
-  'The secret was not sent: the browser looked up its fingerprint.',
+  'The secret was not sent: the browser looked up its digest.',
   'El secreto no se envió: el navegador buscó solo su huella.',
 );
 export const keysAsOwner = say(
@@ -154,7 +154,7 @@ export const newKeySubmit = say('Create key', 'Crear clave');
 export const newKeyCurl = say('Copy as curl', 'Copiar como curl');
 export const revealTitle = say('Store this key now', 'Guardar esta clave ahora');
 export const revealHelp = say(
-  'It is shown only this once. keyledger keeps just its fingerprint.',
+  'It is shown only this once. keyledger keeps just its digest.',
   'Se muestra solo esta vez. keyledger conserva únicamente su huella.',
 );
 export const revealLabel = say('The new key', 'La nueva clave');

@@ -190,7 +190,7 @@ export const historyFault = say(
     seal: 'The sealed state of the keys does not match the ledger.',
     incomplete: 'Events are missing.',
     lease: 'A quota reservation belongs to another key.',
-    verifierKey: 'The verifier key is not valid.',
+    verifierKey: 'The verifier key is not valid. Correct or clear it under Details.',
   },
   {
     format: 'La prueba que envió el servidor está dañada.',
@@ -204,7 +204,7 @@ export const historyFault = say(
     seal: 'El estado sellado de las claves no coincide con el registro.',
     incomplete: 'Faltan eventos.',
     lease: 'Una reserva de cuota pertenece a otra clave.',
-    verifierKey: 'La clave de verificación no es válida.',
+    verifierKey: 'La clave de verificación no es válida. Corregirla o borrarla en Detalles.',
   },
 );
 export const historyAtEvent = say(
