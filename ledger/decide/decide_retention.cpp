@@ -1,10 +1,13 @@
 #include "ledger/decide/decide_retention.hpp"
 
 #include <cassert>
+#include <cstddef>
 #include <utility>
 
 namespace keyledger::inline ledger {
 namespace {
+
+constexpr std::size_t stated_run_bytes = 32;
 
 bool is_kept_long_enough(Duration kept) {
     return kept == Duration{} || kept >= details_kept_min;
@@ -32,6 +35,13 @@ std::vector<StatedRun> newest_runs(const LedgerView& state) {
 
 }  // namespace
 
+// As event.capnp has them, with their pointers.
+std::size_t stated_bytes(const StatedUse& row) {
+    constexpr std::size_t row_bytes = 104, lease_bytes = 56, secret_bytes = 24, day_bytes = 24;
+    return row_bytes + row.leases.size() * lease_bytes + row.secrets.size() * secret_bytes +
+           row.days.size() * day_bytes;
+}
+
 Result<void> require_whole_ledger(const Circumstances& given) {
     const auto& authority = given.submission.authority;
     if (authority && authority->bound_workspace) return Rejection{Refusal::beyond_authority};
@@ -55,11 +65,22 @@ Result<Decision> summarize_usage(const Circumstances& given, const SummarizeUsag
     UsageSummarized part = command.part;
     const bool is_next = part.first == 0 || (now.open_summary && part.first == now.next_part);
     if (now.rule.uses == Duration{} || !is_next) return Decision{};
+    assert(command.places.size() == part.rows.size());
+    if (part.first == 0) part.runs = newest_runs(given.state);
+    std::size_t bytes = part.runs.size() * stated_run_bytes, fitting = 0;
     for (StatedUse& row : part.rows) {
         row.use = given.state.use(row.key);
         row.leases = given.state.quota_leases(row.key);
+        bytes += stated_bytes(row);
+        if (bytes > summary_part_bytes_max) break;
+        ++fitting;
     }
-    if (part.first == 0) part.runs = newest_runs(given.state);
+    // Only with leases or starts of many hundred nodes. Without a summary nothing is removed.
+    if (fitting == 0 && bytes > summary_part_bytes_max) return Decision{};
+    if (fitting < part.rows.size()) {
+        part.next = command.places[fitting];
+        part.rows.resize(fitting);
+    }
     return on_whole_ledger(std::move(part));
 }
 
@@ -69,6 +90,7 @@ Result<Decision> remove_details(const Circumstances& given, const RemoveDetails&
     const bool goes_on = removed.until > now.removal(removed.details).until;
     if (command.is_done && goes_on) return on_whole_ledger(removed);
     if (now.kept(removed.details) == Duration{} || !goes_on) return Decision{};
+    if (now.rule.needs_archive && removed.until > now.archived_until) return Decision{};
     if (removed.before > given.now - now.kept(removed.details)) return Decision{};
     return on_whole_ledger(removed);
 }

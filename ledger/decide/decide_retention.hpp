@@ -3,7 +3,13 @@
 
 #include "ledger/decide/circumstances.hpp"
 
+#include <cstddef>
+
 namespace keyledger::inline ledger {
+
+// For the rows and runs of a part of a summary, which has to fit in a leaf.
+inline constexpr std::size_t summary_part_bytes_max = std::size_t{56} * 1024;
+std::size_t stated_bytes(const StatedUse& row);
 
 // Refused to who is bound to a workspace, and as long as some node can't read such events.
 Result<void> require_whole_ledger(const Circumstances& given);

@@ -173,6 +173,8 @@ struct SetRetention {
 // `decide` fills in what the tables have: the numbers and leases of each key, and the runs.
 struct SummarizeUsage {
     UsageSummarized part;
+    // Of each row's key, as UsageSummarized::next counts: the part ends early if it gets too long.
+    std::vector<std::uint64_t> places;
 };
 struct RemoveDetails {
     DetailsRemoved removed;

@@ -125,6 +125,7 @@ std::string SnapshotWriter::base_chunk() const {
     append_leases(chunk, base_.quota_leases);
     append_retention(chunk, base_.retention);
     append_number(chunk, static_cast<std::uint64_t>(base_.missing));
+    append_number(chunk, base_.summary_mismatches);
     append_number(chunk, base_.keys);
     return chunk;
 }

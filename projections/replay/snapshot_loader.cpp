@@ -111,6 +111,7 @@ bool load_base_chunk(RecordReader& reader, Tables& tables) {
     load_leases(reader, base.quota_leases);
     load_retention(reader, base.retention);
     base.missing = MissingDetails{static_cast<std::uint8_t>(reader.number(2))};
+    base.summary_mismatches = reader.number();
     base.keys = reader.number(base.next_seq);  // each was created by an event
     if (reader.failed()) return false;
     tables.load_base(base);

@@ -190,6 +190,7 @@ public:
         std::map<KeyId, QuotaLeases> quota_leases;
         RetentionState retention;
         MissingDetails missing = MissingDetails::none;
+        std::uint64_t summary_mismatches = 0;
         std::uint64_t keys = 0;  // how many will be loaded at least
         friend bool operator==(const Base&, const Base&) = default;
     };

@@ -25,6 +25,7 @@ Tables::Base Tables::base() const {
             .quota_leases = quota_leases_,
             .retention = *retention_.load(),
             .missing = missing_,
+            .summary_mismatches = summary_mismatches(),
             .keys = keys_.size()};
 }
 
@@ -39,6 +40,7 @@ void Tables::load_base(const Base& base) {
     quota_leases_ = base.quota_leases;
     retention_.store(std::make_shared<const RetentionState>(base.retention));
     missing_ = base.missing;
+    summary_mismatches_.store(base.summary_mismatches);
     by_id_.reserve(base.keys);
     by_digest_.reserve(base.keys);
     loaded_seqs_.reserve(base.keys);

@@ -63,11 +63,12 @@ void RetentionKeeper::run() {
 
 // True if there may be more to do at once.
 bool RetentionKeeper::step() {
+    const Timestamp ledger_time = tables_.ledger_time();
     const auto state = tables_.retention();
     if (state->revision > 0 && leads_()) {
-        const Timestamp now = std::max(clock_.now(), tables_.ledger_time());
+        const Timestamp now = std::max(clock_.now(), ledger_time);
         if (is_summary_due(*state, now)) return summarize(*state, now);
-        if (remove(*state, now)) return true;
+        if (remove(*state, now, ledger_time)) return true;
     }
     tell_of_erasures(*state);
     const bool erases = eraser_.step();
@@ -79,13 +80,14 @@ bool RetentionKeeper::step() {
 }
 
 bool RetentionKeeper::summarize(const RetentionState& state, Timestamp now) {
-    return submit(SummarizeUsage{parts_.next(state, now)});
+    return submit(parts_.next(state, now));
 }
 
-bool RetentionKeeper::remove(const RetentionState& state, Timestamp now) {
+bool RetentionKeeper::remove(const RetentionState& state, Timestamp now, Timestamp ledger_time) {
     const History history(log_, tables_.use_tail());
     const std::uint64_t newest = tables_.applied();
-    const EventTimes events{.first_from =
+    const EventTimes events{.newest = ledger_time,
+                            .first_from =
                                 [&](Timestamp time) {
                                     const auto last_before =
                                         history.seq_at(time - Duration(1), newest);

@@ -47,7 +47,7 @@ private:
     bool is_stopping() const;
     bool step();
     bool summarize(const RetentionState& state, Timestamp now);
-    bool remove(const RetentionState& state, Timestamp now);
+    bool remove(const RetentionState& state, Timestamp now, Timestamp ledger_time);
     // Whether it made an event.
     bool submit(Command command);
     void write(std::function<std::optional<LogFault>()> work);

@@ -39,6 +39,8 @@ std::optional<DetailsRemoved> due_removal(const RetentionState& state, Details d
     const Duration kept = state.kept(details);
     if (kept == Duration{} || now < state.set_at + second_thoughts) return {};
     if (state.jumped_at != Timestamp{} && now < state.jumped_at + pause_after_jump) return {};
+    // No event has recorded this jump yet.
+    if (now - events.newest >= time_jump_min) return {};
     Timestamp before = midnight_of(now - kept);
     if (details == Details::uses) {
         // Only what a summary under this rule has stated, with the uses that came in late.
@@ -51,8 +53,9 @@ std::optional<DetailsRemoved> due_removal(const RetentionState& state, Details d
     if (before <= last.before) return {};
     std::uint64_t until = events.first_from(before);
     if (state.rule.needs_archive && until > state.archived_until) {
-        until = state.archived_until;
-        before = std::min(before, midnight_of(events.time_of(until)));
+        // Whole days only: a day's numbers come from its details or from summaries, never both.
+        before = std::min(before, midnight_of(events.time_of(state.archived_until)));
+        until = std::min(state.archived_until, events.first_from(before));
     }
     until = whole_bundles(until);
     if (until <= last.until || before <= last.before) return {};

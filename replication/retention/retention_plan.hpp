@@ -24,12 +24,13 @@ bool is_summary_due(const RetentionState& state, Timestamp now);
 // Whether a summary that began at `begun` tells of all checks before `before`.
 bool states_until(Timestamp before, Timestamp begun);
 
-// What may be removed now. `first_from` finds the first event from that time on, `time_of` when the
-// event was.
 struct EventTimes {
-    std::function<std::uint64_t(Timestamp time)> first_from;
+    // Of the newest event. Read before the state, which then knows of each jump up to it.
+    Timestamp newest{};
+    std::function<std::uint64_t(Timestamp time)> first_from;  // the first event from then on
     std::function<Timestamp(std::uint64_t seq)> time_of;
 };
+// What may be removed now.
 std::optional<DetailsRemoved> due_removal(const RetentionState& state, Details details,
                                           Timestamp now, const EventTimes& events);
 

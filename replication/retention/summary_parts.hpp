@@ -1,15 +1,13 @@
 #pragma once
 // Finds out what the next part of a summary has to say.
 
+#include "ledger/rules/command.hpp"
 #include "projections/history/history.hpp"
 #include "projections/tables/tables.hpp"
 
-#include <cstddef>
 #include <cstdint>
 
 namespace keyledger::inline replication {
-
-inline constexpr std::size_t summary_part_bytes_max = 56 * 1024;
 
 // On a thread of its own, beside the ledger's. All outlive it.
 class SummaryParts {
@@ -18,7 +16,7 @@ public:
         : log_(log), tables_(tables), history_(log, tables.use_tail()) {}
 
     // The part that comes next, without the numbers that `decide` fills in: of days that are over.
-    UsageSummarized next(const RetentionState& state, Timestamp now) const;
+    SummarizeUsage next(const RetentionState& state, Timestamp now) const;
 
 private:
     std::uint64_t unstated_from(const RetentionState& state) const;
@@ -27,8 +25,8 @@ private:
         UseTail::Blocks blocks;
         std::uint64_t begin = 0;
     };
-    UsageSummarized part(std::uint64_t first, std::uint64_t since, Timestamp until,
-                         const NewestUses& newest) const;
+    SummarizeUsage part(std::uint64_t first, std::uint64_t since, Timestamp until,
+                        const NewestUses& newest) const;
     bool has_changed(const KeyEntry& entry, std::uint64_t since) const;
 
     const EventLog& log_;

@@ -98,10 +98,11 @@ private:
     void keep_rule() {
         const SummaryParts parts(*log, tables);
         while (is_summary_due(*tables.retention(), clock.now()))
-            commit({asked(SummarizeUsage{parts.next(*tables.retention(), clock.now())})});
+            commit({asked(parts.next(*tables.retention(), clock.now()))});
         clock.advance(second_thoughts);
         const History history(*log, tables.use_tail());
-        const EventTimes events{.first_from =
+        const EventTimes events{.newest = tables.ledger_time(),
+                                .first_from =
                                     [&](Timestamp time) {
                                         const auto last =
                                             history.seq_at(time - Duration(1), tables.applied());

@@ -29,6 +29,7 @@ RetentionState thirty_days() {
 // An event a minute, the first one at the beginning of the year.
 const Timestamp first_event = at("2026-01-01T00:00:00Z");
 const EventTimes events{
+    .newest = at("2027-03-10T00:00:00Z"),
     .first_from =
         [](Timestamp time) { return static_cast<std::uint64_t>((time - first_event) / 1min); },
     .time_of = [](std::uint64_t seq) { return first_event + seq * 1min; }};
@@ -94,6 +95,11 @@ TEST_CASE("nothing is removed before there was time to notice a mistake") {
     CHECK_FALSE(due_removal(state, Details::uses, now, events));
     state.jumped_at = now - days(7);
     CHECK(due_removal(state, Details::uses, now, events));
+
+    // The same before any event has the new time.
+    EventTimes idle = events;
+    idle.newest = now - days(2);
+    CHECK_FALSE(due_removal(state, Details::uses, now, idle));
 }
 
 TEST_CASE("with an archive, only what it holds is removed") {
@@ -101,7 +107,7 @@ TEST_CASE("with an archive, only what it holds is removed") {
     RetentionState state = thirty_days();
     state.rule.needs_archive = true;
     CHECK_FALSE(due_removal(state, Details::uses, now, events));
-    state.archived_until = 10 * 24 * 60 + 5;
+    state.archived_until = (10 * 24 + 15) * 60;  // in the afternoon: that day stays whole
     const auto removed = due_removal(state, Details::uses, now, events);
     REQUIRE(removed);
     CHECK(removed->until == 10 * 24 * 60 / 256 * 256);

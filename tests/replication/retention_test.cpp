@@ -34,7 +34,7 @@ public:
         const SummaryParts parts(live.log, live.tables);
         do {
             const auto state = live.tables.retention();
-            live.commit({asked(SummarizeUsage{parts.next(*state, live.clock.now())})});
+            live.commit({asked(parts.next(*state, live.clock.now()))});
             if (with_others && live.tables.retention()->open_summary) live.steps(3);
         } while (live.tables.retention()->open_summary);
     }
@@ -183,13 +183,43 @@ TEST_CASE("a summary states uses that have no rows yet") {
     live.clock.advance(days(1));
     const SummaryParts parts(live.log, live.tables);
     const auto stated = [&] {
-        return parts.next(*live.tables.retention(), live.clock.now()).rows.at(0).days;
+        return parts.next(*live.tables.retention(), live.clock.now()).part.rows.at(0).days;
     };
     const std::vector<DayOfUse> before = stated();
     REQUIRE(before.size() == 1);
     CHECK(before[0].count == 1);
     REQUIRE_FALSE(write_use_rows(live.log, live.tables.use_tail()));
     CHECK(stated() == before);
+}
+
+TEST_CASE("a summary of keys that many nodes have leased is cut into parts that fit") {
+    constexpr std::uint32_t keys = 200;
+    constexpr std::uint64_t first_node = 101, nodes = 8;
+    KeptHistory ledger(5);
+    RandomHistory& live = ledger.live;
+    const std::string version = version_with_format("1", ledger_format_newest);
+    for (std::uint64_t node = first_node; node < first_node + nodes; ++node)
+        live.commit({asked(RecordStart{{.node = node, .boot = 1, .version = version}})});
+    for (std::uint32_t number = 1; number <= keys; ++number) {
+        CreateKey key = new_key(number, "w0");
+        key.settings.quota = QuotaLimit{.limit = 100'000, .window = {}, .lease = true};
+        live.commit({asked(key)});
+        for (std::uint64_t node = first_node; node < first_node + nodes; ++node)
+            live.commit({asked(LeaseQuota{key.key, {.node = node, .boot = 1, .number = 1}, 10})});
+    }
+    ledger.set_rule(days(1));
+    const std::uint64_t first = live.log.next_seq();
+    ledger.summarize();
+
+    const History history(live.log, live.tables.use_tail());
+    std::size_t leases = 0;
+    for (std::uint64_t seq = first; seq < live.log.next_seq(); ++seq) {
+        const PastEvent part = *history.event(seq);
+        for (const StatedUse& row : std::get<UsageSummarized>(part.event.body).rows)
+            leases += row.leases.size();
+    }
+    CHECK(live.log.next_seq() - first > 1);
+    CHECK(leases == keys * nodes);
 }
 
 TEST_CASE("a node that has counted otherwise than a summary says deletes nothing") {
@@ -222,6 +252,10 @@ TEST_CASE("a node that has counted otherwise than a summary says deletes nothing
     DetailsRemover remover(other, tables, [](const auto&) { FAIL("nothing is to be written"); });
     CHECK_FALSE(remover.step());
     CHECK(removed_events(other) == 0);
+
+    Tables restarted;
+    restarted.load_base(tables.base());
+    CHECK(restarted.summary_mismatches() == 1);
 }
 
 }  // namespace keyledger

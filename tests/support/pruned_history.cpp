@@ -17,11 +17,11 @@ namespace {
 using namespace std::chrono_literals;
 
 // Without the rows from `count` on: the next part begins with the first of them.
-void shorten(UsageSummarized& part, std::size_t count, const std::vector<KeyId>& keys) {
-    if (count >= part.rows.size()) return;
-    const auto next = std::ranges::find(keys, part.rows[count].key);
-    part.next = static_cast<std::uint64_t>(next - keys.begin()) + 1;
-    part.rows.resize(count);
+void shorten(SummarizeUsage& command, std::size_t count) {
+    if (count >= command.places.size()) return;
+    command.part.next = command.places[count];
+    command.part.rows.resize(count);
+    command.places.resize(count);
 }
 
 }  // namespace
@@ -56,10 +56,10 @@ void PrunedHistory::summarize() {
     const SummaryParts parts(history.log, history.tables);
     bool has_more = true;
     while (has_more) {
-        UsageSummarized part = parts.next(*history.tables.retention(), history.clock.now());
-        shorten(part, draw<std::size_t>(engine_, 1, 50), history.keys);
-        has_more = part.next != 0;
-        history.commit({asked(SummarizeUsage{std::move(part)})});
+        SummarizeUsage command = parts.next(*history.tables.retention(), history.clock.now());
+        shorten(command, draw<std::size_t>(engine_, 1, 50));
+        history.commit({asked(std::move(command))});
+        has_more = history.tables.retention()->open_summary.has_value();
         if (has_more) history.steps(draw<std::size_t>(engine_, 0, 2));
     }
 }
