@@ -36,7 +36,9 @@ public:
     void set_details_from(Timestamp time, std::uint64_t seq) override;
     std::optional<LogFault> replace(const std::vector<ReplacedEvent>& events,
                                     const std::vector<Row>& rows) override;
-    std::optional<LogFault> compact_events(std::uint64_t, std::uint64_t) override { return {}; }
+    std::variant<bool, LogFault> compact_events(std::uint64_t, std::uint64_t) override {
+        return true;
+    }
     std::optional<std::uint64_t> next_personal(std::uint64_t seq) const override;
     std::variant<bool, LogFault> purge(const std::vector<SeqRange>&,
                                        std::span<const Family>) override {

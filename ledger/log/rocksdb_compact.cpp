@@ -41,18 +41,17 @@ std::uint64_t number_of(std::string_view file) {
 
 }  // namespace
 
-std::optional<LogFault> compact_columns(rocksdb::DB& database,
-                                        const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
-                                        ScanRange range) {
+std::variant<bool, LogFault> compact_columns(
+    rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
+    ScanRange range) {
     for (const Column which : {Column::events, Column::personal}) {
         rocksdb::ColumnFamilyHandle* const column = columns[static_cast<std::size_t>(which)];
         rocksdb::Status status = database.Flush(rocksdb::FlushOptions(), column);
         if (status.ok()) status = compact(database, column, {range.from, range.until});
-        // Without room on the disk, the files are written anew some day by RocksDB itself.
-        if (!status.ok() && !status.IsCompactionTooLarge())
-            return fault_of("compact", database.GetName(), status);
+        if (status.IsCompactionTooLarge()) return false;
+        if (!status.ok()) return fault_of("compact", database.GetName(), status);
     }
-    return std::nullopt;
+    return true;
 }
 
 std::variant<bool, LogFault> purge_files(rocksdb::DB& database,

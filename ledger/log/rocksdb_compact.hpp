@@ -4,7 +4,6 @@
 #include "ledger/log/event_log.hpp"
 #include "ledger/log/rocksdb_scan.hpp"
 
-#include <optional>
 #include <span>
 #include <string>
 #include <variant>
@@ -19,10 +18,10 @@ namespace keyledger::inline ledger {
 
 // Writes what is in memory of the events to files in order, and then the files anew that hold
 // events of the range. `columns` are in the order of Column. Beside other writes; waits for the
-// disk.
-std::optional<LogFault> compact_columns(rocksdb::DB& database,
-                                        const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
-                                        ScanRange range);
+// disk. False if that has no room for them.
+std::variant<bool, LogFault> compact_columns(
+    rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
+    ScanRange range);
 
 // Writes all that is in memory to files in order, so that the write-ahead logs of before are not
 // needed any more, and then the files anew that hold values of `events`, or rows of `families`.

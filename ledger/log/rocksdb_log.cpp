@@ -277,7 +277,7 @@ std::optional<LogFault> RocksdbLog::replace(const std::vector<ReplacedEvent>& ev
     return state_->write(writes, unsynced_write(), "replace events in");
 }
 
-std::optional<LogFault> RocksdbLog::compact_events(std::uint64_t from, std::uint64_t until) {
+std::variant<bool, LogFault> RocksdbLog::compact_events(std::uint64_t from, std::uint64_t until) {
     return compact_columns(*state_->database, state_->columns, {.from = from, .until = until});
 }
 

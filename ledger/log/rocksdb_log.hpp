@@ -92,7 +92,7 @@ public:
     void set_details_from(Timestamp time, std::uint64_t seq) override;
     std::optional<LogFault> replace(const std::vector<ReplacedEvent>& events,
                                     const std::vector<Row>& rows) override;
-    std::optional<LogFault> compact_events(std::uint64_t from, std::uint64_t until) override;
+    std::variant<bool, LogFault> compact_events(std::uint64_t from, std::uint64_t until) override;
     std::optional<std::uint64_t> next_personal(std::uint64_t seq) const override;
     std::variant<bool, LogFault> purge(const std::vector<SeqRange>& events,
                                        std::span<const Family> families) override;

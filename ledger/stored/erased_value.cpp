@@ -17,10 +17,4 @@ std::optional<ErasableValue> erasable_value(const LeafLinks& links, std::string_
     return ErasableValue{links.uses[row].key};
 }
 
-bool takes(const ErasedKey& erased, const LeafLinks& links, std::string_view name,
-           std::uint32_t row) {
-    const auto value = erasable_value(links, name, row);
-    return value && value->key == erased.key && takes(erased, links.seq, value->stated);
-}
-
 }  // namespace keyledger::inline ledger

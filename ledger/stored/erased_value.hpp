@@ -22,7 +22,4 @@ struct ErasableValue {
 std::optional<ErasableValue> erasable_value(const LeafLinks& links, std::string_view name,
                                             std::uint32_t row);
 
-bool takes(const ErasedKey& erased, const LeafLinks& links, std::string_view name,
-           std::uint32_t row);
-
 }  // namespace keyledger::inline ledger

@@ -3,12 +3,19 @@
 #include "ledger/base/text.hpp"
 #include "projections/indexes/index_rows.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace keyledger::inline projections {
 namespace {
 
 constexpr std::size_t erasures_at_once = 100;
+
+std::string_view take_line(std::string_view& text) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    return line;
+}
 
 }  // namespace
 
@@ -69,6 +76,17 @@ std::string erasure_list(const History& history) {
         }
         if (some.size() < erasures_at_once) return list;
     }
+}
+
+std::string lines_missing_in(std::string_view list, std::string_view saved) {
+    if (take_line(list) != take_line(saved)) return {};
+    std::set<std::string_view> known;
+    while (!list.empty()) known.insert(take_line(list));
+    std::string missing;
+    while (!saved.empty())
+        if (const auto line = take_line(saved); known.insert(line).second)
+            append_all(missing, line, "\n");
+    return missing;
 }
 
 }  // namespace keyledger::inline projections

@@ -127,7 +127,9 @@ public:
         assert(false && "nothing is replaced in a replay");
         return LogFault{"replace"};
     }
-    std::optional<LogFault> compact_events(std::uint64_t, std::uint64_t) override { return {}; }
+    std::variant<bool, LogFault> compact_events(std::uint64_t, std::uint64_t) override {
+        return true;
+    }
     std::optional<std::uint64_t> next_personal(std::uint64_t seq) const override {
         return log_.next_personal(seq);
     }

@@ -208,7 +208,7 @@ std::optional<LogFault> Replica::finish() {
     }
     const RaftReady ready = *std::exchange(ready_, std::nullopt);
     if (ready.snapshot) {
-        repeats_none_ = false;
+        repeats_until_.reset();
         kept_.assign(1, {ready.snapshot->index, ready.snapshot->term, 0, log_.next_seq()});
         kept_bytes_ = 0;
     }
@@ -306,11 +306,23 @@ std::variant<bool, LogFault> Replica::forget_events(std::uint64_t seq) {
     assert(!ready_);
     const auto last = std::ranges::find_if(
         kept_, [seq](const Kept& kept) { return kept.next_seq.value_or(0) >= seq; });
-    if (!repeats_none_ || last == kept_.end() || last->index > disk_.applied_index()) return false;
-    const std::uint64_t through = last->index;
+    if (!repeats_until_) find_end_of_repeats();
+    if (!repeats_until_ || last == kept_.end()) return false;
+    const std::uint64_t through = std::max(last->index, *repeats_until_);
+    if (through > disk_.applied_index())
+        if (auto fault = sync_applied()) return std::move(*fault);
     while (kept_.front().index < through) drop_oldest();
     if (auto fault = compact(through)) return std::move(*fault);
     return true;
+}
+
+// The next new event would show it, but in an idle cluster none may come. The events that this node
+// has now were committed, so their entries are applied once a majority has confirmed a read.
+void Replica::find_end_of_repeats() {
+    const auto confirmed = [this, events = log_.next_seq()](std::optional<std::uint64_t> index) {
+        if (index && !repeats_until_ && log_.next_seq() == events) repeats_until_ = applied();
+    };
+    confirm(settings_.raft.election_ticks, confirmed);
 }
 
 RaftSnapshot Replica::place() const {

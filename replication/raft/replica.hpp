@@ -172,6 +172,7 @@ private:
     std::size_t bytes_kept_max() const;
     std::optional<LogFault> compact_if_long();
     void drop_oldest();
+    void find_end_of_repeats();
     std::optional<LogFault> compact(std::uint64_t through);
 
     EventLog& log_;
@@ -192,9 +193,9 @@ private:
         std::function<void()> taken;
     };
     std::optional<Handed> handed_;  // until they are in the ledger
-    // Entries to come hold none of the events that are in the ledger: those of a node that was
-    // handed events may repeat them.
-    bool repeats_none_ = false;
+    // Entries up to this index may repeat events that this node was handed. Nothing: it doesn't
+    // know yet where those end.
+    std::optional<std::uint64_t> repeats_until_;
     std::deque<Kept> kept_;         // from the base of the log to what is applied
     std::size_t kept_bytes_ = 0;
 };

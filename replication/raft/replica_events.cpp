@@ -81,7 +81,7 @@ std::optional<LogFault> Replica::append(GrowingBatch& batch, std::uint64_t index
 }
 
 void Replica::show(const GrowingBatch& batch) {
-    repeats_none_ = true;
+    if (!repeats_until_) repeats_until_ = kept_.back().index + 1;  // the entry being applied
     if (&batch != &received_) received_.follow(batch);
     applier_.show(batch.events());
 }
@@ -116,7 +116,7 @@ std::optional<ReplicaStep> Replica::begin_events() {
 }
 
 void Replica::finish_events() {
-    repeats_none_ = false;
+    repeats_until_.reset();
     applier_.show(received_.events());
     kept_.back().next_seq = log_.next_seq();
     std::exchange(handed_, std::nullopt)->taken();

@@ -6,24 +6,36 @@
 #include "ledger/stored/removed_event.hpp"
 
 #include <algorithm>
-#include <array>
 #include <memory>
 #include <string>
-#include <string_view>
 #include <utility>
+#include <variant>
 
 namespace keyledger::inline replication {
 namespace {
 
 constexpr std::uint64_t events_per_write = 1000;
-// A compaction writes whole files anew, so that it is worth its while for many events only.
-constexpr std::uint64_t events_per_compaction = 1'000'000;
+// About an hour of checks: a compaction rewrites whole files, and needs room for their copies.
+constexpr std::uint64_t events_per_compaction = 72'000;
+constexpr std::chrono::minutes compaction_tried_every{1};
 
-constexpr std::array<std::string_view, details_count> progress_rows{"uses.removed",
-                                                                    "reads.removed"};
+std::string removed_row(Details details) {
+    return details == Details::uses ? "uses.removed" : "reads.removed";
+}
 
-std::string_view progress_row(Details details) {
-    return progress_rows[static_cast<std::size_t>(details)];
+std::string compacted_row(Details details) {
+    return details == Details::uses ? "uses.compacted" : "reads.compacted";
+}
+
+std::uint64_t progress_in(const EventLog& log, const std::string& name) {
+    const std::optional<std::string> row = log.row(Family::meta, name);
+    return row && row->size() == u64_bytes ? load_u64(*row) : 0;
+}
+
+std::vector<Row> progress_rows(std::string name, std::uint64_t seq) {
+    Row row{Family::meta, std::move(name), {}};
+    append_u64(row.value, seq);
+    return {std::move(row)};
 }
 
 StreamKind stream_of(Details details) {
@@ -33,17 +45,25 @@ StreamKind stream_of(Details details) {
 }  // namespace
 
 std::uint64_t DetailsRemover::removed_until(const EventLog& log, Details details) {
-    const std::optional<std::string> row = log.row(Family::meta, progress_row(details));
-    return row && row->size() == u64_bytes ? load_u64(*row) : 0;
+    return progress_in(log, removed_row(details));
+}
+
+SeqRange DetailsRemover::uncompacted(const EventLog& log, Details details) {
+    return {progress_in(log, compacted_row(details)), removed_until(log, details)};
 }
 
 bool DetailsRemover::step() {
     if (fault_ || tables_.summary_mismatches() > 0) return false;
     const auto retention = tables_.retention();
     for (const Details details : {Details::uses, Details::reads}) {
-        const std::uint64_t from = removed_until(log_, details);
+        const SeqRange waiting = uncompacted(log_, details);
         const std::uint64_t until = retention->removal(details).until;
-        if (from < until) return remove_some(details, from, until);
+        const bool has_more = waiting.until < until;
+        const std::uint64_t worthwhile = has_more ? events_per_compaction : 1;
+        if (waiting.until - waiting.from >= worthwhile && compact_some(details, waiting))
+            return true;
+        if (fault_) return false;
+        if (has_more) return remove_some(details, waiting.until, until);
     }
     return false;
 }
@@ -68,16 +88,24 @@ bool DetailsRemover::remove_some(Details details, std::uint64_t from, std::uint6
         envelope.stream_revision = links.stream_revision;
         replaced.push_back({seq, {removed_form(envelope, stored_leaf_hash(item->leaf)), {}}});
     }
-    Row progress{Family::meta, std::string(progress_row(details)), {}};
-    append_u64(progress.value, end);
-    const std::vector<Row> rows{std::move(progress)};
+    const std::vector<Row> rows = progress_rows(removed_row(details), end);
     write_([&] { return log_.replace(replaced, rows); });
-    if (!to_compact_) to_compact_ = from;
-    if (end == until || end >= *to_compact_ + events_per_compaction) {
-        fault_ = log_.compact_events(*to_compact_, end);
-        to_compact_.reset();
+    return true;
+}
+
+bool DetailsRemover::compact_some(Details details, SeqRange events) {
+    const auto now = std::chrono::steady_clock::now();
+    if (now < next_compaction_) return false;
+    const std::uint64_t end = std::min(events.until, events.from + events_per_compaction);
+    const auto compacted = log_.compact_events(events.from, end);
+    if (const auto* fault = std::get_if<LogFault>(&compacted)) fault_ = *fault;
+    if (fault_ || !std::get<bool>(compacted)) {
+        next_compaction_ = now + compaction_tried_every;
+        return false;
     }
-    return !fault_;
+    const std::vector<Row> rows = progress_rows(compacted_row(details), end);
+    write_([&] { return log_.put(rows); });
+    return true;
 }
 
 }  // namespace keyledger::inline replication

@@ -1,9 +1,15 @@
 #pragma once
 // Deletes from this node's log the details that the ledger has removed.
+//
+// For each kind of details, two rows of `meta` say how far this node is:
+//
+//   "uses.removed"    seq:u64  the events before it were overwritten
+//   "uses.compacted"  seq:u64  and the old bytes of those before it are in no file
 
 #include "ledger/log/event_log.hpp"
 #include "projections/tables/tables.hpp"
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -27,15 +33,18 @@ public:
 
     // The first event whose details may still be here.
     static std::uint64_t removed_until(const EventLog& log, Details details);
+    // Events that were overwritten, and whose old bytes may still be in files.
+    static SeqRange uncompacted(const EventLog& log, Details details);
 
 private:
     bool remove_some(Details details, std::uint64_t from, std::uint64_t until);
+    bool compact_some(Details details, SeqRange events);
 
     EventLog& log_;
     const Tables& tables_;
     const WriteBeside write_;
     std::optional<LogFault> fault_;
-    std::optional<std::uint64_t> to_compact_;  // the first event whose old bytes are still in files
+    std::chrono::steady_clock::time_point next_compaction_{};  // after the disk had no room
 };
 
 }  // namespace keyledger::inline replication

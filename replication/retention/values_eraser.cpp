@@ -47,10 +47,25 @@ void add_touched(std::vector<SeqRange>& ranges, std::uint64_t seq) {
     *near = {std::min(near->from, seq), std::max(near->until, seq + 1)};
 }
 
+bool is_taken(const std::multimap<KeyId, ErasedKey>& erased, const LeafLinks& links,
+              const PersonalValue& value) {
+    const auto erasable = erasable_value(links, value.name, value.row);
+    if (!erasable) return false;
+    const auto [first, last] = erased.equal_range(erasable->key);
+    return std::any_of(first, last, [&](const auto& of_key) {
+        return takes(of_key.second, links.seq, erasable->stated);
+    });
+}
+
 }  // namespace
 
 ValuesEraser::ValuesEraser(EventLog& log, const Tables& tables, ErasureHelp help)
-    : log_(log), tables_(tables), help_(std::move(help)), history_(log, tables.use_tail()) {}
+    : log_(log),
+      tables_(tables),
+      help_(std::move(help)),
+      history_(log, tables.use_tail()),
+      next_(erased_until(log)),
+      touched_(read_touched(log)) {}
 
 std::uint64_t ValuesEraser::erased_until(const EventLog& log) {
     const std::optional<std::string> row = log.row(Family::meta, erased_row);
@@ -59,9 +74,12 @@ std::uint64_t ValuesEraser::erased_until(const EventLog& log) {
 
 bool ValuesEraser::step() {
     if (fault_) return false;
+    if (!keys_.empty()) return erase_indexed();
+    if (next_ < tables_.retention()->erased_until) return next_erasure();
+    if (!erased_.empty()) return erase_unindexed();
     switch (stage_) {
-        case Stage::values:
-            return until_ == 0 ? begin() : erase_some();
+        case Stage::idle:
+            return begin();
         case Stage::entries:
             if (!help_.forget_entries(until_)) return false;
             stage_ = Stage::snapshots;
@@ -76,39 +94,24 @@ bool ValuesEraser::step() {
     return false;
 }
 
-// All erasures that wait are done at once.
-bool ValuesEraser::begin() {
-    const std::uint64_t done = erased_until(log_), until = tables_.retention()->erased_until;
-    if (done >= until) return false;
-    until_ = until;
-    next_ = done;
-    touched_ = read_touched(log_);
-    return true;
-}
-
 bool ValuesEraser::next_erasure() {
     const std::vector<std::uint64_t> next = erasures_from(log_, next_, 1);
-    if (next.empty() || next.front() >= until_) return false;
-    const std::optional<PastEvent> read = history_.event(next.front());
+    const std::optional<PastEvent> read = next.empty() ? std::nullopt : history_.event(next[0]);
     const auto* erased = read ? std::get_if<ValuesErased>(&read->event.body) : nullptr;
     if (!erased) {
-        fault_ = LogFault{"event seq=" + std::to_string(next.front()) + " can't be read back"};
+        fault_ =
+            LogFault{"the erasure from seq=" + std::to_string(next_) + " on can't be read back"};
         return false;
     }
     keys_ = erased->keys;
+    for (const ErasedKey& key : keys_) erased_.emplace(key.key, key);
     place_ = 0;
     next_ = next.front() + 1;
     return true;
 }
 
 // Looks at events of the key alone, and of these only at those that have any values.
-bool ValuesEraser::erase_some() {
-    if (keys_.empty()) {
-        if (next_erasure()) return true;
-        write_changes();
-        if (!fault_) stage_ = Stage::entries;
-        return !fault_;
-    }
+bool ValuesEraser::erase_indexed() {
     const ErasedKey& erased = keys_.back();
     std::optional<std::uint64_t> valued = log_.next_personal(std::max(place_, erased.from));
     std::vector<std::uint64_t> events;
@@ -116,7 +119,7 @@ bool ValuesEraser::erase_some() {
         events = history_.key_events(erased.key, *valued, events_at_once, KeyEvents::with_uses);
     for (const std::uint64_t seq : events) {
         if (valued && *valued < seq) valued = log_.next_personal(seq);
-        if (seq <= erased.until && valued == seq) erase_values(erased, seq);
+        if (seq <= erased.until && valued == seq) erase_values(seq);
         place_ = seq + 1;
     }
     const bool has_more = !events.empty() && valued && place_ <= erased.until;
@@ -124,11 +127,26 @@ bool ValuesEraser::erase_some() {
         keys_.pop_back();
         place_ = 0;
     }
-    if (changed_.size() >= events_at_once) write_changes();
+    if (keys_.empty() || changed_.size() >= events_at_once) write_changes();
     return !fault_;
 }
 
-void ValuesEraser::erase_values(const ErasedKey& erased, std::uint64_t seq) {
+// The index leaves out uses as soon as a rule has removed them, which may be long before this node
+// deletes them.
+bool ValuesEraser::erase_unindexed() {
+    const std::uint64_t end = removed_uses(log_).until;
+    place_ = std::max(place_, DetailsRemover::removed_until(log_, Details::uses));
+    for (std::size_t looked = 0; looked < events_at_once && place_ < end && !fault_; ++looked) {
+        const std::uint64_t seq = log_.next_personal(place_).value_or(end);
+        if (seq < end) erase_values(seq);
+        place_ = seq + 1;
+    }
+    write_changes();
+    if (place_ >= end) erased_.clear();
+    return !fault_;
+}
+
+void ValuesEraser::erase_values(std::uint64_t seq) {
     const std::optional<StoredEvent> stored = log_.read(seq);
     LeafLinks links;
     if (!stored || !read_links(stored->leaf, links)) {
@@ -140,7 +158,7 @@ void ValuesEraser::erase_values(const ErasedKey& erased, std::uint64_t seq) {
     const std::string personal = known == changed_.end() ? stored->personal : known->second;
     std::string left;
     each_value(personal, [&](const PersonalValue& value) {
-        if (!takes(erased, links, value.name, value.row)) append_value(left, value);
+        if (!is_taken(erased_, links, value)) append_value(left, value);
     });
     if (left != personal) changed_[seq] = std::move(left);
 }
@@ -158,6 +176,14 @@ void ValuesEraser::write_changes() {
     help_.write([&] { return log_.replace(replaced, rows); });
 }
 
+// For all erasures so far at once.
+bool ValuesEraser::begin() {
+    if (erased_until(log_) >= next_) return false;
+    until_ = next_;
+    stage_ = Stage::entries;
+    return true;
+}
+
 bool ValuesEraser::snapshots_are_renewed() {
     if (!renewed_) {
         renewed_ = std::make_shared<std::atomic<bool>>(false);
@@ -172,7 +198,10 @@ bool ValuesEraser::snapshots_are_renewed() {
 bool ValuesEraser::delete_files() {
     const auto now = std::chrono::steady_clock::now();
     if (now < next_purge_) return false;
-    const auto purged = log_.purge(touched_, purged_families);
+    std::vector<SeqRange> ranges = touched_;
+    const SeqRange removed = DetailsRemover::uncompacted(log_, Details::uses);
+    if (removed.from < removed.until) ranges.push_back(removed);
+    const auto purged = log_.purge(ranges, purged_families);
     if (const auto* fault = std::get_if<LogFault>(&purged)) fault_ = *fault;
     next_purge_ = now + purge_tried_every;
     if (fault_ || !std::get<bool>(purged)) return false;
@@ -197,11 +226,11 @@ bool ValuesEraser::are_readers_gone() {
 void ValuesEraser::finish() {
     Row done{Family::meta, std::string(erased_row), {}};
     append_u64(done.value, until_);
-    const std::vector<Row> rows{std::move(done), row_of({})};
+    // Else a newer erasure has touched some of them since.
+    if (until_ == next_) touched_.clear();
+    const std::vector<Row> rows{std::move(done), row_of(touched_)};
     help_.write([&] { return log_.put(rows); });
-    until_ = 0;
-    touched_.clear();
-    stage_ = Stage::values;
+    stage_ = Stage::idle;
 }
 
 }  // namespace keyledger::inline replication

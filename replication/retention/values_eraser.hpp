@@ -48,13 +48,15 @@ public:
     static std::uint64_t erased_until(const EventLog& log);
 
 private:
-    // What is left to do, in this order.
-    enum class Stage : std::uint8_t { values, entries, snapshots, files, readers };
+    // Values are deleted first, whatever an earlier erasure still waits for. Then their copies go,
+    // in this order.
+    enum class Stage : std::uint8_t { idle, entries, snapshots, files, readers };
 
-    bool begin();
-    bool erase_some();
     bool next_erasure();
-    void erase_values(const ErasedKey& erased, std::uint64_t seq);
+    bool erase_indexed();
+    bool erase_unindexed();
+    void erase_values(std::uint64_t seq);
+    bool begin();
     void write_changes();
     bool snapshots_are_renewed();
     bool delete_files();
@@ -66,12 +68,13 @@ private:
     const ErasureHelp help_;
     const History history_;
     std::optional<LogFault> fault_;
-    Stage stage_ = Stage::values;
+    Stage stage_ = Stage::idle;
 
-    std::uint64_t until_ = 0;      // the erasures before this event are under way
-    std::uint64_t next_ = 0;       // the first event that may be another of them
-    std::vector<ErasedKey> keys_;  // of the one at hand, that are left
-    std::uint64_t place_ = 0;      // the first event of the last of them to look at
+    std::uint64_t until_ = 0;  // the stages are about the erasures before this event
+    std::uint64_t next_;       // the first event that may be an erasure which wasn't read yet
+    std::multimap<KeyId, ErasedKey> erased_;  // whose values are being deleted
+    std::vector<ErasedKey> keys_;             // of these, whose events are still to be looked up
+    std::uint64_t place_ = 0;                 // the next event to look at
     std::map<std::uint64_t, std::string> changed_;  // values to be written, by seq
     std::vector<SeqRange> touched_;
     // Shared with who renews the snapshots, and may do so when this is gone. Null: nobody was

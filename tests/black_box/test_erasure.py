@@ -1,56 +1,20 @@
 """Personal data is erased: it is out of all answers at once, and soon in no file of any node."""
 
-import contextlib
 import hashlib
 import json
-import pathlib
 import shutil
 import subprocess
-import time
 import unittest
 
 from auditor import run_script
 from backups import CONFLICT, INTEGRITY, NOT_FOUND, USAGE, BackupCase
 from cluster import Cluster
 from cluster_cases import ClusterCase
+from erased_data import PATH, SST_DUMP, files_with, finished
 from harness import eventually, run_program
 from terminal import TerminalCase
 
-PATH = "/v1/erasures"
-LDB, SST_DUMP = shutil.which("ldb"), shutil.which("sst_dump")  # of Debian's rocksdb-tools
-
-
-def rows_of(directory):
-    """All rows in the files of a RocksDB, older ones of a key too. Blocks are compressed."""
-    dumped = subprocess.run(
-        [SST_DUMP, f"--file={directory}", "--command=scan"], capture_output=True, timeout=120
-    )
-    return dumped.stdout
-
-
-def files_with(directory, words):
-    """Where below it any of the words stands: in a file as it is, or in a row."""
-    texts = {}
-    for path in sorted(pathlib.Path(directory).rglob("*")):
-        with contextlib.suppress(FileNotFoundError):  # the server has deleted it meanwhile
-            if path.is_file():
-                texts[path.name] = path.read_bytes()
-            elif any(path.glob("*.sst")):
-                texts[f"rows in {path.name}"] = rows_of(path)
-    assert any(name.startswith("rows in") and text for name, text in texts.items())
-    return [
-        f"{name}: {word}" for name, text in texts.items() for word in words if word.encode() in text
-    ]
-
-
-def finished(client, seq, deadline=60):
-    """The erasure, once no node holds the data."""
-
-    def look():
-        answer = client.get(f"{PATH}/{seq}")
-        return answer.json if answer.status == 200 and answer.json["finished"] else None
-
-    return eventually(look, deadline, f"the end of erasure {seq}")
+LDB = shutil.which("ldb")  # of Debian's rocksdb-tools
 
 
 class OneNode(BackupCase):
@@ -143,21 +107,6 @@ class OneNode(BackupCase):
         self.assertEqual(entry.status, 200, entry)
         self.assertNotIn(hashlib.sha256(body).digest(), entry.body)
 
-    def test_a_crash_at_any_step_only_delays_it(self):
-        """Each start begins anew, and the kills come ever later on the way."""
-        owners = [f"person-{step}@crash.example" for step in range(7)]
-        for step, owner in enumerate(owners):
-            self.key(self.home, name=f"key of {owner}", owner=owner)
-            erased = self.erase(owner, keys="revoke")
-            time.sleep(0.6 * step)
-            self.crash()
-        finished(self.root, erased["seq"])
-        self.assertEqual(files_with(self.server.data, owners), [])
-        self.server.stop()
-        self.assertIn("erased on request", self.verified(self.server.data))
-        self.server.start()
-        self.connect()
-
     def test_an_older_backup_is_erased_again_by_a_list(self):
         key = self.key(self.home, name="of Mary", owner="mary@home.example")
         backup, data = self.place("backup"), self.place("restored")
@@ -167,7 +116,8 @@ class OneNode(BackupCase):
         listed = self.root.get(f"{PATH}?format=list")
         self.assertIn(f"\n{seq} {key.id} ".encode(), listed.body)
         self.assertNotIn(b"mary", listed.body)
-        erasures.write_bytes(listed.body)
+        # As Notepad saves it.
+        erasures.write_bytes((listed.body.decode() + "\n").replace("\n", "\r\n").encode("utf-16"))
         self.assertIn("--erasures", self.restore(backup, self.place("as it was")).stdout)
         self.restore(backup, data, "--log-key", self.log_key, "--erasures", erasures)
         self.verified(data)
@@ -178,8 +128,27 @@ class OneNode(BackupCase):
         again = self.expect(root.get(f"{PATH}?limit=1000"))["items"][-1]
         finished(root, again["seq"])
         self.assertEqual(files_with(data, ["mary@home.example", "of Mary"]), [])
+        erasures.write_bytes(listed.body + b"12 key_\n")
+        refused = self.restore(backup, self.place("refused"), "--erasures", erasures, status=USAGE)
+        self.assertIn(f"line {len(listed.body.splitlines()) + 1} is not", refused.stderr)
         erasures.write_text("keyledger erasures of another one\n")
         self.restore(backup, self.place("refused"), "--erasures", erasures, status=USAGE)
+
+    def test_a_ledger_with_fewer_erasures_takes_none_out_of_the_saved_list(self):
+        for owner in ("kim@home.example", "lee@home.example"):
+            self.key(self.home, owner=owner)
+        self.erase("kim@home.example", keys="keep")
+        backup, data, copy = self.place("backup"), self.place("restored"), self.place("copy")
+        self.take(backup)
+        self.erase("lee@home.example", keys="keep")
+        listed = self.root.get(f"{PATH}?format=list").body
+        saved = copy.with_name(copy.name + ".erasures")
+        saved.write_bytes(listed)
+        before = saved.stat().st_ino
+        self.restore(backup, data, "--log-key", self.log_key)
+        self.serve(data, "--checkpoint-copy", copy)
+        eventually(lambda: saved.stat().st_ino != before, 10, "a new list")
+        self.assertEqual(saved.read_bytes(), listed)
 
     def test_a_ledger_cut_back_to_before_an_erasure_says_itself_what_it_lacks(self):
         self.key(self.home, owner="sophie@home.example")

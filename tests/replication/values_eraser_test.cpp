@@ -43,17 +43,21 @@ struct ErasedLedger {
                    .receipt_of(asked(
                        RecordUses{flush, {use_from(3, "192.0.2.3"), use_from(2, "192.0.2.2")}}))
                    .seq;
-        const ErasedKey time{.key = key_id(2), .from = created, .until = 0, .lost = 0b11};
-        const EraseValues erase{.owner = "ada",
-                                .workspaces = {"acme"},
-                                .keys = {{.key = key_id(2), .revision = 1, .times = {time}}},
-                                .living = ErasedKeys::kept};
-        erased = running.receipt_of(asked(erase)).seq;
+        erased = erase("ada", key_id(2), created);
+    }
+
+    std::uint64_t erase(std::string owner, const KeyId& key, std::uint64_t from) {
+        const ErasedKey time{.key = key, .from = from, .until = 0, .lost = 0b11};
+        const EraseValues command{.owner = std::move(owner),
+                                  .workspaces = {"acme"},
+                                  .keys = {{.key = key, .revision = 1, .times = {time}}},
+                                  .living = ErasedKeys::kept};
+        return running.receipt_of(asked(command)).seq;
     }
 
     ErasureHelp help() {
         return {.write = [](auto work) { REQUIRE_FALSE(work()); },
-                .forget_entries = [this](std::uint64_t seq) { return seq == erased + 1 && leads; },
+                .forget_entries = [this](std::uint64_t seq) { return seq > erased && leads; },
                 .renew_snapshots = [](const auto& renewed) { renewed(); },
                 .running_backup = [this] { return backup; }};
     }
@@ -88,7 +92,8 @@ TEST_CASE("what an owner's time with a key left behind is deleted, and nobody el
     CHECK(is_lost(std::get<KeyCreated>(created.body).settings.owner));
     const Event other = ledger.event(ledger.other_created);
     CHECK(std::get<KeyCreated>(other.body).settings.owner == Erasable("bob"));
-    for (const UseRow& row : std::get<KeysUsed>(ledger.event(ledger.used).body).rows)
+    const Event used = ledger.event(ledger.used);
+    for (const UseRow& row : std::get<KeysUsed>(used.body).rows)
         CHECK(is_lost(row.address) == (row.key == key_id(2)));
 }
 
@@ -118,6 +123,38 @@ TEST_CASE("an erasure is not finished while old entries may come, or a backup ha
     CHECK(run() == 0);
     ledger.backup = "another";
     CHECK(run() == ledger.erased + 1);
+}
+
+TEST_CASE("an erasure that has to wait doesn't keep the values of the next one readable") {
+    ErasedLedger ledger;
+    ledger.backup = "of some hours";
+    ValuesEraser eraser(ledger.log, ledger.running.tables, ledger.help());
+    while (eraser.step()) {
+    }
+    const std::uint64_t second = ledger.erase("bob", key_id(3), ledger.other_created);
+    while (eraser.step()) {
+    }
+    const Event other = ledger.event(ledger.other_created);
+    CHECK(is_lost(std::get<KeyCreated>(other.body).settings.owner));
+    CHECK(ValuesEraser::erased_until(ledger.log) == 0);
+
+    ledger.backup.clear();
+    while (eraser.step()) {
+    }
+    CHECK(ValuesEraser::erased_until(ledger.log) == second + 1);
+}
+
+TEST_CASE("addresses are erased from checks that a rule has removed, and this node still has") {
+    ErasedLedger ledger;
+    const DetailsRemoved removed{.details = Details::uses, .until = ledger.erased, .before = noon};
+    ledger.running.receipt_of(asked(RemoveDetails{.removed = removed, .is_done = true}));
+    ValuesEraser eraser(ledger.log, ledger.running.tables, ledger.help());
+    while (eraser.step()) {
+    }
+    CHECK(ValuesEraser::erased_until(ledger.log) == ledger.erased + 1);
+    const Event used = ledger.event(ledger.used);
+    for (const UseRow& row : std::get<KeysUsed>(used.body).rows)
+        CHECK(is_lost(row.address) == (row.key == key_id(2)));
 }
 
 }  // namespace

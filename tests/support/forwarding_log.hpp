@@ -48,7 +48,7 @@ public:
                                     const std::vector<Row>& rows) override {
         return log_.replace(events, rows);
     }
-    std::optional<LogFault> compact_events(std::uint64_t from, std::uint64_t until) override {
+    std::variant<bool, LogFault> compact_events(std::uint64_t from, std::uint64_t until) override {
         return log_.compact_events(from, until);
     }
     std::optional<std::uint64_t> next_personal(std::uint64_t seq) const override {

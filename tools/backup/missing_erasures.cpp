@@ -24,8 +24,6 @@
 namespace keyledger::inline tools {
 namespace {
 
-constexpr std::size_t list_bytes_max = std::size_t{256} * 1024 * 1024;
-
 using TimesOfKeys = std::map<KeyId, std::vector<ErasedKey>>;
 
 // Off the front of the text, up to the separator or the end.
@@ -36,6 +34,15 @@ std::string_view take_until(std::string_view& text, char separator) {
     return taken;
 }
 
+// Without line ends of any kind, blanks around it, and empty lines before it.
+std::string_view take_listed_line(std::string_view& list) {
+    constexpr std::string_view blanks = " \t\r\n";
+    list.remove_prefix(std::min(list.find_first_not_of(blanks), list.size()));
+    const std::string_view line = list.substr(0, list.find_first_of("\r\n"));
+    list.remove_prefix(line.size());
+    return line.substr(0, line.find_last_not_of(blanks) + 1);
+}
+
 std::optional<std::uint64_t> take_listed_number(std::string_view& line) {
     const std::string_view digits = take_until(line, ' ');
     std::uint64_t number = 0;
@@ -44,19 +51,20 @@ std::optional<std::uint64_t> take_listed_number(std::string_view& line) {
     return number;
 }
 
-// Adds what the list says of events before `end`, by erasures from then on. False if it is none.
-bool add_list(std::string_view list, std::uint64_t end, TimesOfKeys& times) {
-    take_until(list, '\n');
-    while (!list.empty()) {
-        std::string_view line = take_until(list, '\n');
+// Adds what the lines say of events before `end`, by erasures from then on. Returns the first line
+// that makes no sense, if there is one.
+std::optional<std::string_view> add_lines(std::string_view list, std::uint64_t end,
+                                          TimesOfKeys& times) {
+    for (auto whole = take_listed_line(list); !whole.empty(); whole = take_listed_line(list)) {
+        std::string_view line = whole;
         const auto seq = take_listed_number(line);
         const auto key = parse_key_id(take_until(line, ' '));
         const auto from = take_listed_number(line), until = take_listed_number(line);
-        if (!seq || !key || !from || !until || !line.empty()) return false;
+        if (!seq || !key || !from || !until || !line.empty()) return whole;
         if (*seq >= end && *from < end)
             times[*key].push_back({.key = *key, .from = *from, .until = std::min(*until, end)});
     }
-    return true;
+    return {};
 }
 
 // Keys that are newer than the ledger's last event are left out.
@@ -88,11 +96,18 @@ std::optional<Failure> erase_in(RocksdbLog& log, std::uint64_t events, const std
         return Failure{*problem, ExitCode::integrity};
     const std::string head = head_of(log, tables);
     TimesOfKeys times;
-    for (const std::string& list : lists) {
-        if (!list.starts_with(head + '\n'))
-            return Failure{file + " is not a list of this ledger's erasures", ExitCode::usage};
-        if (!add_list(list, events, times))
-            return Failure{file + " is damaged: it is no list of erasures", ExitCode::usage};
+    for (std::string_view list : lists) {
+        if (take_listed_line(list) != head)
+            return Failure{
+                file + " is not a list of this ledger's erasures: its first line must be \"" +
+                    head + '"',
+                ExitCode::usage};
+        if (const auto wrong = add_lines(list, events, times)) {
+            const auto line = 1 + std::count(list.data(), wrong->data(), '\n');
+            return Failure{file + " is damaged: line " + std::to_string(line) +
+                               " is not \"SEQ KEY FROM UNTIL\"",
+                           ExitCode::usage};
+        }
     }
     std::vector<OwnedKey> keys = keys_to_erase(log, tables, times);
     if (keys.empty()) return {};
@@ -108,7 +123,7 @@ std::optional<Failure> erase_again(const std::string& directory, std::uint64_t e
                                    const std::string& file, const EventLog* original) {
     std::vector<std::string> lists;
     if (!file.empty()) {
-        FileText read = read_file(file, list_bytes_max);
+        FileText read = read_file(file, erasure_list_bytes_max);
         if (!read.problem.empty())
             return Failure{file + " can't be read: " + read.problem, ExitCode::error};
         lists.push_back(std::move(read.text));

@@ -57,6 +57,8 @@ public:
     void forget_rotated_key();
     // The same: keeps what was erased beside the copy of the checkpoint, for `restore`.
     void keep_erasure_list();
+    // The same: logs new differences between the summaries and this node's own counts.
+    void report_summary_mismatches();
     // All that are in use, here and between nodes. Any thread.
     std::vector<CertificateInUse> certificates() const;
     // /readyz says from now on that no more is to be sent here.
@@ -116,6 +118,7 @@ private:
     std::thread ledger_thread_;
     bool asks_for_root_key_ = false;  // the ledger thread's own
     std::uint64_t erasures_kept_ = 0;  // before this event, in the list
+    std::uint64_t mismatches_reported_ = 0;
 };
 
 // Nothing that depends on the disk can be promised any more: the next start repairs by replay.

@@ -6,11 +6,13 @@
 #include "projections/history/past_erasures.hpp"
 #include "tools/server/running_node.hpp"
 #include "tools/server/served_directory.hpp"
+#include "tools/settings/read_file.hpp"
 
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 namespace keyledger::inline tools {
 
@@ -41,14 +43,26 @@ std::optional<Timestamp> RunningNode::oldest_details() const {
     return first ? std::optional(first->event.envelope.time) : std::nullopt;
 }
 
-// One that can't be written is tried again with the next erasure or start.
+// One that can't be written is tried again with the next erasure or start. Nothing is ever taken
+// out: after a restore, the file may be all that is left of the later erasures.
 void RunningNode::keep_erasure_list() {
     const std::uint64_t until = tables_.retention()->erased_until;
     if (settings_.checkpoint_copy.empty() || until == erasures_kept_) return;
     erasures_kept_ = until;
     const std::string file = settings_.checkpoint_copy + ".erasures";
-    if (const auto fault = replace_file(file, erasure_list(history_)))
+    const std::string list = erasure_list(history_);
+    const std::string saved = read_file(file, erasure_list_bytes_max).text;
+    if (const auto fault = replace_file(file, list + lines_missing_in(list, saved)))
         logger_.error("erasures_not_saved what=\"{}\"", fault->what);
+}
+
+void RunningNode::report_summary_mismatches() {
+    const std::uint64_t mismatches = tables_.summary_mismatches();
+    if (std::exchange(mismatches_reported_, mismatches) == mismatches) return;
+    logger_.error(
+        "summary_mismatch keys={} what=\"this node has counted other checks than a summary "
+        "states, and removes no details; keep its data directory and report a bug\"",
+        mismatches);
 }
 
 NodeReport RunningNode::report() const {

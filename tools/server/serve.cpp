@@ -88,6 +88,7 @@ void wait_for_stop(const sigset_t& signals, RunningNode& running, spdlog::logger
         running.make_wanted_root_key();
         running.forget_rotated_key();
         running.keep_erasure_list();
+        running.report_summary_mismatches();
         if (signal < 0) continue;
         if (signal != SIGHUP) {
             logger.info("stopping signal={}", signal == SIGTERM ? "SIGTERM" : "SIGINT");
