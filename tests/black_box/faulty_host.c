@@ -1,24 +1,28 @@
 // What a host does to a server when its disk or its clock is bad. Loaded before the C library.
 //
-// TEST_HOST_FILE names a file of three numbers (int64, as the
+// TEST_HOST_FILE names a file of four numbers (int64, as the
 // machine has them) that faulty_host.py writes while the server runs:
 //   how many milliseconds each sync takes longer; the errno with which it fails, or 0;
-//   how many milliseconds the wall clock is ahead.
+//   how many milliseconds the wall clock is ahead;
+//   before which of its next changes to files the server is killed, or 0.
 
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
+#include <signal.h>
+#include <stdatomic.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
 
 struct Host {
-    volatile int64_t sync_milliseconds, sync_error, clock_milliseconds;
+    volatile int64_t sync_milliseconds, sync_error, clock_milliseconds, last_change;
 };
 
 static struct Host none;
@@ -38,6 +42,32 @@ static struct timespec moved(struct timespec time, int64_t milliseconds) {
     time.tv_sec += milliseconds / 1000 + (all < 0 ? -1 : all / 1000000000);
     time.tv_nsec = (all + 1000000000) % 1000000000;
     return time;
+}
+
+static void before_change(void) {
+    static atomic_long changes;
+    if (host->last_change > 0 && ++changes >= host->last_change) kill(getpid(), SIGKILL);
+}
+
+ssize_t write(int file, const void* bytes, size_t size) {
+    static ssize_t (*real)(int, const void*, size_t);
+    if (!real) real = dlsym(RTLD_NEXT, "write");
+    struct stat found;
+    if (host->last_change > 0 && file > 2 && fstat(file, &found) == 0 && S_ISREG(found.st_mode))
+        before_change();
+    return real(file, bytes, size);
+}
+
+int rename(const char* from, const char* to) {
+    int (*real)(const char*, const char*) = dlsym(RTLD_NEXT, "rename");
+    before_change();
+    return real(from, to);
+}
+
+int unlink(const char* path) {
+    int (*real)(const char*) = dlsym(RTLD_NEXT, "unlink");
+    before_change();
+    return real(path);
 }
 
 // What is written is in the kernel by then; whether it is on the disk, nobody knows.

@@ -35,12 +35,12 @@ class Host:
         self.path = pathlib.Path(directory) / "host"
         self.environment = {"LD_PRELOAD": str(library()), "TEST_HOST_FILE": str(self.path)}
         self.clock_ahead = 0
-        self.path.write_bytes(bytes(24))
+        self.path.write_bytes(bytes(32))
         self.heal()
 
     def heal(self):
         """The disk is good again. The clock stays where it is."""
-        self.sync_longer, self.sync_error = 0, 0
+        self.sync_longer, self.sync_error, self.last_change = 0, 0, 0
         self._write()
 
     def slow_disk(self, seconds):
@@ -52,6 +52,11 @@ class Host:
         self.sync_error = errno.EIO
         self._write()
 
+    def kill_before_change(self, number):
+        """kill -9 before the server writes, renames or deletes a file for that time from now."""
+        self.last_change = number
+        self._write()
+
     def step_clock(self, seconds):
         self.clock_ahead += seconds
         self._write()
@@ -59,4 +64,4 @@ class Host:
     def _write(self):
         numbers = (int(self.sync_longer * 1000), self.sync_error, int(self.clock_ahead * 1000))
         with open(self.path, "r+b") as file:  # in place: the server has it mapped
-            file.write(struct.pack("=qqq", *numbers))
+            file.write(struct.pack("=qqqq", *numbers, self.last_change))
