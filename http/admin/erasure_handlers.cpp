@@ -11,11 +11,14 @@
 #include "projections/history/owner_times.hpp"
 #include "projections/history/past_erasures.hpp"
 
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <chrono>
 #include <span>
 #include <string>
 #include <string_view>
@@ -33,6 +36,7 @@ namespace {
 constexpr std::size_t keys_looked_at_per_turn = 256;
 // Keys that change while they are looked at are looked at again.
 constexpr int looks_max = 8;
+constexpr std::chrono::milliseconds look_delay{100};
 
 // What may name a person, and stays: http/openapi.yaml describes each.
 constexpr std::array<std::string_view, 11> not_erased{"administrator_addresses",
@@ -240,7 +244,12 @@ asio::awaitable<void> erase_owner(AdminDoor& door, Exchange& exchange) {
         const auto outcome =
             co_await door.try_submit(exchange, *caller, std::move(command), std::move(remarks));
         const auto* refused = std::get_if<Rejection>(&outcome);
-        if (refused && refused->refusal == Refusal::stale_revision && looks < looks_max) continue;
+        if (refused && refused->refusal == Refusal::stale_revision && looks < looks_max) {
+            // Perhaps the owner was erased a moment ago, and this node's events still name them.
+            asio::steady_timer pause(co_await asio::this_coro::executor, looks * look_delay);
+            co_await pause.async_wait(asio::use_awaitable);
+            continue;
+        }
         if (refused) answer_problem(exchange, *refused);
         const auto* receipt = std::get_if<Receipt>(&outcome);
         if (receipt && receipt->events > 0)

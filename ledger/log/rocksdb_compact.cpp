@@ -44,14 +44,15 @@ std::uint64_t number_of(std::string_view file) {
 std::variant<bool, LogFault> compact_columns(
     rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
     ScanRange range) {
+    // All columns: a write-ahead log stays as long as any of them needs it, for weeks at a low
+    // load.
+    rocksdb::Status status = database.Flush(rocksdb::FlushOptions(), columns);
     for (const Column which : {Column::events, Column::personal}) {
         rocksdb::ColumnFamilyHandle* const column = columns[static_cast<std::size_t>(which)];
-        rocksdb::Status status = database.Flush(rocksdb::FlushOptions(), column);
         if (status.ok()) status = compact(database, column, {range.from, range.until});
-        if (status.IsCompactionTooLarge()) return false;
-        if (!status.ok()) return fault_of("compact", database.GetName(), status);
     }
-    return true;
+    if (status.ok() || status.IsCompactionTooLarge()) return status.ok();
+    return fault_of("compact", database.GetName(), status);
 }
 
 std::variant<bool, LogFault> purge_files(rocksdb::DB& database,

@@ -74,19 +74,22 @@ std::string erasure_list(const History& history) {
                            Digits(time.from), " ", Digits(time.until), "\n");
             from = erasure.last + 1;
         }
-        if (some.size() < erasures_at_once) return list;
+        if (some.size() < erasures_at_once) break;
     }
+    append_all(list, erasure_list_end, "\n");
+    return list;
 }
 
-std::string lines_missing_in(std::string_view list, std::string_view saved) {
-    if (take_line(list) != take_line(saved)) return {};
+std::string merged_erasure_list(const std::string& list, std::string_view saved) {
+    std::string_view rest = list;
+    if (take_line(rest) != take_line(saved)) return list;
     std::set<std::string_view> known;
-    while (!list.empty()) known.insert(take_line(list));
+    while (!rest.empty()) known.insert(take_line(rest));
     std::string missing;
     while (!saved.empty())
         if (const auto line = take_line(saved); known.insert(line).second)
             append_all(missing, line, "\n");
-    return missing;
+    return std::string(list).insert(list.rfind(erasure_list_end), missing);
 }
 
 }  // namespace keyledger::inline projections

@@ -36,11 +36,15 @@ std::vector<PastErasure> erasures_of(const History& history, std::uint64_t from,
 //
 //   keyledger erasures ID
 //   SEQ KEY FROM UNTIL
+//   end
+//
+// The last line shows that the list is complete.
 std::string erasure_list(const History& history);
 inline constexpr std::size_t erasure_list_bytes_max = std::size_t{256} * 1024 * 1024;
 inline constexpr std::string_view erasure_list_head = "keyledger erasures ";
+inline constexpr std::string_view erasure_list_end = "end";
 
-// Of the lines of a saved list, those that `list` lacks; none if it is of another ledger.
-std::string lines_missing_in(std::string_view list, std::string_view saved);
+// With the lines that only a list saved earlier has, unless that is of another ledger.
+std::string merged_erasure_list(const std::string& list, std::string_view saved);
 
 }  // namespace keyledger::inline projections

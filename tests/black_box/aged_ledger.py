@@ -1,4 +1,4 @@
-"""Checks that are a day old and a rule that keeps them for a day, on a host whose clock is moved."""
+"""Checks, and a rule that keeps them for a day, on a host whose clock is moved."""
 
 import hashlib
 import time

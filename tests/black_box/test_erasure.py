@@ -76,6 +76,12 @@ class OneNode(BackupCase):
             self.assertNotIn(gone, told)
         self.assertIn("moved", told)
 
+    def test_an_erasure_that_is_repeated_at_once_finds_nothing(self):
+        key = self.key(self.home, owner="twice@home.example")
+        self.expect(self.root.patch(f"/v1/keys/{key.id}", {"metadata": {"a": 1}, "reason": "x"}))
+        self.assertIsNotNone(self.erase("twice@home.example", keys="revoke")["seq"])
+        self.assertIn(self.root.post(PATH, {"owner": "twice@home.example"}).status, (200, 202))
+
     def test_a_body_that_makes_no_sense_is_refused(self):
         for body, pointer in (
             ({}, "/owner"),
@@ -119,7 +125,11 @@ class OneNode(BackupCase):
         # As Notepad saves it.
         erasures.write_bytes((listed.body.decode() + "\n").replace("\n", "\r\n").encode("utf-16"))
         self.assertIn("--erasures", self.restore(backup, self.place("as it was")).stdout)
-        self.restore(backup, data, "--log-key", self.log_key, "--erasures", erasures)
+        said = self.restore(backup, data, "--log-key", self.log_key, "--erasures", erasures)
+        self.assertIn("erased again: personal data of 1 key;", said.stdout)
+        exported = run_program("audit", "export", "--data", data).stdout
+        self.assertIn(key.id, exported)
+        self.assertNotIn("mary@home.example", exported)
         self.verified(data)
         restored = self.serve(data)
         root = restored.client(restored.root_token)
@@ -131,6 +141,9 @@ class OneNode(BackupCase):
         erasures.write_bytes(listed.body + b"12 key_\n")
         refused = self.restore(backup, self.place("refused"), "--erasures", erasures, status=USAGE)
         self.assertIn(f"line {len(listed.body.splitlines()) + 1} is not", refused.stderr)
+        erasures.write_bytes(listed.body.removesuffix(b"\nend\n")[:-1])
+        refused = self.restore(backup, self.place("refused"), "--erasures", erasures, status=USAGE)
+        self.assertRegex(refused.stderr, "is cut off|is damaged")
         erasures.write_text("keyledger erasures of another one\n")
         self.restore(backup, self.place("refused"), "--erasures", erasures, status=USAGE)
 
@@ -186,7 +199,8 @@ class FromTheTerminal(TerminalCase):
     def test_a_person_is_erased_and_the_erasure_listed(self):
         home = self.workspace()
         self.key(home, owner="ida")
-        self.cli("erase", "--owner", "ida", status=CONFLICT)
+        undecided = self.cli("erase", "--owner", "ida", status=CONFLICT)
+        self.assertIn("--revoke or --keep", undecided.stderr)
         self.cli("erase", "--owner", "ida", "--keep", "--revoke", status=USAGE)
         erased = self.one("erase", "--owner", "ida", "--revoke", "--reason", "request 7")
         self.assertEqual(erased["revoked"], 1)

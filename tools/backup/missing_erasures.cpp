@@ -9,6 +9,7 @@
 #include "projections/replay/replay.hpp"
 #include "replication/cluster/bootstrap.hpp"
 #include "replication/cluster/stopped_node.hpp"
+#include "replication/retention/values_eraser.hpp"
 #include "tools/settings/read_file.hpp"
 
 #include <algorithm>
@@ -51,20 +52,45 @@ std::optional<std::uint64_t> take_listed_number(std::string_view& line) {
     return number;
 }
 
-// Adds what the lines say of events before `end`, by erasures from then on. Returns the first line
-// that makes no sense, if there is one.
-std::optional<std::string_view> add_lines(std::string_view list, std::uint64_t end,
-                                          TimesOfKeys& times) {
-    for (auto whole = take_listed_line(list); !whole.empty(); whole = take_listed_line(list)) {
-        std::string_view line = whole;
-        const auto seq = take_listed_number(line);
-        const auto key = parse_key_id(take_until(line, ' '));
-        const auto from = take_listed_number(line), until = take_listed_number(line);
-        if (!seq || !key || !from || !until || !line.empty()) return whole;
-        if (*seq >= end && *from < end)
-            times[*key].push_back({.key = *key, .from = *from, .until = std::min(*until, end)});
+// Adds what a line says of events before `end`, by an erasure from then on. False if it is none.
+bool add_line(std::string_view line, std::uint64_t end, TimesOfKeys& times) {
+    const auto seq = take_listed_number(line);
+    const auto key = parse_key_id(take_until(line, ' '));
+    const auto from = take_listed_number(line), until = take_listed_number(line);
+    if (!seq || !key || !from || !until || !line.empty()) return false;
+    if (*seq >= end && *from < end)
+        times[*key].push_back({.key = *key, .from = *from, .until = std::min(*until, end)});
+    return true;
+}
+
+// The same for a list, or several in a row. Returns what is wrong with it, if anything.
+std::string add_list(const std::string& list, const std::string& head, std::uint64_t end,
+                     TimesOfKeys& times) {
+    std::string_view rest = list;
+    if (take_listed_line(rest) != head)
+        return "is not a list of this ledger's erasures: its first line must be \"" + head + '"';
+    bool is_complete = false;
+    for (auto line = take_listed_line(rest); !line.empty(); line = take_listed_line(rest)) {
+        is_complete = line == erasure_list_end;
+        if (is_complete || line == head || add_line(line, end, times)) continue;
+        const auto number = 1 + std::count(list.data(), line.data(), '\n');
+        return "is damaged: line " + std::to_string(number) + " is not \"SEQ KEY FROM UNTIL\"";
     }
-    return {};
+    return is_complete ? "" : "is cut off: its last line must be \"end\"";
+}
+
+// The first step of what a node does, after which no command shows the values. The others need a
+// running server.
+std::optional<LogFault> delete_values(EventLog& log, const Tables& tables) {
+    std::optional<LogFault> fault;
+    ValuesEraser eraser(log, tables,
+                        {.write = [&fault](const auto& work) { fault = work(); },
+                         .forget_entries = [](std::uint64_t) { return false; },
+                         .renew_snapshots = {},
+                         .running_backup = {}});
+    while (!fault && eraser.step()) {
+    }
+    return fault ? fault : eraser.fault();
 }
 
 // Keys that are newer than the ledger's last event are left out.
@@ -90,28 +116,25 @@ std::string head_of(const EventLog& log, const Tables& tables) {
 }
 
 std::optional<Failure> erase_in(RocksdbLog& log, std::uint64_t events, const std::string& file,
-                                const std::vector<std::string>& lists) {
+                                const std::vector<std::string>& lists, std::string& told) {
     Tables tables;
     if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed)))
         return Failure{*problem, ExitCode::integrity};
     const std::string head = head_of(log, tables);
     TimesOfKeys times;
-    for (std::string_view list : lists) {
-        if (take_listed_line(list) != head)
-            return Failure{
-                file + " is not a list of this ledger's erasures: its first line must be \"" +
-                    head + '"',
-                ExitCode::usage};
-        if (const auto wrong = add_lines(list, events, times)) {
-            const auto line = 1 + std::count(list.data(), wrong->data(), '\n');
-            return Failure{file + " is damaged: line " + std::to_string(line) +
-                               " is not \"SEQ KEY FROM UNTIL\"",
-                           ExitCode::usage};
-        }
-    }
+    for (const std::string& list : lists)
+        if (const std::string wrong = add_list(list, head, events, times); !wrong.empty())
+            return Failure{file + ' ' + wrong, ExitCode::usage};
     std::vector<OwnedKey> keys = keys_to_erase(log, tables, times);
-    if (keys.empty()) return {};
+    if (keys.empty()) {
+        if (!file.empty()) told += file + " has no erasure that this ledger lacks\n";
+        return {};
+    }
+    told += "erased again: personal data of " + std::to_string(keys.size()) +
+            (keys.size() == 1 ? " key" : " keys") +
+            "; start the server to delete its last copies from the files\n";
     auto fault = state_erasures(log, tables, system_clock(), system_random(), std::move(keys));
+    if (!fault) fault = delete_values(log, tables);
     if (!fault) fault = forget_cluster(log);
     if (!fault) fault = log.write_out();
     return fault ? std::optional(Failure{fault->what, ExitCode::error}) : std::nullopt;
@@ -120,7 +143,10 @@ std::optional<Failure> erase_in(RocksdbLog& log, std::uint64_t events, const std
 }  // namespace
 
 std::optional<Failure> erase_again(const std::string& directory, std::uint64_t events,
-                                   const std::string& file, const EventLog* original) {
+                                   const std::string& file, const EventLog* original,
+                                   std::string& told) {
+    if (file.empty())
+        told = "personal data that was erased after the backup is back: see --erasures\n";
     std::vector<std::string> lists;
     if (!file.empty()) {
         FileText read = read_file(file, erasure_list_bytes_max);
@@ -137,7 +163,7 @@ std::optional<Failure> erase_again(const std::string& directory, std::uint64_t e
     const auto opened = RocksdbLog::open(std::move(options));
     if (const auto* fault = std::get_if<LogFault>(&opened))
         return Failure{fault->what, ExitCode::integrity};
-    return erase_in(*std::get<std::unique_ptr<RocksdbLog>>(opened), events, file, lists);
+    return erase_in(*std::get<std::unique_ptr<RocksdbLog>>(opened), events, file, lists, told);
 }
 
 }  // namespace keyledger::inline tools

@@ -94,6 +94,7 @@ private:
     KnownCluster cluster_;
     RemovalsByDetails removals_{};        // from the backup's events
     std::uint64_t events_ = 0;            // that are kept
+    std::string told_of_erasures_;
     bool is_other_log_ = false;           // it must not sign as the log that it was
     std::optional<SigningKeys> signing_;  // none: it can't be served yet
     std::optional<DirectoryLock> lock_;   // of the target
@@ -222,7 +223,7 @@ MayFail Restoration::make_target() {
 MayFail Restoration::bring_events() {
     if (auto failure = until_ ? bring_some() : bring_all()) return failure;
     return erase_again(unfinished_, events_, line_.value("erasures").value_or(""),
-                       until_ ? source_.log.get() : nullptr);
+                       until_ ? source_.log.get() : nullptr, told_of_erasures_);
 }
 
 MayFail Restoration::bring_all() {
@@ -311,8 +312,7 @@ std::string Restoration::summary() const {
     std::string text = "restored " + grouped(events_) + " events from the backup of " +
                        to_rfc3339(backup_.manifest().made) + " to " + data_ + "\n" +
                        std::string(advice_after_loss) + told_of_retention(data_);
-    if (!line_.has("erasures"))
-        text += "personal data that was erased after the backup is back: see --erasures\n";
+    text += told_of_erasures_;
     if (is_other_log_)
         text += "this is now a separate ledger, no longer " + backup_.keys().front().name +
                 "; its verifier key is:\n" + to_text(signing_->current.verifier()) + "\n";

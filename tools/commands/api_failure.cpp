@@ -65,6 +65,9 @@ std::string said_by_flags(const CommandLine& line, std::string text) {
     const bool has_flag =
         std::ranges::any_of(flags, [](const CommandFlag& flag) { return flag.name == "force"; });
     if (at != text.npos && has_flag) text.replace(at, member.size(), "--force");
+    constexpr std::string_view choice = R"("keys": "revoke" or "keep")";
+    if (const std::size_t found = text.find(choice); found != text.npos)
+        text.replace(found, choice.size(), "--revoke or --keep");
     return text;
 }
 

@@ -140,8 +140,9 @@ std::optional<Finding> judge_node_clock(const JsonValue& node) {
 std::optional<Finding> judge_node_disk(const JsonValue& node) {
     const std::string problem = disk_problem(node);
     if (problem.empty()) return {};
+    const std::string api = text_at(node, "api");  // a single node has none
     return Finding{Health::fail, "cluster",
-                   "the disk of node " + text_at(node, "id") + " at " + text_at(node, "api") +
+                   "the disk of node " + text_at(node, "id") + (api.empty() ? "" : " at " + api) +
                        " is " + problem,
                    std::string(how_to_free_space)};
 }

@@ -24,7 +24,10 @@ std::string removed_text(const JsonValue& rule, std::string_view member) {
     const JsonValue* const removed = rule.find("removed");
     const JsonValue* const part = removed ? removed->find(member) : nullptr;
     const std::string before = part ? text_at(*part, "before") : "";
-    return before.empty() ? "" : "; removed before " + before.substr(0, before.find('T'));
+    if (before.empty()) return {};
+    // Only whole bundles of events go, so some from before that day may be left.
+    return "; removed before " + before.substr(0, before.find('T')) + ", up to event " +
+           cell_text(part->find("until"));
 }
 
 std::string archive_text(const JsonValue& rule) {

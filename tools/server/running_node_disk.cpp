@@ -52,7 +52,7 @@ void RunningNode::keep_erasure_list() {
     const std::string file = settings_.checkpoint_copy + ".erasures";
     const std::string list = erasure_list(history_);
     const std::string saved = read_file(file, erasure_list_bytes_max).text;
-    if (const auto fault = replace_file(file, list + lines_missing_in(list, saved)))
+    if (const auto fault = replace_file(file, merged_erasure_list(list, saved)))
         logger_.error("erasures_not_saved what=\"{}\"", fault->what);
 }
 
