@@ -19,6 +19,8 @@ bool asks_for_proof(const Request& request) {
     return query.boolean("proof").value_or(false);
 }
 
+// One case for each action, so that the compiler notices a missing one.
+// NOLINTNEXTLINE(readability-function-size)
 asio::awaitable<void> Application::answer_action(Action action, Exchange& exchange) {
     switch (action) {
         case Action::create_workspace:

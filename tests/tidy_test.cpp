@@ -97,7 +97,8 @@ std::optional<std::string> offence_of_include(std::string_view path, const Inclu
     if (is_header(path) && !is_of_codec(path) && is_kept_out_of_headers(include.path)) {
         return "belongs in a .cpp";
     }
-    if (is_of_codec(include.path) && (is_header(path) || !path.starts_with(its_folder))) {
+    const bool may_know_codec = is_header(path) ? is_of_codec(path) : path.starts_with(its_folder);
+    if (is_of_codec(include.path) && !may_know_codec) {
         return "includes what belongs to the codec";
     }
     if (!include.quoted) return std::nullopt;

@@ -2,6 +2,8 @@
 
 namespace keyledger::inline http {
 
+// One case for each problem, so that the compiler notices a missing one.
+// NOLINTNEXTLINE(readability-function-size)
 std::string_view english(FieldProblem problem) {
     switch (problem) {
         case FieldProblem::empty_body:

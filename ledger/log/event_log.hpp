@@ -155,7 +155,8 @@ public:
                                             const std::vector<Row>& rows) = 0;
     // Deletes what was there before from the files that hold the events `from` to `until`. Waits
     // for the disk; false if that has no room for it now. Any thread, one at a time.
-    virtual std::variant<bool, LogFault> compact_events(std::uint64_t from, std::uint64_t until) = 0;
+    virtual std::variant<bool, LogFault> compact_events(std::uint64_t from,
+                                                        std::uint64_t until) = 0;
 
     // The first event from `seq` on that has values which may be erased.
     virtual std::optional<std::uint64_t> next_personal(std::uint64_t seq) const = 0;

@@ -32,6 +32,8 @@ public:
     RocksdbLeaves(rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
                   KnownKeys& known);
     ~RocksdbLeaves() override;
+    RocksdbLeaves(const RocksdbLeaves&) = delete;
+    RocksdbLeaves& operator=(const RocksdbLeaves&) = delete;
 
     // What to store for the leaf of the next event. Lasts until the next call, and as `leaf` does.
     // By the thread that writes.

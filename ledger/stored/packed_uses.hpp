@@ -29,7 +29,11 @@ namespace keyledger::inline ledger {
 // Numbers that take less room than a key's id.
 class KeyNumbers {
 public:
+    KeyNumbers() = default;
+    KeyNumbers(const KeyNumbers&) = default;
+    KeyNumbers& operator=(const KeyNumbers&) = default;
     virtual ~KeyNumbers() = default;
+
     // Below 2^61. Nothing if the key is to stand there with its id.
     virtual std::optional<std::uint64_t> number_of(const KeyId& key) = 0;
     virtual std::optional<KeyId> key_of(std::uint64_t number) = 0;

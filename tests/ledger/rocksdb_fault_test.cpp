@@ -145,13 +145,14 @@ TEST_CASE("a family whose file is damaged can be cleared, and filled again") {
     Fixture fixture;
     auto log = fixture.open(Mode::create);
     REQUIRE_FALSE(log->append(batch_of(0, 5)));
+    // Too short to be compressed.
     REQUIRE_FALSE(log->ingest(
-        [](const EventLog::RowSink& sink) { sink(Family::history, "a", std::string(1000, 'a')); }));
+        [](const EventLog::RowSink& sink) { sink(Family::history, "a", "this very row"); }));
     log.reset();
     std::filesystem::path file;
     for (const auto& entry : std::filesystem::directory_iterator(fixture.directory.file("log"))) {
         const std::string bytes = contents_of(entry.path());
-        if (entry.path().extension() == ".sst" && bytes.find("aaaa") != std::string::npos)
+        if (entry.path().extension() == ".sst" && bytes.find("this very row") != std::string::npos)
             file = entry.path();
     }
     REQUIRE_FALSE(file.empty());

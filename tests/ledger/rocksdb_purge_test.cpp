@@ -2,6 +2,7 @@
 
 #include "ledger/log/rocksdb_log.hpp"
 #include "tests/support/rocksdb_directory.hpp"
+#include "tests/support/stored_events.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -30,7 +31,10 @@ std::unique_ptr<RocksdbLog> log_with_address(const std::string& path) {
     auto log = open_log(path, Mode::create);
     const std::string value(address);
     LogBatch batch;
-    batch.events = {{"leaf 0", "another"}, {"leaf 1", value}, {"leaf 2", ""}, {"leaf 3", "third"}};
+    batch.events = {{stored_event(0).leaf, "another"},
+                    {stored_event(1).leaf, value},
+                    {stored_event(2).leaf, ""},
+                    {stored_event(3).leaf, "third"}};
     batch.rows = {{Family::raft, "entry", value}, {Family::snapshots, "chunk", value}};
     REQUIRE_FALSE(log->append(batch));
     return log;
@@ -54,7 +58,7 @@ TEST_CASE("what is purged is in no file any more") {
     CHECK(files_with_address(path) == 0);
     const auto left = log->read(1);
     REQUIRE(left);
-    CHECK(left->leaf == "leaf 1");
+    CHECK(left->leaf == stored_event(1).leaf);
     CHECK(left->personal == "left");
 }
 

@@ -1,6 +1,7 @@
 #include "projections/replay/replay.hpp"
 
 #include "projections/indexes/index_rows.hpp"
+#include "projections/indexes/use_list.hpp"
 #include "projections/replay/snapshot.hpp"
 #include "tests/support/altered_log.hpp"
 #include "tests/support/forwarding_log.hpp"
@@ -9,6 +10,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <algorithm>
 #include <functional>
 
 namespace keyledger {
@@ -22,11 +24,26 @@ void put_snapshot(EventLog& log, const Tables& tables) {
     while (const auto row = writer.next()) REQUIRE_FALSE(log.put({*row}));
 }
 
+// With a row for each use in a list: which uses share one depends on when it was written.
+auto unlisted_rows(const EventLog& log, Family family) {
+    std::vector<std::pair<std::string, std::string>> rows;
+    for (const auto& [key, value] : rows_of(log, family)) {
+        const auto seqs = family == Family::history ? listed_uses(key, value) : std::nullopt;
+        if (!seqs) rows.emplace_back(key, value);
+        for (const std::uint64_t seq : seqs.value_or(std::vector<std::uint64_t>())) {
+            rows.emplace_back(key.substr(0, key.size() - u64_bytes), "U");
+            append_u64(rows.back().first, seq);
+        }
+    }
+    std::ranges::sort(rows);
+    return rows;
+}
+
 void check_derived_rows(const EventLog& live, const EventLog& made) {
     for (const Family family : derived_families) {
-        const auto expected = rows_of(live, family);
+        const auto expected = unlisted_rows(live, family);
         REQUIRE_FALSE(expected.empty());
-        CHECK(rows_of(made, family) == expected);
+        CHECK(unlisted_rows(made, family) == expected);
     }
 }
 

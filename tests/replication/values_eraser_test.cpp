@@ -29,10 +29,14 @@ UseRow use_from(std::uint32_t number, const char* address) {
     return row;
 }
 
+struct FilledLog {
+    explicit FilledLog(const Clock& clock) { fill(log, clock); }
+    MemoryLog log;
+};
+
 // A ledger in which ada's values have been erased from key 2, and are still beside its events.
 struct ErasedLedger {
     ErasedLedger() {
-        fill(log, clock);
         REQUIRE(running.run_until([&] { return running.started; }));
         Submission create = asked(key_owned_by(2, "ada"));
         create.reason = "ada asked";
@@ -66,8 +70,9 @@ struct ErasedLedger {
         return *decode(stored->leaf, stored->personal);
     }
 
-    MemoryLog log;
     TestClock clock{noon};
+    FilledLog filled{clock};
+    MemoryLog& log = filled.log;
     RunningSequencer running{log, clock};
     std::uint64_t created = 0, other_created = 0, used = 0, erased = 0;
     bool leads = true;
