@@ -105,6 +105,14 @@ class Cluster:
 
         return eventually(found, 15, "a leader")
 
+    def wait_for_format(self, number):
+        """A node that has just joined says a moment later which formats it reads."""
+        def is_read():
+            status = self.wait_for_leader().status()
+            return status and all((node["format"] or 0) >= number for node in status["nodes"])
+
+        eventually(is_read, 20, f"format {number} on all nodes")
+
     def running(self):
         return [node for node in self.nodes if node.is_running()]
 

@@ -220,6 +220,7 @@ class ThreeNodes(ClusterCase):
         patient = ["--election-timeout", "2s"]  # the leader is asked for long
         cls.cluster = Cluster(3, 1, ["--usage-detail", "each", *patient])
         cls.addClassCleanup(cls.cluster.close)
+        cls.cluster.wait_for_format(3)
 
     def erase(self, owner, **fields):
         answer = self.cluster.wait_for_leader().root().post(PATH, {"owner": owner, **fields})
