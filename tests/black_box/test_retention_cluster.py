@@ -78,7 +78,9 @@ class RemovedInACluster(unittest.TestCase):
         away.start()
         self.cluster.add()
         finished(self.root(), erasure)
-        self.assertIn("state_transfer_started", leader.log_tail() + other.log_tail())
+        self.assertIn(
+            "keyledger_cluster_states_taken_total 1", away.client().get("/metrics").body.decode()
+        )
 
         for node in self.cluster.nodes:
             eventually(node.is_ready, 20, "a node that is ready")
