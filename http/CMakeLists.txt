@@ -28,7 +28,8 @@ target_link_libraries(http_transport
 precompile(http_transport ${standard_headers} ${net_headers})
 
 # For commands that ask a server, and for nodes that tell others.
-add_library(http_client STATIC client/http_client.cpp client/link.cpp client/server_url.cpp)
+add_library(http_client STATIC
+    client/client_messages.cpp client/http_client.cpp client/link.cpp client/server_url.cpp)
 target_link_libraries(http_client PUBLIC project_options boost_net PRIVATE ledger net_base)
 
 # What goes in and out as JSON and text: pure functions, without routes or sockets.
@@ -72,6 +73,21 @@ target_link_libraries(http_documents
     PUBLIC projections http_messages
     PRIVATE Boost::json simdjson::simdjson)
 precompile(http_documents ${standard_headers} <boost/json.hpp>)
+
+# Reports of leaked tokens: their bodies and signatures.
+add_library(http_leaks STATIC leaks/github_keys.cpp leaks/leak_bodies.cpp)
+target_link_libraries(http_leaks PUBLIC http_documents PRIVATE OpenSSL::Crypto)
+
+# What is sent to webhooks, where to and when; without the network.
+add_library(http_notices STATIC
+    notices/address_rules.cpp
+    notices/courier.cpp
+    notices/deliveries.cpp
+    notices/signature.cpp
+    notices/webhook_body.cpp
+    notices/webhook_url.cpp)
+target_link_libraries(http_notices PUBLIC http_client http_documents)
+target_compile_options(http_notices PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 
 # What nodes ask each other for their clients.
 set(CAPNPC_OUTPUT_DIR ${PROJECT_BINARY_DIR}/generated/http)
@@ -145,9 +161,17 @@ add_library(http STATIC
     forward/leader.cpp
     metrics_page.cpp
     forward/follower_requests.cpp
+    leaks/leak_handlers.cpp
+    notices/system_connector.cpp
+    notices/system_resolver.cpp
+    notices/webhook_channel.cpp
+    notices/webhook_handlers.cpp
+    notices/webhook_json.cpp
+    notices/webhook_sender.cpp
     ${openapi_source})
 target_link_libraries(http
-    PUBLIC replication http_console http_documents http_passed http_transport
+    PUBLIC replication http_console http_documents http_leaks http_notices http_passed
+        http_transport
     PRIVATE prometheus-cpp::core spdlog::spdlog)
 # GCC 12 at -O2 inlines Asio's operator new for coroutines, not its operator delete, and takes them for a
 # pair that does not match.

@@ -28,6 +28,13 @@ constexpr std::chrono::milliseconds shown_wait{1000};
 // For the leader to say how the cluster does: else this node says what it knows.
 constexpr std::chrono::milliseconds status_deadline{1000};
 
+// Only the leader knows how followers and webhooks are doing at this moment.
+bool shows_leaders_view(const Routed& routed) {
+    return routed.kind == Routed::Kind::action &&
+           (routed.action == Action::show_cluster || routed.action == Action::list_webhooks ||
+            routed.action == Action::get_webhook);
+}
+
 }  // namespace
 
 Application::Application(const Tables& tables, AppliedSignal& signal, DataPlane& data,
@@ -45,18 +52,31 @@ Application::Application(const Tables& tables, AppliedSignal& signal, DataPlane&
       nodes_(door),
       sessions_(door),
       portals_(door, portals),
+      webhooks_(door),
+      leaks_(door, keys_),
       limits_(limits) {}
 
 // The body of one who may not ask is drained and not kept: strangers must not be able to fill the
 // memory. What they are told does not depend on it.
 std::size_t Application::body_bytes_max(const Request& request) const {
+    return body_bytes_max(route(request.method, request.path), request);
+}
+
+BodyAllowance Application::allow_body(const Request& request) {
     const Routed routed = route(request.method, request.path);
+    if (routed.body == BodyRead::signed_report) return leaks_.allow_github_body(request);
+    return {.bytes_max = body_bytes_max(routed, request)};
+}
+
+std::size_t Application::body_bytes_max(const Routed& routed, const Request& request) const {
     if (!may_send_body(routed, request)) return 0;
+    if (routed.body == BodyRead::token_form) return revocation_form_bytes_max;
     return routed.body == BodyRead::import ? limits_.import_bytes_max : limits_.body_bytes_max;
 }
 
 bool Application::may_send_body(const Routed& routed, const Request& request) const {
-    if (routed.body == BodyRead::nothing) return false;
+    if (routed.body == BodyRead::nothing || routed.body == BodyRead::signed_report) return false;
+    if (routed.body == BodyRead::token_form) return true;
     if (!routed.portal.empty()) return door_.is_known_customer(request, routed.portal);
     return routed.kind == Routed::Kind::data ? data_.may_send_body(request)
                                              : door_.is_known_admin(request);
@@ -156,19 +176,23 @@ asio::awaitable<void> Application::answer_later(Waiting waiting) {
     const Routed& routed = waiting.routed;
     Exchange& now = waiting.exchange;
     now.captures = routed.captures;
-    const bool shows_cluster =
-        routed.kind == Routed::Kind::action && routed.action == Action::show_cluster;
-    const bool for_leader = routed.changes || shows_cluster;
+    if (routed.body == BodyRead::signed_report) {
+        const bool is_admitted = co_await leaks_.admit_github(now);
+        if (!is_admitted) co_return finish(now);
+    }
+    const bool shows_status = shows_leaders_view(routed);
+    const bool for_leader = routed.changes || shows_status;
     // A change by one who may make none any more comes to nothing, since a node that was deposed
     // can commit none; and how the cluster does is asked when it does badly.
-    if (for_leader) now.read_leases = nullptr;
+    const bool shows_cluster = shows_status && routed.action == Action::show_cluster;
+    if (routed.changes || shows_cluster) now.read_leases = nullptr;
     // Who leads seals the heads of all keys, and alone has what such a proof is made of.
     const bool wants_seal = routed.kind == Routed::Kind::action &&
                             routed.action == Action::key_events && asks_for_proof(now.request);
     const bool was_passed = now.request.passed_by != 0;
     if ((for_leader || wants_seal) && cluster_ && !was_passed && !cluster_->leads()) {
         const auto why =
-            co_await answer_by_leader(now, shows_cluster ? status_deadline : leader_deadline);
+            co_await answer_by_leader(now, shows_status ? status_deadline : leader_deadline);
         if (!why) {
             // All headers are there. What was changed is told when it shows here too.
             if (routed.changes) co_await signal_.wait(now.seq, shown_wait);

@@ -11,6 +11,8 @@
 #include "http/audit/audit_handlers.hpp"
 #include "http/audit/ledger_handlers.hpp"
 #include "http/console/page.hpp"
+#include "http/leaks/leak_handlers.hpp"
+#include "http/notices/webhook_handlers.hpp"
 #include "http/router.hpp"
 #include "http/server/service.hpp"
 #include "http/verify/data_plane.hpp"
@@ -43,6 +45,7 @@ public:
                 ApplicationLimits limits);
 
     std::size_t body_bytes_max(const Request& request) const override;
+    BodyAllowance allow_body(const Request& request) override;
     Later answer(const Request& request, Response& response) override;
     void refuse(TransportFault fault, const Request& request, Response& response) override;
 
@@ -65,6 +68,12 @@ public:
     }
     // Before the server starts: where customers reach the portal, if not where it is asked for.
     void set_portal_url(std::string url) { portals_.set_url(std::move(url)); }
+    // Before the server starts: who delivers notices. Outlives the server's threads.
+    void set_webhook_sender(WebhookSender& sender) { webhooks_.set_sender(sender); }
+    // Before the server starts: the file with GitHub's keys for leak reports; may be empty.
+    void set_github_keys(const std::string& file, spdlog::logger& logger) {
+        leaks_.set_github_keys(file, logger);
+    }
     // From now on /readyz says 503: a load balancer sends no more.
     void set_stopping() { stopping_.store(true); }
 
@@ -88,6 +97,7 @@ private:
     boost::asio::awaitable<void> answer_action(Action action, Exchange& exchange);
     boost::asio::awaitable<void> answer_page_later(Action action, Exchange& exchange);
     boost::asio::awaitable<bool> reach(Exchange& exchange);
+    std::size_t body_bytes_max(const Routed& routed, const Request& request) const;
     bool may_send_body(const Routed& routed, const Request& request) const;
     boost::asio::awaitable<void> answer_here(Waiting& waiting);
     void finish(const Exchange& exchange) const;
@@ -104,6 +114,8 @@ private:
     ClusterHandlers nodes_;
     SessionHandlers sessions_;
     PortalHandlers portals_;
+    WebhookHandlers webhooks_;
+    LeakHandlers leaks_;
     ApplicationLimits limits_;
     std::function<std::string()> metrics_page_;
     std::function<DiskSpace()> disk_ = [] { return DiskSpace{}; };

@@ -106,6 +106,24 @@ asio::awaitable<void> Application::answer_action(Action action, Exchange& exchan
             return list_erasures(door_, exchange);
         case Action::get_erasure:
             return show_erasure(door_, exchange);
+        case Action::create_webhook:
+            return webhooks_.create(exchange);
+        case Action::list_webhooks:
+            return webhooks_.list(exchange);
+        case Action::get_webhook:
+            return webhooks_.show(exchange);
+        case Action::change_webhook:
+            return webhooks_.change(exchange);
+        case Action::remove_webhook:
+            return webhooks_.remove(exchange);
+        case Action::test_webhook:
+            return webhooks_.test(exchange);
+        case Action::report_leaks:
+            return leaks_.report(exchange);
+        case Action::report_github_leaks:
+            return leaks_.report_from_github(exchange);
+        case Action::revoke_own_token:
+            return leaks_.revoke_own(exchange);
         case Action::ledger_entry:
             return ledger_.entry(exchange);
         case Action::receipt:

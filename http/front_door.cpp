@@ -47,6 +47,11 @@ std::size_t FrontDoor::body_bytes_max(const Request& request) const {
     return application ? application->body_bytes_max(request) : 0;
 }
 
+BodyAllowance FrontDoor::allow_body(const Request& request) {
+    Service* const application = inside();
+    return application ? application->allow_body(request) : BodyAllowance{};
+}
+
 Service::Later FrontDoor::answer(const Request& request, Response& response) {
     // A body that came before the application was there has been thrown away.
     Service* const application = inside();

@@ -16,6 +16,7 @@ public:
     void open(Service& application) { inside_.store(&application, std::memory_order_release); }
 
     std::size_t body_bytes_max(const Request& request) const override;
+    BodyAllowance allow_body(const Request& request) override;
     Later answer(const Request& request, Response& response) override;
     void refuse(TransportFault fault, const Request& request, Response& response) override;
 

@@ -226,6 +226,42 @@ void add_erasures(Page& page, const Tables& tables) {
                state->erased_until == 0 ? 0 : static_cast<double>(outstanding));
 }
 
+void add_webhooks(Page& page, const WebhookStatuses& webhooks) {
+    if (webhooks.empty()) return;
+    MetricFamily& sent = page.family(
+        "keyledger_notices_sent_total",
+        "Number of attempts to deliver a notice, and of notices given up. Leader only.",
+        MetricType::Counter);
+    for (const auto& [id, status] : webhooks) {
+        for (const auto& [result, count] : {std::pair("delivered", status.delivered),
+                                            {"failed", status.failures},
+                                            {"given_up", status.given_up}}) {
+            ClientMetric& metric = sent.metric.emplace_back();
+            metric.label = {{"webhook", ledger::to_text(id)}, {"result", result}};
+            metric.counter.value = static_cast<double>(count);
+        }
+    }
+    const auto add_gauge = [&](const char* name, const char* help, auto value_of) {
+        MetricFamily& family = page.family(name, help, MetricType::Gauge);
+        for (const auto& [id, status] : webhooks)
+            add_labelled(family, "webhook", ledger::to_text(id), value_of(status));
+    };
+    const Timestamp now = system_clock().now();
+    add_gauge("keyledger_notices_behind_seconds",
+              "Age of the webhook's oldest undelivered notice, in seconds. Leader only.",
+              [now](const WebhookStatus& status) {
+                  const auto age = now - status.oldest_undelivered.value_or(now);
+                  return std::max(0.0, std::chrono::duration<double>(age).count());
+              });
+    add_gauge(
+        "keyledger_notices_aside",
+        "Number of the webhook's notices that failed and are being retried. Leader only.",
+        [](const WebhookStatus& status) { return static_cast<double>(status.failed.size()); });
+    add_gauge("keyledger_notices_secret_missing",
+              "1 if the leader can't sign for the webhook, and sends nothing. Leader only.",
+              [](const WebhookStatus& status) { return status.lacks_secret ? 1.0 : 0.0; });
+}
+
 void add_build(Page& page) {
     MetricFamily& family =
         page.family("keyledger_build_info",
@@ -262,6 +298,7 @@ std::string metrics_page(const MetricsSources& sources) {
     add_erasures(page, sources.tables);
     add_certificates(page, sources.certificates);
     add_witnesses(page, sources.witnesses);
+    add_webhooks(page, sources.webhooks);
     const auto behind = sources.tables.ledger_time() - system_clock().now();
     page.gauge("keyledger_clock_behind_seconds",
                "Seconds by which the system clock is behind the newest event. Until it catches up, "

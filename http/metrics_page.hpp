@@ -1,6 +1,7 @@
 #pragma once
 // /metrics: the parts' counts as Prometheus text. The one place that knows that format.
 
+#include "http/notices/webhook_status.hpp"
 #include "http/server/transport_counts.hpp"
 #include "http/verify/checker.hpp"
 #include "ledger/base/time.hpp"
@@ -43,6 +44,7 @@ struct MetricsSources {
     DiskSpace disk = {};
     std::optional<std::chrono::seconds> disk_full_in = {};
     std::optional<Timestamp> oldest_details = {};  // of checks that are still here
+    WebhookStatuses webhooks = {};
 };
 
 // Text format 0.0.4. Never a key id as a label. Any thread.

@@ -53,6 +53,15 @@ enum class Action : std::uint8_t {
     erase,
     list_erasures,
     get_erasure,
+    create_webhook,
+    list_webhooks,
+    get_webhook,
+    change_webhook,
+    remove_webhook,
+    test_webhook,
+    report_leaks,
+    report_github_leaks,
+    revoke_own_token,
     open_portal,
     show_portal_session,
     ledger_checkpoint,
@@ -74,8 +83,8 @@ enum class Action : std::uint8_t {
     portal,
 };
 
-// How much of a body a route reads.
-enum class BodyRead : std::uint8_t { nothing, usual, import };
+// How much of a body a route reads. The last two are read from callers without a key.
+enum class BodyRead : std::uint8_t { nothing, usual, import, token_form, signed_report };
 
 struct Routed {
     // `not_for_customers`: a route of the API, asked for through a portal that does not have it.

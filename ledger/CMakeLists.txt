@@ -82,6 +82,7 @@ add_library(ledger STATIC
     decide/decide_retention.cpp
     decide/decide_revocations.cpp
     decide/decide_uses.cpp
+    decide/decide_webhooks.cpp
     decide/decide_workspaces.cpp
     decide/owner_bounds.cpp
     rules/erasure.cpp
@@ -99,6 +100,7 @@ add_library(ledger STATIC
     rules/scope.cpp
     rules/secret.cpp
     rules/token_finder.cpp
+    rules/webhook.cpp
     rules/workspace.cpp
     stored/erased_value.cpp
     stored/event_codec.cpp
@@ -106,6 +108,7 @@ add_library(ledger STATIC
     stored/event_reader.cpp
     stored/event_writer.cpp
     stored/leaf_links.cpp
+    stored/notice_writer.cpp
     stored/packed_uses.cpp
     stored/personal.cpp
     stored/removed_event.cpp

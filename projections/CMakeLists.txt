@@ -12,6 +12,7 @@ add_library(projections STATIC
     integrity/erasures.cpp
     export/event_json.cpp
     export/exported_event.cpp
+    export/notice_json.cpp
     export/ocsf_event.cpp
     export/value_json.cpp
     tables/grants.cpp
@@ -19,6 +20,9 @@ add_library(projections STATIC
     history/owner_times.cpp
     history/past_erasures.cpp
     indexes/index_rows.cpp
+    indexes/notice_rows.cpp
+    notices/notice.cpp
+    notices/notice_feed.cpp
     integrity/key_proof.cpp
     integrity/lost_totals.cpp
     tables/key_record.cpp

@@ -89,6 +89,9 @@ add_library(replication STATIC
     leases/lease_book.cpp
     leases/lease_keeper.cpp
     leases/quota_purses.cpp
+    notices/due_notices.cpp
+    notices/notice_finder.cpp
+    notices/notice_raiser.cpp
     raft/entry_codec.cpp
     raft/raft_commit_log.cpp
     retention/details_remover.cpp

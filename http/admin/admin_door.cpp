@@ -220,9 +220,22 @@ asio::awaitable<bool> AdminDoor::submit_own(Exchange& exchange, const Caller& ca
     co_return std::holds_alternative<Receipt>(outcome);
 }
 
+// Without the caller's address, which no erasure would take.
+asio::awaitable<std::optional<Receipt>> AdminDoor::submit_for_stranger(Exchange& exchange,
+                                                                       Command command,
+                                                                       Awaited awaited) {
+    Submission asked;
+    asked.command = std::move(command);
+    asked.request_id = exchange.request_id;
+    auto outcome = co_await commit(exchange, std::move(asked), awaited);
+    if (auto* receipt = std::get_if<Receipt>(&outcome)) co_return std::move(*receipt);
+    if (const auto* refused = std::get_if<Rejection>(&outcome)) answer_problem(exchange, *refused);
+    co_return std::nullopt;
+}
+
 asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::commit(
-    Exchange& exchange, Submission asked) {
-    const bool takes_away = may_take_away(asked.command);
+    Exchange& exchange, Submission asked, Awaited awaited) {
+    const bool takes_away = awaited == Awaited::every_node && may_take_away(asked.command);
     const bool stale_answers = takes_away && concerns_stale_answers(tables_, asked.command);
     Submitted submitted = co_await sequencer_.submit(std::move(asked));
     if (auto* receipt = std::get_if<Receipt>(&submitted)) {

@@ -79,6 +79,13 @@ public:
     boost::asio::awaitable<bool> submit_own(Exchange& exchange, const Caller& caller,
                                             Command command, std::optional<std::uint64_t> revision);
 
+    // What the server does for somebody who has no key of `system`, and has shown a leaked token.
+    // Nothing if a refusal was answered.
+    enum class Awaited : std::uint8_t { commit, every_node };
+    boost::asio::awaitable<std::optional<Receipt>> submit_for_stranger(Exchange& exchange,
+                                                                       Command command,
+                                                                       Awaited awaited);
+
     // False, and 415 is answered, unless the body is of that type; an empty one may be of any.
     bool has_type(Exchange& exchange, BodyType type) const;
     // The revision that If-Match allows, or one of them; a `revision` that is there already stays.
@@ -125,7 +132,7 @@ public:
 
 private:
     boost::asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> commit(
-        Exchange& exchange, Submission asked);
+        Exchange& exchange, Submission asked, Awaited awaited = Awaited::every_node);
 
     static constexpr std::size_t long_body = 16'384;  // some 50 keys, and a tenth of a millisecond
 

@@ -25,6 +25,10 @@ public:
     boost::asio::awaitable<void> revoke_many(Exchange& exchange);
     boost::asio::awaitable<void> revoke_tokens(Exchange& exchange);
 
+    // What became of each digest; again, where the request is a repeat.
+    std::vector<DigestResult> results_of(const std::vector<Digest>& digests, const Caller& caller,
+                                         const Receipt& receipt) const;
+
 private:
     // A command on the key in the path, whose body holds nothing but remarks.
     boost::asio::awaitable<std::optional<Receipt>> submit_simple(Exchange& exchange,
@@ -48,9 +52,6 @@ private:
     std::vector<KeyId> keys_of(const Receipt& receipt) const;
     DigestResult result_again(const Digest& digest, const Caller& caller, const Receipt& receipt,
                               std::set<KeyId>& revoked) const;
-    // What became of each digest; again, where the request is a repeat.
-    std::vector<DigestResult> results_of(const std::vector<Digest>& digests, const Caller& caller,
-                                         const Receipt& receipt) const;
     bool answer_key_after(Exchange& exchange, const KeyId& key, const Receipt& receipt);
 
     AdminDoor& door_;

@@ -115,7 +115,9 @@ std::uint64_t EventSearch::whole_from() const {
         is_asked(KeysUsed{}) || is_asked(QuotaLeased{}) || is_asked(QuotaReturned{});
     std::uint64_t whole_from = 0;
     if (has_uses && !filter_.actor) whole_from = retention->removal(Details::uses).until;
-    if (is_asked(HistoryRead{}) && !filter_.key)
+    const bool has_notices =
+        !filter_.actor && (is_asked(NoticeRaised{}) || is_asked(DeliveriesStated{}));
+    if ((is_asked(HistoryRead{}) || has_notices) && !filter_.key)
         whole_from = std::max(whole_from, retention->removal(Details::reads).until);
     return whole_from;
 }

@@ -1,21 +1,14 @@
 #include "http/client/http_client.hpp"
 
-#include "ledger/base/version.hpp"
-
-#include <boost/beast/http/buffer_body.hpp>
-#include <boost/beast/http/parser.hpp>
+#include "http/client/client_messages.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cctype>
 #include <ctime>
-#include <limits>
 #include <utility>
 
 namespace keyledger::inline http {
-
-namespace beast_http = boost::beast::http;
-using boost::system::error_code;
 
 namespace {
 
@@ -26,103 +19,12 @@ bool same_name(std::string_view left, std::string_view right) {
     });
 }
 
-bool has_control(std::string_view text) {
-    return std::any_of(text.begin(), text.end(), [](char character) {
-        return static_cast<unsigned char>(character) < ' ' || character == '\x7f';
-    });
-}
-
-// The bytes of a request, or a problem: a value that would end its line.
-std::string request_text(const ServerUrl& url, const HttpCall& call, std::string& problem) {
-    std::string out = call.method + " " + call.target + " HTTP/1.1\r\nHost: " + host_header(url);
-    out.append("\r\nUser-Agent: keyledger/").append(program_version()).append("\r\n");
-    for (const HttpHeader& header : call.headers) {
-        if (has_control(header.value)) problem = header.name + ": contains a control character";
-        out += header.name + ": " + header.value + "\r\n";
-    }
-    const bool has_body = !call.body.empty() || call.method != "GET";
-    if (has_body) out += "Content-Length: " + std::to_string(call.body.size()) + "\r\n";
-    return out + "\r\n" + call.body;
-}
-
 bool twice_is_as_once(const HttpCall& call) {
     if (call.may_repeat || call.method == "GET" || call.method == "PUT") return true;
     return std::any_of(call.headers.begin(), call.headers.end(), [](const HttpHeader& header) {
         return same_name(header.name, "Idempotency-Key");
     });
 }
-
-// Takes an answer out of the bytes as they come.
-class AnswerReader {
-public:
-    AnswerReader(const HttpClient::Take& take, std::size_t body_bytes_max)
-        : take_(take), body_bytes_max_(body_bytes_max) {
-        parser_.body_limit(std::numeric_limits<std::uint64_t>::max());
-        parser_.header_limit(header_bytes_max);
-    }
-
-    bool done() const { return stopped_ || (parser_.is_done() && !is_too_long_); }
-    bool keeps_connection() const { return !stopped_ && done() && parser_.keep_alive(); }
-
-    // Returns false where the bytes are no answer.
-    bool put(std::string_view bytes) {
-        pending_.append(bytes);
-        error_code error;
-        while (!done() && !pending_.empty()) {
-            auto& body = parser_.get().body();
-            body.data = chunk_.data();
-            body.size = chunk_.size();
-            const std::size_t used =
-                parser_.put(boost::asio::buffer(pending_.data(), pending_.size()), error);
-            pending_.erase(0, used);
-            if (parser_.is_header_done() && !took_head_) take_head();
-            if (took_head_ && !take_body(chunk_.size() - body.size)) return false;
-            if (error == beast_http::error::need_more) return true;
-            if (error && error != beast_http::error::need_buffer) return false;
-        }
-        return true;
-    }
-
-    // The connection ended: so does a body that has no length.
-    void put_end() {
-        error_code error;
-        if (took_head_) parser_.put_eof(error);
-    }
-
-    HttpAnswer& answer() { return answer_; }
-
-private:
-    static constexpr std::uint32_t header_bytes_max = 64 * 1024;
-
-    void take_head() {
-        took_head_ = true;
-        answer_.status = static_cast<int>(parser_.get().result_int());
-        for (const auto& field : parser_.get()) {
-            answer_.headers.push_back({std::string(field.name_string()), field.value()});
-        }
-    }
-
-    bool take_body(std::size_t bytes) {
-        const std::string_view piece(chunk_.data(), bytes);
-        if (take_ && answer_.status / 100 == 2) {
-            if (!piece.empty()) stopped_ = !take_(piece);
-            return true;
-        }
-        answer_.body.append(piece);
-        is_too_long_ = answer_.body.size() > body_bytes_max_;
-        return !is_too_long_;
-    }
-
-    const HttpClient::Take& take_;
-    std::size_t body_bytes_max_;
-    beast_http::response_parser<beast_http::buffer_body> parser_;
-    std::array<char, 16 * 1024> chunk_{};
-    std::string pending_;
-    HttpAnswer answer_;
-    bool took_head_ = false;
-    bool stopped_ = false;
-    bool is_too_long_ = false;
-};
 
 }  // namespace
 

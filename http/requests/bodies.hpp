@@ -59,6 +59,8 @@ struct RevokeKeysBody {
 inline constexpr std::size_t leaked_text_bytes_max = 8 * 1024;
 // Whether a key has that token. Without one, texts are not looked into.
 using KnownDigest = std::function<bool(const Digest&)>;
+// The digests of the known tokens that stand in a text, each once.
+std::vector<Digest> known_tokens_in(std::string_view text, const KnownDigest& is_known);
 
 // One for each text or digest, in their order: the first known token that stands in the text, else
 // the whole text. Behind them all other known tokens of the texts.

@@ -66,6 +66,9 @@ enum class FieldProblem : std::uint8_t {
     not_an_api_url,
     not_a_json_type,  // a media type whose body is JSON
     not_an_origin,    // of a page that may frame the portal
+    not_a_webhook_url,
+    webhook_needs_https,
+    webhook_port_refused,
     not_a_code_or_status,
     not_one_of,  // {what is allowed}
     // Query parameters and headers.

@@ -57,6 +57,8 @@ bool has_control_character(std::string_view text, Controls controls);
 std::optional<std::string> read_text(const JsonValue& value, const Place& place, FaultNotes& notes,
                                      std::size_t characters_max,
                                      Controls controls = Controls::refused);
+// Whether it is a text in which tokens may be looked for; else a fault.
+bool is_leaked_text(const JsonValue& value, const Place& place, FaultNotes& notes);
 // As tidied() spells it. Older owners may be spelled in any way: compare them as tidied, too.
 std::optional<std::string> read_owner(const JsonValue& value, const Place& place,
                                       FaultNotes& notes);

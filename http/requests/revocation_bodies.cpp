@@ -58,14 +58,7 @@ public:
     explicit LeakedTexts(const KnownDigest& is_known) : is_known_(is_known) {}
 
     void read_text(const JsonValue& value, const Place& place, FaultNotes& notes) {
-        if (value.kind != JsonKind::string)
-            notes.add(place, FieldProblem::not_a_string);
-        else if (value.text.empty())
-            notes.add(place, FieldProblem::empty_text);
-        else if (value.text.size() > leaked_text_bytes_max)
-            notes.add(place, FieldProblem::too_long, {std::to_string(leaked_text_bytes_max)});
-        else
-            take(value.text);
+        if (is_leaked_text(value, place, notes)) take(value.text);
     }
 
     void read_digest(const JsonValue& value, const Place& place, FaultNotes& notes) {
@@ -84,18 +77,9 @@ public:
 
 private:
     void take(std::string_view text) {
-        const Digest whole = digest_of_token(text);
         std::vector<Digest> found;
-        if (is_known_ && is_known_(whole)) {
-            found.push_back(whole);
-        } else if (is_known_) {
-            find_tokens(text, [&](std::string_view token, TokenForm) {
-                const Digest digest = digest_of_token(token);
-                if (is_known_(digest) && std::ranges::find(found, digest) == found.end())
-                    found.push_back(digest);
-            });
-        }
-        of_texts_.push_back(found.empty() ? whole : found.front());
+        if (is_known_) found = known_tokens_in(text, is_known_);
+        of_texts_.push_back(found.empty() ? digest_of_token(text) : found.front());
         if (!found.empty()) further_.insert(further_.end(), found.begin() + 1, found.end());
     }
 
@@ -119,6 +103,29 @@ std::vector<Digest> read_tokens_or_digests(const Members& members, FaultNotes& n
 }
 
 }  // namespace
+
+bool is_leaked_text(const JsonValue& value, const Place& place, FaultNotes& notes) {
+    if (value.kind != JsonKind::string)
+        notes.add(place, FieldProblem::not_a_string);
+    else if (value.text.empty())
+        notes.add(place, FieldProblem::empty_text);
+    else if (value.text.size() > leaked_text_bytes_max)
+        notes.add(place, FieldProblem::too_long, {std::to_string(leaked_text_bytes_max)});
+    else
+        return true;
+    return false;
+}
+
+std::vector<Digest> known_tokens_in(std::string_view text, const KnownDigest& is_known) {
+    if (const Digest whole = digest_of_token(text); is_known(whole)) return {whole};
+    std::vector<Digest> found;
+    find_tokens(text, [&](std::string_view token, TokenForm) {
+        const Digest digest = digest_of_token(token);
+        if (is_known(digest) && std::ranges::find(found, digest) == found.end())
+            found.push_back(digest);
+    });
+    return found;
+}
 
 Parsed<RevokeKeysBody> parse_revoke_keys(std::string_view body) {
     return read_body<RevokeKeysBody>(body, read_owner_or_ids);

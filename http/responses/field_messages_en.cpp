@@ -100,6 +100,14 @@ std::string_view english(FieldProblem problem) {
                    "such as http://192.0.2.7:8470.";
         case FieldProblem::not_a_json_type:
             return "Must be a JSON media type, such as application/json.";
+        case FieldProblem::not_a_webhook_url:
+            return "Must be a URL such as https://example.com/hooks, in ASCII, without spaces, a "
+                   "user name or a fragment.";
+        case FieldProblem::webhook_needs_https:
+            return "Must begin with https://. Plain http is only for the networks in the server's "
+                   "setting notices.allowed_networks.";
+        case FieldProblem::webhook_port_refused:
+            return "The port must be 443, 80 with http, or at least 1024.";
         case FieldProblem::not_an_origin:
             return "Must be an origin such as https://app.example.com or https://*.example.com, "
                    "without a path. Only localhost can have http://.";

@@ -101,6 +101,14 @@ std::string_view spanish(FieldProblem problem) {
                    "los demás, como http://192.0.2.7:8470.";
         case FieldProblem::not_a_json_type:
             return "Debe ser un tipo de contenido JSON, como application/json.";
+        case FieldProblem::not_a_webhook_url:
+            return "Debe ser una URL como https://example.com/hooks, en ASCII, sin espacios, "
+                   "nombre de usuario ni fragmento.";
+        case FieldProblem::webhook_needs_https:
+            return "Debe empezar por https://. Solo se admite http en las redes del ajuste "
+                   "notices.allowed_networks del servidor.";
+        case FieldProblem::webhook_port_refused:
+            return "El puerto debe ser 443, 80 con http, o al menos 1024.";
         case FieldProblem::not_an_origin:
             return "Debe ser un origen como https://app.example.com o https://*.example.com, sin "
                    "ruta. Solo localhost admite http://.";

@@ -65,6 +65,10 @@ std::string_view english(Refusal refusal) {
         case Refusal::owner_has_keys:
             return "This owner has keys that still work, and nobody could find them by owner "
                    "afterwards. Use \"keys\": \"revoke\" or \"keep\". Number of keys: {0}";
+        case Refusal::webhook_not_found:
+            return "No such webhook.";
+        case Refusal::too_many_webhooks:
+            return "There can be at most {0} webhooks. Remove one first.";
         case Refusal::disk_low:
             return "Nothing new can be created while so little disk space is free: {0}. Free some, "
                    "or enlarge the disk. Existing keys can still be checked, changed and revoked.";

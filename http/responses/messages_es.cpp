@@ -69,6 +69,10 @@ std::string_view spanish(Refusal refusal) {
             return "Este propietario tiene claves que aún funcionan, y después nadie podría "
                    "encontrarlas por su propietario. Use \"keys\": \"revoke\" o \"keep\". Número "
                    "de claves: {0}";
+        case Refusal::webhook_not_found:
+            return "No existe ese webhook.";
+        case Refusal::too_many_webhooks:
+            return "Puede haber {0} webhooks como máximo. Elimine uno primero.";
         case Refusal::disk_low:
             return "No se puede crear nada nuevo mientras haya tan poco espacio libre en el disco: "
                    "{0}. Libere espacio o amplíe el disco. Las claves existentes se pueden seguir "

@@ -129,6 +129,7 @@ ApiError error_of(Refusal refusal) {
         case Refusal::workspace_not_found:
         case Refusal::key_not_found:
         case Refusal::node_not_found:
+        case Refusal::webhook_not_found:
             return ApiError::not_found;
         case Refusal::slug_taken:
         case Refusal::workspace_reserved:
@@ -144,6 +145,7 @@ ApiError error_of(Refusal refusal) {
         case Refusal::node_was_removed:
         case Refusal::node_too_old:
         case Refusal::upgrade_unfinished:
+        case Refusal::too_many_webhooks:
         case Refusal::owner_has_keys:
             return ApiError::conflict;
         case Refusal::unknown_environment:
@@ -246,6 +248,10 @@ std::string_view to_text(Refusal refusal) {
             return "upgrade_unfinished";
         case Refusal::owner_has_keys:
             return "owner_has_keys";
+        case Refusal::webhook_not_found:
+            return "webhook_not_found";
+        case Refusal::too_many_webhooks:
+            return "too_many_webhooks";
         case Refusal::disk_low:
             return "disk_low";
     }

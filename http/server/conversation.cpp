@@ -51,7 +51,9 @@ Conversation::Step Conversation::answer_what_is_there() {
                 }
                 return Step::read;
             case ReadState::need_limit:
-                reader_.limit_body(service_.body_bytes_max(reader_.request()));
+                allowance_ = service_.allow_body(reader_.request());
+                reader_.limit_body(allowance_.bytes_max);
+                if (allowance_.slot) reader_.forget_limit();
                 break;
             case ReadState::complete: {
                 ++requests_;
@@ -106,6 +108,7 @@ Conversation::Step Conversation::end_stream() {
 Conversation::Step Conversation::next_request() {
     if (response_.body.capacity() > kept_answer_bytes_max) std::string().swap(response_.body);
     response_.clear();
+    if (allowance_.slot) allowance_.slot.reset();
     if (form_.close) return Step::close;
     reader_.next_request();
     return Step::send;
@@ -118,6 +121,7 @@ Conversation::Step Conversation::refuse(TransportFault fault, std::chrono::sys_s
 
 Conversation::Step Conversation::answer_fault(TransportFault fault) {
     counts_.faults.add(1);
+    allowance_.slot.reset();
     // Called for the session too, outside of the places that catch.
     try {
         response_.clear();

@@ -71,6 +71,7 @@ public:
     // No byte of a request has come since the last one was answered.
     bool idle() const { return reader_.idle(); }
     std::uint64_t body_bytes() const { return reader_.body_bytes(); }
+    const BodyAllowance& allowance() const { return allowance_; }
     // How many requests have been read whole.
     std::uint64_t requests() const { return requests_; }
 
@@ -87,6 +88,7 @@ private:
     DateText& date_;
 
     RequestReader reader_;
+    BodyAllowance allowance_;
     Response response_;
     Service::Later later_;  // fills in response_
     AnswerForm form_;       // of the answer that is being given

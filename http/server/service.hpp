@@ -6,11 +6,21 @@
 
 #include <boost/asio/awaitable.hpp>
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 
 namespace keyledger::inline http {
+
+// How much of a request's body is read.
+struct BodyAllowance {
+    std::size_t bytes_max = 0;
+    // Where only a few such bodies may be in memory at once: held until the request is answered.
+    std::shared_ptr<const void> slot{};
+    std::chrono::milliseconds slot_time_max{};  // for the whole request to arrive
+};
 
 // One for the whole server; called on every HTTP thread at once.
 class Service {
@@ -21,6 +31,10 @@ public:
     // not). 0: the body is drained and thrown away. Another limit holds for all requests of the
     // connection with the same header, if that has no credential.
     virtual std::size_t body_bytes_max(const Request& request) const = 0;
+    // What the session asks. A service overrides it to ration some bodies.
+    virtual BodyAllowance allow_body(const Request& request) {
+        return {.bytes_max = body_bytes_max(request)};
+    }
 
     // Fills in the answer, and returns nothing; or returns what fills it in when it is awaited,
     // where that takes longer. Neither throws: a session that sees an exception logs it and closes.

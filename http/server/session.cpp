@@ -158,6 +158,8 @@ void Connection<Stream>::wait_for_bytes() {
     const std::chrono::seconds for_body(talk_->body_bytes() / limits.body_bytes_per_second_min);
     wait_for(Waiting::request, limits.request);
     deadline_ = request_began_ + limits.request + for_body + limits.sweep;
+    if (const BodyAllowance& allowed = talk_->allowance(); allowed.slot)
+        deadline_ = request_began_ + allowed.slot_time_max + limits.sweep;
 }
 
 // What the last read came to. False if the connection cannot go on.

@@ -7,26 +7,21 @@
 #include <system_error>
 
 namespace keyledger::inline http {
-namespace {
-
-constexpr std::string_view session_kind = "session", link_kind = "link";
-
-}  // namespace
 
 Resource resource_of(const SignIn& sign_in) {
-    return {.kind = std::string(sign_in.is_link ? link_kind : session_kind),
+    return {.kind = std::string(sign_in.is_link ? link_resource_kind : session_resource_kind),
             .id = to_text(sign_in.by) + "/" + std::to_string(sign_in.revision)};
 }
 
 std::optional<SignIn> sign_in_of(const KeyState& key) {
     const auto& resource = key.settings.resource;
     if (!resource || key.workspace != system_slug) return {};
-    if (resource->kind != session_kind && resource->kind != link_kind) return {};
+    if (resource->kind != session_resource_kind && resource->kind != link_resource_kind) return {};
     const std::string_view text = resource->id;
     const std::size_t slash = text.find('/');
     const auto by = parse_key_id(text.substr(0, slash));
     if (!by || slash == text.npos) return {};
-    SignIn sign_in{.by = *by, .revision = 0, .is_link = resource->kind == link_kind};
+    SignIn sign_in{.by = *by, .revision = 0, .is_link = resource->kind == link_resource_kind};
     const char* const end = text.data() + text.size();
     const auto [stop, error] = std::from_chars(text.data() + slash + 1, end, sign_in.revision);
     if (error != std::errc() || stop != end) return {};

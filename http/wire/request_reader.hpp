@@ -48,6 +48,8 @@ public:
     // another limit is the fault body_too_large. Where the same header comes again, which has no
     // credential, the limit is what it was.
     void limit_body(std::size_t bytes_max);
+    // That limit holds for this request alone.
+    void forget_limit() { known_limit_ = 0; }
 
     // After need_bytes: true once, where the client waits for "100 Continue" before it sends its
     // body.

@@ -5,7 +5,10 @@
 
 #include "ledger/base/sha256.hpp"
 
+#include <openssl/hmac.h>
 #include <openssl/sha.h>
+
+#include <cstdlib>
 
 namespace keyledger::inline ledger {
 
@@ -33,6 +36,16 @@ Digest sha256(std::initializer_list<std::string_view> parts) {
     SHA256_Init(&context);
     for (const std::string_view part : parts) add_to(context, part);
     return finish(context);
+}
+
+Digest hmac_sha256(std::string_view key, std::string_view message) {
+    Digest digest;
+    const auto* const bytes = reinterpret_cast<const unsigned char*>(message.data());
+    // It fails only without memory. An empty result would be a signature that anybody can make.
+    if (!HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()), bytes, message.size(),
+              digest.data(), nullptr))
+        std::abort();
+    return digest;
 }
 
 struct Sha256::Context {

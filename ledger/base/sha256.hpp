@@ -15,6 +15,9 @@ Digest sha256(std::string_view bytes);
 // Of the parts one after the other.
 Digest sha256(std::initializer_list<std::string_view> parts);
 
+// RFC 2104. Any thread.
+Digest hmac_sha256(std::string_view key, std::string_view message);
+
 // Of bytes that come piece by piece. A resource of one thread at a time.
 class Sha256 {
 public:

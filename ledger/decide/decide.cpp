@@ -7,6 +7,7 @@
 #include "ledger/decide/decide_quotas.hpp"
 #include "ledger/decide/decide_retention.hpp"
 #include "ledger/decide/decide_uses.hpp"
+#include "ledger/decide/decide_webhooks.hpp"
 #include "ledger/decide/decide_workspaces.hpp"
 #include "ledger/decide/owner_bounds.hpp"
 #include "ledger/rules/overloaded.hpp"
@@ -81,6 +82,11 @@ Result<Decision> decide(LedgerView& state, const Submission& submission, Timesta
             [&](const ConfirmArchive& c) { return confirm_archive(circumstances, c); },
             [&](const EraseValues& c) { return erase_values(circumstances, c); },
             [&](const FinishErasure& c) { return finish_erasure(circumstances, c); },
+            [&](const CreateWebhook& c) { return create_webhook(circumstances, c); },
+            [&](const ChangeWebhook& c) { return change_webhook(circumstances, c); },
+            [&](const RemoveWebhook& c) { return remove_webhook(circumstances, c); },
+            [&](const RaiseNotices& c) { return raise_notices(circumstances, c); },
+            [&](const StateDeliveries& c) { return state_deliveries(circumstances, c); },
         },
         submission.command);
 }

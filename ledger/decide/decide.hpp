@@ -9,6 +9,7 @@
 #include "ledger/rules/quota_lease.hpp"
 #include "ledger/rules/result.hpp"
 #include "ledger/rules/retention.hpp"
+#include "ledger/rules/webhook.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -65,6 +66,7 @@ public:
     virtual const std::string& log_key() const = 0;
     virtual const QuotaLeases& quota_leases(const KeyId& id) const = 0;
     virtual const RetentionState& retention() const = 0;
+    virtual const Webhooks& webhooks() const = 0;
     // Whether the key's rate window has room at `now`; and takes one place in it if it has. The
     // window is shared with checks that need no event, so that room seen may be gone when it is
     // taken.
@@ -77,6 +79,7 @@ struct Draft {
     std::string workspace;
     Stream stream;
     EventBody body;
+    std::string reason{};  // empty: that of the submission
 };
 
 // What RevokeDigests found for each digest, in order. Of several digests of one key the first has

@@ -131,8 +131,13 @@ Result<Decision> revoke_digests(const Circumstances& given, const RevokeDigests&
     if (command.digests.size() > items_per_command_max) return Rejection{Refusal::too_many_items};
     TokenRevocation revocation(given, command);
     Decision decision;
-    for (const Digest& digest : command.digests)
-        decision.digests.push_back(revocation.take(digest));
+    for (std::size_t i = 0; i < command.digests.size(); ++i) {
+        const std::size_t first = revocation.events.size();
+        decision.digests.push_back(revocation.take(command.digests[i]));
+        if (i >= command.reasons.size()) continue;
+        for (Draft& event : std::span(revocation.events).subspan(first))
+            event.reason = command.reasons[i];
+    }
     decision.events = std::move(revocation.events);
     return decision;
 }

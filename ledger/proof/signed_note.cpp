@@ -291,6 +291,10 @@ NoteSignature SignerKey::sign(std::string_view text) const {
     return {.name = verifier_.name, .key_id = verifier_.key_id(), .bytes = std::move(bytes)};
 }
 
+Digest SignerKey::derive(std::string_view label) const {
+    return hmac_sha256({reinterpret_cast<const char*>(seed_.data()), seed_.size()}, label);
+}
+
 VerifierKey SignerKey::cosigner() const {
     VerifierKey key = verifier_;
     key.type = SignatureType::cosignature_v1;

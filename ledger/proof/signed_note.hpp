@@ -122,6 +122,9 @@ public:
     // `text` is the text of a note, asserted.
     NoteSignature sign(std::string_view text) const;
 
+    // A secret for another purpose: HMAC-SHA256 of `label`, keyed with the seed.
+    Digest derive(std::string_view label) const;
+
     // The same key as a witness's. A log's own is none, and a witness's signs nothing else: what it
     // signs does not name it.
     VerifierKey cosigner() const;

@@ -91,6 +91,8 @@ struct RevokeKeys {
 // token alone. A digest that no key has is passed over.
 struct RevokeDigests {
     std::vector<Digest> digests;
+    // One for each digest, in place of the submission's; or none.
+    std::vector<std::string> reasons{};
 };
 
 // A check that is decided and committed before its answer: it spends an exact quota, or asked to be
@@ -205,13 +207,36 @@ struct FinishErasure {
     ErasureFinished finished;
 };
 
+// It gets the notices that follow its own event.
+struct CreateWebhook {
+    WebhookSet webhook;
+};
+// What is not given stays as it is.
+struct ChangeWebhook {
+    WebhookId webhook;
+    std::optional<std::string> url;
+    std::optional<NoticeTypes> types;
+    std::optional<std::uint64_t> after;
+};
+struct RemoveWebhook {
+    WebhookId webhook;
+};
+struct RaiseNotices {
+    std::vector<NoticeRaised> notices;
+};
+// Nothing happens if the webhook was removed or restarted meanwhile.
+struct StateDeliveries {
+    DeliveriesStated deliveries;
+};
+
 using AnyCommand =
     std::variant<CreateWorkspace, ChangeWorkspace, CreateKey, ImportKeys, ScopeKey, ChangeKey,
                  RotateKey, RetireSecrets, SuspendKey, ResumeKey, RevokeKey, RevokeKeys,
                  RevokeDigests, UseKey, RecordUses, RecordStart, RecordStop, RecordHistoryReads,
                  SealStreamHeads, RotateLogKey, RecordTablesDigest, AddNode, RemoveNode, LeaseQuota,
                  ReturnQuota, SetRetention, SummarizeUsage, RemoveDetails, ConfirmArchive,
-                 EraseValues, FinishErasure>;
+                 EraseValues, FinishErasure, CreateWebhook, ChangeWebhook, RemoveWebhook,
+                 RaiseNotices, StateDeliveries>;
 
 // Copied and destroyed in command.cpp, for the reason that EventBody has.
 struct Command : AnyCommand {

@@ -15,7 +15,8 @@ constexpr std::array<std::string_view, std::variant_size_v<AnyFact>> type_names{
     "LedgerStopped",    "HistoryRead",      "StreamHeadsSealed", "LogKeyRotated",
     "TablesDigest",     "NodeAdded",        "NodeRemoved",       "QuotaLeased",
     "QuotaReturned",    "RetentionSet",     "UsageSummarized",   "DetailsRemoved",
-    "EventsArchived",   "ValuesErased",     "ErasureFinished",   "EventRemoved",
+    "EventsArchived",   "ValuesErased",     "ErasureFinished",   "WebhookSet",
+    "NoticeRaised",     "DeliveriesStated", "EventRemoved",
 };
 
 }  // namespace

@@ -3,8 +3,10 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/time.hpp"
+#include "ledger/rules/erasable.hpp"
 #include "ledger/rules/held_units.hpp"
 #include "ledger/rules/key_state.hpp"
+#include "ledger/rules/notice_facts.hpp"
 #include "ledger/rules/outcome.hpp"
 #include "ledger/rules/retention_facts.hpp"
 #include "ledger/rules/workspace.hpp"
@@ -19,23 +21,6 @@
 #include <vector>
 
 namespace keyledger::inline ledger {
-
-// A value that may have to be erased one day: a person's name, an address, free text. The stored
-// leaf holds only its commitment, SHA-256(salt || value); value and salt stand apart
-// (ledger/stored/personal).
-struct Erasable {
-    std::string value;    // empty if there is none, or it was erased
-    bool erased = false;  // there was one
-    Digest commitment{};  // all zero if there is none; set when the event is encoded or decoded
-
-    Erasable() = default;
-    Erasable(std::string text) : value(std::move(text)) {}
-    Erasable(const char* text) : value(text) {}
-    // Equal in what they say; a commitment is salted, so that it differs each time.
-    friend bool operator==(const Erasable& left, const Erasable& right) {
-        return left.value == right.value && left.erased == right.erased;
-    }
-};
 
 enum class StreamKind : std::uint8_t { ledger, key, uses, audit };
 
@@ -289,7 +274,8 @@ using AnyFact =
                  KeySuspended, KeyResumed, KeyRevoked, KeysUsed, UsageGap, LedgerStarted,
                  LedgerStopped, HistoryRead, StreamHeadsSealed, LogKeyRotated, TablesDigest,
                  NodeAdded, NodeRemoved, QuotaLeased, QuotaReturned, RetentionSet, UsageSummarized,
-                 DetailsRemoved, EventsArchived, ValuesErased, ErasureFinished, EventRemoved>;
+                 DetailsRemoved, EventsArchived, ValuesErased, ErasureFinished, WebhookSet,
+                 NoticeRaised, DeliveriesStated, EventRemoved>;
 // All but EventRemoved, the last one.
 inline constexpr std::size_t stored_kinds = std::variant_size_v<AnyFact> - 1;
 

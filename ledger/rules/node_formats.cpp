@@ -49,6 +49,10 @@ std::uint32_t format_of(const WorkspaceChanged& changed) {
     return changed.before.portal || changed.after.portal ? portals_format : ledger_format_oldest;
 }
 
+std::uint32_t format_of(const WebhookSet&) {
+    return webhooks_format;
+}
+
 void evolve(NodeFormats& formats, const LedgerStarted& started, const MemberNodes& members) {
     const std::uint32_t format = format_in_version(started.version);
     if (members.contains(started.node)) {

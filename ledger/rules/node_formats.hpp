@@ -38,6 +38,8 @@ std::vector<std::uint64_t> nodes_with_ledger(const NodeFormats& formats,
 std::uint32_t format_of(const KeyChanged& changed);
 std::uint32_t format_of(const WorkspaceCreated& created);
 std::uint32_t format_of(const WorkspaceChanged& changed);
+// The other events of notice_facts.hpp exist only after this one.
+std::uint32_t format_of(const WebhookSet& set);
 template <OfRetention Fact>
 std::uint32_t format_of(const Fact&) {
     return retention_format;

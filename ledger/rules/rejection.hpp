@@ -39,6 +39,8 @@ enum class Refusal : std::uint8_t {
     node_too_old,        // it can't read what the ledger holds
     upgrade_unfinished,  // some node could not read what would be written
     owner_has_keys,      // an owner is to be erased, and nobody said what becomes of their keys
+    webhook_not_found,
+    too_many_webhooks,
     disk_low,            // nothing new is created on a disk that is nearly full
 };
 

@@ -10,7 +10,7 @@
 #   end first. Enumerations are numbers, append-only, as they stand in the C++ headers named beside them.
 #
 # An erasable value stands here as its commitment, SHA-256(salt || value); "erasable N" is its ordinal in
-# `personal`. The ordinals so far are 1 to 9.
+# `personal`. The ordinals so far are 1 to 10.
 
 @0x999cf4ca0f50f06f;
 
@@ -68,6 +68,9 @@ struct Event {
     eventsArchived @42 :EventsArchived;
     valuesErased @43 :ValuesErased;
     erasureFinished @44 :ErasureFinished;
+    webhookSet @45 :WebhookSet;
+    noticeRaised @46 :NoticeRaised;
+    deliveriesStated @47 :DeliveriesStated;
   }
 }
 
@@ -245,6 +248,34 @@ struct ErasureFinished {
   until @1 :UInt64;
 }
 
+struct WebhookSet {
+  idHigh @0 :UInt64;
+  idLow @1 :UInt64;
+  types @2 :UInt32;   # bit 1 << NoticeType, ledger/rules/notice_facts.hpp; 0: it is removed
+  logKey @3 :UInt32;  # a key id, as in a verifier key
+  url @4 :Data;       # erasable 10
+  ofWorkspace @5 :Text;
+  after @6 :EventSeq;
+}
+
+struct NoticeRaised {
+  ofKeyHigh @0 :UInt64;
+  ofKeyLow @1 :UInt64;
+  type @2 :UInt64;  # NoticeType, ledger/rules/notice_facts.hpp; from `expiring` on
+  moment @3 :Int64;
+  level @4 :UInt64;
+  limit @5 :UInt64;
+}
+
+struct DeliveriesStated {
+  idHigh @0 :UInt64;
+  idLow @1 :UInt64;
+  startSeq @2 :UInt64;
+  cursor @3 :UInt64;
+  aside @4 :List(EventSeq);
+  givenUp @5 :List(EventSeq);
+}
+
 # What the kinds are made of.
 
 # The last words are the ones that are most often zero in all rows of an event: a canonical list leaves
@@ -328,6 +359,10 @@ struct Settings {
   # Since format 3, and in KeyChanged alone: KeyCreated has fields of its own for them.
   resource @7 :Resource;
   notBefore @8 :Moment;
+}
+
+struct EventSeq {
+  next @0 :UInt64;  # the seq plus one: a list of empty structs would have no single spelling
 }
 
 struct Moment {

@@ -1,7 +1,7 @@
 // What the fields of a stored event say, once its message is known to be canonical.
 
+#include "ledger/stored/notice_reader.hpp"
 #include "ledger/stored/numbers.hpp"
-#include "ledger/stored/retention_reader.hpp"
 #include "ledger/stored/spelling.hpp"
 
 #include <ledger/stored/event.capnp.h>
@@ -18,8 +18,8 @@ namespace {
 
 // Reads each kind of struct; in a class only so that they may call each other in any order. Each
 // field is either read or was zero before, so `out` is new.
-struct Structs : RetentionReader {
-    using RetentionReader::read;
+struct Structs : NoticeReader {
+    using NoticeReader::read;
 
     template <class Reader, class Value>
     static bool required(bool has, Reader in, Value& out) {
@@ -329,6 +329,12 @@ bool read_body(stored::Event::Body::Reader in, Event& out) {
             return fact<ValuesErased>(in.hasValuesErased(), in.getValuesErased(), out);
         case Body::ERASURE_FINISHED:
             return fact<ErasureFinished>(in.hasErasureFinished(), in.getErasureFinished(), out);
+        case Body::WEBHOOK_SET:
+            return fact<WebhookSet>(in.hasWebhookSet(), in.getWebhookSet(), out);
+        case Body::NOTICE_RAISED:
+            return fact<NoticeRaised>(in.hasNoticeRaised(), in.getNoticeRaised(), out);
+        case Body::DELIVERIES_STATED:
+            return fact<DeliveriesStated>(in.hasDeliveriesStated(), in.getDeliveriesStated(), out);
     }
     return false;  // a kind that this schema does not know
 }

@@ -1,6 +1,7 @@
 #include "ledger/stored/event_writer.hpp"
 
 #include "ledger/rules/overloaded.hpp"
+#include "ledger/stored/notice_writer.hpp"
 #include "ledger/stored/numbers.hpp"
 #include "ledger/stored/retention_writer.hpp"
 #include "ledger/stored/scratch.hpp"
@@ -196,6 +197,9 @@ void write_body(const EventBody& body, stored::Event::Body::Builder out) {
                    [&](const EventsArchived& fact) { write(fact, out.initEventsArchived()); },
                    [&](const ValuesErased& fact) { write(fact, out.initValuesErased()); },
                    [&](const ErasureFinished& fact) { write(fact, out.initErasureFinished()); },
+                   [&](const WebhookSet& fact) { write(fact, out.initWebhookSet()); },
+                   [&](const NoticeRaised& fact) { write(fact, out.initNoticeRaised()); },
+                   [&](const DeliveriesStated& fact) { write(fact, out.initDeliveriesStated()); },
                    [](const EventRemoved&) { assert(false && "what was removed is not written"); },
                },
                body);

@@ -26,6 +26,8 @@ constexpr std::size_t previous_pointer = 1, body_pointer = 6, rows_pointer = 0;
 constexpr std::size_t address_pointer = 3, reason_pointer = 4;
 constexpr std::uint64_t created_kind = 2, changed_kind = 4, keys_used_kind = 9, sealed_kind = 14;
 constexpr std::uint64_t summarized_kind = 22, removed_kind = 23, erased_kind = 25;
+constexpr std::uint64_t webhook_kind = 27;
+constexpr std::size_t webhook_url_pointer = 0;
 constexpr std::size_t summary_first_word = 0, summary_next_word = 1;
 constexpr std::size_t stated_key_word = 0, stated_total_word = 2, stated_last_seq_word = 3;
 constexpr std::size_t removal_details_word = 0, removal_until_word = 1, removal_before_word = 2;
@@ -192,8 +194,9 @@ bool count_settings(const Message& message, const Struct& body, std::size_t inde
 }
 
 bool read_body(const Message& message, const Struct& event, std::uint64_t kind, LeafLinks& links) {
-    constexpr std::uint64_t linked[] = {created_kind,    changed_kind, keys_used_kind, sealed_kind,
-                                        summarized_kind, removed_kind, erased_kind};
+    constexpr std::uint64_t linked[] = {created_kind, changed_kind,    keys_used_kind,
+                                        sealed_kind,  summarized_kind, removed_kind,
+                                        erased_kind,  webhook_kind};
     if (std::ranges::find(linked, kind) == std::end(linked)) return true;
     const auto at = event.pointer(body_pointer);
     const auto body = at ? message.struct_at(*at) : std::nullopt;
@@ -212,6 +215,9 @@ bool read_body(const Message& message, const Struct& event, std::uint64_t kind, 
             return read_removal(*body, links.removal);
         case erased_kind:
             return read_erasure(message, *body, links);
+        case webhook_kind:
+            links.commitments += body->pointer(webhook_url_pointer) ? 1U : 0U;
+            return true;
         default:
             return read_seal(message, *body, links.seal);
     }
@@ -256,6 +262,16 @@ bool read_links(std::string_view leaf, LeafLinks& links) {
         links.commitments += event->pointer(erasable) ? 1U : 0U;
     }
     return read_body(message, *event, kinds >> body_kind_bit, links);
+}
+
+std::optional<StreamKind> stream_kind_of(std::string_view leaf) {
+    if (!has_leaf_frame(leaf)) return {};
+    const auto event = Message(leaf.substr(frame_bytes)).struct_at(0);
+    StreamKind kind{};
+    if (!event ||
+        !number(event->number(kinds_word) >> stream_kind_bit & 0xff, StreamKind::audit, kind))
+        return {};
+    return kind;
 }
 
 std::optional<KeyId> created_key(std::string_view leaf) {

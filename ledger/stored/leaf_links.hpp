@@ -71,6 +71,9 @@ struct LeafLinks {
 // no use. Any thread.
 bool read_links(std::string_view leaf, LeafLinks& links);
 
+// Reads nothing else. Nothing for a removed event, or other bytes that are not a leaf. Any thread.
+std::optional<StreamKind> stream_kind_of(std::string_view leaf);
+
 // The key that the event creates; nothing if it is of another kind. Any thread.
 std::optional<KeyId> created_key(std::string_view leaf);
 

@@ -29,6 +29,7 @@ enum class Ordinal : std::uint8_t {
     owner_before = 7,
     metadata_before = 8,
     row_address = 9,
+    url = 10,
 };
 
 struct NamedOrdinal {
@@ -43,7 +44,8 @@ constexpr NamedOrdinal names[] = {{Ordinal::actor_address, "actorAddress"},
                                   {Ordinal::name_before, "nameBefore"},
                                   {Ordinal::owner_before, "ownerBefore"},
                                   {Ordinal::metadata_before, "metadataBefore"},
-                                  {Ordinal::row_address, "address"}};
+                                  {Ordinal::row_address, "address"},
+                                  {Ordinal::url, "url"}};
 
 // Which of an event's erasable values; `row` is 0 but for those of a row.
 struct Place {
@@ -71,6 +73,8 @@ void each_erasable(AnyEvent& event, Visit visit) {
     } else if (auto* used = std::get_if<KeysUsed>(&event.body)) {
         std::uint32_t row = 0;
         for (auto& use : used->rows) visit(Place{Ordinal::row_address, row++}, use.address);
+    } else if (auto* set = std::get_if<WebhookSet>(&event.body)) {
+        visit(Place{Ordinal::url}, set->url);
     }
 }
 

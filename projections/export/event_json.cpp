@@ -1,6 +1,7 @@
 #include "projections/export/event_json.hpp"
 
 #include "ledger/rules/overloaded.hpp"
+#include "projections/export/notice_json.hpp"
 #include "projections/export/value_json.hpp"
 
 namespace keyledger::inline projections {
@@ -234,6 +235,14 @@ private:
     void members(const ErasureFinished& finished) {
         writer_.field("node", number_text(finished.node)).field("until", finished.until);
     }
+
+    void members(const WebhookSet& set) {
+        write_webhook_members(writer_, set);
+        if (set.url.erased) erased_.emplace_back("/data/url");
+    }
+
+    void members(const NoticeRaised& raised) { write_notice_members(writer_, raised); }
+    void members(const DeliveriesStated& stated) { write_delivery_members(writer_, stated); }
 
     void members(const EventRemoved&) {}
 

@@ -68,6 +68,9 @@ Activity activity_of(const EventBody& body) {
                           [](const EventsArchived&) { return log_stated; },
                           [](const ValuesErased&) { return log_removed; },
                           [](const ErasureFinished&) { return log_stated; },
+                          [](const WebhookSet&) { return log_stated; },
+                          [](const NoticeRaised&) { return log_stated; },
+                          [](const DeliveriesStated&) { return log_stated; },
                           [](const EventRemoved&) { return log_stated; },
                       },
                       body);

@@ -6,6 +6,7 @@
 #include "ledger/log/usage_counts.hpp"
 #include "ledger/rules/node_formats.hpp"
 #include "projections/indexes/access_rows.hpp"
+#include "projections/indexes/notice_rows.hpp"
 
 namespace keyledger::inline projections {
 namespace {
@@ -130,6 +131,7 @@ void append_index_rows(std::vector<Row>& rows, const Event& event, const KeyStat
     };
     std::visit(state_format, event.body);
     append_access_rows(rows, event, before);
+    append_notice_rows(rows, event);
     if (envelope.idempotency) {
         const IdempotencyRow row{.time = envelope.time,
                                  .request = envelope.idempotency->request,

@@ -29,6 +29,7 @@ namespace keyledger::inline projections {
 //                "log.format"            ->  format_row.hpp       with events that need a newer one
 //                "details.from"          ->  RemovedUses          what was removed by a rule
 //                "details.rule"          ->  RetentionSet         the newest rule
+//                notice_rows.hpp                               what was announced and delivered
 //   access       access_rows.hpp
 //
 // All rows of the event but those of the uses that it tells of. `before` is the key whose stream

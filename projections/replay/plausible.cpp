@@ -81,6 +81,7 @@ bool is_plausible(const Event& event) {
                     return !row.use.last_used_at || is_past(*row.use.last_used_at);
                 });
             },
+            [](const NoticeRaised& e) { return is_written(e.subject.moment); },
             [](const DetailsRemoved& e) { return is_past(e.before); },
             [](const RetentionSet& e) {
                 return e.uses >= Duration{} && e.uses <= duration_max && e.reads >= Duration{} &&

@@ -55,6 +55,23 @@ void append_summary(std::string& out, const std::optional<WrittenSummary>& summa
     append_time(out, summary->ended);
 }
 
+// Last in the chunk, and absent if there are none.
+void append_webhooks(std::string& out, const Webhooks& webhooks) {
+    for (const auto& [id, webhook] : webhooks) {
+        append_text(out, ledger::to_text(id));
+        append_text(out, webhook.workspace);
+        append_text(out, webhook.url);
+        append_number(out, webhook.types);
+        append_number(out, webhook.log_key);
+        append_number(out, webhook.revision);
+        append_number(out, webhook.created_seq);
+        append_time(out, webhook.created_at);
+        append_time(out, webhook.changed_at);
+        append_number(out, webhook.start_seq);
+        append_number(out, webhook.after);
+    }
+}
+
 void append_retention(std::string& out, const RetentionState& retention) {
     append_signed(out, retention.rule.uses.count());
     append_signed(out, retention.rule.reads.count());
@@ -127,6 +144,7 @@ std::string SnapshotWriter::base_chunk() const {
     append_number(chunk, static_cast<std::uint64_t>(base_.missing));
     append_number(chunk, base_.summary_mismatches);
     append_number(chunk, base_.keys);
+    append_webhooks(chunk, base_.webhooks);
     return chunk;
 }
 

@@ -46,6 +46,26 @@ void load_summary(RecordReader& reader, std::optional<WrittenSummary>& summary) 
     summary->ended = reader.time();
 }
 
+bool load_webhooks(RecordReader& reader, Webhooks& webhooks) {
+    while (!reader.at_end() && !reader.failed()) {
+        const std::optional<WebhookId> id = parse_webhook_id(reader.text());
+        if (!id) return false;
+        Webhook& webhook = webhooks[*id];
+        webhook.id = *id;
+        webhook.workspace = reader.text();
+        webhook.url = reader.text();
+        webhook.types = reader.number_u32();
+        webhook.log_key = reader.number_u32();
+        webhook.revision = reader.number();
+        webhook.created_seq = reader.number();
+        webhook.created_at = reader.time();
+        webhook.changed_at = reader.time();
+        webhook.start_seq = reader.number();
+        webhook.after = reader.number();
+    }
+    return true;
+}
+
 void load_retention(RecordReader& reader, RetentionState& retention) {
     retention.rule.uses = Duration(reader.signed_number());
     retention.rule.reads = Duration(reader.signed_number());
@@ -113,7 +133,7 @@ bool load_base_chunk(RecordReader& reader, Tables& tables) {
     base.missing = MissingDetails{static_cast<std::uint8_t>(reader.number(2))};
     base.summary_mismatches = reader.number();
     base.keys = reader.number(base.next_seq);  // each was created by an event
-    if (reader.failed()) return false;
+    if (!load_webhooks(reader, base.webhooks) || reader.failed()) return false;
     tables.load_base(base);
     return true;
 }

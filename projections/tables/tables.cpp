@@ -227,6 +227,13 @@ void Tables::apply_retention(const Envelope& envelope, const auto& fact) {
     retention_.store(std::move(retention));
 }
 
+void Tables::apply_webhook(const Envelope& envelope, const WebhookSet& set) {
+    auto webhooks = std::make_shared<Webhooks>(*webhooks_.load());
+    evolve(*webhooks, envelope, set);
+    webhooks_.store(std::move(webhooks));
+    apply_formats(set);
+}
+
 void Tables::apply(const Event& event, const Digest& leaf) {
     const Envelope& envelope = event.envelope;
     assert(envelope.seq == next_seq_);
@@ -268,6 +275,7 @@ void Tables::apply(const Event& event, const Digest& leaf) {
                        apply_life_cycle(event, e.key, leaf);
                    },
                    [&](const LogKeyRotated& e) { log_key_ = e.after; },
+                   [&](const WebhookSet& e) { apply_webhook(envelope, e); },
                    [&](const EventRemoved&) {
                        if (envelope.stream.kind == StreamKind::uses)
                            missing_ = MissingDetails::not_stated;

@@ -9,6 +9,7 @@
 #include "ledger/rules/node_formats.hpp"
 #include "ledger/rules/quota_lease.hpp"
 #include "ledger/rules/retention.hpp"
+#include "ledger/rules/webhook.hpp"
 #include "ledger/rules/workspace.hpp"
 #include "projections/indexes/use_tail.hpp"
 #include "projections/tables/grants.hpp"
@@ -138,6 +139,8 @@ public:
     std::shared_ptr<const NodeFormats> formats() const { return formats_.load(); }
     // The rule by which details are removed, and how far that is. Never null.
     std::shared_ptr<const RetentionState> retention() const { return retention_.load(); }
+    // Never null.
+    std::shared_ptr<const Webhooks> webhooks() const { return webhooks_.load(); }
     // Where summaries differ from what this node had counted itself, which must never be.
     std::uint64_t summary_mismatches() const { return summary_mismatches_.load(); }
     std::uint64_t keys_count() const { return keys_.size(); }
@@ -189,6 +192,7 @@ public:
         NodeFormats formats;
         std::map<KeyId, QuotaLeases> quota_leases;
         RetentionState retention;
+        Webhooks webhooks;
         MissingDetails missing = MissingDetails::none;
         std::uint64_t summary_mismatches = 0;
         std::uint64_t keys = 0;  // how many will be loaded at least
@@ -240,6 +244,7 @@ private:
     void apply_member(const auto& fact);
     void apply_formats(const auto& fact);
     void apply_retention(const Envelope& envelope, const auto& fact);
+    void apply_webhook(const Envelope& envelope, const WebhookSet& set);
     void apply_summary(const Event& event, const UsageSummarized& summarized);
     void apply_erasure(std::uint64_t seq, const ValuesErased& erased);
     void note_time(Timestamp time);
@@ -259,6 +264,7 @@ private:
     SharedValue<MemberNodes> nodes_{std::make_shared<const MemberNodes>()};
     SharedValue<NodeFormats> formats_{std::make_shared<const NodeFormats>()};
     SharedValue<RetentionState> retention_{std::make_shared<const RetentionState>()};
+    SharedValue<Webhooks> webhooks_{std::make_shared<const Webhooks>()};
     std::atomic<std::uint64_t> summary_mismatches_{0};
 
     std::uint64_t next_seq_ = 0;

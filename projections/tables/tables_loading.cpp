@@ -24,6 +24,7 @@ Tables::Base Tables::base() const {
             .formats = *formats_.load(),
             .quota_leases = quota_leases_,
             .retention = *retention_.load(),
+            .webhooks = *webhooks_.load(),
             .missing = missing_,
             .summary_mismatches = summary_mismatches(),
             .keys = keys_.size()};
@@ -39,6 +40,7 @@ void Tables::load_base(const Base& base) {
     formats_.store(std::make_shared<const NodeFormats>(base.formats));
     quota_leases_ = base.quota_leases;
     retention_.store(std::make_shared<const RetentionState>(base.retention));
+    webhooks_.store(std::make_shared<const Webhooks>(base.webhooks));
     missing_ = base.missing;
     summary_mismatches_.store(base.summary_mismatches);
     by_id_.reserve(base.keys);

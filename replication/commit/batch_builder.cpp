@@ -82,7 +82,7 @@ void BatchBuilder::seal(const Submission& submission, Draft draft, std::size_t p
     envelope.previous = head.leaf;
     envelope.actor = submission.actor;
     envelope.request_id = submission.request_id;
-    envelope.reason = submission.reason;
+    envelope.reason = draft.reason.empty() ? submission.reason : draft.reason;
     if (position == 0) envelope.idempotency = submission.idempotency;
     envelope.command_events = position == 0 ? static_cast<std::uint32_t>(count) : 0;
     event.body = std::move(draft.body);

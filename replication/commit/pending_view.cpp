@@ -27,6 +27,7 @@ void PendingView::clear() {
     nodes_ = tables_.nodes();
     formats_ = tables_.formats();
     retention_ = tables_.retention();
+    webhooks_ = tables_.webhooks();
     log_key_ = tables_.log_key();
     next_seq_ = tables_.next_seq();
     ledger_time_ = tables_.ledger_time();
@@ -58,6 +59,13 @@ void PendingView::on_formats(const auto& fact) {
 void PendingView::on_erasure(const ValuesErased& erased) {
     for (const ErasedKey& one : erased.keys)
         if (one.lost != 0) evolve(const_cast<KeyState&>(*key(one.key)).settings, one);  // our own
+}
+
+void PendingView::on_webhook(const Envelope& envelope, const WebhookSet& set) {
+    auto webhooks = std::make_shared<Webhooks>(*webhooks_);
+    evolve(*webhooks, envelope, set);
+    webhooks_ = std::move(webhooks);
+    on_formats(set);
 }
 
 void PendingView::on_run(const Event& event) {
@@ -150,6 +158,7 @@ void PendingView::apply(const Event& event, const Digest& leaf) {
                 evolve(counting(e.of_key), e);
             },
             [&](const LogKeyRotated& e) { log_key_ = e.after; },
+            [&](const WebhookSet& e) { on_webhook(envelope, e); },
             [&](const OfRetention auto& e) {
                 if constexpr (std::is_same_v<decltype(e), const ValuesErased&>) on_erasure(e);
                 auto retention = std::make_shared<RetentionState>(*retention_);

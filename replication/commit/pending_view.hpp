@@ -54,6 +54,7 @@ public:
     const std::string& log_key() const override { return log_key_; }
     const QuotaLeases& quota_leases(const KeyId& id) const override;
     const RetentionState& retention() const override { return *retention_; }
+    const Webhooks& webhooks() const override { return *webhooks_; }
     bool rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const override;
     bool take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) override;
 
@@ -66,6 +67,7 @@ private:
     void on_member(const auto& fact);
     void on_formats(const auto& fact);
     void on_erasure(const ValuesErased& erased);
+    void on_webhook(const Envelope& envelope, const WebhookSet& set);
     void on_run(const Event& event);
     const RateCell* rate_cell(const KeyId& id) const;
 
@@ -85,6 +87,7 @@ private:
     std::shared_ptr<const MemberNodes> nodes_;
     std::shared_ptr<const NodeFormats> formats_;
     std::shared_ptr<const RetentionState> retention_;
+    std::shared_ptr<const Webhooks> webhooks_;
     std::string log_key_;
     std::uint64_t next_seq_ = 0;
     Timestamp ledger_time_{};

@@ -122,7 +122,8 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
                              member_ ? &member_->commit_log().sync_times() : nullptr,
                              certificates(),
                              witnesses_ ? witnesses_->states() : std::vector<WitnessState>(),
-                             disk_.space(), disk_.full_in(), oldest_details()});
+                             disk_.space(), disk_.full_in(), oldest_details(),
+                             webhook_statuses()});
     });
     application_.set_disk([this] { return disk_.space(); });
 }
@@ -132,7 +133,7 @@ RunningNode::~RunningNode() {
     disk_.stop();
 }
 
-std::string RunningNode::begin() {
+std::string RunningNode::begin(const std::vector<std::uint16_t>& ports) {
     watch_disk();
     if (!member_) {
         application_.set_quarantine(ledger_.quarantine);
@@ -164,6 +165,7 @@ std::string RunningNode::begin() {
             settings_.witness, *ledger_.opened.log, signer_, [this] { return member_->leads(); },
             logger_);
     if (std::string problem = open_cosigner(); !problem.empty()) return problem;
+    if (std::string problem = prepare_notices(ports); !problem.empty()) return problem;
     if (std::string problem = member_->start(member_hooks()); !problem.empty()) return problem;
     // A node of several must not wait for the others before it answers them.
     const bool is_alone = member_->leads();
@@ -184,6 +186,7 @@ std::string RunningNode::begin() {
     if (is_alone) begun.get_future().wait();
     signer_.start();
     if (witnesses_) witnesses_->start();
+    begin_notices();
     forget_rotated_key();
     return {};
 }
@@ -317,6 +320,7 @@ std::vector<CertificateInUse> RunningNode::certificates() const {
 
 void RunningNode::end() {
     announce_end();
+    end_notices();
     if (witnesses_) witnesses_->stop();
     // Others' requests are still answered until another node leads.
     if (member_) member_->hand_over();

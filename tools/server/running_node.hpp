@@ -5,10 +5,12 @@
 #include "http/admin/history_thread.hpp"
 #include "http/application.hpp"
 #include "http/forward/follower_requests.hpp"
+#include "http/notices/webhook_sender.hpp"
 #include "http/server/server.hpp"
 #include "replication/cluster/cluster_member.hpp"
 #include "replication/commit/checkpoint_signer.hpp"
 #include "replication/disk/disk_watch.hpp"
+#include "replication/notices/notice_raiser.hpp"
 #include "replication/retention/retention_keeper.hpp"
 #include "replication/sequencer/head_sealer.hpp"
 #include "replication/sequencer/sequencer.hpp"
@@ -44,8 +46,8 @@ public:
 
     // A node that is alone begins with the start in the ledger, and signed: one that is not is no
     // start, and nothing is served before. Any other one says so when it can. Empty, or what is
-    // wrong.
-    std::string begin();
+    // wrong. `ports` are those that the listeners got.
+    std::string begin(const std::vector<std::uint16_t>& ports);
     // For the server, once it has begun.
     Service& application() { return application_; }
     // Empty, or which certificates are wrong.
@@ -71,6 +73,10 @@ private:
     std::string begin_ledger_thread();
     void run_ledger_thread();
     void watch_disk();
+    std::string prepare_notices(const std::vector<std::uint16_t>& ports);
+    void begin_notices();
+    void end_notices();
+    WebhookStatuses webhook_statuses() const;
     MemberHooks member_hooks();
     NodeReport report() const;
     // When the oldest event was whose details may still be here.
@@ -112,6 +118,8 @@ private:
     NewestBackup newest_backup_;
     AdminDoor door_;
     Application application_;
+    std::unique_ptr<WebhookSender> webhooks_;  // null in quarantine, and so is the next one
+    std::unique_ptr<NoticeRaiser> notices_;
     const std::unique_ptr<Server> server_;         // gone before what its threads have used
     std::unique_ptr<FollowerRequests> peer_door_;  // null in quarantine
     std::unique_ptr<Witnesses> witnesses_;         // null without any, and in quarantine

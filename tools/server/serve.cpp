@@ -242,7 +242,7 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const sigse
     RunningNode running(settings, started.ledger, tables, signal, started.replica.get(),
                         std::move(server), disk_watch, logger);
     give_back_memory();
-    if (const std::string problem = running.begin(); !problem.empty()) {
+    if (const std::string problem = running.begin(listening.ports); !problem.empty()) {
         logger.critical("not_serving what=\"{}\"", problem);
         return ExitCode::error;
     }

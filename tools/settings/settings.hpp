@@ -67,6 +67,12 @@ struct WitnessSettings {
     Duration interval = std::chrono::seconds(3);
 };
 
+// Where webhooks may deliver to.
+struct NoticeSettings {
+    std::vector<AddressRange> allowed_networks;
+    std::string ca;
+};
+
 // What each one means is in settings_table.cpp, where the flags and the documentation come from
 // too.
 struct Settings {
@@ -76,6 +82,8 @@ struct Settings {
     std::string signing_key;
     std::string checkpoint_copy;
     WitnessSettings witness;
+    NoticeSettings notices;
+    std::string github_keys;  // leaks.github_keys
     std::vector<Endpoint> listen = {*parse_endpoint("127.0.0.1:8470")};
     std::string tls_cert;
     std::string tls_key;

@@ -15,10 +15,6 @@ using namespace std::chrono_literals;
 constexpr std::size_t path_bytes_max = 4095;
 constexpr std::size_t origin_bytes_max = 255;
 
-// What `doctor` can say something about.
-constexpr std::array<std::string_view, 10> looked_at{
-    "config",        "data",      "signing_key", "tls_cert", "tls_key",
-    "tls_client_ca", "peer_cert", "peer_key",    "peer_ca",  "limits.connections_max"};
 constexpr std::array<std::string_view, 2> usage_details{"folded", "each"};
 constexpr std::array<std::string_view, 5> log_levels{"debug", "info", "warning", "error",
                                                      "critical"};
@@ -299,6 +295,15 @@ const Setting settings[] = {
     {"disk.reserve", serve, anywhere, "BYTES",
      "Room kept to revoke keys when the disk is full; 0: half of disk.low, at most 1GiB",
      [](Settings& s) { return bytes(s.disk.reserve, 0, 512 * gibibyte); }},
+    {"notices.allowed_networks", serve, anywhere, "CIDR",
+     "Private networks that webhooks may call, also with plain http; the same on all nodes",
+     [](Settings& s) -> Field { return RangesField{s.notices.allowed_networks}; }},
+    {"notices.ca", serve, anywhere, "FILE",
+     "Certificate authorities (PEM) that webhooks trust in addition to the system's",
+     [](Settings& s) { return path(s.notices.ca); }},
+    {"leaks.github_keys", serve, anywhere, "FILE",
+     "GitHub's secret scanning keys (docs/leaks.md); without them, its leak reports are refused",
+     [](Settings& s) { return path(s.github_keys); }},
     {"log.level", serve, anywhere, "WORD", "Minimum log level",
      [](Settings& s) { return choice(log_levels, s.log.level); }},
     {"log.format", serve, anywhere, "WORD", "text for people, or json with one object per line",
@@ -312,32 +317,6 @@ const Setting settings[] = {
 
 std::span<const Setting> settings_table() {
     return settings;
-}
-
-std::string flag_of(const Setting& setting) {
-    std::string flag_text(setting.name);
-    for (char& c : flag_text) {
-        if (c == '.' || c == '_') c = '-';
-    }
-    return flag_text;
-}
-
-std::string variable_of(const Setting& setting) {
-    std::string variable = "KEYLEDGER_";
-    for (const char c : setting.name) {
-        const bool lower = c >= 'a' && c <= 'z';
-        variable += c == '.' ? '_' : lower ? static_cast<char>(c - 'a' + 'A') : c;
-    }
-    return variable;
-}
-
-bool has_flag(const Setting& setting, SettingsUse use) {
-    if (use == SettingsUse::doctor) {
-        return std::find(looked_at.begin(), looked_at.end(), setting.name) != looked_at.end();
-    }
-    if (use == SettingsUse::health) return setting.name == "config";
-    if (setting.of == SettingOf::both) return true;
-    return (setting.of == SettingOf::init) == (use == SettingsUse::init);
 }
 
 }  // namespace keyledger::inline tools

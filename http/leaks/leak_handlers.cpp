@@ -1,0 +1,232 @@
+#include "http/leaks/leak_handlers.hpp"
+
+#include "http/admin/find_tokens_handler.hpp"
+#include "http/leaks/leak_bodies.hpp"
+#include "http/requests/field_reader.hpp"
+#include "http/wire/media_type.hpp"
+#include "ledger/base/json_writer.hpp"
+#include "ledger/base/log_value.hpp"
+#include "projections/export/value_json.hpp"
+#include "replication/cluster/cluster.hpp"
+
+#include <boost/asio/use_awaitable.hpp>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace keyledger::inline http {
+
+namespace asio = boost::asio;
+
+namespace {
+
+constexpr std::string_view github_key_header = "Github-Public-Key-Identifier";
+constexpr std::string_view github_signature_header = "Github-Public-Key-Signature";
+constexpr std::size_t small_report_bytes_max = 64 * 1024, large_report_bytes_max = 8 * 1024 * 1024;
+constexpr std::size_t large_reports_max = 4;
+constexpr std::chrono::seconds large_report_time_max{10};
+constexpr std::size_t leaks_shown_per_turn = 512;
+
+std::string_view leak_result(const AdminDoor& door, const DigestResult& result, std::uint64_t seq) {
+    using Kind = DigestResult::Kind;
+    if (!result.key) return "unknown";
+    if (result.kind == Kind::refused) return "last_administrator";
+    const std::optional<PastKey> key = door.key_at(*result.key, seq);
+    if (key && !key->state.revoked_at) return "secret_ended";
+    return result.kind == Kind::revoked ? "revoked" : "already_revoked";
+}
+
+// RFC 6749, section 5.2.
+void answer_oauth_error(Exchange& exchange, std::string_view error, std::string_view description) {
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object()
+        .field("error", error)
+        .field("error_description", description)
+        .end_object();
+    answer_json(exchange, 400, std::move(body));
+}
+
+std::optional<std::string> token_in_form(const Request& request) {
+    if (!has_body_type(request, "application/x-www-form-urlencoded")) return {};
+    QueryReader form(request.body, {"token"}, QueryReader::Unknown::ignored);
+    std::optional<std::string> token = form.text("token", revocation_form_bytes_max);
+    return form.faults().empty() ? token : std::nullopt;
+}
+
+// As many as one command takes, from `next` on.
+RevokeDigests known_leaks(const std::vector<GithubMatch>& matches, std::size_t& next) {
+    RevokeDigests command;
+    for (; next < matches.size() && command.digests.size() < items_per_command_max; ++next) {
+        const GithubMatch& match = matches[next];
+        if (!match.known) continue;
+        command.digests.push_back(*match.known);
+        command.reasons.push_back(match.reason);
+    }
+    return command;
+}
+
+}  // namespace
+
+void LeakHandlers::set_github_keys(const std::string& file, spdlog::logger& logger) {
+    logger_ = &logger;
+    if (file.empty()) return;
+    github_keys_ = std::make_unique<GithubKeyFile>(file, [&logger](const std::string& problem) {
+        logger.error("github_keys_not_read what={}", log_value(problem));
+    });
+    github_keys_->keys();  // a problem shows at the start, not with the first leak
+}
+
+KnownDigest LeakHandlers::known_anywhere() const {
+    return [this](const Digest& digest) {
+        const ReadGuard reading = door_.tables().read();
+        return door_.tables().find_digest(digest) != nullptr;
+    };
+}
+
+// Whoever can show a token could use it, which is worse: so no scope for changes is needed.
+asio::awaitable<void> LeakHandlers::report(Exchange& exchange) {
+    const std::optional<Caller> caller = co_await door_.require("keys:verify", exchange);
+    if (!caller || !door_.has_type(exchange, BodyType::json)) co_return;
+    std::optional<Parsed<LeakReport>> body;
+    const KnownDigest is_known = known_to(door_, *caller);
+    const auto read = [&] { body = parse_leak_report(exchange.request.body, is_known); };
+    co_await door_.work_on_body(exchange, read);
+    if (!body) co_return;
+    if (!*body) {
+        answer_problem(exchange, body->faults());
+        co_return;
+    }
+    const std::vector<Digest> digests = (*body)->command.digests;
+    Command command = std::move((*body)->command);
+    Remarks remarks{.reason = {}, .force = (*body)->force};
+    const auto receipt =
+        co_await door_.submit(exchange, *caller, std::move(command), std::move(remarks));
+    if (!receipt) co_return;
+    std::vector<DigestResult> results;
+    const auto find = [&] { results = keys_.results_of(digests, *caller, *receipt); };
+    co_await door_.history_thread().once(find);
+    std::string answer;
+    JsonWriter writer(answer);
+    writer.begin_object().key("items").begin_array();
+    std::size_t shown = 0;
+    const auto show_more = [&] {
+        for (const auto end = std::min(results.size(), shown + leaks_shown_per_turn); shown < end;
+             ++shown) {
+            const DigestResult& result = results[shown];
+            writer.begin_object().field("digest",
+                                        "sha256:" + to_hex(ledger::view_of(digests[shown])));
+            write_text_or_null(writer.key("keyId"), result.key ? ledger::to_text(*result.key) : "");
+            writer.field("result", leak_result(door_, result, receipt->seq)).end_object();
+        }
+        return shown < results.size();
+    };
+    co_await door_.history_thread().run(show_more);
+    writer.end_array().end_object();
+    answer_json(exchange, 200, std::move(answer));
+}
+
+// The token is its own credential. What a client sends to identify itself is ignored.
+asio::awaitable<void> LeakHandlers::revoke_own(Exchange& exchange) {
+    const std::optional<std::string> token = token_in_form(exchange.request);
+    if (!token) {
+        answer_oauth_error(exchange, "invalid_request",
+                           "Send one form field 'token', as application/x-www-form-urlencoded.");
+        co_return;
+    }
+    const std::optional<Digest> digest = known_digest(*token, known_anywhere());
+    if (!digest) {
+        // A leader that was cut off may not know a new token: it must not claim that it is gone.
+        if (exchange.cluster && !exchange.cluster->is_current())
+            answer_unavailable(exchange, ApiError::stale);
+        co_return;
+    }
+    RevokeDigests revocation;
+    revocation.digests.push_back(*digest);
+    revocation.reasons.emplace_back("revoked by its holder (RFC 7009)");
+    Command command = std::move(revocation);
+    const auto receipt = co_await door_.submit_for_stranger(exchange, std::move(command),
+                                                            AdminDoor::Awaited::every_node);
+    if (receipt && receipt->digests.front().kind == DigestResult::Kind::refused)
+        answer_oauth_error(
+            exchange, "unsupported_token_type",
+            "This is the last key that can administer the ledger. Rotate it instead.");
+}
+
+bool LeakHandlers::names_github_key(const Request& request) const {
+    const auto identifier = header(request, github_key_header);
+    return github_keys_ && identifier && header(request, github_signature_header) &&
+           github_keys_->keys()->has(*identifier);
+}
+
+BodyAllowance LeakHandlers::allow_github_body(const Request& request) {
+    if (!names_github_key(request)) return {};
+    const auto length = parse_whole_number(header(request, "Content-Length").value_or(""));
+    if (length && *length <= small_report_bytes_max) return {.bytes_max = small_report_bytes_max};
+    const bool has_room = large_bodies_->fetch_add(1) < large_reports_max;
+    std::shared_ptr<const void> slot(large_bodies_.get(),
+                                     [count = large_bodies_](const void*) { count->fetch_sub(1); });
+    if (!has_room) return {};
+    return {large_report_bytes_max, std::move(slot), large_report_time_max};
+}
+
+asio::awaitable<bool> LeakHandlers::admit_github(Exchange& exchange) {
+    const Request& request = exchange.request;
+    const bool names_key = names_github_key(request);
+    if (names_key && request.body_discarded) {
+        answer_problem(exchange, ApiError::too_many_requests);
+        append_header(exchange.response.headers, "Retry-After", "10");
+        co_return false;
+    }
+    bool is_signed = false;
+    const auto verify = [&] {
+        is_signed = github_keys_->keys()->verifies(
+            header(request, github_key_header).value_or(""),
+            header(request, github_signature_header).value_or(""), request.body);
+    };
+    if (names_key) co_await door_.work_on_body(exchange, verify);
+    if (!is_signed) answer_unauthenticated(exchange);
+    co_return is_signed;
+}
+
+// GitHub waits 30 s, and reaching every node may take 60: the answer follows the commit.
+asio::awaitable<void> LeakHandlers::report_from_github(Exchange& exchange) {
+    // A leader that was cut off would take new tokens for another ledger's.
+    if (exchange.cluster && !exchange.cluster->is_current()) {
+        answer_unavailable(exchange, ApiError::stale);
+        co_return;
+    }
+    std::optional<Parsed<std::vector<GithubMatch>>> matches;
+    const KnownDigest is_known = known_anywhere();
+    const auto read = [&] { matches = parse_github_report(exchange.request.body, is_known); };
+    co_await door_.work_on_body(exchange, read);
+    if (!matches) co_return;
+    if (!*matches) {
+        answer_problem(exchange, matches->faults());
+        co_return;
+    }
+    for (std::size_t next = 0;;) {
+        RevokeDigests leaks = known_leaks(**matches, next);
+        if (leaks.digests.empty()) break;
+        Command command = std::move(leaks);
+        const auto receipt = co_await door_.submit_for_stranger(exchange, std::move(command),
+                                                                AdminDoor::Awaited::commit);
+        if (!receipt) co_return;
+        for (const DigestResult& result : receipt->digests)
+            if (result.kind == DigestResult::Kind::refused && result.key)
+                logger_->error(
+                    "leak_not_revoked key={} what=\"the last key that can administer is "
+                    "public: rotate it now\"",
+                    ledger::to_text(*result.key));
+    }
+    std::string feedback;
+    const auto write = [&] { feedback = github_feedback(**matches); };
+    co_await door_.work_on_body(exchange, write);
+    answer_json(exchange, 200, std::move(feedback));
+}
+
+}  // namespace keyledger::inline http

@@ -1,0 +1,54 @@
+#pragma once
+// The routes by which leaked tokens are reported: by scanners, by GitHub, and by their holders.
+
+#include "http/admin/admin_door.hpp"
+#include "http/admin/key_handlers.hpp"
+#include "http/leaks/github_keys.hpp"
+#include "http/server/service.hpp"
+
+#include <spdlog/fwd.h>
+
+#include <atomic>
+#include <cstddef>
+#include <memory>
+#include <string>
+
+namespace keyledger::inline http {
+
+// Of a form with one token.
+inline constexpr std::size_t revocation_form_bytes_max = 8 * 1024;
+
+// One for all HTTP threads.
+class LeakHandlers {
+public:
+    LeakHandlers(AdminDoor& door, const KeyHandlers& keys) : door_(door), keys_(keys) {}
+
+    // Before the server starts. Without a file, no report of GitHub is accepted. `logger` outlives
+    // it.
+    void set_github_keys(const std::string& file, spdlog::logger& logger);
+
+    boost::asio::awaitable<void> report(Exchange& exchange);
+    // RFC 7009.
+    boost::asio::awaitable<void> revoke_own(Exchange& exchange);
+
+    // GitHub signs the body, so it has to be read before the sender is known. Large ones take
+    // turns, or strangers could fill the memory.
+    BodyAllowance allow_github_body(const Request& request);
+    // False if the report was refused. Each node checks it, so that none forwards a stranger's.
+    boost::asio::awaitable<bool> admit_github(Exchange& exchange);
+    boost::asio::awaitable<void> report_from_github(Exchange& exchange);
+
+private:
+    bool names_github_key(const Request& request) const;
+    KnownDigest known_anywhere() const;
+
+    AdminDoor& door_;
+    const KeyHandlers& keys_;
+    spdlog::logger* logger_ = nullptr;
+    std::unique_ptr<GithubKeyFile> github_keys_;
+    // Shared with the slots, which connections may hold longer.
+    const std::shared_ptr<std::atomic<std::size_t>> large_bodies_ =
+        std::make_shared<std::atomic<std::size_t>>(0);
+};
+
+}  // namespace keyledger::inline http

@@ -1,0 +1,58 @@
+#pragma once
+// What came of one attempt to deliver a message.
+
+#include "ledger/base/time.hpp"
+
+#include <cstdint>
+#include <string_view>
+
+namespace keyledger::inline http {
+
+enum class SendError : std::uint8_t {
+    none,        // the endpoint answered 2xx
+    bad_status,  // it answered something else; redirects aren't followed
+    address_not_allowed,
+    name_not_resolved,
+    connection_failed,
+    tls_failed,
+    timeout,
+    invalid_response,
+    secret_missing,
+};
+
+// As the API, the log and the command line say it; empty for `none`.
+constexpr std::string_view to_text(SendError error) {
+    switch (error) {
+        case SendError::none:
+            break;
+        case SendError::bad_status:
+            return "bad_status";
+        case SendError::address_not_allowed:
+            return "address_not_allowed";
+        case SendError::name_not_resolved:
+            return "name_not_resolved";
+        case SendError::connection_failed:
+            return "connection_failed";
+        case SendError::tls_failed:
+            return "tls_failed";
+        case SendError::timeout:
+            return "timeout";
+        case SendError::invalid_response:
+            return "invalid_response";
+        case SendError::secret_missing:
+            return "secret_missing";
+    }
+    return "";
+}
+
+// Never the answer's body, or the address that was called: a test call must not become a scanner.
+struct Attempt {
+    SendError error = SendError::none;
+    int status = 0;  // 0: there was no answer
+    Timestamp time{};
+    Duration took{};
+
+    bool is_delivered() const { return error == SendError::none; }
+};
+
+}  // namespace keyledger::inline http

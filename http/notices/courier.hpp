@@ -1,0 +1,58 @@
+#pragma once
+// Takes one signed message to a URL, by an address that may be called.
+
+#include "http/notices/network.hpp"
+#include "ledger/base/bytes.hpp"
+#include "ledger/base/clock.hpp"
+
+#include <boost/asio/awaitable.hpp>
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace keyledger::inline http {
+
+// Where a node of this cluster listens. An empty host is any address of this machine.
+struct OwnListener {
+    std::string host;
+    std::uint16_t port = 0;
+};
+
+struct CourierRules {
+    std::vector<AddressRange> allowed_networks;
+    std::function<std::vector<OwnListener>()> own_listeners;  // asked for each message
+};
+
+struct Parcel {
+    std::string url;
+    Digest secret{};
+    std::string id, body;
+};
+
+// Lives on the sender's thread. All outlive it.
+class Courier {
+public:
+    Courier(Resolver& resolver, Connector& connector, const Clock& clock, CourierRules rules)
+        : resolver_(resolver), connector_(connector), clock_(clock), rules_(std::move(rules)) {}
+
+    // The name is resolved once, and the addresses that were checked are the ones that are called:
+    // DNS rebinding changes nothing.
+    boost::asio::awaitable<Attempt> send(Parcel parcel);
+
+    // Ends all attempts, and fails those to come.
+    void cancel();
+
+private:
+    boost::asio::awaitable<Connector::Outcome> deliver(const Parcel& parcel);
+    boost::asio::awaitable<void> drop_own_listeners(std::vector<Address>& addresses,
+                                                    std::uint16_t port);
+
+    Resolver& resolver_;
+    Connector& connector_;
+    const Clock& clock_;
+    const CourierRules rules_;
+};
+
+}  // namespace keyledger::inline http

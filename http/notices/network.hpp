@@ -1,0 +1,56 @@
+#pragma once
+// The two ways in which sending touches the network. Tests put fakes in their place.
+
+#include "http/notices/attempt.hpp"
+#include "http/notices/webhook_url.hpp"
+#include "ledger/rules/address.hpp"
+
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/io_context.hpp>
+
+#include <chrono>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace keyledger::inline http {
+
+// Lives on the sender's thread.
+class Resolver {
+public:
+    virtual ~Resolver() = default;
+    // Of a name, or of an address in any spelling. Empty if there are none, or it takes too long.
+    virtual boost::asio::awaitable<std::vector<Address>> resolve(std::string host) = 0;
+    // Whether it is an address of this machine.
+    virtual bool is_own(const Address& address) const = 0;
+    // Ends all look-ups, and fails those to come.
+    virtual void cancel() = 0;
+};
+
+// Lives on the sender's thread.
+class Connector {
+public:
+    virtual ~Connector() = default;
+    struct Outcome {
+        SendError error = SendError::none;
+        int status = 0;
+        bool was_connected = false;  // else another address may be tried
+    };
+    // Sends `request` to exactly this address; the URL's host is for TLS. The arguments last until
+    // it returns.
+    virtual boost::asio::awaitable<Outcome> post(
+        const Address& address, const WebhookUrl& url, const std::string& request,
+        std::chrono::steady_clock::time_point deadline) = 0;
+    // Ends all calls, and fails those to come.
+    virtual void cancel() = 0;
+};
+
+// `context` outlives it.
+std::unique_ptr<Resolver> make_system_resolver(boost::asio::io_context& context);
+
+// Trusts the system's certificate authorities, and those in the PEM file `authority`, if it names
+// one. Null, and a problem, if that can't be read.
+std::unique_ptr<Connector> make_system_connector(const std::string& authority,
+                                                 std::string& problem);
+
+}  // namespace keyledger::inline http

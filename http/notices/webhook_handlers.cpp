@@ -1,0 +1,243 @@
+#include "http/notices/webhook_handlers.hpp"
+
+#include "http/notices/signature.hpp"
+#include "http/notices/webhook_body.hpp"
+#include "http/notices/webhook_json.hpp"
+#include "http/notices/webhook_sender.hpp"
+#include "http/requests/if_match.hpp"
+#include "ledger/rules/scope.hpp"
+
+#include <boost/asio/use_awaitable.hpp>
+
+#include <utility>
+
+namespace keyledger::inline http {
+
+namespace asio = boost::asio;
+
+namespace {
+
+constexpr std::string_view webhook_read_scope = "events:read";
+constexpr std::string_view webhook_write_scope = "workspaces:write";
+constexpr std::size_t tests_per_minute = 10;
+
+PlainHttp plain_http_for(const WebhookSender& sender) {
+    return sender.has_allowed_networks() ? PlainHttp::allowed : PlainHttp::refused;
+}
+
+bool has_no_query(Exchange& exchange) {
+    const QueryReader query(exchange.request.query, {});
+    if (!query.faults().empty()) answer_problem(exchange, query.faults());
+    return query.faults().empty();
+}
+
+// Of several revisions that If-Match names, the one that the webhook has.
+std::optional<std::uint64_t> matching_revision(const Request& request, const Webhook& webhook) {
+    const std::optional<IfMatch> condition = parse_if_match(request);
+    if (!condition || condition->any || !condition->allows(webhook.revision)) return {};
+    return webhook.revision;
+}
+
+}  // namespace
+
+asio::awaitable<std::optional<Caller>> WebhookHandlers::require_reader(Exchange& exchange) const {
+    std::optional<Caller> caller = co_await door_.require(webhook_read_scope, exchange);
+    if (caller && !has_no_query(exchange)) caller.reset();
+    co_return caller;
+}
+
+// A webhook shows events to its receiver: who sets one must be allowed to read them.
+asio::awaitable<std::optional<Caller>> WebhookHandlers::require_writer(Exchange& exchange) const {
+    std::optional<Caller> caller = co_await door_.require(webhook_write_scope, exchange);
+    if (!caller) co_return std::nullopt;
+    if (!covers(caller->authority.scopes, webhook_read_scope)) {
+        answer_lacking_scope(exchange, webhook_read_scope);
+        co_return std::nullopt;
+    }
+    if (!sender_) {
+        answer_unavailable(exchange, ApiError::unavailable);
+        co_return std::nullopt;
+    }
+    co_return caller;
+}
+
+std::optional<Webhook> WebhookHandlers::webhook_in_path(Exchange& exchange,
+                                                        const Caller& caller) const {
+    const std::optional<WebhookId> id = parse_webhook_id(exchange.captures.front());
+    const auto all = door_.tables().webhooks();
+    const auto found = id ? all->find(*id) : all->end();
+    if (found != all->end() && !is_bound_elsewhere(caller, found->second.workspace))
+        return found->second;
+    answer_problem(exchange, Rejection{Refusal::webhook_not_found});
+    return {};
+}
+
+void WebhookHandlers::write_members(JsonWriter& writer, const Webhook& webhook) const {
+    const auto statuses = sender_ ? sender_->statuses() : std::make_shared<const WebhookStatuses>();
+    const auto keys = sender_ ? sender_->keys().load() : std::make_shared<const HeldKeys>();
+    write_shown_webhook(writer, webhook,
+                        {door_.tables(), door_.history(), *statuses, *keys, door_.now()});
+}
+
+asio::awaitable<void> WebhookHandlers::answer_webhook(Exchange& exchange, int status, WebhookId id,
+                                                      ShowSecret secret) {
+    const auto all = door_.tables().webhooks();
+    const auto found = all->find(id);
+    if (found == all->end()) {
+        answer_problem(exchange, Rejection{Refusal::webhook_not_found});
+        co_return;
+    }
+    const Webhook& webhook = found->second;
+    std::string body;
+    JsonWriter writer(body);
+    const auto write = [&] { write_members(writer.begin_object(), webhook); };
+    co_await door_.history_thread().once(write);
+    if (secret == ShowSecret::yes) {
+        const auto derived = secret_of(webhook, *sender_->keys().load(), door_.now());
+        writer.field("secret", derived ? std::optional(to_text(*derived)) : std::nullopt);
+        append_header(exchange.response.headers, "Location", "/v1/webhooks/" + ledger::to_text(id));
+    }
+    writer.end_object();
+    append_header(exchange.response.headers, "ETag", etag_of(webhook.revision));
+    append_header(exchange.response.headers, "Cache-Control", "no-store");
+    answer_json(exchange, status, std::move(body));
+}
+
+asio::awaitable<void> WebhookHandlers::create(Exchange& exchange) {
+    const std::optional<Caller> caller = co_await require_writer(exchange);
+    if (!caller || !door_.has_type(exchange, BodyType::json)) co_return;
+    Parsed<WebhookBody> body = parse_new_webhook(exchange.request.body, plain_http_for(*sender_));
+    if (!body) {
+        answer_problem(exchange, body.faults());
+        co_return;
+    }
+    const auto keys = sender_->keys().load();
+    if (!keys->signing) {
+        answer_unavailable(exchange, ApiError::unavailable);
+        co_return;
+    }
+    WebhookSet set;
+    set.webhook.uuid = mint_uuid7(door_.now(), door_.random());
+    set.of_workspace = body->workspace.value_or(caller->authority.bound_workspace.value_or(""));
+    set.url = body->url.value_or("");
+    set.types = body->types.value_or(all_notice_types);
+    set.log_key = keys->signing->current.verifier().key_id();
+    Command command = CreateWebhook{std::move(set)};
+    Remarks remarks = std::move(body->remarks);
+    const auto receipt =
+        co_await door_.submit(exchange, *caller, std::move(command), std::move(remarks));
+    if (!receipt) co_return;
+    // The event has the id, of a repeated request too.
+    const std::optional<PastEvent> made = door_.history().event(receipt->first_seq);
+    const auto* const stated = made ? std::get_if<WebhookSet>(&made->event.body) : nullptr;
+    if (stated)
+        co_await answer_webhook(exchange, 201, stated->webhook, ShowSecret::yes);
+    else
+        answer_problem(exchange, ApiError::internal);
+}
+
+asio::awaitable<void> WebhookHandlers::list(Exchange& exchange) {
+    const std::optional<Caller> caller = co_await require_reader(exchange);
+    if (!caller) co_return;
+    const auto all = door_.tables().webhooks();
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object().key("items").begin_array();
+    auto next = all->begin();
+    const auto write_next = [&] {
+        if (next == all->end()) return false;
+        const Webhook& webhook = next++->second;
+        if (is_bound_elsewhere(*caller, webhook.workspace)) return true;
+        write_members(writer.begin_object(), webhook);
+        writer.end_object();
+        return true;
+    };
+    co_await door_.history_thread().run(write_next);
+    writer.end_array().end_object();
+    append_header(exchange.response.headers, "Cache-Control", "no-store");
+    answer_json(exchange, 200, std::move(body));
+}
+
+asio::awaitable<void> WebhookHandlers::show(Exchange& exchange) {
+    const std::optional<Caller> caller = co_await require_reader(exchange);
+    const std::optional<Webhook> webhook =
+        caller ? webhook_in_path(exchange, *caller) : std::nullopt;
+    if (webhook) co_await answer_webhook(exchange, 200, webhook->id, ShowSecret::no);
+}
+
+asio::awaitable<void> WebhookHandlers::change(Exchange& exchange) {
+    const std::optional<Caller> caller = co_await require_writer(exchange);
+    const std::optional<Webhook> webhook =
+        caller ? webhook_in_path(exchange, *caller) : std::nullopt;
+    if (!webhook || !caller || !door_.has_type(exchange, BodyType::merge_patch)) co_return;
+    Parsed<WebhookBody> body = parse_webhook_patch(
+        exchange.request.body, *webhook, door_.tables().applied(), plain_http_for(*sender_));
+    if (!body) {
+        answer_problem(exchange, body.faults());
+        co_return;
+    }
+    Command command = ChangeWebhook{webhook->id, body->url, body->types, body->after};
+    Remarks remarks = std::move(body->remarks);
+    const auto revision =
+        body->revision ? body->revision : matching_revision(exchange.request, *webhook);
+    const auto receipt =
+        co_await door_.submit(exchange, *caller, std::move(command), std::move(remarks), revision);
+    if (receipt) co_await answer_webhook(exchange, 200, webhook->id, ShowSecret::no);
+}
+
+// Whether it exists is left to the ledger: a repeated request is answered like the first.
+asio::awaitable<void> WebhookHandlers::remove(Exchange& exchange) {
+    const std::optional<Caller> caller = co_await require_writer(exchange);
+    if (!caller || !door_.has_type(exchange, BodyType::json)) co_return;
+    Parsed<Remarks> parsed = parse_remarks(exchange.request.body);
+    if (!parsed) {
+        answer_problem(exchange, parsed.faults());
+        co_return;
+    }
+    const WebhookId id = parse_webhook_id(exchange.captures.front()).value_or(WebhookId{});
+    const auto all = door_.tables().webhooks();
+    const auto revision =
+        all->contains(id) ? matching_revision(exchange.request, all->at(id)) : std::nullopt;
+    Command command = RemoveWebhook{id};
+    Remarks remarks = std::move(*parsed);
+    const auto receipt =
+        co_await door_.submit(exchange, *caller, std::move(command), std::move(remarks), revision);
+    if (receipt) exchange.response.status = 204;
+}
+
+asio::awaitable<void> WebhookHandlers::test(Exchange& exchange) {
+    const std::optional<Caller> caller = co_await require_writer(exchange);
+    std::optional<Webhook> webhook = caller ? webhook_in_path(exchange, *caller) : std::nullopt;
+    if (!webhook || !caller) co_return;
+    if (const auto wait = take_test(caller->signed_in.value_or(caller->authority.key))) {
+        answer_problem(exchange, ApiError::too_many_requests);
+        append_header(exchange.response.headers, "Retry-After", *wait);
+        co_return;
+    }
+    Webhook tested = std::move(*webhook);
+    const std::optional<Attempt> attempt = co_await sender_->test(std::move(tested));
+    if (!attempt) {
+        answer_unavailable(exchange, ApiError::unavailable);
+        co_return;
+    }
+    std::string body;
+    JsonWriter writer(body);
+    write_attempt_members(writer.begin_object(), *attempt);
+    writer.end_object();
+    answer_json(exchange, 200, std::move(body));
+}
+
+std::optional<std::uint64_t> WebhookHandlers::take_test(const KeyId& caller) {
+    const auto now = std::chrono::steady_clock::now();
+    const auto counted_from = now - std::chrono::minutes(1);
+    const std::scoped_lock lock(mutex_);
+    std::erase_if(tests_, [&](const auto& one) { return one.second.back() <= counted_from; });
+    auto& times = tests_[caller];
+    while (!times.empty() && times.front() <= counted_from) times.pop_front();
+    if (times.size() >= tests_per_minute)
+        return std::chrono::ceil<std::chrono::seconds>(times.front() - counted_from).count();
+    times.push_back(now);
+    return {};
+}
+
+}  // namespace keyledger::inline http

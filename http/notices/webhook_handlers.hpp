@@ -1,0 +1,54 @@
+#pragma once
+// Webhooks over HTTP.
+
+#include "http/admin/admin_door.hpp"
+#include "ledger/base/json_writer.hpp"
+#include "ledger/rules/webhook.hpp"
+
+#include <chrono>
+#include <deque>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+
+namespace keyledger::inline http {
+
+class WebhookSender;
+
+// One for all HTTP threads.
+class WebhookHandlers {
+public:
+    explicit WebhookHandlers(AdminDoor& door) : door_(door) {}
+
+    // Before the server starts; it outlives the server's threads. Without one, as in quarantine,
+    // webhooks can only be read.
+    void set_sender(WebhookSender& sender) { sender_ = &sender; }
+
+    boost::asio::awaitable<void> create(Exchange& exchange);
+    boost::asio::awaitable<void> list(Exchange& exchange);
+    boost::asio::awaitable<void> show(Exchange& exchange);
+    boost::asio::awaitable<void> change(Exchange& exchange);
+    boost::asio::awaitable<void> remove(Exchange& exchange);
+    boost::asio::awaitable<void> test(Exchange& exchange);
+
+private:
+    boost::asio::awaitable<std::optional<Caller>> require_reader(Exchange& exchange) const;
+    boost::asio::awaitable<std::optional<Caller>> require_writer(Exchange& exchange) const;
+    // Nothing, and 404 is answered, if the caller can't see it.
+    std::optional<Webhook> webhook_in_path(Exchange& exchange, const Caller& caller) const;
+    enum class ShowSecret : std::uint8_t { no, yes };
+    boost::asio::awaitable<void> answer_webhook(Exchange& exchange, int status, WebhookId id,
+                                                ShowSecret secret);
+    void write_members(JsonWriter& writer, const Webhook& webhook) const;
+    // Nothing if the caller may test now; else for how many seconds it may not.
+    std::optional<std::uint64_t> take_test(const KeyId& caller);
+
+    AdminDoor& door_;
+    WebhookSender* sender_ = nullptr;
+
+    std::mutex mutex_;
+    std::map<KeyId, std::deque<std::chrono::steady_clock::time_point>> tests_;  // guarded by mutex_
+};
+
+}  // namespace keyledger::inline http

@@ -1,0 +1,32 @@
+#include "http/notices/webhook_url.hpp"
+
+#include "ledger/rules/webhook.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+namespace keyledger::inline http {
+
+std::optional<WebhookUrl> parse_webhook_url(std::string_view text) {
+    const auto is_allowed = [](char c) { return c > ' ' && c < '\x7f' && c != '#'; };
+    if (!std::ranges::all_of(text, is_allowed)) return {};
+    std::string origin(origin_of_url(text));
+    const std::string_view rest = text.substr(origin.size());
+    for (char& c : origin)
+        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    std::optional<ServerUrl> server = parse_server_url(origin);
+    if (!server || server->scheme == UrlScheme::unix_socket) return {};
+    WebhookUrl url{.server = std::move(*server), .port = 0, .target = std::string(rest)};
+    const std::string& port = url.server.port;
+    std::from_chars(port.data(), port.data() + port.size(), url.port);
+    if (!rest.starts_with('/')) url.target.insert(0, "/");
+    return url;
+}
+
+bool has_allowed_port(const WebhookUrl& url) {
+    constexpr std::uint16_t first_free_port = 1024;
+    return url.port >= first_free_port || url.port == 443 || (url.port == 80 && !url.has_tls());
+}
+
+}  // namespace keyledger::inline http

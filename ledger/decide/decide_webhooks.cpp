@@ -1,0 +1,98 @@
+#include "ledger/decide/decide_webhooks.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <string>
+#include <utility>
+
+namespace keyledger::inline ledger {
+
+namespace {
+
+// In the webhook's workspace, so that an administrator who is bound to it sees them.
+Draft webhook_event(std::string_view workspace, StreamKind stream, EventBody body) {
+    return {.workspace = std::string(workspace.empty() ? system_slug : workspace),
+            .stream = {.kind = stream, .key = {}},
+            .body = std::move(body)};
+}
+
+Decision webhook_decision(const WebhookSet& set) {
+    Decision decision;
+    decision.events.push_back(webhook_event(set.of_workspace, StreamKind::ledger, set));
+    return decision;
+}
+
+// A webhook for all workspaces gets the notices of `system` too.
+Result<void> require_webhook_authority(const Circumstances& given, std::string_view workspace) {
+    return require_authority(given, workspace.empty() ? system_slug : workspace, {});
+}
+
+Result<const Webhook*> webhook_to_change(const Circumstances& given, const WebhookId& id) {
+    const Webhooks& all = given.state.webhooks();
+    const auto found = all.find(id);
+    if (found == all.end() || !require_webhook_authority(given, found->second.workspace))
+        return Rejection{Refusal::webhook_not_found};
+    const auto& if_match = given.submission.if_match;
+    if (if_match && *if_match != found->second.revision) return Rejection{Refusal::stale_revision};
+    return &found->second;
+}
+
+}  // namespace
+
+Result<Decision> create_webhook(const Circumstances& given, const CreateWebhook& command) {
+    WebhookSet set = command.webhook;
+    assert(set.types != 0 && !given.state.webhooks().contains(set.webhook));
+    TRY(require_webhook_authority(given, set.of_workspace));
+    if (!set.of_workspace.empty()) TRY(workspace_of(given, set.of_workspace));
+    if (read_by_all(given.state.formats(), given.state.nodes()) < webhooks_format)
+        return Rejection{Refusal::upgrade_unfinished};
+    if (given.state.webhooks().size() >= webhooks_max)
+        return Rejection{Refusal::too_many_webhooks, "", {std::to_string(webhooks_max)}};
+    set.after = given.state.next_seq();
+    return webhook_decision(set);
+}
+
+Result<Decision> change_webhook(const Circumstances& given, const ChangeWebhook& command) {
+    const Webhook& now = *TRY(webhook_to_change(given, command.webhook));
+    WebhookSet set{.webhook = now.id,
+                   .of_workspace = now.workspace,
+                   .url = command.url.value_or(now.url),
+                   .types = command.types.value_or(now.types),
+                   .log_key = now.log_key,
+                   .after = {}};
+    assert(set.types != 0);
+    // Events that don't exist yet can't be skipped.
+    if (command.after) set.after = std::min(*command.after, given.state.next_seq());
+    if (!set.after && set.url.value == now.url && set.types == now.types) return Decision{};
+    return webhook_decision(set);
+}
+
+Result<Decision> remove_webhook(const Circumstances& given, const RemoveWebhook& command) {
+    const Webhook& now = *TRY(webhook_to_change(given, command.webhook));
+    WebhookSet removed;
+    removed.webhook = now.id;
+    removed.of_workspace = now.workspace;
+    return webhook_decision(removed);
+}
+
+Result<Decision> raise_notices(const Circumstances& given, const RaiseNotices& command) {
+    Decision decision;
+    if (given.state.webhooks().empty()) return decision;
+    for (const NoticeRaised& notice : command.notices)
+        if (const KeyState* key = given.state.key(notice.of_key))
+            decision.events.push_back(webhook_event(key->workspace, StreamKind::audit, notice));
+    return decision;
+}
+
+Result<Decision> state_deliveries(const Circumstances& given, const StateDeliveries& command) {
+    const DeliveriesStated& deliveries = command.deliveries;
+    const Webhooks& all = given.state.webhooks();
+    const auto found = all.find(deliveries.webhook);
+    Decision decision;
+    if (found != all.end() && found->second.start_seq == deliveries.start_seq)
+        decision.events.push_back(
+            webhook_event(found->second.workspace, StreamKind::audit, deliveries));
+    return decision;
+}
+
+}  // namespace keyledger::inline ledger

@@ -1,0 +1,92 @@
+#pragma once
+// The events about webhooks, and about what they announce.
+
+#include "ledger/base/time.hpp"
+#include "ledger/rules/erasable.hpp"
+#include "ledger/rules/identifiers.hpp"
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace keyledger::inline ledger {
+
+struct WebhookId {
+    Uuid uuid{};
+    friend auto operator<=>(const WebhookId&, const WebhookId&) = default;
+};
+
+// Stored as numbers: append only.
+enum class NoticeType : std::uint8_t {
+    created,
+    updated,
+    rotated,
+    suspended,
+    resumed,
+    revoked,
+    // No other event says these: each is a NoticeRaised.
+    expiring,
+    quota_reached,
+    used_after_end,
+};
+inline constexpr std::size_t notice_types_count = 9;
+
+// Bit 1 << NoticeType for each type.
+using NoticeTypes = std::uint32_t;
+inline constexpr NoticeTypes all_notice_types = (1U << notice_types_count) - 1;
+
+constexpr NoticeTypes bit_of(NoticeType type) {
+    return 1U << static_cast<unsigned>(type);
+}
+
+// All settings of a webhook from here on. One without types is removed.
+struct WebhookSet {
+    WebhookId webhook;
+    std::string of_workspace;  // empty: all workspaces
+    Erasable url;              // often contains a secret of the receiver
+    NoticeTypes types = 0;
+    std::uint32_t log_key = 0;  // id of the signing key that its secret is derived from
+    // Delivery restarts behind this event, and what was set aside is forgotten.
+    std::optional<std::uint64_t> after;
+    friend bool operator==(const WebhookSet&, const WebhookSet&) = default;
+};
+
+// Why a token no longer works. Stored as numbers: append only.
+enum class KeyEnd : std::uint8_t { revoked, expired, secret_ended };
+
+// What a raised notice is about. The same subject is never announced twice.
+//
+//   type            moment                               level         limit
+//   expiring        the key's expiry                     days before   0
+//   quota_reached   end of the window; epoch if none     percentage    of the quota
+//   used_after_end  midnight (UTC) of the day of use     a KeyEnd      0
+struct NoticeSubject {
+    Timestamp moment{};
+    std::uint64_t level = 0;
+    std::uint64_t limit = 0;
+    friend bool operator==(const NoticeSubject&, const NoticeSubject&) = default;
+};
+
+struct NoticeRaised {
+    NoticeType type = NoticeType::expiring;
+    KeyId of_key;
+    NoticeSubject subject;
+    friend bool operator==(const NoticeRaised&, const NoticeRaised&) = default;
+};
+
+// How far a webhook has come: the next leader continues from here.
+struct DeliveriesStated {
+    WebhookId webhook;
+    // The WebhookSet that last set `after`. A statement about an earlier one is outdated.
+    std::uint64_t start_seq = 0;
+    // Every notice up to this event was delivered, set aside or given up.
+    std::uint64_t cursor = 0;
+    std::vector<std::uint64_t> aside;     // failed, and still being retried
+    std::vector<std::uint64_t> given_up;  // since the statement before
+    friend bool operator==(const DeliveriesStated&, const DeliveriesStated&) = default;
+};
+
+}  // namespace keyledger::inline ledger

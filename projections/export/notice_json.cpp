@@ -1,0 +1,57 @@
+#include "projections/export/notice_json.hpp"
+
+#include "projections/export/value_json.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace keyledger::inline projections {
+
+namespace {
+
+constexpr std::size_t date_characters = 10;
+
+void write_seq_list(JsonWriter& writer, const std::vector<std::uint64_t>& seqs) {
+    writer.begin_array();
+    for (const std::uint64_t seq : seqs) writer.value(seq);
+    writer.end_array();
+}
+
+}  // namespace
+
+void write_webhook_members(JsonWriter& writer, const WebhookSet& set) {
+    writer.field("webhookId", ledger::to_text(set.webhook)).field("removed", set.types == 0);
+    write_text_or_null(writer.key("workspace"), set.of_workspace);
+    write_text_or_null(writer.key("url"), origin_of_url(set.url.value));
+    write_texts(writer.key("types"), notice_type_names(set.types));
+    writer.field("after", set.after);
+}
+
+void write_notice_members(JsonWriter& writer, const NoticeRaised& raised) {
+    writer.field("notice", ledger::to_text(raised.type))
+        .field("keyId", ledger::to_text(raised.of_key));
+    if (raised.type == NoticeType::expiring) writer.field("expiresAt", raised.subject.moment);
+    write_subject_members(writer, raised);
+}
+
+void write_delivery_members(JsonWriter& writer, const DeliveriesStated& stated) {
+    writer.field("webhookId", ledger::to_text(stated.webhook)).field("cursor", stated.cursor);
+    write_seq_list(writer.key("aside"), stated.aside);
+    write_seq_list(writer.key("givenUp"), stated.given_up);
+}
+
+void write_subject_members(JsonWriter& writer, const NoticeRaised& raised) {
+    const auto& [moment, level, limit] = raised.subject;
+    if (raised.type == NoticeType::expiring) {
+        writer.field("in", std::to_string(level) + "d");
+    } else if (raised.type == NoticeType::quota_reached) {
+        writer.field("percent", level).field("limit", limit);
+        writer.field("resetsAt", moment == Timestamp{} ? std::nullopt : std::optional(moment));
+    } else {
+        writer.field("day", to_rfc3339(moment).substr(0, date_characters))
+            .field("cause", ledger::to_text(static_cast<KeyEnd>(level)));
+    }
+}
+
+}  // namespace keyledger::inline projections

@@ -1,0 +1,35 @@
+#pragma once
+// What was last announced about each key, and how far each webhook has come: rows of `meta`.
+//
+// They are not in the tables or in a derived family, because a retention rule may remove the events
+// that they come from.
+//
+//   "notice." key id, type:u8                       ->  moment, level, limit
+//   "webhook.cursor." id                            ->  start seq, cursor, seqs set aside
+//   "webhook.given_up." id, start seq, seq          ->  nothing
+//
+// All numbers are u64be.
+
+#include "ledger/log/event_log.hpp"
+#include "ledger/rules/webhook.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+namespace keyledger::inline projections {
+
+void append_notice_rows(std::vector<Row>& rows, const Event& event);
+
+// Of the newest notice of that type about the key.
+std::optional<NoticeSubject> announced(const EventLog& log, const KeyId& key, NoticeType type);
+
+// As last stated, or as the webhook starts. Without `given_up`.
+DeliveriesStated stated_deliveries(const EventLog& log, const Webhook& webhook);
+
+// The newest `limit` notices that were given up since the webhook last started, oldest first.
+std::vector<std::uint64_t> given_up_notices(const EventLog& log, const Webhook& webhook,
+                                            std::size_t limit);
+
+}  // namespace keyledger::inline projections

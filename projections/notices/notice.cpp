@@ -1,0 +1,123 @@
+#include "projections/notices/notice.hpp"
+
+#include "ledger/base/json_writer.hpp"
+#include "projections/export/notice_json.hpp"
+#include "projections/export/value_json.hpp"
+
+#include <array>
+#include <string_view>
+#include <vector>
+
+namespace keyledger::inline projections {
+
+namespace {
+
+// In the order of Setting.
+constexpr std::array<std::string_view, settings_count> changed_field_names{
+    "name",  "owner",      "metadata", "expiresAt", "rateLimit",
+    "quota", "allowedIps", "resource", "notBefore"};
+
+std::optional<KeyState> key_after(const KeyId& id, std::uint64_t seq, const Tables& tables,
+                                  const History& history) {
+    {
+        const ReadGuard reading = tables.read();
+        const KeyEntry* const entry = tables.find_key(id);
+        if (!entry) return {};
+        KeyState key = entry->state();
+        if (key.seq <= seq) return key;
+    }
+    std::optional<PastKey> past = history.key_at(id, seq);
+    return past ? std::optional(std::move(past->state)) : std::nullopt;
+}
+
+// Older secrets are ended by rotations that state known secrets again, the current one first
+// (decide_revocations.cpp). That is one change of the key, and no rotation.
+std::optional<NoticeType> type_of_rotation(const Envelope& envelope, const KeyState& key) {
+    if (key.secrets[key.secrets.size() - 2].digest == key.secrets.back().digest)
+        return NoticeType::updated;
+    // A real rotation is the first event of its command.
+    return envelope.command_events != 0 ? std::optional(NoticeType::rotated) : std::nullopt;
+}
+
+std::optional<NoticeType> notice_type_of(const Event& event, const KeyState& key) {
+    const EventBody& body = event.body;
+    if (const auto* raised = std::get_if<NoticeRaised>(&body)) return raised->type;
+    if (std::holds_alternative<KeyCreated>(body)) return NoticeType::created;
+    if (std::holds_alternative<KeyRotated>(body)) return type_of_rotation(event.envelope, key);
+    if (std::holds_alternative<KeySuspended>(body)) return NoticeType::suspended;
+    if (std::holds_alternative<KeyResumed>(body)) return NoticeType::resumed;
+    if (std::holds_alternative<KeyRevoked>(body)) return NoticeType::revoked;
+    return NoticeType::updated;
+}
+
+std::vector<std::string> changed_fields(const EventBody& body) {
+    const auto* const changed = std::get_if<KeyChanged>(&body);
+    if (!changed) return {std::holds_alternative<KeyScoped>(body) ? "scopes" : "secrets"};
+    std::vector<std::string> fields;
+    for (std::size_t i = 0; i < settings_count; ++i)
+        if (changed->has(static_cast<Setting>(i))) fields.emplace_back(changed_field_names[i]);
+    return fields;
+}
+
+std::string message_body(const Notice& notice, const EventBody& body, const KeyState& key) {
+    const auto* const raised = std::get_if<NoticeRaised>(&body);
+    const std::string key_id = ledger::to_text(key.id);
+    std::string json;
+    JsonWriter writer(json);
+    writer.begin_object()
+        .field("type", ledger::to_text(notice.type))
+        .field("timestamp", notice.time)
+        .field("seq", notice.seq)
+        .field("workspace", notice.workspace);
+    writer.key("data").begin_object().field("keyId", key_id);
+    write_text_or_null(writer.key("hint"), key.secrets.back().hint);
+    writer.field("environment", key.environment);
+    if (notice.type == NoticeType::expiring)
+        writer.field("expiresAt", raised->subject.moment);
+    else
+        writer.field("expiresAt", key.settings.expires_at);
+    if (raised) write_subject_members(writer, *raised);
+    if (notice.type == NoticeType::updated)
+        write_texts(writer.key("changed"), changed_fields(body));
+    if (notice.type == NoticeType::rotated)
+        writer.field("olderValidUntil", std::get<KeyRotated>(body).older_valid_until);
+    writer.field("url", "/v1/keys/" + key_id).end_object().end_object();
+    return json;
+}
+
+}  // namespace
+
+bool causes_notices(const KeyState& key) {
+    const auto& resource = key.settings.resource;
+    if (!resource || key.workspace != system_slug) return true;
+    return resource->kind != session_resource_kind && resource->kind != link_resource_kind;
+}
+
+std::optional<Notice> notice_of(const Event& event, const Tables& tables, const History& history) {
+    const auto* const raised = std::get_if<NoticeRaised>(&event.body);
+    const KeyId* const id = raised ? &raised->of_key : key_of(event.body);
+    const auto* const created = std::get_if<KeyCreated>(&event.body);
+    // A million imported keys would delay the next revocation's notice by hours.
+    if (!id || (created && created->origin == Origin::imported)) return {};
+    const Envelope& envelope = event.envelope;
+    const std::optional<KeyState> key = key_after(*id, envelope.seq, tables, history);
+    if (!key || !causes_notices(*key)) return {};
+    const std::optional<NoticeType> type = notice_type_of(event, *key);
+    if (!type) return {};
+    Notice notice{.seq = envelope.seq,
+                  .time = envelope.time,
+                  .type = *type,
+                  .workspace = key->workspace,
+                  .key = *id,
+                  .id = "evt_" + ledger::to_text(envelope.id),
+                  .body = {}};
+    notice.body = message_body(notice, event.body, *key);
+    return notice;
+}
+
+std::optional<Notice> notice_at(std::uint64_t seq, const Tables& tables, const History& history) {
+    const std::optional<PastEvent> past = history.event(seq);
+    return past ? notice_of(past->event, tables, history) : std::nullopt;
+}
+
+}  // namespace keyledger::inline projections

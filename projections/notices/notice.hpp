@@ -1,0 +1,35 @@
+#pragma once
+// Which events are notices, and the message that announces each.
+
+#include "ledger/rules/webhook.hpp"
+#include "projections/history/history.hpp"
+#include "projections/tables/tables.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace keyledger::inline projections {
+
+struct Notice {
+    std::uint64_t seq = 0;
+    Timestamp time{};
+    NoticeType type = NoticeType::created;
+    std::string workspace;
+    KeyId key;
+    std::string id;    // "evt_" and the event's id
+    std::string body;  // JSON
+};
+
+// Sessions of the console are keys too, but cause no notices.
+bool causes_notices(const KeyState& key);
+
+// Nothing if the event isn't a notice. It is applied to `tables`. A notice depends on the events up
+// to its own alone, and on no erasable value: every node builds the same bytes, at any time. Any
+// thread.
+std::optional<Notice> notice_of(const Event& event, const Tables& tables, const History& history);
+
+// The same by seq. Nothing, too, if a retention rule has removed the event.
+std::optional<Notice> notice_at(std::uint64_t seq, const Tables& tables, const History& history);
+
+}  // namespace keyledger::inline projections

@@ -1,0 +1,45 @@
+#pragma once
+// Finds the next notice of a webhook in the log.
+
+#include "projections/notices/notice.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+
+namespace keyledger::inline projections {
+
+// Reads the log in pages, and keeps the recent ones: webhooks that are at about the same place read
+// each event once. Lives on one thread. Both arguments outlive it.
+class NoticeFeed {
+public:
+    static constexpr std::uint64_t page_events = 512;
+
+    NoticeFeed(const Tables& tables, const History& history) : tables_(tables), history_(history) {}
+
+    struct Step {
+        std::optional<Notice> notice;
+        std::uint64_t read = 0;  // the notice's seq; else there is none up to this event
+        std::optional<LogFault> fault;
+    };
+    // The webhook's first notice behind the event `after`. Reads one page at most.
+    Step next(const Webhook& webhook, std::uint64_t after);
+
+private:
+    struct Page {
+        std::uint64_t end = 0;  // behind the last event that was read
+        std::deque<Notice> notices;
+        std::uint64_t used = 0;  // `steps_` when it was last needed
+    };
+    Page& page_of(std::uint64_t seq);
+    std::optional<LogFault> read_on(Page& page, std::uint64_t until);
+
+    const Tables& tables_;
+    const History& history_;
+    std::map<std::uint64_t, Page> pages_;  // by their first event
+    std::uint64_t steps_ = 0;
+};
+
+}  // namespace keyledger::inline projections

@@ -1,0 +1,55 @@
+#include "replication/notices/due_notices.hpp"
+
+#include <algorithm>
+
+namespace keyledger::inline replication {
+
+std::optional<NoticeRaised> due_expiry(const KeyState& key, Timestamp now) {
+    const std::optional<Timestamp>& expiry = key.settings.expires_at;
+    if (key.revoked_at || !expiry || *expiry <= now) return {};
+    for (const std::uint64_t days : expiry_warning_days)
+        if (*expiry - now <= std::chrono::days(days))
+            return NoticeRaised{NoticeType::expiring, key.id, {.moment = *expiry, .level = days}};
+    return {};
+}
+
+std::vector<NoticeRaised> due_quota(const KeyState& key, const KeyUse& use) {
+    std::vector<NoticeRaised> due;
+    const std::optional<QuotaLimit>& quota = key.settings.quota;
+    if (!quota || use.quota_spent == 0) return due;
+    const Timestamp end(quota->window ? *quota->window * (use.quota_window + 1) : Duration{});
+    const std::uint64_t spent = std::min(use.quota_spent, quota->limit);
+    for (const std::uint64_t percent : quota_warning_percents)
+        if (spent * 100 >= quota->limit * percent)
+            due.push_back({NoticeType::quota_reached, key.id, {end, percent, quota->limit}});
+    return due;
+}
+
+std::optional<NoticeRaised> due_use_after_end(const KeyState& key, const UseRow& row) {
+    if (row.outcome != Outcome::revoked && row.outcome != Outcome::expired) return {};
+    const auto is_past = [&](const std::optional<Timestamp>& end) {
+        return end && row.last - *end > use_after_end_min;
+    };
+    const auto secret = std::ranges::find(key.secrets, row.secret_version, &Secret::version);
+    std::optional<KeyEnd> end;
+    if (is_past(key.revoked_at))
+        end = KeyEnd::revoked;
+    else if (secret != key.secrets.end() && is_past(secret->valid_until))
+        end = KeyEnd::secret_ended;
+    else if (is_past(key.settings.expires_at))
+        end = KeyEnd::expired;
+    if (!end) return {};
+    const Timestamp day = std::chrono::floor<std::chrono::days>(row.last);
+    return NoticeRaised{NoticeType::used_after_end,
+                        key.id,
+                        {.moment = day, .level = static_cast<std::uint64_t>(*end)}};
+}
+
+bool is_news(const NoticeRaised& notice, const NoticeSubject& last) {
+    const NoticeSubject& now = notice.subject;
+    if (notice.type == NoticeType::used_after_end) return now.moment > last.moment;
+    if (now.moment != last.moment || now.limit != last.limit) return true;
+    return notice.type == NoticeType::expiring ? now.level < last.level : now.level > last.level;
+}
+
+}  // namespace keyledger::inline replication

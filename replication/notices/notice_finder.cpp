@@ -1,0 +1,150 @@
+#include "replication/notices/notice_finder.hpp"
+
+#include "projections/indexes/notice_rows.hpp"
+#include "projections/notices/notice.hpp"
+#include "replication/notices/due_notices.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+
+namespace keyledger::inline replication {
+
+namespace {
+
+constexpr NoticeTypes raised_types = bit_of(NoticeType::expiring) |
+                                     bit_of(NoticeType::quota_reached) |
+                                     bit_of(NoticeType::used_after_end);
+constexpr std::size_t notices_per_step = 1000;
+constexpr std::uint64_t events_per_step = 256;
+constexpr std::size_t keys_per_step = 4096;
+constexpr Duration walk_every = std::chrono::hours(1);
+// A new leader looks back by both: the second reaches across a time in which nobody led.
+constexpr Duration look_back = std::chrono::minutes(10);
+constexpr std::uint64_t look_back_events = 10'000;
+
+}  // namespace
+
+bool NoticeFinder::step(Timestamp now) {
+    // First, so that no event is judged without a webhook that was created before it.
+    const std::uint64_t newest = tables_.applied();
+    if (fault_ || !follow_webhooks(now)) return false;
+    const std::uint64_t first_seq = *next_seq_;
+    const std::size_t first_key = next_key_;
+    read_events(newest, now);
+    if (now >= next_walk_) walk_keys(now);
+    newest_found_.clear();
+    if (!found_.empty() && !raise_(std::exchange(found_, {}))) {
+        next_seq_ = first_seq;
+        next_key_ = first_key;
+        return false;
+    }
+    if (next_key_ >= tables_.keys().size()) {
+        next_key_ = 0;
+        next_walk_ = now + walk_every;
+    }
+    return *next_seq_ <= tables_.applied() || now >= next_walk_;
+}
+
+// False if no webhook wants anything from here.
+bool NoticeFinder::follow_webhooks(Timestamp now) {
+    const auto before = std::exchange(webhooks_, tables_.webhooks());
+    if (before == webhooks_) return next_seq_.has_value();
+    std::optional<std::uint64_t> oldest;
+    bool wants_expiry = false;
+    for (const auto& [id, webhook] : *webhooks_) {
+        if ((webhook.types & raised_types) == 0) continue;
+        oldest = std::min(oldest.value_or(webhook.created_seq), webhook.created_seq);
+        wants_expiry |= (webhook.types & bit_of(NoticeType::expiring)) != 0;
+    }
+    // A new webhook hears of expiring keys at once.
+    next_key_ = 0;
+    next_walk_ = wants_expiry ? now : Timestamp::max();
+    if (oldest && !next_seq_) {
+        const std::uint64_t newest = tables_.applied();
+        const std::uint64_t by_time = history_.seq_at(now - look_back, newest).value_or(0);
+        const std::uint64_t by_count = newest - std::min(newest, look_back_events);
+        next_seq_ = std::max(*oldest, std::min(by_time, by_count));
+    }
+    if (!oldest) next_seq_.reset();
+    return oldest.has_value();
+}
+
+void NoticeFinder::read_events(std::uint64_t newest, Timestamp now) {
+    std::uint64_t& seq = *next_seq_;
+    const std::uint64_t end = std::min(newest + 1, seq + events_per_step);
+    if (seq >= end) return;
+    const std::unique_ptr<EventCursor> cursor = history_.log().scan(seq);
+    for (; seq < end && found_.size() < notices_per_step; ++seq) {
+        const auto item = cursor->next();
+        const auto event = item ? decode(item->leaf, {}) : std::nullopt;
+        if (!event) {
+            fault_ = cursor->fault().value_or(
+                LogFault{"event seq=" + std::to_string(seq) + " can't be read back"});
+            return;
+        }
+        look_at(*event, now);
+    }
+}
+
+void NoticeFinder::look_at(const Event& event, Timestamp now) {
+    const ReadGuard reading = tables_.read();
+    if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
+        for (const UseRow& row : used->rows) {
+            if (row.cost > 0) look_at_quota(row.key);
+            if (row.outcome != Outcome::revoked && row.outcome != Outcome::expired) continue;
+            if (!read_wanted(tables_.find_key(row.key), NoticeType::used_after_end)) continue;
+            if (const auto notice = due_use_after_end(key_, row)) offer(*notice);
+        }
+    } else if (const auto* leased = std::get_if<QuotaLeased>(&event.body)) {
+        look_at_quota(leased->of_key);
+    } else if (const KeyId* id = key_of(event.body)) {
+        if (const KeyEntry* entry = tables_.find_key(*id)) look_at_expiry(*entry, now);
+        // A lower limit may be reached without any further use.
+        const auto* changed = std::get_if<KeyChanged>(&event.body);
+        if (changed && changed->has(Setting::quota)) look_at_quota(*id);
+    }
+}
+
+void NoticeFinder::look_at_quota(const KeyId& id) {
+    const KeyEntry* const entry = tables_.find_key(id);
+    if (!read_wanted(entry, NoticeType::quota_reached)) return;
+    const KeyUse use = entry->use();
+    // Changed since it was read: the use may be counted in another window. That event follows.
+    if (entry->record().head().seq != key_.seq) return;
+    for (const NoticeRaised& notice : due_quota(key_, use)) offer(notice);
+}
+
+void NoticeFinder::look_at_expiry(const KeyEntry& entry, Timestamp now) {
+    if (!read_wanted(&entry, NoticeType::expiring)) return;
+    if (const auto notice = due_expiry(key_, now)) offer(*notice);
+}
+
+void NoticeFinder::walk_keys(Timestamp now) {
+    const ReadGuard reading = tables_.read();
+    const std::size_t end = std::min(tables_.keys().size(), next_key_ + keys_per_step);
+    for (; next_key_ < end && found_.size() < notices_per_step; ++next_key_)
+        look_at_expiry(tables_.keys()[next_key_], now);
+}
+
+bool NoticeFinder::read_wanted(const KeyEntry* entry, NoticeType type) {
+    const auto wants = [&](const auto& one) {
+        return one.second.wants(type, entry->workspace.slug);
+    };
+    if (!entry || std::ranges::none_of(*webhooks_, wants)) return false;
+    entry->read(key_);
+    return causes_notices(key_);
+}
+
+void NoticeFinder::offer(const NoticeRaised& notice) {
+    const std::pair about{notice.of_key, notice.type};
+    const auto found = newest_found_.find(about);
+    const std::optional<NoticeSubject> last =
+        found != newest_found_.end() ? found->second
+                                     : announced(history_.log(), notice.of_key, notice.type);
+    if (last && !is_news(notice, *last)) return;
+    newest_found_[about] = notice.subject;
+    found_.push_back(notice);
+}
+
+}  // namespace keyledger::inline replication

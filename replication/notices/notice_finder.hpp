@@ -1,0 +1,60 @@
+#pragma once
+// Finds the notices that no other event gives, in the log and the tables: checks pay nothing for
+// it.
+
+#include "projections/history/history.hpp"
+#include "projections/tables/tables.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace keyledger::inline replication {
+
+// Made by a node when it begins to lead. It looks at what earlier leaders may have missed, and
+// never repeats what the ledger has. Lives on one thread. `tables` and `history` outlive it.
+class NoticeFinder {
+public:
+    // Commits the notices, and returns when the log has them; false if it may not have.
+    using Raise = std::function<bool(std::vector<NoticeRaised>)>;
+
+    NoticeFinder(const Tables& tables, const History& history, Raise raise)
+        : tables_(tables), history_(history), raise_(std::move(raise)) {}
+
+    // Does a slice of the work. True if more can be done at once.
+    bool step(Timestamp now);
+    const std::optional<LogFault>& fault() const { return fault_; }
+
+private:
+    bool follow_webhooks(Timestamp now);
+    void read_events(std::uint64_t newest, Timestamp now);
+    void look_at(const Event& event, Timestamp now);
+    void look_at_quota(const KeyId& id);
+    void look_at_expiry(const KeyEntry& entry, Timestamp now);
+    void walk_keys(Timestamp now);
+    // Reads the key into `key_`; false if no webhook wants such a notice about it.
+    bool read_wanted(const KeyEntry* entry, NoticeType type);
+    void offer(const NoticeRaised& notice);
+
+    const Tables& tables_;
+    const History& history_;
+    const Raise raise_;
+    std::optional<LogFault> fault_;
+
+    std::shared_ptr<const Webhooks> webhooks_;
+    std::optional<std::uint64_t> next_seq_;  // nothing while no webhook wants such notices
+    std::size_t next_key_ = 0;               // of the walk over all keys
+    Timestamp next_walk_{};
+    KeyState key_;
+
+    // Found in this step, and not committed yet.
+    std::vector<NoticeRaised> found_;
+    std::map<std::pair<KeyId, NoticeType>, NoticeSubject> newest_found_;
+};
+
+}  // namespace keyledger::inline replication
