@@ -35,7 +35,9 @@ class Pages(unittest.TestCase):
                 self.assertIn(f"{directive} {digest_of(text)};", policy)
             self.assertIn("default-src 'none'", policy)
             self.assertIn("no-transform", page.headers["Cache-Control"])
-            self.assertLess(len(gzip.compress(page.body)), size)
+            packed = self.client.get(path, headers={"Accept-Encoding": "gzip"}).body
+            self.assertEqual(gzip.decompress(packed), page.body)
+            self.assertLess(len(packed), size)
 
     def test_a_change_of_the_origins_reaches_browsers_that_have_the_portal(self):
         origins = ["https://app.example.com", "https://*.example.org:8443"]
