@@ -166,3 +166,63 @@ export interface Cluster {
   nodes: Node[];
   newestBackupAt?: string | null;
 }
+
+export type NoticeType = `api_key.${
+  | 'created'
+  | 'updated'
+  | 'rotated'
+  | 'suspended'
+  | 'resumed'
+  | 'revoked'
+  | 'expiring'
+  | 'quota_reached'
+  | 'used_after_end'}`;
+
+export type AttemptError =
+  | 'bad_status'
+  | 'address_not_allowed'
+  | 'name_not_resolved'
+  | 'connection_failed'
+  | 'tls_failed'
+  | 'timeout'
+  | 'invalid_response'
+  | 'secret_missing';
+
+export interface Attempt {
+  delivered: boolean;
+  status: number | null;
+  error: AttemptError | null;
+  ms: number;
+  time: string;
+}
+
+export interface FailedNotice {
+  seq: number;
+  // Both are null if a retention rule has removed the event.
+  type: NoticeType | null;
+  keyId: string | null;
+  // Only while it is being retried.
+  attempts?: number;
+  lastAttempt?: Attempt | null;
+}
+
+export type WebhookState = 'ok' | 'retrying' | 'blocked' | 'secret_missing';
+
+export interface Webhook {
+  id: string;
+  // Scheme, host and port alone.
+  url: string;
+  workspace: string | null;
+  types: NoticeType[];
+  revision: number;
+  createdAt: string;
+  secretExpiresAt: string | null;
+  state: WebhookState;
+  cursor: number;
+  behindSeconds: number;
+  lastAttempt: Attempt | null;
+  aside: FailedNotice[];
+  givenUp: FailedNotice[];
+  // Only in the answer that creates it.
+  secret?: string | null;
+}

@@ -3,8 +3,8 @@
 import { Fragment, type ReactElement, type ReactNode } from 'react';
 import { useKeyNames } from '../names';
 import * as text from '../text';
-import { clock, date, fill, list } from '../text/formats';
-import type { Actor, LedgerEvent } from '../types';
+import { clock, date, fill, list, number } from '../text/formats';
+import type { Actor, LedgerEvent, NoticeType } from '../types';
 
 type Fields = Record<string, unknown>;
 
@@ -64,6 +64,27 @@ function session(event: LedgerEvent): string | null {
   return resource.kind === 'link' ? text.changeLinkCreated : null;
 }
 
+function webhookSet({ data, seq }: LedgerEvent): string {
+  if (data.removed) return text.webhookRemoved;
+  const saved = data.url ? `${text.webhookSaved}: ${String(data.url)}` : text.webhookSaved;
+  // A new webhook starts behind its own event.
+  if (typeof data.after !== 'number' || data.after === seq) return saved;
+  return `${saved} · ${text.webhookAgainFrom} ${number(data.after + 1)}`;
+}
+
+function noticeRaised({ notice, percent, expiresAt }: Fields): string {
+  const name = `${text.webhookNotice}: ${text.noticeTypes[notice as NoticeType] ?? notice}`;
+  if (expiresAt) return `${name} (${date(String(expiresAt))})`;
+  return percent ? `${name} (${String(percent)}%)` : name;
+}
+
+function deliveries({ cursor, aside, givenUp }: Fields): string {
+  const counted = (name: string, seqs: unknown): string =>
+    Array.isArray(seqs) && seqs.length ? ` · ${name}: ${number(seqs.length)}` : '';
+  const failed = counted(text.webhookAside, aside) + counted(text.webhookGivenUp, givenUp);
+  return `${text.webhookCursor} ${number(Number(cursor))}${failed}`;
+}
+
 // `hintBefore` is that of the key's secret before the event, where it is known.
 export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
   const { data, type, time } = event;
@@ -90,6 +111,12 @@ export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
       const rows = Array.isArray(data.rows) ? data.rows.filter(isRecord) : [];
       return text.changeChecked(rows.reduce((sum, row) => sum + Number(row.count), 0));
     }
+    case 'WebhookSet':
+      return webhookSet(event);
+    case 'NoticeRaised':
+      return noticeRaised(data);
+    case 'DeliveriesStated':
+      return deliveries(data);
     default:
       return text.eventTypes[type] ?? type;
   }

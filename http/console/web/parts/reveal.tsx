@@ -1,15 +1,15 @@
-// Shows a new secret, once. It closes by its own button alone: whoever leaves has lost the key.
+// Shows the token of a new or rotated key, and how to try it.
 
-import { useEffect, useRef, useState, type ReactElement } from 'react';
+import { useEffect, useState, type ReactElement } from 'react';
 import { read } from '../api';
 import { useWriting } from '../reading';
-import { guard } from '../routes';
 import * as text from '../text';
 import type { Key, KeyAndToken } from '../types';
 import { CopyButton } from './copy';
 import { serverAddress } from './curl';
 import { Dialog } from './dialog';
 import { Cut, Icon } from './icons';
+import { Once } from './once';
 import { Trouble } from './trouble';
 
 const pollEvery = 2000;
@@ -40,20 +40,6 @@ function useFirstUse(id: string, isAsked: boolean): boolean {
   return used;
 }
 
-// Back, and closing the tab, ask first.
-function useGuard(isOn: boolean): void {
-  useEffect(() => {
-    if (!isOn) return undefined;
-    const closing = (event: BeforeUnloadEvent): void => event.preventDefault();
-    addEventListener('beforeunload', closing);
-    guard(() => confirm(text.revealLeave));
-    return () => {
-      removeEventListener('beforeunload', closing);
-      guard(null);
-    };
-  }, [isOn]);
-}
-
 interface Properties {
   made: KeyAndToken;
   isNew?: boolean;
@@ -62,16 +48,9 @@ interface Properties {
 
 export function Reveal({ made, isNew, onDone }: Properties): ReactElement {
   const [shown, setShown] = useState(made);
-  const [done, setDone] = useState(false);
-  const [refused, setRefused] = useState(false);
-  const output = useRef<HTMLOutputElement>(null);
   const { token, key } = shown;
   const used = useFirstUse(key.id, Boolean(isNew && token));
   const { busy, problem, write } = useWriting();
-  useGuard(token !== null && !done);
-  useEffect(() => {
-    if (done) onDone();
-  }, [done, onDone]);
 
   const replace = async (): Promise<void> => {
     const body = { grace: '0s' };
@@ -96,26 +75,18 @@ export function Reveal({ made, isNew, onDone }: Properties): ReactElement {
   }
   const command = `curl -H "X-Api-Key: $API_KEY" ${serverAddress('me')}`;
   return (
-    <Dialog title={text.revealTitle} onClose={() => undefined} firm wide>
-      <p className="muted">{text.revealHelp}</p>
-      <Cut hint={key.hint} large />
-      <div>
-        <output ref={output} className="token" aria-label={text.revealLabel}>
-          {token}
-        </output>
-        <CopyButton
-          className="primary"
-          label={text.revealCopy}
-          text={token}
-          shown={output}
-          onRefused={() => setRefused(true)}
-        />
-        {refused && (
-          <p className="small" role="alert">
-            {text.revealManual}
-          </p>
-        )}
-      </div>
+    <Once
+      secret={token}
+      words={[
+        text.revealTitle,
+        text.revealHelp,
+        text.revealLabel,
+        text.revealDone,
+        text.revealCopy,
+      ]}
+      picture={<Cut hint={key.hint} large />}
+      onDone={onDone}
+    >
       <section>
         <div className="head">
           <h3>{text.revealTry}</h3>
@@ -129,9 +100,6 @@ export function Reveal({ made, isNew, onDone }: Properties): ReactElement {
           </p>
         )}
       </section>
-      <button type="button" onClick={() => setDone(true)}>
-        {text.revealDone}
-      </button>
-    </Dialog>
+    </Once>
   );
 }

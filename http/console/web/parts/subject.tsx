@@ -1,7 +1,7 @@
-// What an event is about: a key, several of them, or a workspace.
+// What an event is about: a key, several of them, a webhook, or a workspace.
 
 import type { ReactElement } from 'react';
-import { useKeyNames } from '../names';
+import { shortId, useKeyNames } from '../names';
 import { address } from '../routes';
 import type { LedgerEvent } from '../types';
 import { isRecord } from './change';
@@ -34,7 +34,10 @@ function nameIn({ type, data }: LedgerEvent): string | null {
 export function Subject({ event }: { event: LedgerEvent }): ReactElement {
   const [first, ...others] = keysOf(event);
   if (!first) {
-    const { slug } = event.data;
+    const { slug, webhookId } = event.data;
+    if (typeof webhookId === 'string') {
+      return <a href={address('webhooks', webhookId)}>{shortId(webhookId)}</a>;
+    }
     return <span>{typeof slug === 'string' ? slug : event.workspace}</span>;
   }
   return (

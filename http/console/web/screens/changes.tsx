@@ -18,12 +18,14 @@ import { HistoryItem } from './history';
 const kinds = {
   all:
     'WorkspaceCreated,WorkspaceChanged,KeyCreated,KeyScoped,KeyChanged,KeyRotated,KeySuspended,' +
-    'KeyResumed,KeyRevoked,LogKeyRotated,NodeAdded,NodeRemoved,RetentionSet,ValuesErased',
+    'KeyResumed,KeyRevoked,LogKeyRotated,NodeAdded,NodeRemoved,RetentionSet,ValuesErased,' +
+    'WebhookSet',
   created: 'KeyCreated',
   granted: 'KeyScoped,KeyChanged',
   rotated: 'KeyRotated',
   ended: 'KeyRevoked,KeySuspended,KeyResumed',
   workspaces: 'WorkspaceCreated,WorkspaceChanged',
+  webhooks: 'WebhookSet',
   server:
     'LogKeyRotated,NodeAdded,NodeRemoved,LedgerStarted,LedgerStopped,UsageGap,RetentionSet,' +
     'DetailsRemoved,ValuesErased',

@@ -23,6 +23,7 @@ const kinds = {
     'KeySuspended,KeyResumed,KeyRevoked',
   readings: 'HistoryRead',
   uses: 'KeysUsed',
+  webhooks: 'WebhookSet,NoticeRaised,DeliveriesStated',
   server:
     'LedgerStarted,LedgerStopped,UsageGap,LogKeyRotated,NodeAdded,NodeRemoved,RetentionSet,' +
     'DetailsRemoved,ValuesErased',

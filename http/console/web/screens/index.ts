@@ -9,6 +9,7 @@ import { Admins } from './admins';
 import { ClusterScreen } from './cluster';
 import { Events } from './events';
 import { Keys } from './keys';
+import { Webhooks } from './webhooks';
 import { Workspaces } from './workspaces';
 
 export interface ScreenProperties {
@@ -30,6 +31,7 @@ export const screens: ScreenEntry[] = [
   { name: 'audit', scope: 'events:read', Screen: Audit },
   { name: 'events', scope: 'events:read', Screen: Events },
   { name: 'workspaces', scope: 'workspaces:read', Screen: Workspaces },
+  { name: 'webhooks', scope: 'events:read', Screen: Webhooks },
   { name: 'admins', scope: 'keys:read', ofAll: true, Screen: Admins },
   { name: 'cluster', scope: 'cluster:read', ofAll: true, Screen: ClusterScreen },
 ];

@@ -77,6 +77,7 @@ export const auditKinds = say(
     rotated: 'rotated keys',
     ended: 'revoked and suspended keys',
     workspaces: 'changed workspaces',
+    webhooks: 'changed webhooks',
     server: 'changes to the server',
   },
   {
@@ -86,6 +87,7 @@ export const auditKinds = say(
     rotated: 'claves renovadas',
     ended: 'claves revocadas y suspendidas',
     workspaces: 'cambios de espacios',
+    webhooks: 'webhooks modificados',
     server: 'cambios del servidor',
   },
 );
@@ -162,12 +164,14 @@ export const eventsKinds = say(
     changes: 'Keys and workspaces',
     readings: 'Reads of the history',
     uses: 'Checks of keys',
+    webhooks: 'Webhooks',
     server: 'Server and cluster',
   },
   {
     changes: 'Claves y espacios',
     readings: 'Lecturas del historial',
     uses: 'Consultas de claves',
+    webhooks: 'Webhooks',
     server: 'Servidor y clúster',
   },
 );

@@ -30,6 +30,7 @@ export const screens = say(
     audit: 'Audit',
     events: 'Events',
     workspaces: 'Workspaces',
+    webhooks: 'Webhooks',
     admins: 'Admins',
     cluster: 'Cluster',
   },
@@ -38,6 +39,7 @@ export const screens = say(
     audit: 'Auditoría',
     events: 'Eventos',
     workspaces: 'Espacios',
+    webhooks: 'Webhooks',
     admins: 'Administradores',
     cluster: 'Clúster',
   },
@@ -165,7 +167,6 @@ export const statusEnds = say(
   (when: string) => `Caduca ${when}`,
 );
 export const countKeys = plural('key', 'keys', 'clave', 'claves');
-export const countUses = plural('check', 'checks', 'consulta', 'consultas');
 export const system = say('the server', 'el servidor');
 export const customerInPortal = say('a customer in the portal', 'un cliente en el portal');
 export const wholeNumber = say(

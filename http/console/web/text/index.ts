@@ -7,3 +7,4 @@ export * from './common';
 export * from './key';
 export * from './keys';
 export * from './record';
+export * from './webhooks';

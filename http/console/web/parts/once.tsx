@@ -1,0 +1,68 @@
+// Shows a new secret, once. It closes by its own button alone: whoever leaves has lost the secret.
+
+import { useEffect, useRef, useState, type ReactElement, type ReactNode } from 'react';
+import { guard } from '../routes';
+import * as text from '../text';
+import { CopyButton } from './copy';
+import { Dialog } from './dialog';
+
+// Back, and closing the tab, ask first.
+function useGuard(isOn: boolean): void {
+  useEffect(() => {
+    if (!isOn) return undefined;
+    const closing = (event: BeforeUnloadEvent): void => event.preventDefault();
+    addEventListener('beforeunload', closing);
+    guard(() => confirm(text.revealLeave));
+    return () => {
+      removeEventListener('beforeunload', closing);
+      guard(null);
+    };
+  }, [isOn]);
+}
+
+interface Properties {
+  secret: string;
+  words: [title: string, help: string, label: string, stored: string, copy?: string];
+  onDone: () => void;
+  // Above the secret, and below it.
+  picture?: ReactNode;
+  children?: ReactNode;
+}
+
+export function Once({ secret, words, onDone, picture, children }: Properties): ReactElement {
+  const [title, help, label, stored, copy] = words;
+  const [done, setDone] = useState(false);
+  const [refused, setRefused] = useState(false);
+  const output = useRef<HTMLOutputElement>(null);
+  useGuard(!done);
+  useEffect(() => {
+    if (done) onDone();
+  }, [done, onDone]);
+  return (
+    <Dialog title={title} onClose={() => undefined} firm wide>
+      <p className="muted">{help}</p>
+      {picture}
+      <div>
+        <output ref={output} className="token" aria-label={label}>
+          {secret}
+        </output>
+        <CopyButton
+          className="primary"
+          label={copy}
+          text={secret}
+          shown={output}
+          onRefused={() => setRefused(true)}
+        />
+        {refused && (
+          <p className="small" role="alert">
+            {text.revealManual}
+          </p>
+        )}
+      </div>
+      {children}
+      <button type="button" onClick={() => setDone(true)}>
+        {stored}
+      </button>
+    </Dialog>
+  );
+}

@@ -1,0 +1,177 @@
+// Creating a webhook, changing it, sending its notices again, and removing it.
+
+import { useEffect, useState, type ReactElement } from 'react';
+import { Ask, Reason } from '../parts/ask';
+import { expecting, TextField } from '../parts/fields';
+import { SelectField } from '../parts/select';
+import { useWriting } from '../reading';
+import { address, go } from '../routes';
+import { may, session } from '../session';
+import { announce, useShared } from '../store';
+import * as text from '../text';
+import { fill } from '../text/formats';
+import type { NoticeType, Webhook } from '../types';
+import { readWorkspaces, workspaces } from '../workspaces';
+
+export const allTypes = Object.keys(text.noticeTypes) as NoticeType[];
+
+interface Properties {
+  item: Webhook;
+  onClose: () => void;
+}
+
+// A form with a reason, and the request that it makes: without `item` it creates a webhook.
+function useChange<Fields>(item: Webhook | undefined, fields: Fields) {
+  const [form, setForm] = useState({ ...fields, reason: '' });
+  const [revision] = useState(item?.revision);
+  const writing = useWriting();
+  const change = (part: Partial<typeof form>): void => setForm((old) => ({ ...old, ...part }));
+  const submit = (method: 'POST' | 'PATCH' | 'DELETE', members?: object) => {
+    const body = { ...members, reason: form.reason.trim() || undefined };
+    const path = item ? `webhooks/${item.id}` : 'webhooks';
+    return writing.write<Webhook>(path, { method, body, revision });
+  };
+  return { form, writing, submit, field: { form, change, problem: writing.problem } };
+}
+
+interface FormProperties {
+  item?: Webhook;
+  onClose: () => void;
+  onSaved: (saved: Webhook) => void;
+}
+
+export function WebhookForm({ item, onClose, onSaved }: FormProperties): ReactElement {
+  const all = useShared(workspaces);
+  const fields = { url: '', workspace: '', types: item?.types ?? allTypes };
+  const { form, writing, submit, field } = useChange(item, fields);
+  useEffect(() => {
+    if (!workspaces.value && may('workspaces:read')) readWorkspaces().catch(() => undefined);
+  }, []);
+  const send = async (): Promise<void> => {
+    const answer = await submit(item ? 'PATCH' : 'POST', {
+      url: form.url.trim() || undefined,
+      workspace: form.workspace || undefined,
+      types: form.types,
+    });
+    if (!answer) return;
+    onClose();
+    onSaved(answer.body);
+  };
+  return (
+    <Ask
+      title={item?.url ?? text.webhooksCreate}
+      label={item ? text.actionsSave : text.webhooksSubmit}
+      isHeld={form.types.length === 0}
+      load={onClose}
+      {...{ writing, send, onClose }}
+    >
+      <TextField
+        {...field}
+        name="url"
+        type="url"
+        label="URL"
+        placeholder={item ? `${item.url}/…` : 'https://example.com/hooks'}
+        help={item ? text.webhookUrlKept : text.webhookUrlHelp}
+        maxLength={2000}
+        required={!item}
+        autoFocus
+      />
+      {!item && !session.value?.workspace && (
+        <SelectField
+          label={text.keysWorkspace}
+          any={text.adminsEverywhere}
+          options={all?.map((one) => [one.slug, one.name]) ?? []}
+          value={form.workspace}
+          onChange={(workspace) => field.change({ workspace })}
+        />
+      )}
+      <TypeChoice chosen={form.types} onChoose={(types) => field.change({ types })} />
+      <Reason {...field} />
+    </Ask>
+  );
+}
+
+interface ChoiceProperties {
+  chosen: NoticeType[];
+  onChoose: (chosen: NoticeType[]) => void;
+}
+
+function TypeChoice({ chosen, onChoose }: ChoiceProperties): ReactElement {
+  return (
+    <fieldset>
+      <legend>{text.webhookNotices}</legend>
+      <div className="fields dense">
+        {allTypes.map((type) => (
+          <label key={type} className="choice" title={type}>
+            <input
+              type="checkbox"
+              checked={chosen.includes(type)}
+              onChange={(event) =>
+                onChoose(
+                  event.target.checked ? [...chosen, type] : chosen.filter((one) => one !== type),
+                )
+              }
+            />
+            {text.noticeTypes[type]}
+          </label>
+        ))}
+      </div>
+      {chosen.length === 0 && (
+        <p className="error small" role="alert">
+          {text.webhookChooseOne}
+        </p>
+      )}
+    </fieldset>
+  );
+}
+
+export function SendAgain({ item, onClose, from }: Properties & { from: number }): ReactElement {
+  const { form, writing, submit, field } = useChange(item, { from: String(from || '') });
+  const send = async (): Promise<void> => {
+    if (!(await submit('PATCH', { after: Math.max(Number(form.from) - 1, 0) }))) return;
+    announce(text.webhookSaved);
+    onClose();
+  };
+  return (
+    <Ask
+      title={text.webhookAgain}
+      label={text.webhookAgain}
+      load={onClose}
+      {...{ writing, send, onClose }}
+    >
+      <p>{text.webhookAgainHelp}</p>
+      <TextField
+        {...field}
+        {...expecting('\\d+', text.wholeNumber)}
+        name="from"
+        pointer="/after"
+        inputMode="numeric"
+        label={text.webhookAgainFrom}
+        required
+        autoFocus
+      />
+      <Reason {...field} />
+    </Ask>
+  );
+}
+
+export function RemoveWebhook({ item, onClose }: Properties): ReactElement {
+  const { writing, submit, field } = useChange(item, {});
+  const send = async (): Promise<void> => {
+    if (!(await submit('DELETE'))) return;
+    announce(text.webhookRemoved);
+    go(address('webhooks'));
+  };
+  return (
+    <Ask
+      title={text.webhookRemove}
+      label={text.webhookRemove}
+      danger
+      load={onClose}
+      {...{ writing, send, onClose }}
+    >
+      <p>{fill(text.webhookRemoveHelp, { url: <strong>{item.url}</strong> })}</p>
+      <Reason {...field} />
+    </Ask>
+  );
+}
