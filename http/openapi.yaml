@@ -9,11 +9,11 @@ info:
     change is an event in the ledger, and `seq` is the number of an event.
 
     **Authentication.** Send `Authorization: Bearer TOKEN` or `X-Api-Key: TOKEN`. If both are sent and differ,
-    the response is 400 (401 on `/v1/me`). The operations under *Workspaces*, *Keys*, *Incidents* and *Events*
-    need a key of the workspace `system` with the scope that each operation names.
+    the response is 400 (401 on `/v1/me`). Operations that name a scope need a key of the workspace `system`
+    with that scope.
 
-    **Requests** have JSON bodies in UTF-8 with camelCase fields: at most 1 MiB (8 MiB for imports and for
-    `/v1/tokens:...`) and 32 levels deep. Unknown fields, duplicate fields, wrong types and strings that are too
+    **Requests** have JSON bodies in UTF-8 with camelCase fields: at most 1 MiB (8 MiB for imports, leak reports
+    and `/v1/tokens:...`) and 32 levels deep. Unknown fields, duplicate fields, wrong types and strings that are too
     long are rejected with 400, with one entry in `errors` for each (at most 50), and nothing is changed. Times
     are RFC 3339 in UTC with milliseconds; requests also accept a date, or a relative time such as `30d`, `+7d`
     or `-2h`. A date is a day in UTC: it means the start of the day, or the whole day at the end of a range.
@@ -78,6 +78,12 @@ tags:
     description: Revoke many keys at once, or find and revoke the keys of leaked tokens.
   - name: Events
     description: The events in the ledger, and how keys were used.
+  - name: Webhooks
+    description: Have notices about keys sent to your own endpoints.
+  - name: Notices
+    description: |
+      What the server sends to a webhook, signed as in Standard Webhooks 1.0.0. A notice arrives at least once,
+      and not always in order: drop repeats by `webhook-id`, and sort by `seq`.
   - name: Proofs
     description: |
       Proofs that anyone can verify, in public formats. Events are the leaves of a Merkle tree (RFC 6962) with a
@@ -667,6 +673,139 @@ paths:
           $ref: '#/components/responses/UnsupportedMediaType'
         '422':
           $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+
+  /v1/leaks:
+    post:
+      tags: [Incidents]
+      operationId: reportLeaks
+      summary: Report leaked tokens
+      description: |
+        Scope `keys:verify`. For secret scanners. If a token is the current one of its key, the key is revoked.
+        If it was replaced and is still within its grace period, only the token ends. The reason of each change
+        is `leak reported by SOURCE: PLACE`, without any tokens that these contain. A report can be repeated
+        safely. At most 10,000 items and 8 MiB for each request.
+      parameters:
+        - $ref: '#/components/parameters/idempotencyKeyParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ReportLeaksRequest'
+      responses:
+        '200':
+          description: The result for each token, in the order of the request.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ReportedLeaks'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+
+  /v1/leaks/github:
+    post:
+      tags: [Incidents]
+      operationId: reportGitHubLeaks
+      summary: Receive a report from GitHub's secret scanning
+      description: |
+        The endpoint for GitHub's secret scanning partner program. It needs no token: the body must be signed
+        with one of GitHub's keys, which the server reads from the file in its setting `leaks.github_keys`.
+        Without that setting, the response is always 401. Tokens are handled as by `/v1/leaks`.
+
+        Bodies over 64 KiB are read four at a time, each for at most 10 seconds and up to 8 MiB; more get 429.
+      security:
+        - gitHubKey: []
+          gitHubSignature: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/GitHubLeaks'
+      responses:
+        '200':
+          description: Feedback for GitHub.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/GitHubFeedback'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+
+  /v1/revoke:
+    post:
+      tags: [Incidents]
+      operationId: revokeOwnToken
+      summary: Revoke a token that you hold (RFC 7009)
+      description: |
+        Needs no authentication: whoever has a token can end it. If it is the current one of its key, the key is
+        revoked. If it was replaced and is still within its grace period, only the token ends. At most 8 KiB.
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              $ref: '#/components/schemas/RevocationRequest'
+      responses:
+        '200':
+          description: The token no longer works, or never did. The body is empty.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+        '400':
+          description: The request is invalid, or the token belongs to the last administrator key.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/OAuthError'
+        '413':
+          $ref: '#/components/responses/TooLarge'
         '429':
           $ref: '#/components/responses/TooManyRequests'
         '503':
@@ -1525,6 +1664,268 @@ paths:
           $ref: '#/components/responses/Forbidden'
         '429':
           $ref: '#/components/responses/TooManyRequests'
+  /v1/webhooks:
+    get:
+      tags: [Webhooks]
+      operationId: listWebhooks
+      summary: List webhooks
+      description: |
+        Scope `events:read`. A key that is bound to a workspace sees only the webhooks of that one. There are at
+        most 50, so the list has no pages.
+      responses:
+        '200':
+          description: All webhooks, in the order of their creation.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            Cache-Control:
+              $ref: '#/components/headers/CacheControl'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/WebhookList'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+    post:
+      tags: [Webhooks]
+      operationId: createWebhook
+      summary: Create a webhook
+      description: |
+        Scopes `workspaces:write` and `events:read`. It gets the notices of all later events. Only this response
+        has its `secret`; a repeat with the same `Idempotency-Key` has it too.
+
+        The address is checked before each attempt, not here: a webhook with a private address is created, and
+        its deliveries fail with `address_not_allowed`. The response is 409 `too_many_webhooks` if there are 50,
+        and 409 `upgrade_unfinished` while a node of the cluster runs a version without this feature.
+      parameters:
+        - $ref: '#/components/parameters/idempotencyKeyParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/CreateWebhookRequest'
+      responses:
+        '201':
+          description: The new webhook, with its secret.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            Cache-Control:
+              $ref: '#/components/headers/CacheControl'
+            ETag:
+              $ref: '#/components/headers/ETag'
+            Location:
+              $ref: '#/components/headers/Location'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/WebhookAndSecret'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+  /v1/webhooks/{id}:
+    parameters:
+      - $ref: '#/components/parameters/webhookIdParam'
+    get:
+      tags: [Webhooks]
+      operationId: getWebhook
+      summary: Get a webhook
+      description: |
+        Scope `events:read`. Shows how far delivery has come, and which notices have failed.
+      responses:
+        '200':
+          description: The webhook.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            Cache-Control:
+              $ref: '#/components/headers/CacheControl'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Webhook'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+    patch:
+      tags: [Webhooks]
+      operationId: changeWebhook
+      summary: Update a webhook, or send its notices again
+      description: |
+        Scopes `workspaces:write` and `events:read`. A JSON merge patch (RFC 7396). The workspace and the secret
+        can't be changed.
+      parameters:
+        - $ref: '#/components/parameters/idempotencyKeyParam'
+        - $ref: '#/components/parameters/ifMatchParam'
+      requestBody:
+        required: true
+        content:
+          application/merge-patch+json:
+            schema:
+              $ref: '#/components/schemas/WebhookPatch'
+          application/json:
+            schema:
+              $ref: '#/components/schemas/WebhookPatch'
+      responses:
+        '200':
+          description: The updated webhook.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            Cache-Control:
+              $ref: '#/components/headers/CacheControl'
+            ETag:
+              $ref: '#/components/headers/ETag'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Webhook'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '412':
+          $ref: '#/components/responses/PreconditionFailed'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+    delete:
+      tags: [Webhooks]
+      operationId: removeWebhook
+      summary: Remove a webhook
+      description: |
+        Scopes `workspaces:write` and `events:read`. Notices that were not delivered yet are dropped.
+      parameters:
+        - $ref: '#/components/parameters/idempotencyKeyParam'
+        - $ref: '#/components/parameters/ifMatchParam'
+      requestBody:
+        $ref: '#/components/requestBodies/OptionalRemarks'
+      responses:
+        '204':
+          description: The webhook is removed.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '412':
+          $ref: '#/components/responses/PreconditionFailed'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+  /v1/webhooks/{id}:test:
+    parameters:
+      - $ref: '#/components/parameters/webhookIdParam'
+    post:
+      tags: [Webhooks]
+      operationId: testWebhook
+      summary: Send a ping to a webhook
+      description: |
+        Scopes `workspaces:write` and `events:read`. Waits up to 15 seconds for the receiver. If the ping is
+        delivered, the notices that were set aside are retried at once. At most 10 tests a minute for each
+        caller.
+      responses:
+        '200':
+          description: The result of the attempt, also if it failed.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/DeliveryAttempt'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+
   /v1/backups:
     post:
       tags: [Service]
@@ -3112,6 +3513,219 @@ paths:
         '405':
           $ref: '#/components/responses/MethodNotAllowed'
 
+webhooks:
+  api_key.created:
+    post:
+      tags: [Notices]
+      operationId: onKeyCreated
+      summary: A key was created
+      description: |
+        Imported keys and sessions of the console cause no notice.
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/messageIdParam'
+        - $ref: '#/components/parameters/messageTimestampParam'
+        - $ref: '#/components/parameters/messageSignatureParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/CreatedNotice'
+      responses:
+        2XX:
+          $ref: '#/components/responses/NoticeAccepted'
+  api_key.updated:
+    post:
+      tags: [Notices]
+      operationId: onKeyUpdated
+      summary: A key was changed
+      description: |
+        Its scopes or settings were changed, or its older tokens were ended.
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/messageIdParam'
+        - $ref: '#/components/parameters/messageTimestampParam'
+        - $ref: '#/components/parameters/messageSignatureParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/UpdatedNotice'
+      responses:
+        2XX:
+          $ref: '#/components/responses/NoticeAccepted'
+  api_key.rotated:
+    post:
+      tags: [Notices]
+      operationId: onKeyRotated
+      summary: A key has a new token
+      description: |
+        The older tokens work until `olderValidUntil`.
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/messageIdParam'
+        - $ref: '#/components/parameters/messageTimestampParam'
+        - $ref: '#/components/parameters/messageSignatureParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/RotatedNotice'
+      responses:
+        2XX:
+          $ref: '#/components/responses/NoticeAccepted'
+  api_key.suspended:
+    post:
+      tags: [Notices]
+      operationId: onKeySuspended
+      summary: A key was suspended
+      description: |
+        Its checks are denied until it is resumed.
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/messageIdParam'
+        - $ref: '#/components/parameters/messageTimestampParam'
+        - $ref: '#/components/parameters/messageSignatureParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/SuspendedNotice'
+      responses:
+        2XX:
+          $ref: '#/components/responses/NoticeAccepted'
+  api_key.resumed:
+    post:
+      tags: [Notices]
+      operationId: onKeyResumed
+      summary: A key was resumed
+      description: |
+        It is no longer suspended.
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/messageIdParam'
+        - $ref: '#/components/parameters/messageTimestampParam'
+        - $ref: '#/components/parameters/messageSignatureParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ResumedNotice'
+      responses:
+        2XX:
+          $ref: '#/components/responses/NoticeAccepted'
+  api_key.revoked:
+    post:
+      tags: [Notices]
+      operationId: onKeyRevoked
+      summary: A key was revoked
+      description: |
+        By an administrator, by its owner, or because of a leak report.
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/messageIdParam'
+        - $ref: '#/components/parameters/messageTimestampParam'
+        - $ref: '#/components/parameters/messageSignatureParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/RevokedNotice'
+      responses:
+        2XX:
+          $ref: '#/components/responses/NoticeAccepted'
+  api_key.expiring:
+    post:
+      tags: [Notices]
+      operationId: onKeyExpiring
+      summary: A key expires soon
+      description: |
+        Sent 7 days and 1 day before, within an hour. If both are due, only the more urgent one is sent. A
+        changed expiry is announced again.
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/messageIdParam'
+        - $ref: '#/components/parameters/messageTimestampParam'
+        - $ref: '#/components/parameters/messageSignatureParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ExpiringNotice'
+      responses:
+        2XX:
+          $ref: '#/components/responses/NoticeAccepted'
+  api_key.quota_reached:
+    post:
+      tags: [Notices]
+      operationId: onKeyQuotaReached
+      summary: A key has used most or all of its quota
+      description: |
+        Sent at 80 and at 100 percent, each once in a window. Leased units count as spent.
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/messageIdParam'
+        - $ref: '#/components/parameters/messageTimestampParam'
+        - $ref: '#/components/parameters/messageSignatureParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/QuotaReachedNotice'
+      responses:
+        2XX:
+          $ref: '#/components/responses/NoticeAccepted'
+  api_key.used_after_end:
+    post:
+      tags: [Notices]
+      operationId: onKeyUsedAfterEnd
+      summary: A token that no longer works is still in use
+      description: |
+        It was checked more than a minute after its end. Sent once a day (UTC) for each key.
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/messageIdParam'
+        - $ref: '#/components/parameters/messageTimestampParam'
+        - $ref: '#/components/parameters/messageSignatureParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/UsedAfterEndNotice'
+      responses:
+        2XX:
+          $ref: '#/components/responses/NoticeAccepted'
+  ping:
+    post:
+      tags: [Notices]
+      operationId: onPing
+      summary: A test message
+      description: |
+        Sent by `:test`, and when all retries fail, to tell an outage from rejected notices. Answer it with 2xx.
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/messageIdParam'
+        - $ref: '#/components/parameters/messageTimestampParam'
+        - $ref: '#/components/parameters/messageSignatureParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/PingNotice'
+      responses:
+        2XX:
+          $ref: '#/components/responses/NoticeAccepted'
+
 components:
   securitySchemes:
     bearer:
@@ -3134,6 +3748,16 @@ components:
       description: |
         A key of `system` with the scope `keys:verify`, for requests in which the other two headers carry the
         client's token.
+    gitHubKey:
+      type: apiKey
+      in: header
+      name: Github-Public-Key-Identifier
+      description: Which of GitHub's keys has signed the body.
+    gitHubSignature:
+      type: apiKey
+      in: header
+      name: Github-Public-Key-Signature
+      description: Signature of the body (ECDSA P-256 with SHA-256), as Base64 of DER.
 
   parameters:
     workspaceParam:
@@ -3148,6 +3772,36 @@ components:
       required: true
       schema:
         $ref: '#/components/schemas/KeyId'
+    webhookIdParam:
+      name: id
+      in: path
+      required: true
+      schema:
+        $ref: '#/components/schemas/WebhookId'
+    messageIdParam:
+      name: webhook-id
+      in: header
+      required: true
+      description: '`evt_` and the `id` of the event, the same in every attempt. Each ping has a new one.'
+      schema:
+        type: string
+    messageTimestampParam:
+      name: webhook-timestamp
+      in: header
+      required: true
+      description: Time of this attempt, in seconds since the Unix epoch.
+      schema:
+        type: integer
+        format: int64
+    messageSignatureParam:
+      name: webhook-signature
+      in: header
+      required: true
+      description: |
+        `v1,` and the Base64 of HMAC-SHA256 over `ID.TIMESTAMP.BODY`. The key is the webhook's secret after
+        `whsec_`, decoded from Base64.
+      schema:
+        type: string
     scopesParam:
       name: scopes
       in: path
@@ -3668,6 +4322,8 @@ components:
         '*/*':
           schema:
             description: Any JSON, as defined by the workspace.
+    NoticeAccepted:
+      description: The notice is delivered. Any other status is a failure, including redirects, and it is retried.
     Readiness:
       description: The status.
       headers:
@@ -4481,11 +5137,17 @@ components:
         - `EventsArchived`: an archive (`label`) has all events before the event `until`
         - `ValuesErased`: in which events of which keys personal data was erased
         - `ErasureFinished`: no file of the `node` has values any more that were erased before the event `until`
+        - `WebhookSet`: all settings of the webhook `webhookId`, or that it is `removed`. `url` has only scheme,
+          host and port; `after` is set if delivery starts anew behind that event
+        - `NoticeRaised`: the type of a `notice` about `keyId` that no other event causes, and its values
+        - `DeliveriesStated`: the `cursor` of a webhook, the notices that are set `aside`, and those that were
+          given up since the last such event (`givenUp`)
       enum: [WorkspaceCreated, WorkspaceChanged, KeyCreated, KeyScoped, KeyChanged, KeyRotated,
              KeySuspended, KeyResumed, KeyRevoked, KeysUsed, UsageGap, LedgerStarted, LedgerStopped,
              HistoryRead, StreamHeadsSealed, LogKeyRotated, TablesDigest,
              NodeAdded, NodeRemoved, QuotaLeased, QuotaReturned,
-             RetentionSet, UsageSummarized, DetailsRemoved, EventsArchived, ValuesErased, ErasureFinished]
+             RetentionSet, UsageSummarized, DetailsRemoved, EventsArchived, ValuesErased, ErasureFinished,
+             WebhookSet, NoticeRaised, DeliveriesStated]
     Event:
       type: object
       required: [seq, id, type, version, time, workspace, stream, revision, actor, requestId, reason, data,
@@ -5380,6 +6042,553 @@ components:
               usesLast24h:
                 description: Null if the token matches no key.
                 $ref: '#/components/schemas/UsageCounts'
+    ReportLeaksRequest:
+      type: object
+      required: [items]
+      additionalProperties: false
+      properties:
+        items:
+          type: array
+          minItems: 1
+          maxItems: 10000
+          items:
+            $ref: '#/components/schemas/Leak'
+        source:
+          type: [string, 'null']
+          description: Who found them, such as the name of a scanner.
+          maxLength: 200
+        force:
+          $ref: '#/components/schemas/Force'
+    Leak:
+      type: object
+      required: [token]
+      additionalProperties: false
+      properties:
+        token:
+          type: string
+          description: A token, or a text that contains tokens, such as a line of a file.
+          minLength: 1
+          maxLength: 8192
+        place:
+          type: [string, 'null']
+          description: Where it was found, such as a URL or a file name.
+          maxLength: 2000
+    ReportedLeaks:
+      type: object
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: |
+            One result for each item, in the order of the request, followed by further tokens that were found in
+            the texts.
+          items:
+            $ref: '#/components/schemas/ReportedLeak'
+    ReportedLeak:
+      type: object
+      required: [digest, keyId, result]
+      properties:
+        digest:
+          $ref: '#/components/schemas/Digest'
+        keyId:
+          oneOf:
+            - $ref: '#/components/schemas/KeyId'
+            - type: 'null'
+        result:
+          type: string
+          description: |
+            `secret_ended`: the key has a newer token, which still works; the reported one doesn't.
+            `last_administrator`: this is the last administrator key, and `force` was not set; nothing was changed.
+          enum: [revoked, already_revoked, secret_ended, unknown, last_administrator]
+    GitHubLeaks:
+      type: array
+      items:
+        $ref: '#/components/schemas/GitHubLeak'
+    GitHubLeak:
+      type: object
+      description: Other fields are ignored. An item without a token is skipped.
+      properties:
+        token:
+          type: string
+        type:
+          type: string
+          description: The name under which the token format is registered with GitHub.
+        url:
+          type: string
+          description: Where it was found; may be empty.
+        source:
+          type: string
+          description: The kind of place, such as `content` or `commit`.
+    GitHubFeedback:
+      type: array
+      description: |
+        A token of this ledger is a true positive, and another one without a valid checksum a false positive.
+        The rest are left out, because they may belong to another ledger.
+      items:
+        $ref: '#/components/schemas/GitHubLabel'
+    GitHubLabel:
+      type: object
+      required: [token_hash, token_type, label]
+      properties:
+        token_hash:
+          type: string
+          description: SHA-256 of the token.
+          pattern: ^[0-9a-f]{64}$
+        token_type:
+          type: string
+          description: The `type` in the report.
+        label:
+          type: string
+          enum: [true_positive, false_positive]
+    RevocationRequest:
+      type: object
+      description: Other parameters, such as `client_id`, are ignored.
+      required: [token]
+      properties:
+        token:
+          type: string
+          minLength: 1
+        token_type_hint:
+          type: string
+    OAuthError:
+      type: object
+      description: RFC 6749, section 5.2.
+      required: [error, error_description]
+      properties:
+        error:
+          type: string
+          description: '`unsupported_token_type`: the token belongs to the last administrator key, and still works.'
+          enum: [invalid_request, unsupported_token_type]
+        error_description:
+          type: string
+    WebhookId:
+      type: string
+      description: |
+        `wh_` and a UUIDv7 as 26 characters of Crockford's Base32.
+      pattern: ^wh_[0-7][0-9A-HJKMNP-TV-Za-hjkmnp-tv-z]{25}$
+      examples: [wh_01ARZ3NDEKTSV4RRFFQ69G5FAV]
+    WebhookUrl:
+      type: string
+      description: |
+        An `https` URL in ASCII, without a user name or a fragment. `http` is only for the networks in the
+        server's setting `notices.allowed_networks`. The port must be 443, 80 with `http`, or at least 1024.
+      minLength: 1
+      maxLength: 2000
+    NoticeType:
+      type: string
+      enum: [api_key.created, api_key.updated, api_key.rotated, api_key.suspended, api_key.resumed,
+             api_key.revoked, api_key.expiring, api_key.quota_reached, api_key.used_after_end]
+    NoticeTypes:
+      type: [array, 'null']
+      description: The notices to send. Null means all types that exist now.
+      minItems: 1
+      maxItems: 100
+      items:
+        $ref: '#/components/schemas/NoticeType'
+    CreateWebhookRequest:
+      type: object
+      required: [url]
+      additionalProperties: false
+      properties:
+        url:
+          $ref: '#/components/schemas/WebhookUrl'
+        workspace:
+          description: 'Default: the workspace that the caller is bound to, or else all, including `system`.'
+          oneOf:
+            - $ref: '#/components/schemas/Slug'
+            - type: 'null'
+        types:
+          description: 'Default: all types that exist now.'
+          $ref: '#/components/schemas/NoticeTypes'
+        reason:
+          $ref: '#/components/schemas/Reason'
+        force:
+          $ref: '#/components/schemas/Force'
+    WebhookPatch:
+      type: object
+      description: |
+        Omitted fields stay as they are. You can send back what you read: the shortened `url` leaves the URL as
+        it is, `workspace` must have its current value, and the other fields of `Webhook` are ignored.
+      properties:
+        url:
+          $ref: '#/components/schemas/WebhookUrl'
+        types:
+          $ref: '#/components/schemas/NoticeTypes'
+          x-omitempty: true
+        after:
+          type: [integer, 'null']
+          format: int64
+          minimum: 0
+          description: |
+            Continue behind this event, which must exist: an earlier one than `cursor` sends notices again, with
+            the same IDs, and a later one skips them. Empties `aside` and `givenUp`.
+          x-omitempty: true
+        reason:
+          $ref: '#/components/schemas/Reason'
+          x-omitempty: true
+        force:
+          $ref: '#/components/schemas/Force'
+          x-omitempty: true
+        revision:
+          type: [integer, 'null']
+          minimum: 0
+          description: Revision to change, as in `If-Match`.
+          x-omitempty: true
+    Webhook:
+      type: object
+      required: [id, url, workspace, types, revision, createdAt, changedAt, secretExpiresAt, state, cursor,
+                 behindSeconds, lastAttempt, aside, givenUp]
+      properties:
+        id:
+          $ref: '#/components/schemas/WebhookId'
+        url:
+          type: string
+          description: Only scheme, host and port, because the rest may be a secret.
+        workspace:
+          type: [string, 'null']
+          description: Null for all workspaces.
+        types:
+          type: array
+          items:
+            $ref: '#/components/schemas/NoticeType'
+        revision:
+          type: integer
+        createdAt:
+          $ref: '#/components/schemas/Time'
+        changedAt:
+          $ref: '#/components/schemas/Time'
+        secretExpiresAt:
+          description: Set after the ledger's signing key was rotated. Replace the webhook before this time.
+          $ref: '#/components/schemas/TimeOrNull'
+        state:
+          type: string
+          description: |
+            `retrying`: some notices have failed, and new ones are still sent. `blocked`: 250 are set aside, and
+            new ones wait. `secret_missing`: nothing is sent, because the signing key that the secret was derived
+            from is gone.
+          enum: [ok, retrying, blocked, secret_missing]
+        cursor:
+          description: Every notice up to this event was delivered, set aside or given up.
+          $ref: '#/components/schemas/Seq'
+        behindSeconds:
+          type: integer
+          format: int64
+          description: Age of the oldest notice that is not delivered yet; 0 if there is none.
+        lastAttempt:
+          description: Null if the current leader has made none.
+          oneOf:
+            - $ref: '#/components/schemas/DeliveryAttempt'
+            - type: 'null'
+        aside:
+          type: array
+          description: Notices that have failed, and are being retried.
+          items:
+            $ref: '#/components/schemas/FailedNotice'
+        givenUp:
+          type: array
+          description: The newest 100 notices that are no longer retried.
+          items:
+            $ref: '#/components/schemas/UndeliveredNotice'
+    WebhookAndSecret:
+      allOf:
+        - $ref: '#/components/schemas/Webhook'
+        - type: object
+          required: [secret]
+          properties:
+            secret:
+              type: [string, 'null']
+              description: |
+                `whsec_` and 32 bytes in Base64, for a Standard Webhooks library. Null only in a repeat, if the
+                signing key has been replaced since.
+    WebhookList:
+      type: object
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/Webhook'
+    UndeliveredNotice:
+      type: object
+      description: '`id`, `type` and `keyId` are null if the retention rule has removed the event.'
+      required: [seq, id, type, keyId]
+      properties:
+        seq:
+          $ref: '#/components/schemas/Seq'
+        id:
+          type: [string, 'null']
+          description: Its `webhook-id`.
+        type:
+          oneOf:
+            - $ref: '#/components/schemas/NoticeType'
+            - type: 'null'
+        keyId:
+          oneOf:
+            - $ref: '#/components/schemas/KeyId'
+            - type: 'null'
+    FailedNotice:
+      allOf:
+        - $ref: '#/components/schemas/UndeliveredNotice'
+        - type: object
+          required: [attempts, lastAttempt]
+          properties:
+            attempts:
+              type: integer
+              description: Failed attempts by the current leader.
+            lastAttempt:
+              oneOf:
+                - $ref: '#/components/schemas/DeliveryAttempt'
+                - type: 'null'
+    DeliveryAttempt:
+      type: object
+      required: [delivered, status, error, ms, time]
+      properties:
+        delivered:
+          type: boolean
+        status:
+          type: [integer, 'null']
+          description: The receiver's HTTP status; null if there was no response.
+        error:
+          type: [string, 'null']
+          enum: [bad_status, address_not_allowed, name_not_resolved, connection_failed, tls_failed, timeout,
+                 invalid_response, secret_missing, null]
+        ms:
+          type: integer
+          description: How long the attempt took.
+        time:
+          $ref: '#/components/schemas/Time'
+    CreatedNotice:
+      type: object
+      required: [type, timestamp, seq, workspace, data]
+      properties:
+        type:
+          type: string
+          enum: [api_key.created]
+        timestamp:
+          $ref: '#/components/schemas/Time'
+        seq:
+          $ref: '#/components/schemas/Seq'
+        workspace:
+          $ref: '#/components/schemas/Slug'
+        data:
+          $ref: '#/components/schemas/NoticeData'
+    UpdatedNotice:
+      type: object
+      required: [type, timestamp, seq, workspace, data]
+      properties:
+        type:
+          type: string
+          enum: [api_key.updated]
+        timestamp:
+          $ref: '#/components/schemas/Time'
+        seq:
+          $ref: '#/components/schemas/Seq'
+        workspace:
+          $ref: '#/components/schemas/Slug'
+        data:
+          $ref: '#/components/schemas/UpdatedNoticeData'
+    RotatedNotice:
+      type: object
+      required: [type, timestamp, seq, workspace, data]
+      properties:
+        type:
+          type: string
+          enum: [api_key.rotated]
+        timestamp:
+          $ref: '#/components/schemas/Time'
+        seq:
+          $ref: '#/components/schemas/Seq'
+        workspace:
+          $ref: '#/components/schemas/Slug'
+        data:
+          $ref: '#/components/schemas/RotatedNoticeData'
+    SuspendedNotice:
+      type: object
+      required: [type, timestamp, seq, workspace, data]
+      properties:
+        type:
+          type: string
+          enum: [api_key.suspended]
+        timestamp:
+          $ref: '#/components/schemas/Time'
+        seq:
+          $ref: '#/components/schemas/Seq'
+        workspace:
+          $ref: '#/components/schemas/Slug'
+        data:
+          $ref: '#/components/schemas/NoticeData'
+    ResumedNotice:
+      type: object
+      required: [type, timestamp, seq, workspace, data]
+      properties:
+        type:
+          type: string
+          enum: [api_key.resumed]
+        timestamp:
+          $ref: '#/components/schemas/Time'
+        seq:
+          $ref: '#/components/schemas/Seq'
+        workspace:
+          $ref: '#/components/schemas/Slug'
+        data:
+          $ref: '#/components/schemas/NoticeData'
+    RevokedNotice:
+      type: object
+      required: [type, timestamp, seq, workspace, data]
+      properties:
+        type:
+          type: string
+          enum: [api_key.revoked]
+        timestamp:
+          $ref: '#/components/schemas/Time'
+        seq:
+          $ref: '#/components/schemas/Seq'
+        workspace:
+          $ref: '#/components/schemas/Slug'
+        data:
+          $ref: '#/components/schemas/NoticeData'
+    ExpiringNotice:
+      type: object
+      required: [type, timestamp, seq, workspace, data]
+      properties:
+        type:
+          type: string
+          enum: [api_key.expiring]
+        timestamp:
+          $ref: '#/components/schemas/Time'
+        seq:
+          $ref: '#/components/schemas/Seq'
+        workspace:
+          $ref: '#/components/schemas/Slug'
+        data:
+          $ref: '#/components/schemas/ExpiringNoticeData'
+    QuotaReachedNotice:
+      type: object
+      required: [type, timestamp, seq, workspace, data]
+      properties:
+        type:
+          type: string
+          enum: [api_key.quota_reached]
+        timestamp:
+          $ref: '#/components/schemas/Time'
+        seq:
+          $ref: '#/components/schemas/Seq'
+        workspace:
+          $ref: '#/components/schemas/Slug'
+        data:
+          $ref: '#/components/schemas/QuotaReachedNoticeData'
+    UsedAfterEndNotice:
+      type: object
+      required: [type, timestamp, seq, workspace, data]
+      properties:
+        type:
+          type: string
+          enum: [api_key.used_after_end]
+        timestamp:
+          $ref: '#/components/schemas/Time'
+        seq:
+          $ref: '#/components/schemas/Seq'
+        workspace:
+          $ref: '#/components/schemas/Slug'
+        data:
+          $ref: '#/components/schemas/UsedAfterEndNoticeData'
+    PingNotice:
+      type: object
+      required: [type, timestamp, seq, workspace, data]
+      properties:
+        type:
+          type: string
+          enum: [ping]
+        timestamp:
+          $ref: '#/components/schemas/Time'
+        seq:
+          type: [integer, 'null']
+          description: Always null, because a ping is not an event.
+        workspace:
+          type: [string, 'null']
+          description: The workspace of the webhook; null if it is for all.
+        data:
+          type: object
+          required: [webhookId]
+          properties:
+            webhookId:
+              $ref: '#/components/schemas/WebhookId'
+    NoticeData:
+      type: object
+      description: The key as of the notice's event. Never has a token, name, owner, reason or address.
+      required: [keyId, hint, environment, expiresAt, url]
+      properties:
+        keyId:
+          $ref: '#/components/schemas/KeyId'
+        hint:
+          type: [string, 'null']
+          description: Of the key's newest token; null for an imported one.
+        environment:
+          type: string
+        expiresAt:
+          $ref: '#/components/schemas/TimeOrNull'
+        url:
+          type: string
+          description: Path of the key in this API.
+    UpdatedNoticeData:
+      allOf:
+        - $ref: '#/components/schemas/NoticeData'
+        - type: object
+          required: [changed]
+          properties:
+            changed:
+              type: array
+              description: |
+                Fields of the key: `name`, `owner`, `metadata`, `expiresAt`, `rateLimit`, `quota`, `allowedIps`,
+                `resource`, `notBefore` or `scopes`; `secrets` if older tokens were ended.
+              items:
+                type: string
+    RotatedNoticeData:
+      allOf:
+        - $ref: '#/components/schemas/NoticeData'
+        - type: object
+          required: [olderValidUntil]
+          properties:
+            olderValidUntil:
+              description: When the older tokens stop working.
+              $ref: '#/components/schemas/Time'
+    ExpiringNoticeData:
+      allOf:
+        - $ref: '#/components/schemas/NoticeData'
+        - type: object
+          required: [in]
+          properties:
+            in:
+              type: string
+              description: '`7d` or `1d`: the key expires within this time.'
+    QuotaReachedNoticeData:
+      allOf:
+        - $ref: '#/components/schemas/NoticeData'
+        - type: object
+          required: [percent, limit, resetsAt]
+          properties:
+            percent:
+              type: integer
+              description: 80 or 100.
+            limit:
+              type: integer
+              format: int64
+            resetsAt:
+              description: Null if the quota never resets.
+              $ref: '#/components/schemas/TimeOrNull'
+    UsedAfterEndNoticeData:
+      allOf:
+        - $ref: '#/components/schemas/NoticeData'
+        - type: object
+          required: [day, cause]
+          properties:
+            day:
+              type: string
+              format: date
+            cause:
+              type: string
+              description: '`secret_ended`: a rotation has replaced the token that was used.'
+              enum: [revoked, expired, secret_ended]
     SetScopesRequest:
       type: object
       required: [scopes]
@@ -5804,7 +7013,8 @@ components:
                  scopes_would_grant_all, last_administrator, beyond_authority, stale_revision,
                  idempotency_mismatch, too_many_items, too_many_keys, expiry_before_start, events_too_large,
                  node_not_found, last_voting_node, voters_missing, too_many_nodes, node_was_removed,
-                 node_too_old, upgrade_unfinished, owner_has_keys, disk_low]
+                 node_too_old, upgrade_unfinished, owner_has_keys, disk_low, webhook_not_found,
+                 too_many_webhooks]
         requestId:
           type: string
         removedBy:

@@ -1,6 +1,7 @@
 """What schemathesis loads for test_description.py."""
 
 import itertools
+import os
 
 import schemathesis
 
@@ -8,8 +9,20 @@ numbers = itertools.count()
 EXAMPLE = "order-42"
 
 
+def pin_url(body):
+    """The server calls a webhook's URL, so a made-up one is replaced by the test's receiver.
+
+    The length stays valid or invalid, as it was. Without a receiver this raises: nothing is sent.
+    """
+    receiver = os.environ["KEYLEDGER_RECEIVER"]
+    if isinstance(body, dict) and isinstance(body.get("url"), str) and body["url"]:
+        body["url"] = receiver.ljust(len(body["url"]), "x")
+
+
 @schemathesis.hook
 def before_call(context, case, kwargs):
-    """No call is a repeat: the same key with another body would be refused for that alone."""
+    if case.path.startswith("/v1/webhooks"):
+        pin_url(case.body)
+    # No call is a repeat: the same key with another body would be refused for that alone.
     if (case.headers or {}).get("Idempotency-Key") == EXAMPLE:
         case.headers["Idempotency-Key"] = f"{EXAMPLE}-{next(numbers)}"

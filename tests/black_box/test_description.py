@@ -6,12 +6,16 @@ import subprocess
 
 from cases import LedgerCase
 from harness import PATIENCE, ROOT
+from receiver import ALLOW_LOOPBACK, Receiver
 
 SECONDS = 300 * PATIENCE
 ENDS_KEYS = ":(rotate|revoke|suspend)$"
+WEBHOOKS = "^/v1/webhooks"
 
 
 class Description(LedgerCase):
+    arguments = ALLOW_LOOPBACK
+
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -50,9 +54,44 @@ class Description(LedgerCase):
                 patched += 1
         self.assertGreater(patched, 0)
 
+    def members(self, schema):
+        schema = self.resolved(schema)
+        found = dict(schema.get("properties", {}))
+        for part in schema.get("allOf", ()):
+            found |= self.members(part)
+        return found
+
+    def test_notices_have_the_members_that_are_described(self):
+        described = self.document["webhooks"]
+        types = self.document["components"]["schemas"]["NoticeType"]["enum"]
+        self.assertEqual(set(described), {*types, "ping"})
+        with Receiver() as receiver:
+            webhook = self.expect(self.root.post("/v1/webhooks", {"url": receiver.url}), 201)
+            self.assertEqual(webhook["types"], types)
+            self.expect(self.root.post(f"/v1/webhooks/{webhook['id']}:test"))
+            key = self.key(self.workspace(), expiresAt="2d", quota={"limit": 1, "window": "30d"})
+            self.assertEqual(self.code(key.token), "valid")
+            receiver.wait_for(4)  # created, expiring, and the quota at 80 and 100 %
+            self.expect(self.root.patch(f"/v1/keys/{key.id}", {"name": "other"}))
+            for verb in ("rotate", "suspend", "resume", "revoke"):
+                self.expect(self.root.post(f"/v1/keys/{key.id}:{verb}", {}))
+            receiver.wait_for(9)
+            self.root.request("DELETE", f"/v1/webhooks/{webhook['id']}")
+        # That one would take a minute.
+        missing = set(described) - {message.type for message in receiver.messages()}
+        self.assertEqual(missing, {"api_key.used_after_end"})
+        for message in receiver.messages():
+            content = described[message.type]["post"]["requestBody"]["content"]
+            members = self.members(content["application/json"]["schema"])
+            self.assertEqual(members["type"]["enum"], [message.type])
+            self.assertEqual(set(message.json), set(members), message.type)
+            self.assertEqual(set(message.json["data"]), set(self.members(members["data"])))
+
 
 class Schemathesis(LedgerCase):
     """Asks each operation for what the description allows, and for what it does not."""
+
+    arguments = ALLOW_LOOPBACK
 
     @classmethod
     def setUpClass(cls):
@@ -60,7 +99,17 @@ class Schemathesis(LedgerCase):
         subprocess.run([ROOT / "tools" / "python-tools", "schemathesis"], check=True)
         case = cls("workspace")
         case.workspace(slug="acme")
-        cls.keys = {
+        receiver = Receiver()
+        cls.addClassCleanup(receiver.close)
+
+        def webhook():
+            body = {"url": receiver.url, "types": ["api_key.revoked"]}
+            return case.expect(cls.root.post("/v1/webhooks", body), 201)["id"]
+
+        cls.variables = {
+            "KEYLEDGER_RECEIVER": receiver.url,
+            "KEYLEDGER_WEBHOOK": webhook(),
+            "KEYLEDGER_WEBHOOK_TO_REMOVE": webhook(),
             "KEYLEDGER_KEY": case.key("acme").id,
             "KEYLEDGER_KEY_TO_REVOKE": case.key("acme").id,
         }
@@ -80,7 +129,7 @@ class Schemathesis(LedgerCase):
             ],
             cwd=self.server.directory,
             env=os.environ
-            | self.keys
+            | self.variables
             | {"PYTHONPATH": str(here), "SCHEMATHESIS_HOOKS": "schemathesis_hooks"},
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
@@ -94,7 +143,7 @@ class Schemathesis(LedgerCase):
         # A node that is added would be called at whatever address was made up.
         self.ask_as(
             self.server.root_token,
-            *("--exclude-path-regex", ENDS_KEYS),
+            *("--exclude-path-regex", f"{ENDS_KEYS}|{WEBHOOKS}"),
             *("--exclude-method", "PATCH", "--exclude-method", "PUT"),
             *("--exclude-operation-id", "addNode"),
         )
@@ -106,4 +155,11 @@ class Schemathesis(LedgerCase):
             caller.token,
             *("--include-path-regex", ENDS_KEYS),
             *("--include-method", "PATCH", "--include-method", "PUT"),
+            *("--exclude-path-regex", WEBHOOKS),
         )
+
+    def test_webhooks(self):
+        """schemathesis_hooks.py gives each of them the URL of the receiver."""
+        self.ask_as(self.server.root_token, "--include-path-regex", WEBHOOKS)
+        urls = {item["url"] for item in self.expect(self.root.get("/v1/webhooks"))["items"]}
+        self.assertEqual(urls, {self.variables["KEYLEDGER_RECEIVER"].removesuffix("/hook")})

@@ -5,11 +5,14 @@ import time
 
 from cases import LedgerCase, rfc3339, seconds_of
 from harness import eventually
+from receiver import ALLOW_LOOPBACK, Receiver
 
 DAY = 24 * 3600
 
 
 class SentBack(LedgerCase):
+    arguments = ALLOW_LOOPBACK
+
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -74,6 +77,19 @@ class SentBack(LedgerCase):
         self.assertEqual((renamed["name"], renamed["revision"]), ("other", 2))
         self.problem(self.root.patch(path, read | {"name": "late"}), 412, "precondition_failed")
         self.blames(self.root.patch(path, {"createdAt": "2020-01-01"}), "/createdAt")
+
+    def test_a_webhook_as_it_was_read_keeps_its_whole_url(self):
+        with Receiver() as receiver:
+            made = self.expect(self.root.post("/v1/webhooks", {"url": receiver.url}), 201)
+            path = f"/v1/webhooks/{made['id']}"
+            read = self.expect(self.root.get(path))
+            self.assertEqual(self.expect(self.root.patch(path, read))["revision"], read["revision"])
+            changed = self.expect(self.root.patch(path, read | {"types": ["api_key.revoked"]}))
+            self.assertEqual(changed["types"], ["api_key.revoked"])
+            self.problem(self.root.patch(path, read), 412, "precondition_failed")
+            self.expect(self.root.post(f"{path}:test"))
+            self.root.request("DELETE", path)
+            self.assertEqual(receiver.messages()[-1].path, "/hook")
 
 
 class Moments(LedgerCase):
