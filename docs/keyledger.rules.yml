@@ -90,6 +90,30 @@ groups:
           summary: "The witness {{ $labels.witness }} doesn't sign checkpoints"
           action: Look for witness_away in the leader's log; docs/audits.md, Outside witnesses.
 
+      - alert: KeyledgerWebhookBehind
+        expr: max by (job, webhook) (keyledger_notices_behind_seconds) > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The webhook {{ $labels.webhook }} is more than an hour behind"
+          action: Run `keyledger webhooks show ID`; docs/webhooks.md, When deliveries fail.
+
+      - alert: KeyledgerNoticeGivenUp
+        expr: >-
+          sum by (job, webhook) (increase(keyledger_notices_sent_total{result="given_up"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A notice for the webhook {{ $labels.webhook }} is no longer retried"
+          action: Fix the receiver; docs/webhooks.md, Send again, or skip.
+
+      - alert: KeyledgerWebhookSecretMissing
+        expr: max by (job, webhook) (keyledger_notices_secret_missing) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The webhook {{ $labels.webhook }} has no secret, so nothing is sent to it"
+          action: Replace it with a new one; docs/webhooks.md, Secrets.
+
       - alert: KeyledgerTokensTried
         expr: >-
           sum by (job) (rate(keyledger_checks_total{outcome=~"unknown|malformed"}[5m])) > 1

@@ -12,10 +12,13 @@ from harness import ROOT
 RULES = ROOT / "docs" / "keyledger.rules.yml"
 DASHBOARD = ROOT / "docs" / "grafana-dashboard.json"
 METRIC = re.compile(r"\bkeyledger_[a-z_]+\b")
-# Only there with a certificate, with a witness, and while a node of another ledger calls.
+# Only there with a certificate, a witness or a webhook, and while a node of another ledger calls.
 SOMETIMES = {
     "keyledger_certificate_end_timestamp_seconds",
     "keyledger_cluster_other_ledger",
+    "keyledger_notices_behind_seconds",
+    "keyledger_notices_secret_missing",
+    "keyledger_notices_sent_total",
     "keyledger_witness_up_to_date",
 }
 

@@ -21,6 +21,10 @@ tests:
       - {series: 'keyledger_witness_up_to_date{instance="a", witness="w"}', values: 1x80}
       - {series: 'keyledger_disk_level{instance="a"}', values: 0x80}
       - {series: 'keyledger_summary_mismatch{instance="a"}', values: 0x80}
+      - {series: 'keyledger_notices_behind_seconds{webhook="w"}', values: 0+15x80}
+      - {series: 'keyledger_notices_sent_total{webhook="w", result="failed"}', values: 0+1x80}
+      - {series: 'keyledger_notices_sent_total{webhook="w", result="given_up"}', values: 3x80}
+      - {series: 'keyledger_notices_secret_missing{webhook="w"}', values: 0x80}
       - {series: 'keyledger_disk_free_bytes{instance="a"}', values: 90000000000-1000x80}
     alert_rule_test:
       - {eval_time: 20m, alertname: KeyledgerDown}
@@ -38,6 +42,9 @@ tests:
       - {eval_time: 20m, alertname: KeyledgerDiskLow}
       - {eval_time: 20m, alertname: KeyledgerDiskFull}
       - {eval_time: 20m, alertname: KeyledgerSummaryMismatch}
+      - {eval_time: 20m, alertname: KeyledgerWebhookBehind}
+      - {eval_time: 20m, alertname: KeyledgerNoticeGivenUp}
+      - {eval_time: 20m, alertname: KeyledgerWebhookSecretMissing}
 
   - name: all that can go wrong
     interval: 15s
@@ -58,6 +65,10 @@ tests:
       - {series: 'keyledger_witness_up_to_date{instance="a", witness="w"}', values: 0x80}
       - {series: 'keyledger_disk_level{instance="a"}', values: 1x80}
       - {series: 'keyledger_summary_mismatch{instance="a"}', values: 2x80}
+      - {series: 'keyledger_notices_behind_seconds{webhook="w"}', values: 3600+15x80}
+      - {series: 'keyledger_notices_sent_total{webhook="w", result="failed"}', values: 0+1x80}
+      - {series: 'keyledger_notices_sent_total{webhook="w", result="given_up"}', values: 0x40 1x40}
+      - {series: 'keyledger_notices_secret_missing{webhook="w"}', values: 1x80}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -75,6 +86,9 @@ tests:
           - {labels: '{alertname="KeyledgerWitnessAway"}', value: 1}
           - {labels: '{alertname="KeyledgerDiskLow"}', value: 1}
           - {labels: '{alertname="KeyledgerSummaryMismatch"}', value: 1}
+          - {labels: '{alertname="KeyledgerWebhookBehind"}', value: 1}
+          - {labels: '{alertname="KeyledgerNoticeGivenUp"}', value: 1}
+          - {labels: '{alertname="KeyledgerWebhookSecretMissing"}', value: 1}
 
   - name: tokens are guessed after a quiet day, and the disk fills up
     interval: 1m
