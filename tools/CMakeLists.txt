@@ -9,6 +9,7 @@ add_library(tools_core STATIC
     cli/cluster_commands.cpp
     cli/erasure_commands.cpp
     cli/retention_commands.cpp
+    cli/webhook_commands.cpp
     cli/command_help.cpp
     cli/command_line.cpp
     cli/commands_table.cpp
@@ -28,6 +29,7 @@ add_library(tools_core STATIC
     settings/settings.cpp
     settings/settings_check.cpp
     settings/settings_store.cpp
+    settings/setting_names.cpp
     settings/settings_table.cpp
     settings/settings_text.cpp
     settings/settings_toml.cpp
@@ -38,7 +40,8 @@ add_library(tools_core STATIC
 compile_alone(
     cli/audit_commands.cpp cli/backup_commands.cpp cli/client_commands.cpp datadir/directory_access.cpp cli/commands_table.cpp
     cli/erasure_commands.cpp cli/key_commands.cpp cli/retention_commands.cpp settings/log_line.cpp
-    cli/completion_fish.cpp cli/completion_parts.cpp cli/completion_zsh.cpp cli/man_page.cpp)
+    cli/completion_fish.cpp cli/completion_parts.cpp cli/completion_zsh.cpp cli/man_page.cpp
+    cli/webhook_commands.cpp)
 target_link_libraries(tools_core
     PUBLIC ledger
     PRIVATE http_client spdlog::spdlog tomlplusplus::tomlplusplus CLI11::CLI11)
@@ -100,6 +103,9 @@ add_library(tools_terminal STATIC
     audit/reading_pace.cpp
     audit/watch_state.cpp
     commands/workspaces.cpp
+    commands/leak_report.cpp
+    commands/webhook_text.cpp
+    commands/webhooks.cpp
     terminal/json_build.cpp
     report/csv.cpp
     report/event_reports.cpp
@@ -149,6 +155,7 @@ add_library(tools_node STATIC
     server/newest_backup.cpp
     server/running_node.cpp
     server/running_node_disk.cpp
+    server/running_node_notices.cpp
     backup/salvaged_ledger.cpp
     server/serve.cpp
     server/serve_settings.cpp

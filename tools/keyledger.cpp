@@ -145,6 +145,8 @@ ExitCode help(const CommandLine& line) {
     return ExitCode::usage;
 }
 
+// One case for each command, so that the compiler notices a missing one.
+// NOLINTNEXTLINE(readability-function-size)
 ExitCode run(const CommandLine& line) {
     switch (line.command) {
         case Command::init: return init(line);
@@ -206,6 +208,20 @@ ExitCode run(const CommandLine& line) {
             return with_api(line, erase_person);
         case Command::erasures_list:
             return with_api(line, list_past_erasures);
+        case Command::webhooks_create:
+            return with_api(line, create_webhook);
+        case Command::webhooks_list:
+            return with_api(line, list_webhooks);
+        case Command::webhooks_show:
+            return with_api(line, show_webhook);
+        case Command::webhooks_change:
+            return with_api(line, change_webhook);
+        case Command::webhooks_remove:
+            return with_api(line, remove_webhook);
+        case Command::webhooks_test:
+            return with_api(line, test_webhook);
+        case Command::leaks_report:
+            return with_api(line, report_leaked_tokens);
         case Command::audit_replay: return run_audit_replay(line);
         case Command::audit_export: return run_audit_export(line);
         case Command::audit_verify: return run_audit_verify(line);

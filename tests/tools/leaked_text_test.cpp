@@ -62,6 +62,26 @@ TEST_CASE("lines keep their numbers, and empty ones are left out") {
     CHECK(lines[2].number == 6);
 }
 
+TEST_CASE("CR ends lines in a file that has no LF, and only there") {
+    const std::vector<LeakedLine> old = lines_of("first\r\r" + minted(1) + "\rpassword1\r");
+    REQUIRE(old.size() == 3);
+    CHECK(old[1].number == 3);
+    CHECK(old[2].form == LineForm::token);
+    const std::vector<LeakedLine> log = lines_of("10 %\r20 %\n" + minted(1) + "\n");
+    REQUIRE(log.size() == 2);
+    CHECK(log[1].number == 2);
+}
+
+TEST_CASE("a line has the texts of its tokens and words") {
+    const LeakedLine line = read_leaked_line("a=" + minted(1) + " b=an-imported-token-1");
+    CHECK(line.minted == std::vector{minted(1)});
+    CHECK(std::ranges::count(line.words, "an-imported-token-1") == 1);
+    REQUIRE(line.words.size() == line.possible.size());
+    for (std::size_t i = 0; i < line.words.size(); ++i)
+        CHECK(digest_of_token(line.words[i]) == line.possible[i]);
+    CHECK(read_leaked_line(written_digest("a token")).form == LineForm::digest);
+}
+
 TEST_CASE("no token is cut in two where a line is very long") {
     const std::string separator = GENERATE(std::string("-"), std::string(" "), std::string("="));
     std::string text = "first line\n";

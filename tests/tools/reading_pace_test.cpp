@@ -58,7 +58,11 @@ TEST_CASE("records of readings are distinguished from all other events") {
     std::set<std::string_view> records;
     for (const Event& event : golden_events())
         if (records_reading(stored_leaf(event))) records.insert(type_name(event.body));
-    CHECK(records == std::set<std::string_view>{"HistoryRead", "KeysUsed", "StreamHeadsSealed"});
+    Event stated = golden_events()[9];
+    stated.body = DeliveriesStated{};
+    if (records_reading(stored_leaf(stated))) records.insert(type_name(stated.body));
+    CHECK(records == std::set<std::string_view>{"DeliveriesStated", "HistoryRead", "KeysUsed",
+                                                "StreamHeadsSealed"});
     Event event = golden_events()[9];
     auto& used = std::get<KeysUsed>(event.body);
     REQUIRE(used.rows.size() > 1);

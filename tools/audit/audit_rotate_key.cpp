@@ -10,6 +10,15 @@ namespace {
 
 constexpr std::string_view overlap_default = "30d";
 
+// Their secrets are derived from the key that is being replaced.
+std::string webhooks_reminder(Duration overlap, Timestamp until) {
+    const std::string end = overlap == Duration::zero()
+                                ? "stop sending now"
+                                : "stop sending when the overlap ends, at " + to_rfc3339(until);
+    return "existing webhooks, if any, " + end +
+           "; replace each: create a new one, give the receiver its secret, and remove the old one";
+}
+
 }  // namespace
 
 ExitCode run_audit_rotate_key(const CommandLine& line) {
@@ -56,6 +65,9 @@ ExitCode run_audit_rotate_key(const CommandLine& line) {
     const SigningKeys keys{std::move(made), PreviousKey{std::move(*read.key), until}};
     if (const auto fault = replace_signing_key_file(file, keys))
         return say(line, fault->what, ExitCode::error);
+    say(line, webhooks_reminder(*overlap, until), ExitCode::success);
+    if (read.previous)
+        say(line, "webhooks from before the previous rotation stop sending now", ExitCode::success);
     return show(to_text(keys.current.verifier()) + "\n");
 }
 

@@ -19,6 +19,7 @@ bool records_reading(std::string_view entry) {
                                    [](const UseRow& row) { return row.scope == reading_scope; });
     }
     return std::holds_alternative<HistoryRead>(event->body) ||
+           std::holds_alternative<DeliveriesStated>(event->body) ||
            std::holds_alternative<StreamHeadsSealed>(event->body);
 }
 

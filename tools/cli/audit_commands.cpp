@@ -212,7 +212,10 @@ constexpr CommandRow rows[] = {
          "anyone\n"
          "who knows only the old key can still verify them; then the old key is deleted. Rotating\n"
          "again during the overlap deletes the oldest key immediately: there are never more than\n"
-         "two.\n",
+         "two.\n\n"
+         "The secrets of webhooks are derived from the key that was current when they were\n"
+         "created, and end with it. Replace each webhook before the overlap ends: create a new\n"
+         "one, give the receiver its secret, and remove the old one. `doctor` lists them.\n",
      .example = "keyledger audit rotate-key --data /var/lib/keyledger --overlap 90d\n",
      .settings = std::nullopt,
      .flags = rotate_flags,

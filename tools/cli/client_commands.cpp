@@ -140,7 +140,8 @@ constexpr CommandRow rows[] = {
      "doctor",
      "Diagnose problems and suggest fixes",
      "Checks the data directory of --data (disk, free space, permissions, clock), the TLS\n"
-     "certificate, and the server at --url or KEYLEDGER_URL. It changes nothing: its one\n"
+     "certificate, and the server at --url or KEYLEDGER_URL. With a token it also checks the\n"
+     "cluster (scope cluster:read) and the webhooks (events:read). It changes nothing: its one\n"
      "temporary file is deleted. Each line starts with ok, warn or fail; exit code 1 if any line\n"
      "says fail.\n",
      "keyledger doctor --data /var/lib/keyledger\n"

@@ -16,6 +16,8 @@ std::span<const CommandRow> cluster_command_rows();
 std::span<const CommandRow> retention_command_rows();
 // `keyledger erase` and `keyledger erasures`.
 std::span<const CommandRow> erasure_command_rows();
+// `keyledger webhooks` and `keyledger leaks`.
+std::span<const CommandRow> webhook_command_rows();
 // Those of `keyledger audit`.
 std::span<const CommandRow> audit_command_rows();
 // `keyledger backup` and `keyledger restore`.

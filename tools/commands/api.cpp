@@ -70,6 +70,10 @@ ApiAccess api_access(const CommandLine& line) {
     } else {
         access.problem = std::string(line.has("url") ? "--url" : "KEYLEDGER_URL") +
                          ": must be http://HOST[:PORT], https://HOST[:PORT] or unix:/PATH";
+        const bool has_receiver =
+            line.command == Command::webhooks_create || line.command == Command::webhooks_change;
+        if (has_receiver && line.has("url"))
+            access.problem += "; it names the keyledger server, and --to the receiver";
     }
     access.authority = line.value("ca").value_or(environment("KEYLEDGER_CA"));
     read_token(line, access);

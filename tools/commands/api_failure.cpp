@@ -53,7 +53,8 @@ std::string flag_at(const CommandLine& line, std::string_view place) {
     const bool is_pointer = place.starts_with('/');
     const std::string_view bare = is_pointer ? place.substr(1) : place;
     const std::string_view name = bare.substr(0, bare.find('/'));
-    const std::string flag = name == "q" ? "search" : flag_name(name);
+    std::string flag = name == "q" ? "search" : flag_name(name);
+    if (name == "url") flag = line.has("to-file") ? "to-file" : "to";  // --url is the server
     if (!line.has(flag)) return std::string(place);
     return "--" + flag + (name == bare ? "" : " (" + std::string(place) + ")");
 }

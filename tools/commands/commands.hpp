@@ -48,4 +48,12 @@ ExitCode confirm_events_archived(Api& api);
 ExitCode erase_person(Api& api);
 ExitCode list_past_erasures(Api& api);
 
+ExitCode create_webhook(Api& api);
+ExitCode list_webhooks(Api& api);
+ExitCode show_webhook(Api& api);
+ExitCode change_webhook(Api& api);
+ExitCode remove_webhook(Api& api);
+ExitCode test_webhook(Api& api);
+ExitCode report_leaked_tokens(Api& api);
+
 }  // namespace keyledger::inline tools

@@ -4,14 +4,19 @@ namespace keyledger::inline tools {
 
 namespace {
 
-// Quoted, with the shell's variable for the token where its placeholder stands.
-std::string quoted_body(std::string_view body) {
-    std::string out = shell_quoted(body);
-    constexpr std::string_view variable = "'\"$TOKEN\"'";
-    for (std::size_t at = 0; (at = out.find(token_placeholder, at)) != std::string::npos;) {
-        out.replace(at, token_placeholder.size(), variable);
+void replace_placeholder(std::string& text, std::string_view placeholder,
+                         std::string_view variable) {
+    for (std::size_t at = 0; (at = text.find(placeholder, at)) != std::string::npos;) {
+        text.replace(at, placeholder.size(), variable);
         at += variable.size();
     }
+}
+
+// Quoted, with the shell's variables where placeholders stand.
+std::string quoted_body(std::string_view body) {
+    std::string out = shell_quoted(body);
+    replace_placeholder(out, token_placeholder, "'\"$TOKEN\"'");
+    replace_placeholder(out, webhook_url_placeholder, "'\"$WEBHOOK_URL\"'");
     return out;
 }
 

@@ -12,6 +12,8 @@ namespace keyledger::inline tools {
 
 // Stands in a body for a token that is not to be shown; the shell puts "$TOKEN" there.
 inline constexpr std::string_view token_placeholder = "@keyledger-token@";
+// The same for the URL of a webhook, and "$WEBHOOK_URL".
+inline constexpr std::string_view webhook_url_placeholder = "@keyledger-webhook-url@";
 
 struct CurlCall {
     const ServerUrl& url;

@@ -9,6 +9,7 @@
 #include "tools/commands/doctor_cluster.hpp"
 #include "tools/commands/doctor_ledger.hpp"
 #include "tools/commands/doctor_log_files.hpp"
+#include "tools/commands/webhook_text.hpp"
 #include "tools/terminal/progress.hpp"
 #include "tools/terminal/terminal.hpp"
 
@@ -155,6 +156,15 @@ std::vector<Finding> look_at_cluster(const HttpAnswer& answer,
     return judge_cluster(*cluster);
 }
 
+// Nothing if the server is too old to have webhooks, or the token may not read them.
+std::vector<Finding> look_at_webhooks(HttpClient& client, const std::string& token) {
+    if (token.empty()) return {};
+    const HttpAnswer answer = ask(client, "/v1/webhooks", token);
+    const std::optional<JsonValue> list = parse_answer(answer.body);
+    if (answer.status != 200 || !list) return {};
+    return judge_webhooks(items_at(*list, "items"));
+}
+
 void look_at_server(const AskedServer& server, const std::string& token, const Settings& settings,
                     bool is_ledger_bad, DoctorReport& report) {
     Finding readiness = judge_readiness(server.readiness);
@@ -177,6 +187,8 @@ void look_at_server(const AskedServer& server, const std::string& token, const S
         report.add(Finding{Health::ok, "cluster", "not checked: this needs a token", {}});
     else
         report.add(look_at_cluster(answer, cluster));
+    // Only a leader can answer, and a server that is not ready may have none.
+    if (server.readiness.status == 200) report.add(look_at_webhooks(server.client, token));
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "tools/commands/event_detail.hpp"
 
+#include "ledger/rules/notice_facts.hpp"
+#include "tools/terminal/json_build.hpp"
 #include "tools/terminal/json_view.hpp"
 
 #include <algorithm>
@@ -87,11 +89,57 @@ std::string members_detail(const JsonValue& data) {
     return out;
 }
 
+std::string webhook_detail(const JsonValue& data) {
+    std::string out = text_of(data, "webhookId");
+    if (const JsonValue* const removed = data.find("removed"); removed && removed->truth)
+        return out + " removed";
+    append(out, " to ", text_of(data, "url"));
+    const std::string workspace = text_of(data, "workspace");
+    out += workspace.empty() ? "; all workspaces" : "; workspace " + workspace;
+    out += "; types: " + notice_types_text(data);
+    if (const auto after = number_at(data, "after"))
+        out += "; sends after event " + std::to_string(*after);
+    return out;
+}
+
+std::string notice_detail(const JsonValue& data) {
+    const std::string notice = text_of(data, "notice");
+    const auto cell = [&data](std::string_view name) { return cell_text(data.find(name)); };
+    std::string out = notice + ": " + text_of(data, "keyId");
+    if (notice == "api_key.expiring")
+        return out + " expires within " + cell("in") + ", at " + cell("expiresAt");
+    if (notice == "api_key.used_after_end")
+        return out + " was used on " + cell("day") + " (" + cell("cause") + ")";
+    if (notice != "api_key.quota_reached") return out + " " + members_detail(data);
+    out += " has used " + cell("percent") + " % of " + cell("limit");
+    append(out, "; resets at ", text_of(data, "resetsAt"));
+    return out;
+}
+
+// Counts, since a list may have hundreds of seqs.
+std::string deliveries_detail(const JsonValue& data) {
+    std::string out = text_of(data, "webhookId") + " is at event " + cell_text(data.find("cursor"));
+    if (const std::size_t aside = items_at(data, "aside").size(); aside > 0)
+        out += "; " + std::to_string(aside) + " set aside";
+    if (const std::size_t given_up = items_at(data, "givenUp").size(); given_up > 0)
+        out += "; " + std::to_string(given_up) + " given up";
+    return out;
+}
+
 }  // namespace
+
+std::string notice_types_text(const JsonValue& webhook) {
+    const bool has_all = items_at(webhook, "types").size() == notice_types_count;
+    return has_all ? "all" : cell_text(webhook.find("types"));
+}
 
 std::string event_detail(const JsonValue& event) {
     const JsonValue* const data = event.find("data");
     if (!data) return "-";
+    const std::string type = text_of(event, "type");
+    if (type == "WebhookSet") return webhook_detail(*data);
+    if (type == "NoticeRaised") return notice_detail(*data);
+    if (type == "DeliveriesStated") return deliveries_detail(*data);
     const JsonValue* const rows = data->find("rows");
     const JsonValue* const before = data->find("before");
     const JsonValue* const after = data->find("after");

@@ -13,4 +13,7 @@ namespace keyledger::inline tools {
 // nothing to say.
 std::string event_detail(const JsonValue& event);
 
+// The `types` of a webhook or a WebhookSet: their names, or "all".
+std::string notice_types_text(const JsonValue& webhook);
+
 }  // namespace keyledger::inline tools

@@ -19,6 +19,8 @@ constexpr std::string_view separators = " \t\",;'";
 
 constexpr std::size_t listed_token_bytes_min = 8;  // a shorter word is a command, or a brace
 
+constexpr std::size_t lines_named_max = 20;
+
 constexpr std::string_view digest_prefix = "sha256:";
 constexpr std::size_t digest_digits = 64;
 
@@ -60,8 +62,10 @@ LeakedLine read_leaked_line(std::string_view line) {
     LeakedLine result;
     line = without_blanks(line);
     find_digests(line, result.certain);
-    if (!result.certain.empty() && line.size() == digest_prefix.size() + digest_digits)
+    if (!result.certain.empty() && line.size() == digest_prefix.size() + digest_digits) {
+        result.form = LineForm::digest;
         return result;
+    }
     const bool has_words = line.find_first_of(" \t") != line.npos;
     std::set<Digest> seen;
     find_tokens(line, [&](std::string_view token, TokenForm form) {
@@ -69,6 +73,7 @@ LeakedLine read_leaked_line(std::string_view line) {
         const Digest digest = digest_of_token(token);
         if (!seen.insert(digest).second) return;
         (form == TokenForm::minted ? result.certain : result.possible).push_back(digest);
+        (form == TokenForm::minted ? result.minted : result.words).emplace_back(token);
     });
     if (!result.certain.empty()) return result;
     const bool is_digest = trimmed(line, "\"'`,;").starts_with(digest_prefix);
@@ -80,12 +85,16 @@ LeakedLine read_leaked_line(std::string_view line) {
 }
 
 std::optional<std::string_view> LeakedText::take_line() {
-    std::size_t end = buffer_.find('\n', begin_);
+    std::size_t end = buffer_.find(line_end_, begin_);
     while (end == buffer_.npos && buffer_.size() - begin_ < line_bytes_max && !at_end_) {
         buffer_.erase(0, std::exchange(begin_, 0));
         const std::size_t searched = buffer_.size();
         at_end_ = !text_.read(buffer_, line_bytes_max);
-        end = buffer_.find('\n', searched);
+        end = buffer_.find(line_end_, searched);
+    }
+    if (number_ == 0 && end == buffer_.npos) {
+        end = buffer_.find('\r');
+        if (end != buffer_.npos) line_end_ = '\r';
     }
     const std::string_view rest = std::string_view(buffer_).substr(begin_);
     if (rest.empty()) return std::nullopt;
@@ -93,7 +102,7 @@ std::optional<std::string_view> LeakedText::take_line() {
     if (end != buffer_.npos && end - begin_ <= line_bytes_max) {
         begin_ = end + 1;
         ends_line_ = true;
-        return rest.substr(0, rest.find('\n'));
+        return rest.substr(0, rest.find(line_end_));
     }
     if (rest.size() <= line_bytes_max) {
         begin_ = buffer_.size();
@@ -115,6 +124,18 @@ std::optional<LeakedLine> LeakedText::next() {
         return line;
     }
     return std::nullopt;
+}
+
+void LineNumbers::add(std::uint64_t number) {
+    if (count_++ < lines_named_max) named_.push_back(number);
+}
+
+std::string LineNumbers::text() const {
+    std::string text = count_ == 1 ? "line " : "lines ";
+    for (std::size_t i = 0; i < named_.size(); ++i)
+        text += (i == 0 ? "" : ", ") + std::to_string(named_[i]);
+    if (count_ > named_.size()) text += " and " + std::to_string(count_ - named_.size()) + " more";
+    return text;
 }
 
 }  // namespace keyledger::inline tools

@@ -18,8 +18,6 @@ namespace keyledger::inline tools {
 
 namespace {
 
-constexpr std::size_t lines_named_max = 20;
-
 constexpr Column token_columns[] = {
     {"RESULT", "result"},
     {"ENDED", "ended"},
@@ -50,40 +48,6 @@ struct Question {
 };
 constexpr Question finding{"/v1/tokens:find", "digest", false, 2'000, found_columns};
 constexpr Question revoking{"/v1/tokens:revoke", "result", true, 10'000, token_columns};
-
-// Numbers of lines, of which the first are named: "line 3", "lines 3, 5 and 12 more".
-class LineNumbers {
-public:
-    void add(std::uint64_t number) {
-        if (count_++ < lines_named_max) named_.push_back(number);
-    }
-    std::uint64_t count() const { return count_; }
-    std::string text() const {
-        std::string text = count_ == 1 ? "line " : "lines ";
-        for (std::size_t i = 0; i < named_.size(); ++i)
-            text += (i == 0 ? "" : ", ") + std::to_string(named_[i]);
-        if (count_ > named_.size())
-            text += " and " + std::to_string(count_ - named_.size()) + " more";
-        return text;
-    }
-
-private:
-    std::vector<std::uint64_t> named_;
-    std::uint64_t count_ = 0;
-};
-
-// Digests that no key has, in fixed room: words come again and again in a log.
-class UnknownDigests {
-public:
-    bool holds(const Digest& digest) const { return slots_[slot(digest)] == mark(digest); }
-    void add(const Digest& digest) { slots_[slot(digest)] = mark(digest); }
-
-private:
-    static std::uint64_t mark(const Digest& digest) { return load_u64(view_of(digest)); }
-    std::size_t slot(const Digest& digest) const { return mark(digest) % slots_.size(); }
-
-    std::vector<std::uint64_t> slots_ = std::vector<std::uint64_t>(std::size_t{1} << 20);
-};
 
 class LeakSearch {
 public:
@@ -124,6 +88,8 @@ private:
             if (!is_known_of(digest)) open.push_back(digest);
         }
         line.possible = std::move(open);
+        line.minted.clear();
+        line.words.clear();
         asked_.insert(asked_.end(), line.certain.begin(), line.certain.end());
         asked_.insert(asked_.end(), line.possible.begin(), line.possible.end());
     }
@@ -247,7 +213,7 @@ private:
     Api& api_;
     const Question& question_;
     ItemStream items_;
-    UnknownDigests unknown_digests_;
+    RecentDigests unknown_digests_;
     std::vector<LeakedLine> part_;
     std::vector<Digest> asked_;  // of the part, in its order
     std::size_t calls_ = 0;
