@@ -35,6 +35,13 @@ bool shows_leaders_view(const Routed& routed) {
             routed.action == Action::get_webhook);
 }
 
+Duration leaders_time_for(const Routed& routed) {
+    if (shows_leaders_view(routed)) return status_deadline;
+    // The leader waits up to 15 s for the webhook's endpoint.
+    const bool pings = routed.kind == Routed::Kind::action && routed.action == Action::test_webhook;
+    return pings ? 2 * leader_deadline : leader_deadline;
+}
+
 }  // namespace
 
 Application::Application(const Tables& tables, AppliedSignal& signal, DataPlane& data,
@@ -176,6 +183,10 @@ asio::awaitable<void> Application::answer_later(Waiting waiting) {
     const Routed& routed = waiting.routed;
     Exchange& now = waiting.exchange;
     now.captures = routed.captures;
+    if (routed.body == BodyRead::token_form && !self_revocation_) {
+        answer_problem(now, ApiError::not_found);
+        co_return finish(now);
+    }
     if (routed.body == BodyRead::signed_report) {
         const bool is_admitted = co_await leaks_.admit_github(now);
         if (!is_admitted) co_return finish(now);
@@ -191,8 +202,7 @@ asio::awaitable<void> Application::answer_later(Waiting waiting) {
                             routed.action == Action::key_events && asks_for_proof(now.request);
     const bool was_passed = now.request.passed_by != 0;
     if ((for_leader || wants_seal) && cluster_ && !was_passed && !cluster_->leads()) {
-        const auto why =
-            co_await answer_by_leader(now, shows_status ? status_deadline : leader_deadline);
+        const auto why = co_await answer_by_leader(now, leaders_time_for(routed));
         if (!why) {
             // All headers are there. What was changed is told when it shows here too.
             if (routed.changes) co_await signal_.wait(now.seq, shown_wait);

@@ -74,6 +74,8 @@ public:
     void set_github_keys(const std::string& file, spdlog::logger& logger) {
         leaks_.set_github_keys(file, logger);
     }
+    // Before the server starts: false leaves out /v1/revoke.
+    void set_self_revocation(bool allowed) { self_revocation_ = allowed; }
     // From now on /readyz says 503: a load balancer sends no more.
     void set_stopping() { stopping_.store(true); }
 
@@ -121,6 +123,7 @@ private:
     std::function<DiskSpace()> disk_ = [] { return DiskSpace{}; };
     std::string quarantine_;  // empty: none
     bool console_ = true;
+    bool self_revocation_ = true;
     Cluster* cluster_ = nullptr;
     std::atomic<bool> stopping_{false};
 };

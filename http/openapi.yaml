@@ -778,6 +778,7 @@ paths:
       description: |
         Needs no authentication: whoever has a token can end it. If it is the current one of its key, the key is
         revoked. If it was replaced and is still within its grace period, only the token ends. At most 8 KiB.
+        The response is 404 if the setting `leaks.self_revocation` is off.
       security: []
       requestBody:
         required: true
@@ -804,6 +805,8 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/OAuthError'
+        '404':
+          $ref: '#/components/responses/NotFound'
         '413':
           $ref: '#/components/responses/TooLarge'
         '429':
@@ -6208,7 +6211,8 @@ components:
       type: object
       description: |
         Omitted fields stay as they are. You can send back what you read: the shortened `url` leaves the URL as
-        it is, `workspace` must have its current value, and the other fields of `Webhook` are ignored.
+        it is, `workspace` must have its current value, and the other fields of `Webhook` are ignored. To move to
+        the root path of the same host, end the URL with `/`.
       properties:
         url:
           $ref: '#/components/schemas/WebhookUrl'

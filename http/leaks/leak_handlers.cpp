@@ -29,6 +29,7 @@ constexpr std::string_view github_signature_header = "Github-Public-Key-Signatur
 constexpr std::size_t small_report_bytes_max = 64 * 1024, large_report_bytes_max = 8 * 1024 * 1024;
 constexpr std::size_t large_reports_max = 4;
 constexpr std::chrono::seconds large_report_time_max{10};
+constexpr std::chrono::seconds warned_every{10};
 constexpr std::size_t leaks_shown_per_turn = 512;
 
 std::string_view leak_result(const AdminDoor& door, const DigestResult& result, std::uint64_t seq) {
@@ -138,20 +139,23 @@ asio::awaitable<void> LeakHandlers::revoke_own(Exchange& exchange) {
                            "Send one form field 'token', as application/x-www-form-urlencoded.");
         co_return;
     }
-    const std::optional<Digest> digest = known_digest(*token, known_anywhere());
-    if (!digest) {
+    // 200 says that the token is dead: so it is found behind "Bearer " or before a line break too.
+    const KnownDigest is_known = known_anywhere();
+    const std::optional<Digest> exact = known_digest(*token, is_known);
+    RevokeDigests revocation;
+    revocation.digests = exact ? std::vector{*exact} : known_tokens_in(*token, is_known);
+    if (revocation.digests.empty()) {
         // A leader that was cut off may not know a new token: it must not claim that it is gone.
         if (exchange.cluster && !exchange.cluster->is_current())
             answer_unavailable(exchange, ApiError::stale);
         co_return;
     }
-    RevokeDigests revocation;
-    revocation.digests.push_back(*digest);
-    revocation.reasons.emplace_back("revoked by its holder (RFC 7009)");
+    revocation.reasons.assign(revocation.digests.size(), "revoked by its holder (RFC 7009)");
     Command command = std::move(revocation);
     const auto receipt = co_await door_.submit_for_stranger(exchange, std::move(command),
                                                             AdminDoor::Awaited::every_node);
-    if (receipt && receipt->digests.front().kind == DigestResult::Kind::refused)
+    if (!receipt) co_return;
+    if (std::ranges::count(receipt->digests, DigestResult::Kind::refused, &DigestResult::kind) > 0)
         answer_oauth_error(
             exchange, "unsupported_token_type",
             "This is the last key that can administer the ledger. Rotate it instead.");
@@ -189,8 +193,23 @@ asio::awaitable<bool> LeakHandlers::admit_github(Exchange& exchange) {
             header(request, github_signature_header).value_or(""), request.body);
     };
     if (names_key) co_await door_.work_on_body(exchange, verify);
-    if (!is_signed) answer_unauthenticated(exchange);
-    co_return is_signed;
+    if (is_signed) co_return true;
+    if (!github_keys_)
+        warn_of_refusal("leaks.github_keys is not set");
+    else
+        warn_of_refusal(names_key ? "the signature doesn't match the body"
+                                  : "its key is not in leaks.github_keys, or it isn't signed");
+    answer_problem(exchange, ApiError::bad_signature);
+    append_header(exchange.response.headers, "WWW-Authenticate", github_signature_header);
+    co_return false;
+}
+
+// With an outdated key file, real reports are refused. Strangers must not flood the log, though.
+void LeakHandlers::warn_of_refusal(std::string_view why) {
+    const auto now = std::chrono::steady_clock::now();
+    auto due = next_warning_.load();
+    if (logger_ && due <= now && next_warning_.compare_exchange_strong(due, now + warned_every))
+        logger_->warn("github_report_refused what={}", log_value(why));
 }
 
 // GitHub waits 30 s, and reaching every node may take 60: the answer follows the commit.

@@ -9,9 +9,11 @@
 #include <spdlog/fwd.h>
 
 #include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <memory>
 #include <string>
+#include <string_view>
 
 namespace keyledger::inline http {
 
@@ -41,11 +43,13 @@ public:
 private:
     bool names_github_key(const Request& request) const;
     KnownDigest known_anywhere() const;
+    void warn_of_refusal(std::string_view why);
 
     AdminDoor& door_;
     const KeyHandlers& keys_;
     spdlog::logger* logger_ = nullptr;
     std::unique_ptr<GithubKeyFile> github_keys_;
+    std::atomic<std::chrono::steady_clock::time_point> next_warning_{};
     // Shared with the slots, which connections may hold longer.
     const std::shared_ptr<std::atomic<std::size_t>> large_bodies_ =
         std::make_shared<std::atomic<std::size_t>>(0);

@@ -160,6 +160,9 @@ std::string_view english(ApiError error) {
         case ApiError::stale:
             return "This node is behind the requested state, or cut off from its cluster. Try "
                    "again, or use another node.";
+        case ApiError::bad_signature:
+            return "The report must be signed with one of the keys in the server's file "
+                   "leaks.github_keys. The server's log says what is wrong.";
         case ApiError::quarantined:
             return "The ledger is in quarantine and may lack a revocation, so no keys are checked. "
                    "X-Ledger-Quarantine has the reason.";

@@ -166,6 +166,9 @@ std::string_view spanish(ApiError error) {
         case ApiError::stale:
             return "Este nodo está atrasado respecto al estado solicitado, o aislado de su "
                    "clúster. Inténtelo de nuevo o use otro nodo.";
+        case ApiError::bad_signature:
+            return "El informe debe estar firmado con una de las claves del archivo "
+                   "leaks.github_keys del servidor. Su registro indica el motivo.";
         case ApiError::quarantined:
             return "El registro está en cuarentena y podría faltar una revocación, así que no se "
                    "verifica ninguna clave. X-Ledger-Quarantine indica el motivo.";

@@ -20,6 +20,7 @@ namespace keyledger::inline http {
 enum class ApiError : std::uint8_t {
     invalid_request,
     unauthenticated,
+    bad_signature,  // unauthenticated too: a leak report that GitHub didn't sign
     forbidden,
     not_found,
     method_not_allowed,

@@ -9,6 +9,7 @@ int status_of(ApiError error) {
         case ApiError::invalid_request:
             return 400;
         case ApiError::unauthenticated:
+        case ApiError::bad_signature:
             return 401;
         case ApiError::forbidden:
             return 403;
@@ -68,6 +69,7 @@ std::string_view to_text(ApiError error) {
         case ApiError::invalid_request:
             return "invalid_request";
         case ApiError::unauthenticated:
+        case ApiError::bad_signature:
             return "unauthenticated";
         case ApiError::forbidden:
             return "forbidden";

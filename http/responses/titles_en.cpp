@@ -51,6 +51,8 @@ std::string_view english_title(ApiError error) {
             return "Node removed";
         case ApiError::stale:
             return "Out of date";
+        case ApiError::bad_signature:
+            return "Bad signature";
         case ApiError::quarantined:
             return "In quarantine";
         case ApiError::outcome_unknown:

@@ -51,6 +51,8 @@ std::string_view spanish_title(ApiError error) {
             return "Nodo fuera del clúster";
         case ApiError::stale:
             return "Desactualizado";
+        case ApiError::bad_signature:
+            return "Firma incorrecta";
         case ApiError::quarantined:
             return "En cuarentena";
         case ApiError::outcome_unknown:

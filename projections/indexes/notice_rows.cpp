@@ -12,6 +12,8 @@ namespace keyledger::inline projections {
 
 namespace {
 
+constexpr std::string_view exists_rows = "webhook.exists.", behind_exists_rows = "webhook.exists/";
+
 std::string named_row(std::string_view prefix, const Uuid& id) {
     return std::string(prefix).append(id.begin(), id.end());
 }
@@ -49,6 +51,10 @@ void append_notice_rows(std::vector<Row>& rows, const Event& event) {
         append_u64(row.value, raised->subject.level);
         append_u64(row.value, raised->subject.limit);
         rows.push_back(std::move(row));
+    } else if (const auto* set = std::get_if<WebhookSet>(&event.body)) {
+        Row row{Family::meta, named_row(exists_rows, set->webhook.uuid), {}};
+        append_u64(row.value, set->types != 0 ? 1 : 0);
+        rows.push_back(std::move(row));
     } else if (const auto* stated = std::get_if<DeliveriesStated>(&event.body)) {
         Row row{Family::meta, cursor_row(stated->webhook), {}};
         append_u64(row.value, stated->start_seq);
@@ -67,6 +73,16 @@ std::optional<NoticeSubject> announced(const EventLog& log, const KeyId& key, No
     return NoticeSubject{.moment = Timestamp(Duration(static_cast<std::int64_t>(numbers[0]))),
                          .level = numbers[1],
                          .limit = numbers[2]};
+}
+
+bool has_webhooks(const EventLog& log) {
+    bool found = false;
+    log.rows(Family::meta, exists_rows, behind_exists_rows,
+             [&](std::string_view, std::string_view value) {
+                 found = value.size() == u64_bytes && load_u64(value) == 1;
+                 return !found;
+             });
+    return found;
 }
 
 DeliveriesStated stated_deliveries(const EventLog& log, const Webhook& webhook) {

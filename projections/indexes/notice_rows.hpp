@@ -5,6 +5,7 @@
 // that they come from.
 //
 //   "notice." key id, type:u8                       ->  moment, level, limit
+//   "webhook.exists." id                            ->  1, or 0 once it is removed
 //   "webhook.cursor." id                            ->  start seq, cursor, seqs set aside
 //   "webhook.given_up." id, start seq, seq          ->  nothing
 //
@@ -24,6 +25,9 @@ void append_notice_rows(std::vector<Row>& rows, const Event& event);
 
 // Of the newest notice of that type about the key.
 std::optional<NoticeSubject> announced(const EventLog& log, const KeyId& key, NoticeType type);
+
+// For who has no tables.
+bool has_webhooks(const EventLog& log);
 
 // As last stated, or as the webhook starts. Without `given_up`.
 DeliveriesStated stated_deliveries(const EventLog& log, const Webhook& webhook);

@@ -134,6 +134,7 @@ class Scanners(LeakCase):
     def test_github_is_refused_without_its_keys(self):
         signer = Signer(self.enterContext(tempfile.TemporaryDirectory()), "any")
         self.problem(signer.report(self.anonymous, matches("a")), 401)
+        eventually(lambda: "leaks.github_keys is not set" in self.server.log_tail(), 5, "a warning")
 
 
 class Holders(LeakCase):
@@ -155,6 +156,12 @@ class Holders(LeakCase):
             self.assertEqual((answer.status, answer.body), (200, b""))
         self.assertEqual([self.code(key.token), self.code(current)], ["revoked", "valid"])
 
+    def test_a_token_from_a_file_or_a_header(self):
+        for form in ("{}\n", "{}\r\n", "Bearer {}"):
+            key = self.key(self.home)
+            self.expect(revoke(self.anonymous, form.format(key.token)))
+            self.assertEqual(self.code(key.token), "revoked", form)
+
     def test_errors_are_those_of_oauth(self):
         for body in (b"", b"token=", b"token=a&token=b", b"token=%zz"):
             answer = self.anonymous.post("/v1/revoke", body, content_type=FORM)
@@ -164,6 +171,15 @@ class Holders(LeakCase):
         answer = revoke(self.anonymous, self.server.root_token)
         self.assertEqual(self.expect(answer, 400)["error"], "unsupported_token_type")
         self.problem(revoke(self.anonymous, "a" * 9000), 413)
+
+
+class NoHolders(LeakCase):
+    config = "[leaks]\nself_revocation = false\n"
+
+    def test_the_route_can_be_turned_off(self):
+        key = self.key(self.home)
+        self.problem(revoke(self.anonymous, key.token), 404)
+        self.assertEqual(self.code(key.token), "valid")
 
 
 class Github(LeakCase):

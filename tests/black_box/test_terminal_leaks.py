@@ -119,9 +119,10 @@ class LeakReports(TerminalCase):
             self.assertIn(said, result.stderr)
         self.assertNotIn("password1", result.stdout + result.stderr)
 
-    def test_no_tokens_and_no_file_are_errors(self):
+    def test_a_clean_scan_succeeds_and_a_missing_file_does_not(self):
+        self.report(f"Starting\ntoken={self.key(self.slug).token}\ndone\n")
         for text in ("", "nothing of interest in a-rather-long-word-like-this\n"):
-            result = self.report(text, "-o", "json", status=ERROR)
+            result = self.report(text, "-o", "json")
             self.assertEqual(json.loads(result.stdout), [])
             self.assertIn("found no tokens", result.stderr)
         said = self.cli("leaks", "report", "password1", "--yes", status=ERROR).stderr

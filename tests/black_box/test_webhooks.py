@@ -334,6 +334,20 @@ class OwnServer(unittest.TestCase):
                 self.assertEqual(attempt["error"], error, (name, host))
                 self.assertEqual(len(receiver.messages()), 0 if error else 1)
 
+    def test_a_restored_ledger_keeps_its_webhooks_and_says_so(self):
+        server = self.served()
+        receiver = self.enterContext(Receiver())
+        made = server.client(server.root_token).post("/v1/webhooks", {"url": receiver.url}).json
+        server.stop()
+        backup, lost = server.directory / "backup", server.directory / "lost"
+        self.assertEqual(run_program("backup", "--data", server.data, "--to", backup).returncode, 0)
+        server.data.rename(lost)
+        arguments = ["--from", backup, "--data", server.data, "--log-key", lost / "log.key"]
+        result = run_program("restore", *arguments)
+        self.assertIn("it has webhooks", result.stdout + result.stderr)
+        server.start().client(server.root_token).post(f"/v1/webhooks/{made['id']}:test")
+        self.assertTrue(receiver.messages()[0].is_signed_with(made["secret"]))
+
     def test_a_secret_lasts_as_long_as_the_key_of_the_log(self):
         server = self.served()
         receiver = self.enterContext(Receiver())

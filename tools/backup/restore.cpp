@@ -312,7 +312,7 @@ std::string Restoration::summary() const {
     std::string text = "restored " + grouped(events_) + " events from the backup of " +
                        to_rfc3339(backup_.manifest().made) + " to " + data_ + "\n" +
                        std::string(advice_after_loss) + told_of_retention(data_);
-    text += told_of_erasures_;
+    text += told_of_erasures_ + (is_other_log_ ? "" : told_of_webhooks(data_));
     if (is_other_log_)
         text += "this is now a separate ledger, no longer " + backup_.keys().front().name +
                 "; its verifier key is:\n" + to_text(signing_->current.verifier()) + "\n";

@@ -6,12 +6,14 @@
 #include "ledger/log/tree_rows.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "projections/history/history.hpp"
+#include "projections/indexes/notice_rows.hpp"
 #include "projections/indexes/use_tail.hpp"
 #include "projections/replay/replay.hpp"
 #include "replication/cluster/bootstrap.hpp"
 #include "replication/cluster/stopped_node.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_tail.hpp"
+#include "tools/datadir/data_directory.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -114,6 +116,13 @@ std::variant<TreeHead, std::string> make_other_log(const std::string& directory,
     const auto range = stored_range(log, log.next_seq());
     if (!range) return "the stored tree can't be read";
     return range->head();
+}
+
+std::string told_of_webhooks(const std::string& data) {
+    const OpenedLedger ledger = open_ledger_to_read(data, {});
+    if (!ledger.log || !has_webhooks(*ledger.log)) return {};
+    return "it has webhooks: once it is served, it calls their receivers and may repeat notices; "
+           "for a trial copy, restore with --origin\n";
 }
 
 }  // namespace keyledger::inline tools

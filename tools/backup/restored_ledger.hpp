@@ -39,4 +39,7 @@ std::variant<TreeHead, std::string> make_other_log(const std::string& directory,
                                                    const VerifierKey& before,
                                                    const VerifierKey& after);
 
+// A warning if the ledger in `data` has webhooks; else empty.
+std::string told_of_webhooks(const std::string& data);
+
 }  // namespace keyledger::inline tools

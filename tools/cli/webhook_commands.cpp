@@ -125,8 +125,8 @@ constexpr CommandRow rows[] = {
          "Needs only the scope keys:verify, because it sends the tokens themselves, along with\n"
          "every word that could be an imported token. `tokens revoke` sends only digests, and\n"
          "needs keys:write.\n\n"
-         "Exit code 1 if a token, or a line that is a single word, matches no key, or if the file\n"
-         "has no tokens; 5 if the last administrator key was kept.\n",
+         "Exit code 0 also if the file has no tokens; 1 if a token with a valid checksum matches\n"
+         "no key; 5 if the last administrator key was kept.\n",
      .example = "keyledger leaks report build.log --source 'CI logs'\n"
                 "keyledger leaks report - --source gitleaks --yes < findings.json\n",
      .settings = std::nullopt,

@@ -189,8 +189,8 @@ private:
         const std::uint64_t unknown = counts_["unknown"] + malformed_.count() + digests_.count();
         const std::uint64_t refused = counts_["last_administrator"];
         if (kept_.empty() && unknown == 0) {
-            say("found no tokens to report");
-            return ExitCode::error;
+            print_error("found no tokens to report");
+            return ExitCode::success;
         }
         if (malformed_.count() > 0) say(malformed_.text() + ": not a token");
         if (digests_.count() > 0)
@@ -203,7 +203,8 @@ private:
                     counted(counts_["secret_ended"], "older secret", "older secrets") + " ended, " +
                     std::to_string(unknown) + " unknown, " + std::to_string(refused) + " refused");
         if (refused > 0) return ExitCode::conflict;
-        return unknown > 0 ? ExitCode::error : ExitCode::success;
+        // A line of a log may be a single word too: that must not fail a CI job.
+        return unknown > shapeless_.count() ? ExitCode::error : ExitCode::success;
     }
 
     Api& api_;

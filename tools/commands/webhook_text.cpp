@@ -37,9 +37,9 @@ constexpr KnownFault known_delivery_faults[] = {
      "check the firewalls in between; a receiver should answer first, and do slow work afterwards"},
     {"invalid_response", "the receiver's answer is not valid HTTP",
      "check the scheme and port of the URL"},
-    {"secret_missing", "the leader lacks the log key that the signing secret is derived from",
-     "if that key was rotated away or lost, create a new webhook, give the receiver its secret, "
-     "and remove this one; otherwise copy log.key to the leader"},
+    {"secret_missing", "the leader lacks the signing key that the webhook's secret is derived from",
+     "create a new webhook, give the receiver its secret, and remove this one. In a trial copy "
+     "made with `restore --origin` this is intended"},
 };
 
 std::string status_advice(std::uint64_t status) {
@@ -144,7 +144,7 @@ void judge_webhook(const JsonValue& webhook, std::vector<Finding>& findings) {
     if (const std::string end = text_at(webhook, "secretExpiresAt"); !end.empty()) {
         findings.push_back(
             {Health::warn, "webhook",
-             "the secret of " + name + " expires at " + end + ", because the log key was rotated",
+             "the secret of " + name + " expires at " + end + ", since the signing key was rotated",
              "before then, create a new webhook, give the receiver its secret, and remove this "
              "one"});
     }
@@ -200,8 +200,12 @@ std::vector<Finding> judge_webhooks(const std::vector<JsonValue>& webhooks) {
     std::vector<Finding> findings;
     for (const JsonValue& webhook : webhooks) judge_webhook(webhook, findings);
     if (findings.empty() && !webhooks.empty()) {
-        const std::string count = counted(webhooks.size(), "webhook", "webhooks");
-        findings.push_back({Health::ok, "webhook", count + ", less than an hour behind", {}});
+        std::string text = counted(webhooks.size(), "webhook", "webhooks");
+        text += ", less than an hour behind";
+        for (const JsonValue& webhook : webhooks)
+            if (text_at(webhook, "state") == "retrying")
+                text += "; " + text_at(webhook, "id") + " is retrying" + latest_error(webhook);
+        findings.push_back({Health::ok, "webhook", text, {}});
     }
     return findings;
 }

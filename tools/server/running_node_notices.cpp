@@ -38,7 +38,8 @@ std::vector<OwnListener> listeners_here(const Settings& settings,
 }  // namespace
 
 std::string RunningNode::prepare_notices(const std::vector<std::uint16_t>& ports) {
-    application_.set_github_keys(settings_.github_keys, logger_);
+    application_.set_github_keys(settings_.leaks.github_keys, logger_);
+    application_.set_self_revocation(settings_.leaks.self_revocation);
     SenderSettings sending;
     sending.rules.allowed_networks = settings_.notices.allowed_networks;
     sending.rules.own_listeners = [this, here = listeners_here(settings_, ports)] {

@@ -73,6 +73,12 @@ struct NoticeSettings {
     std::string ca;
 };
 
+// Who may report leaked tokens without a key.
+struct LeakSettings {
+    std::string github_keys;
+    bool self_revocation = true;
+};
+
 // What each one means is in settings_table.cpp, where the flags and the documentation come from
 // too.
 struct Settings {
@@ -83,7 +89,7 @@ struct Settings {
     std::string checkpoint_copy;
     WitnessSettings witness;
     NoticeSettings notices;
-    std::string github_keys;  // leaks.github_keys
+    LeakSettings leaks;
     std::vector<Endpoint> listen = {*parse_endpoint("127.0.0.1:8470")};
     std::string tls_cert;
     std::string tls_key;
