@@ -67,6 +67,7 @@ if(KEYLEDGER_TESTS)
         ledger/decide_revocations_test.cpp
         ledger/decide_sizes_test.cpp
         ledger/decide_uses_test.cpp
+        ledger/decide_webhooks_test.cpp
         ledger/decide_workspaces_test.cpp
         ledger/evolve_test.cpp
         ledger/file_checksum_test.cpp
@@ -212,11 +213,14 @@ if(KEYLEDGER_TESTS)
         http/caller_trust_test.cpp
         http/change_bodies_test.cpp
         http/client_address_test.cpp
+        http/courier_test.cpp
+        http/deliveries_test.cpp
         http/documents_test.cpp
         http/error_dialect_test.cpp
         http/idempotency_key_test.cpp
         http/if_match_test.cpp
         http/json_document_test.cpp
+        http/leaks_test.cpp
         http/limit_headers_test.cpp
         http/messages_test.cpp
         http/node_body_test.cpp
@@ -230,6 +234,7 @@ if(KEYLEDGER_TESTS)
         http/retention_body_test.cpp
         http/router_test.cpp
         http/verify_body_test.cpp
+        http/webhooks_test.cpp
         http/workspace_body_test.cpp
         projections/exported_event_test.cpp)
     compile_alone(
@@ -238,8 +243,9 @@ if(KEYLEDGER_TESTS)
         http/problem_test.cpp
         http/query_test.cpp
         http/workspace_body_test.cpp)
-    target_link_libraries(http_tests
-        PRIVATE project_root test_support http_console http_documents http_passed Catch2::Catch2WithMain)
+    target_link_libraries(http_tests PRIVATE
+        project_root test_support http_console http_documents http_leaks http_notices http_passed
+        Catch2::Catch2WithMain)
     add_test_files(http_tests)
 
     # Whole nodes in one process, and what else needs all of the layer.
@@ -275,6 +281,7 @@ if(KEYLEDGER_TESTS)
         projections/owner_times_test.cpp
         projections/key_sieve_test.cpp
         projections/ledger_event_json_test.cpp
+        projections/notices_test.cpp
         projections/record_codec_test.cpp
         projections/removed_checks_proof_test.cpp
         projections/removed_details_test.cpp
@@ -284,6 +291,7 @@ if(KEYLEDGER_TESTS)
         projections/tables_test.cpp
         projections/use_list_test.cpp
         projections/verify_test.cpp
+        replication/notice_finder_test.cpp
         support/random_state.cpp)
     compile_alone(projections/event_json_test.cpp projections/secret_use_search_test.cpp)
     target_link_libraries(projections_tests PRIVATE test_support Catch2::Catch2WithMain)
@@ -502,7 +510,7 @@ if(KEYLEDGER_FUZZERS)
     endfunction()
 
     add_fuzzer(fuzz_backup fuzz/fuzz_backup.cpp ledger)
-    add_fuzzer(fuzz_bodies fuzz/fuzz_bodies.cpp http_documents)
+    add_fuzzer(fuzz_bodies fuzz/fuzz_bodies.cpp http_documents http_leaks http_notices)
     add_fuzzer(fuzz_event_codec fuzz/fuzz_event_codec.cpp ledger)
     add_fuzzer(fuzz_notes fuzz/fuzz_notes.cpp ledger)
     add_fuzzer(fuzz_peer_frame fuzz/fuzz_peer_frame.cpp peer_format)

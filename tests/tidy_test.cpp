@@ -29,7 +29,8 @@ const std::vector<std::string> kept_out_of_headers{
 const std::string allowed_in_headers = "spdlog/fwd.h";
 // Between the files that read and write stored events: no other file may include them.
 const std::vector<std::string> headers_of_codec{
-    "ledger/stored/limits_reader.hpp", "ledger/stored/retention_reader.hpp",
+    "ledger/stored/limits_reader.hpp",    "ledger/stored/notice_reader.hpp",
+    "ledger/stored/notice_writer.hpp",    "ledger/stored/retention_reader.hpp",
     "ledger/stored/retention_writer.hpp", "ledger/stored/spelling.hpp",
     "ledger/stored/value_writer.hpp"};
 const std::string its_folder = "ledger/stored/";
@@ -77,7 +78,7 @@ bool says_by_itself(std::string_view path, std::string_view line) {
            std::any_of(ways_to_say.begin(), ways_to_say.end(), has);
 }
 
-std::optional<std::size_t> layer_of(std::string_view path) {
+std::optional<std::size_t> layer_number_of(std::string_view path) {
     const auto layer = std::find(layers.begin(), layers.end(), path.substr(0, path.find('/')));
     if (layer == layers.end()) return std::nullopt;
     return static_cast<std::size_t>(layer - layers.begin());
@@ -102,9 +103,9 @@ std::optional<std::string> offence_of_include(std::string_view path, const Inclu
         return "includes what belongs to the codec";
     }
     if (!include.quoted) return std::nullopt;
-    const auto layer = layer_of(include.path);
+    const auto layer = layer_number_of(include.path);
     if (!layer) return "is not included from the root";
-    if (*layer > layer_of(path)) return "includes against the arrow";
+    if (*layer > layer_number_of(path)) return "includes against the arrow";
     return std::nullopt;
 }
 

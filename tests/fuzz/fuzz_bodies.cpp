@@ -3,6 +3,10 @@
 
 #include "http/admin/key_patch.hpp"
 #include "http/admin/workspace_body.hpp"
+#include "http/leaks/github_keys.hpp"
+#include "http/leaks/leak_bodies.hpp"
+#include "http/notices/webhook_body.hpp"
+#include "http/notices/webhook_url.hpp"
 #include "http/requests/bodies.hpp"
 #include "http/requests/json_document.hpp"
 #include "http/requests/query.hpp"
@@ -14,6 +18,7 @@
 #include "ledger/base/characters.hpp"
 #include "ledger/rules/scope.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -172,6 +177,50 @@ void check_bodies(std::string_view text) {
     }
 }
 
+// Nothing of a URL can end the request's line, and what is shown of it names the same server.
+void check_webhook_url(std::string_view text) {
+    const auto url = parse_webhook_url(text);
+    if (!url) return;
+    require(url->port > 0 && url->target.starts_with('/'));
+    require(std::ranges::all_of(url->server.host + url->target, [](char c) { return c > ' '; }));
+    const auto shown = parse_webhook_url(origin_of_url(text));
+    require(shown && shown->server.host == url->server.host && shown->port == url->port);
+    require(shown->target == "/");
+}
+
+void check_webhook_bodies(std::string_view text) {
+    check_webhook_url(text);
+    check_webhook_url("https://" + std::string(text));
+    Webhook current;
+    current.url = "https://a.example/b";
+    for (const auto& body : {parse_new_webhook(text, PlainHttp::refused),
+                             parse_webhook_patch(text, current, 9, PlainHttp::refused)}) {
+        if (!is_read(body)) continue;
+        const auto url = parse_webhook_url(body->url.value_or(current.url));
+        require(url && url->has_tls() && has_allowed_port(*url));
+        require(body->types != 0U && body->after.value_or(0) <= 9);
+    }
+}
+
+void check_leaks(std::string_view text) {
+    const KnownDigest is_known = [](const Digest& digest) { return digest[0] % 2 == 0; };
+    const auto check_reason = [](const std::string& reason) {
+        require(reason.size() <= reason_bytes_max && is_utf8(reason));
+    };
+    if (const auto report = parse_leak_report(text, is_known); is_read(report)) {
+        require(!report->command.digests.empty());
+        require(report->command.digests.size() == report->command.reasons.size());
+        std::ranges::for_each(report->command.reasons, check_reason);
+    }
+    if (const auto matches = parse_github_report(text, is_known); is_read(matches)) {
+        for (const GithubMatch& match : *matches) check_reason(match.reason);
+        parsed(github_feedback(*matches));
+    }
+    std::string problem;
+    const bool has_keys = GithubKeys::parse(text, problem).has_value();
+    require(has_keys == problem.empty());
+}
+
 // Any text as a template, as long as a document may hold it.
 void check_template(std::string_view text) {
     WorkspaceDocument document = some_workspace();
@@ -205,6 +254,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::string_view text(reinterpret_cast<const char*>(data), size);
     keyledger::check_json(text);
     keyledger::check_bodies(text);
+    keyledger::check_webhook_bodies(text);
+    keyledger::check_leaks(text);
     keyledger::check_template(text);
     keyledger::check_query(text);
     return 0;

@@ -197,6 +197,27 @@ TEST_CASE("who waits to send its body is told to go on, behind the answers befor
     CHECK(talk.heard() == ok("POST /2 abc"));
 }
 
+TEST_CASE("a body that needs a slot holds it until its answer, and each request asks anew") {
+    const std::string head = "POST /room HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\n";
+    Talk talk;
+    for (int i = 0; i < 3; ++i) {
+        CHECK(talk.say(head + "a") == Step::read);
+        CHECK(talk.conversation.allowance().slot == talk.service.room);
+        CHECK(talk.say("bc") == Step::read);
+        CHECK(talk.heard() == ok("POST /room abc"));
+        CHECK(talk.service.room.use_count() == 1);
+    }
+    auto taken = talk.service.room;
+    CHECK(talk.say(head + "abc") == Step::read);
+    CHECK(talk.heard() == ok("POST /room discarded"));
+    taken.reset();
+
+    CHECK(talk.say(head + "a") == Step::read);
+    CHECK(talk.service.room.use_count() == 2);
+    CHECK(talk.conversation.refuse(TransportFault::too_slow, {}) == Step::close);
+    CHECK(talk.service.room.use_count() == 1);
+}
+
 TEST_CASE("a route without a body is told that there was one") {
     Talk talk;
     CHECK(talk.say("POST /discard HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc" +

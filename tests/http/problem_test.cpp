@@ -58,6 +58,7 @@ TEST_CASE("a removed event says what is left of it") {
 TEST_CASE("the codes of the API have the statuses that are published") {
     const std::vector<std::pair<std::string, int>> published{{"invalid_request", 400},
                                                              {"unauthenticated", 401},
+                                                             {"unauthenticated", 401},  // unsigned
                                                              {"forbidden", 403},
                                                              {"not_found", 404},
                                                              {"method_not_allowed", 405},
@@ -125,6 +126,8 @@ TEST_CASE("each refusal has the status that is published, and a name of its own"
                                                          {Refusal::node_too_old, 409},
                                                          {Refusal::upgrade_unfinished, 409},
                                                          {Refusal::owner_has_keys, 409},
+                                                         {Refusal::webhook_not_found, 404},
+                                                         {Refusal::too_many_webhooks, 409},
                                                          {Refusal::disk_low, 507}};
     REQUIRE(published.size() == static_cast<std::size_t>(Refusal::disk_low) + 1);
     std::set<std::string_view> names;

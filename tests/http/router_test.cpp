@@ -77,6 +77,9 @@ TEST_CASE("what changes something is for the node that leads, and what only look
     CHECK_FALSE(changes(Method::get, "/v1/ledger/retention"));
     CHECK(changes(Method::post, "/v1/erasures"));
     CHECK_FALSE(changes(Method::get, "/v1/erasures/118"));
+    for (const char* path : {"/v1/webhooks", "/v1/webhooks/wh_1:test", "/v1/leaks", "/v1/revoke"})
+        CHECK(changes(Method::post, path));
+    CHECK(changes(Method::delete_, "/v1/webhooks/wh_1"));
     CHECK_FALSE(changes(Method::get, "/v1/cluster"));
     CHECK_FALSE(changes(Method::head, "/v1/keys/key_1"));
     CHECK_FALSE(changes(Method::post, "/v1/tokens:find"));

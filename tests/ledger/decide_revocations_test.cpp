@@ -28,6 +28,15 @@ Outcome checked(Given& ledger, std::uint32_t token, Timestamp now) {
     return ledger.when(use, now).result()->use.outcome;
 }
 
+TEST_CASE("each digest's own reason goes to the events that it causes") {
+    Given ledger = given(made(document("acme")), made(new_key(1)), made(new_key(2)));
+    const Then revoked =
+        ledger.when(RevokeDigests{{digest_of(9), digest_of(2), digest_of(1)}, {"a", "b", "c"}});
+    revoked.then(KeyRevoked{key_id(2)}, KeyRevoked{key_id(1)});
+    CHECK(revoked.result()->events[0].reason == "b");
+    CHECK(revoked.result()->events[1].reason == "c");
+}
+
 TEST_CASE("an owner's keys are revoked however the owner was spelled") {
     Given ledger =
         given(made(document("acme")), made(owned(1, "jos\u00e9")), made(owned(2, "jose\u0301 ")),

@@ -290,6 +290,7 @@ TEST_CASE("room in the rate window that another check takes meanwhile denies, an
             return view_.quota_leases(id);
         }
         const RetentionState& retention() const override { return view_.retention(); }
+        const Webhooks& webhooks() const override { return view_.webhooks(); }
         bool rate_open(const KeyId&, const RateLimit&, Timestamp) const override { return true; }
         bool take_rate(const KeyId&, const RateLimit&, Timestamp) override { return false; }
 

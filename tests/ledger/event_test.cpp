@@ -24,6 +24,10 @@ TEST_CASE("an event's type is written as its name") {
     CHECK(type_name(TablesDigest{}) == "TablesDigest");
     CHECK(type_name(QuotaLeased{}) == "QuotaLeased");
     CHECK(type_name(QuotaReturned{}) == "QuotaReturned");
+    CHECK(type_name(WebhookSet{}) == "WebhookSet");
+    CHECK(type_name(NoticeRaised{}) == "NoticeRaised");
+    CHECK(type_name(DeliveriesStated{}) == "DeliveriesStated");
+    CHECK(type_name(EventRemoved{}) == "EventRemoved");
 }
 
 TEST_CASE("only a key's events have a key") {

@@ -42,7 +42,13 @@ std::vector<GoldenLine> golden_lines(const std::string& name) {
 
 TEST_CASE("the stored events of schema 1 say what they said when they were written") {
     const auto lines = golden_lines("events_v1.txt");
-    const auto events = golden_events();
+    auto events = golden_events();
+    for (std::size_t i = lines.size(); i < events.size(); ++i) {
+        SeededRandom salts(i);
+        const StoredEvent stored = encode(events[i], salts);
+        FAIL_CHECK("append to the file: " << type_name(events[i].body) << ' ' << to_hex(stored.leaf)
+                                          << ' ' << to_hex(stored.personal));
+    }
     REQUIRE(lines.size() == events.size());
     for (std::size_t i = 0; i < lines.size(); ++i) {
         INFO(lines[i].type);

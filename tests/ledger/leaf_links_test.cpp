@@ -52,6 +52,7 @@ TEST_CASE("links read straight from the bytes are those of the whole event") {
         const StoredEvent stored = encode(event, salts);
         REQUIRE(read_links(stored.leaf, links));
         check_same(links, event);
+        CHECK(stream_kind_of(stored.leaf) == event.envelope.stream.kind);
         CHECK(committed_values(stored.leaf, stored.personal) == links.commitments);
     }
 }
@@ -75,6 +76,7 @@ TEST_CASE("no bytes lead the reader out of them, whatever they are") {
         bytes.resize(draw<std::size_t>(engine, 0, bytes.size()) / 8 * 8);
         bytes.shrink_to_fit();
         (void)read_links({bytes.data(), bytes.size()}, links);
+        (void)stream_kind_of({bytes.data(), bytes.size()});
     }
     CHECK_FALSE(read_links("", links));
     CHECK_FALSE(read_links(std::string(64, '\0'), links));

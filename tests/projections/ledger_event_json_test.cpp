@@ -61,6 +61,33 @@ TEST_CASE("a lease of a quota says whose units they are, how many, and until whe
           who + R"("units":160,"spent":6})");
 }
 
+TEST_CASE("a webhook's events show the origin of its URL alone") {
+    const WebhookId id{key.uuid};
+    const std::string who = R"({"webhookId":"wh_01ARZ3NDEKTSV4RRFFQ69G5FAV",)";
+    const NoticeTypes types = bit_of(NoticeType::revoked);
+    CHECK(data_of(WebhookSet{id, "acme", "https://a.example:8443/x?token=y", types, 7, 5}) ==
+          who + R"("removed":false,"workspace":"acme","url":"https://a.example:8443",)"
+                R"("types":["api_key.revoked"],"after":5})");
+    CHECK(data_of(WebhookSet{id, "", "", 0, 0, {}}) ==
+          who + R"("removed":true,"workspace":null,"url":null,"types":[],"after":null})");
+    CHECK(data_of(DeliveriesStated{id, 1, 9, {4, 6}, {2}}) ==
+          who + R"("cursor":9,"aside":[4,6],"givenUp":[2]})");
+}
+
+TEST_CASE("a raised notice says what it is about") {
+    const Timestamp day = at("2026-11-21T00:00:00Z");
+    const std::string which = R"("keyId":"key_01ARZ3NDEKTSV4RRFFQ69G5FAV",)";
+    CHECK(data_of(NoticeRaised{NoticeType::expiring, key, {day, 7, 0}}) ==
+          R"({"notice":"api_key.expiring",)" + which +
+              R"("expiresAt":"2026-11-21T00:00:00.000Z","in":"7d"})");
+    CHECK(data_of(NoticeRaised{NoticeType::quota_reached, key, {{}, 80, 500}}) ==
+          R"({"notice":"api_key.quota_reached",)" + which +
+              R"("percent":80,"limit":500,"resetsAt":null})");
+    CHECK(data_of(NoticeRaised{NoticeType::used_after_end, key, {day, 2, 0}}) ==
+          R"({"notice":"api_key.used_after_end",)" + which +
+              R"("day":"2026-11-21","cause":"secret_ended"})");
+}
+
 TEST_CASE("heads, log keys and digests of tables are shown as they are checked") {
     Digest root{};
     root.fill(0xff);

@@ -41,6 +41,10 @@ void ModelView::apply(const Event& event, const Digest& leaf) {
             [&](const LedgerStopped& fact) { runs[fact.node].stopped = true; },
             [&](const NodeAdded& fact) { evolve(members, fact); },
             [&](const LogKeyRotated& fact) { named_key = fact.after; },
+            [&](const WebhookSet& fact) {
+                evolve(hooks, envelope, fact);
+                evolve(node_formats, fact, members);
+            },
             [&](const NodeRemoved& fact) {
                 evolve(members, fact);
                 evolve(node_formats, fact, members);
@@ -158,7 +162,7 @@ void ModelLedger::append(const std::vector<Draft>& drafts, const Submission& sub
         envelope.previous = of_key ? (key ? key->head : Digest{}) : head.second;
         envelope.actor = submission.actor;
         envelope.request_id = submission.request_id;
-        envelope.reason = submission.reason;
+        envelope.reason = draft.reason.empty() ? submission.reason : draft.reason;
         if (i == 0) envelope.idempotency = submission.idempotency;
         envelope.command_events = i == 0 ? static_cast<std::uint32_t>(drafts.size()) : 0;
         stored.push_back(encode(event, salts_));
@@ -205,7 +209,9 @@ void Then::then_events(const std::vector<EventBody>& expected) const {
             stream = {.kind = StreamKind::key, .key = *key};
         } else if (std::holds_alternative<KeysUsed>(event.body) || key_of_lease(event.body)) {
             stream.kind = StreamKind::uses;
-        } else if (std::holds_alternative<HistoryRead>(event.body)) {
+        } else if (std::holds_alternative<HistoryRead>(event.body) ||
+                   std::holds_alternative<NoticeRaised>(event.body) ||
+                   std::holds_alternative<DeliveriesStated>(event.body)) {
             stream.kind = StreamKind::audit;
         }
         CHECK((event.stream == stream));

@@ -38,6 +38,7 @@ public:
     const NodeFormats& formats() const override { return node_formats; }
     const std::string& log_key() const override { return named_key; }
     const RetentionState& retention() const override { return kept; }
+    const Webhooks& webhooks() const override { return hooks; }
     const QuotaLeases& quota_leases(const KeyId& id) const override;
     bool rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const override;
     bool take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) override;
@@ -58,6 +59,7 @@ public:
     std::string named_key;
     std::map<KeyId, QuotaLeases> leases;
     RetentionState kept;
+    Webhooks hooks;
     std::uint64_t seq = 0;
     // By key: the window that was taken from last, and how many places.
     std::map<KeyId, std::pair<std::int64_t, std::uint32_t>> taken;

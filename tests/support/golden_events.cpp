@@ -248,6 +248,15 @@ std::vector<Event> golden_events() {
         full(EventsArchived{.until = 118'204, .label = "s3-frankfurt"}),
         full(ValuesErased{.keys = {{.key = key, .from = 100, .until = 2000, .lost = 3}}}),
         full(ErasureFinished{.node = 2, .until = 118'300}),
+        full(WebhookSet{.webhook = {uuid(0x55)},
+                        .of_workspace = "acme",
+                        .url = "https://hooks.example/T0/secret",
+                        .types = bit_of(NoticeType::revoked) | bit_of(NoticeType::expiring),
+                        .log_key = 0x0a1b2c3d,
+                        .after = 118'400}),
+        bare(StreamKind::ledger, WebhookSet{}),
+        full(NoticeRaised{NoticeType::quota_reached, key, {at("2026-12-01T00:00:00Z"), 80, 5'000}}),
+        full(DeliveriesStated{{uuid(0x55)}, 118'400, 118'500, {118'410, 118'420}, {118'405}}),
     };
 }
 

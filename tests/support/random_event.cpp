@@ -2,6 +2,7 @@
 
 #include "tests/support/randomness.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 
@@ -30,6 +31,9 @@ public:
                                      std::numeric_limits<Integer>::max());
         }
     }
+
+    std::uint64_t u64() { return number<std::uint64_t>(); }
+    std::uint64_t seq() { return u64() / 2; }
 
     template <class Enum>
     Enum one_of(Enum last) {
@@ -78,9 +82,8 @@ public:
         drawn.expires_at = maybe([&] { return time(); });
         drawn.rate_limit = maybe([&] { return rate_limit(); });
         drawn.quota = maybe([&] {
-            return QuotaLimit{.limit = number<std::uint64_t>(),
-                              .window = maybe([&] { return window(); }),
-                              .lease = coin()};
+            return QuotaLimit{
+                .limit = u64(), .window = maybe([&] { return window(); }), .lease = coin()};
         });
         drawn.allowed_ranges = several([&] {
             return AddressRange{.base = {bytes<16>()},
@@ -121,11 +124,11 @@ public:
         drawn.address = text();
         drawn.count = number<std::uint32_t>();
         drawn.spent = number<std::uint32_t>();
-        drawn.cost = number<std::uint64_t>();
+        drawn.cost = u64();
         drawn.first = time();
         drawn.last = time();
-        drawn.total = number<std::uint64_t>();
-        drawn.prev_seq = number<std::uint64_t>();
+        drawn.total = u64();
+        drawn.prev_seq = u64();
         return drawn;
     }
 
@@ -167,75 +170,52 @@ public:
     void fill(KeyResumed& fact) { fact.key = key(); }
     void fill(KeyRevoked& fact) { fact.key = key(); }
     void fill(KeysUsed& fact) {
-        fact.flush = {.node = number<std::uint64_t>(),
-                      .boot = number<std::uint64_t>(),
-                      .number = number<std::uint64_t>()};
+        fact.flush = {.node = u64(), .boot = u64(), .number = u64()};
         fact.rows = several([&] { return row(); });
     }
-    void fill(UsageGap& fact) {
-        fact.node = number<std::uint64_t>();
-        fact.boot = number<std::uint64_t>();
-        fact.from = time();
-        fact.until = time();
-    }
-    void fill(LedgerStarted& fact) {
-        fact.node = number<std::uint64_t>();
-        fact.boot = number<std::uint64_t>();
-        fact.version = text();
-    }
-    void fill(LedgerStopped& fact) {
-        fact.node = number<std::uint64_t>();
-        fact.boot = number<std::uint64_t>();
-    }
+    void fill(UsageGap& fact) { fact = {u64(), u64(), time(), time()}; }
+    void fill(LedgerStarted& fact) { fact = {.node = u64(), .boot = u64(), .version = text()}; }
+    void fill(LedgerStopped& fact) { fact = {.node = u64(), .boot = u64()}; }
 
     void fill(HistoryRead& fact) {
         fact.route = text();
         fact.of_key = key();
         fact.of_workspace = text();
         fact.filter = text();
-        fact.from = number<std::uint64_t>();
-        fact.until = number<std::uint64_t>();
-        fact.events = number<std::uint64_t>();
-        fact.count = number<std::uint64_t>();
+        fact.from = u64();
+        fact.until = u64();
+        fact.events = u64();
+        fact.count = u64();
         fact.first = time();
         fact.last = time();
     }
     void fill(StreamHeadsSealed& fact) {
         fact.root = bytes<32>();
-        fact.keys = number<std::uint64_t>();
-        fact.at_seq = number<std::uint64_t>();
+        fact.keys = u64();
+        fact.at_seq = u64();
     }
     void fill(LogKeyRotated& fact) { fact = {.before = text(), .after = text()}; }
-    void fill(TablesDigest& fact) {
-        fact = {.at_seq = number<std::uint64_t>(), .digest = bytes<16>()};
-    }
+    void fill(TablesDigest& fact) { fact = {.at_seq = u64(), .digest = bytes<16>()}; }
 
     void fill(NodeAdded& fact) {
-        fact = {.node = number<std::uint64_t>(), .peer = text(), .api = text()};
-        fact.edge = number<std::uint64_t>() % 2 == 1;
+        fact = {.node = u64(), .peer = text(), .api = text()};
+        fact.edge = u64() % 2 == 1;
         fact.cosigner = text();
     }
-    void fill(NodeRemoved& fact) { fact.node = number<std::uint64_t>(); }
+    void fill(NodeRemoved& fact) { fact.node = u64(); }
 
-    LeaseTag lease_tag() {
-        return {number<std::uint64_t>(), number<std::uint64_t>(), number<std::uint64_t>()};
-    }
+    LeaseTag lease_tag() { return {u64(), u64(), u64()}; }
 
     void fill(QuotaLeased& fact) {
         fact.of_key = key();
         fact.holder = lease_tag();
-        fact.units = number<std::uint64_t>();
+        fact.units = u64();
         fact.until = time();
         fact.window = number<std::int64_t>();
-        fact.key_revision = number<std::uint64_t>();
+        fact.key_revision = u64();
     }
 
-    void fill(QuotaReturned& fact) {
-        fact.of_key = key();
-        fact.holder = lease_tag();
-        fact.units = number<std::uint64_t>();
-        fact.spent = number<std::uint64_t>();
-    }
+    void fill(QuotaReturned& fact) { fact = {key(), lease_tag(), u64(), u64()}; }
 
     void fill(RetentionSet& fact) {
         fact.uses = Duration(number<std::int64_t>());
@@ -246,70 +226,75 @@ public:
     StatedUse stated_use() {
         StatedUse row;
         row.key = key();
-        row.use = {.total = number<std::uint64_t>(),
+        row.use = {.total = u64(),
                    .last_used_at = maybe([&] { return time(); }),
-                   .last_seq = number<std::uint64_t>(),
-                   .quota_spent = number<std::uint64_t>(),
+                   .last_seq = u64(),
+                   .quota_spent = u64(),
                    .quota_window = number<std::int64_t>()};
         row.leases = several([&] {
             return QuotaLease{.holder = lease_tag(),
-                              .units = number<std::uint64_t>(),
+                              .units = u64(),
                               .window = number<std::int64_t>(),
-                              .key_revision = number<std::uint64_t>(),
+                              .key_revision = u64(),
                               .lasts = Duration(number<std::int64_t>())};
         });
-        row.secrets = several([&] {
-            return StatedSecret{number<std::uint32_t>(), time(), number<std::uint64_t>()};
-        });
+        row.secrets = several([&] { return StatedSecret{number<std::uint32_t>(), time(), u64()}; });
         row.days = several([&] {
             return DayOfUse{.day = Timestamp(std::chrono::days(number<std::uint16_t>())),
                             .outcome = one_of(Outcome::missing),
-                            .count = number<std::uint64_t>(),
-                            .cost = number<std::uint64_t>()};
+                            .count = u64(),
+                            .cost = u64()};
         });
         return row;
     }
 
     void fill(UsageSummarized& fact) {
-        fact.first = number<std::uint64_t>();
-        fact.next = number<std::uint64_t>();
+        fact.first = u64();
+        fact.next = u64();
         fact.rows = several([&] { return stated_use(); });
-        fact.runs = several([&] {
-            return StatedRun{number<std::uint64_t>(), number<std::uint64_t>(),
-                             number<std::uint64_t>(), time()};
-        });
+        fact.runs = several([&] { return StatedRun{u64(), u64(), u64(), time()}; });
     }
 
     void fill(DetailsRemoved& fact) {
         fact.details = one_of(Details::reads);
-        fact.until = number<std::uint64_t>();
+        fact.until = u64();
         fact.before = time();
     }
 
-    void fill(EventsArchived& fact) {
-        fact.until = number<std::uint64_t>();
-        fact.label = text();
-    }
+    void fill(EventsArchived& fact) { fact = {.until = u64(), .label = text()}; }
 
     void fill(ValuesErased& fact) {
         fact.keys = several([&] {
             return ErasedKey{.key = key(),
-                             .from = number<std::uint64_t>(),
-                             .until = number<std::uint64_t>(),
+                             .from = u64(),
+                             .until = u64(),
                              .lost = number<std::uint32_t>() % (1U << settings_count)};
         });
     }
 
-    void fill(ErasureFinished& fact) {
-        fact = {.node = number<std::uint64_t>(), .until = number<std::uint64_t>()};
+    void fill(ErasureFinished& fact) { fact = {.node = u64(), .until = u64()}; }
+
+    void fill(WebhookSet& fact) {
+        const NoticeTypes types = number<NoticeTypes>() & all_notice_types;
+        fact = {{bytes<16>()}, text(), text(), types, number<std::uint32_t>(), {}};
+        fact.after = maybe([&] { return seq(); });
     }
+    void fill(NoticeRaised& fact) {
+        const NoticeType type = std::max(one_of(NoticeType::used_after_end), NoticeType::expiring);
+        fact = {type, key(), {time(), u64(), u64()}};
+    }
+    void fill(DeliveriesStated& fact) {
+        const auto any_seq = [&] { return seq(); };
+        fact = {{bytes<16>()}, u64(), u64(), several(any_seq), several(any_seq)};
+    }
+
     void fill(EventRemoved&) {}  // never written
     void fill(Envelope& envelope) {
-        envelope.seq = number<std::uint64_t>();
+        envelope.seq = u64();
         envelope.id = bytes<16>();
         envelope.time = time();
         envelope.workspace = text();
-        envelope.stream_revision = number<std::uint64_t>();
+        envelope.stream_revision = u64();
         envelope.previous = bytes<32>();
         envelope.actor.kind = one_of(ActorKind::admin_key);
         envelope.actor.id = key();

@@ -47,6 +47,15 @@ public:
         return request.path == "/discard" ? 0 : body_limit;
     }
 
+    // Bodies for /room take a slot: a share of this, while nobody else has one.
+    const std::shared_ptr<const int> room = std::make_shared<const int>();
+
+    BodyAllowance allow_body(const Request& request) override {
+        if (request.path != "/room") return Service::allow_body(request);
+        if (room.use_count() > 1) return {};
+        return {body_limit, room, std::chrono::seconds(10)};
+    }
+
     // /echo answers method, target and body; /big a body of 8 MB.
     Later answer(const Request& request, Response& response) override {
         if (http_thread_index() != no_http_thread) threads_seen |= 1U << http_thread_index();
