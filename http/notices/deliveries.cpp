@@ -59,7 +59,10 @@ std::optional<Deliveries::Retry> Deliveries::take_retry(Time now) {
         return Retry{.is_ping = false, .seq = seq};
     }
     if (retries_under_way_ > 0) return {};
-    if (round.has_reached || round.has_pinged || round.failures == 0) {
+    // Not every round ends with a ping: an endpoint that takes every second call would take all
+    // the pings, and never the message.
+    const bool needs_ping = !round.waiting.empty() || rounds_ % 2 == 0;
+    if (round.has_reached || round.has_pinged || round.failures == 0 || !needs_ping) {
         end_round(now);
         return {};
     }
@@ -85,12 +88,13 @@ void Deliveries::begin_round() {
 
 void Deliveries::end_round(Time now) {
     const bool has_reached = round_->has_reached;
+    const bool is_outage = !has_reached && round_->has_pinged;
     round_.reset();
     std::vector<std::uint64_t> hopeless;
     for (auto& [seq, message] : messages_) {
         // An outage doesn't count against a message.
-        if (!has_reached) message.failing_since = now;
-        if (message.place == MessagePlace::aside &&
+        if (is_outage) message.failing_since = now;
+        if (has_reached && message.place == MessagePlace::aside &&
             now - message.failing_since >= message_retried_for)
             hopeless.push_back(seq);
     }
@@ -113,6 +117,8 @@ void Deliveries::end(std::uint64_t seq, const Attempt& attempt, Time now) {
     }
     --(is_retry ? retries_under_way_ : new_under_way_);
     message.is_under_way = false;
+    // Retries get through: the others needn't wait long.
+    if (is_retry && attempt.is_delivered()) rounds_ = 0;
     if (attempt.is_delivered()) return forget(found);
     message.attempts += 1;
     message.last = attempt;
