@@ -33,6 +33,7 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"projections/indexes", {}},
     {"projections/tables", {"indexes"}},
     {"projections/history", {"indexes", "tables"}},
+    {"projections/notices", {"export", "tables", "history"}},
     {"projections/replay", {"indexes", "tables"}},
 
     {"replication/net", {}},
@@ -43,6 +44,7 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"replication/leases", {"raft"}},
     {"replication/cluster", {"net", "disk", "commit", "raft", "leases"}},
     {"replication/sequencer", {"net", "disk", "commit", "raft", "leases", "cluster"}},
+    {"replication/notices", {"sequencer"}},
     {"replication/retention", {"commit", "raft", "sequencer"}},
 
     {"http/wire", {}},
@@ -55,6 +57,8 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"http/verify", {"wire", "requests", "responses", "forward"}},
     {"http/admin", {"wire", "requests", "responses", "verify"}},
     {"http/audit", {"wire", "requests", "responses", "admin"}},
+    {"http/notices", {"wire", "client", "requests", "responses", "admin"}},
+    {"http/leaks", {"wire", "requests", "responses", "server", "admin"}},
 
     {"tools/terminal", {}},
     {"tools/settings", {"terminal"}},
