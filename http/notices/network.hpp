@@ -18,7 +18,11 @@ namespace keyledger::inline http {
 // Lives on the sender's thread.
 class Resolver {
 public:
+    Resolver() = default;
     virtual ~Resolver() = default;
+    Resolver(const Resolver&) = delete;
+    Resolver& operator=(const Resolver&) = delete;
+
     // Of a name, or of an address in any spelling. Empty if there are none, or it takes too long.
     virtual boost::asio::awaitable<std::vector<Address>> resolve(std::string host) = 0;
     // Whether it is an address of this machine.
@@ -30,7 +34,11 @@ public:
 // Lives on the sender's thread.
 class Connector {
 public:
+    Connector() = default;
     virtual ~Connector() = default;
+    Connector(const Connector&) = delete;
+    Connector& operator=(const Connector&) = delete;
+
     struct Outcome {
         SendError error = SendError::none;
         int status = 0;

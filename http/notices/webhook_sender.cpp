@@ -37,10 +37,6 @@ WebhookSender::WebhookSender(const Tables& tables, const History& history, Seque
       logger_(logger),
       settings_(std::move(settings)) {}
 
-WebhookSender::~WebhookSender() {
-    stop();
-}
-
 std::string WebhookSender::prepare() {
     std::string problem;
     connector_ = make_system_connector(settings_.authority, problem);

@@ -35,13 +35,10 @@ public:
     WebhookSender(const Tables& tables, const History& history, Sequencer& sequencer,
                   const LogKeys& keys, const Clock& clock, spdlog::logger& logger,
                   SenderSettings settings);
-    ~WebhookSender();
-    WebhookSender(const WebhookSender&) = delete;
-    WebhookSender& operator=(const WebhookSender&) = delete;
 
     // Empty, or what is wrong with the settings.
     std::string prepare();
-    // After `prepare` has succeeded.
+    // After `prepare` has succeeded. `stop` must follow.
     void start();
     // Gives attempts under way a moment to end, and states how far each webhook has come, so that a
     // restart repeats nothing. Before this node hands over its leadership.
