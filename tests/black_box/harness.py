@@ -37,6 +37,7 @@ NO_DISK_GUARD = ["--disk-low", "1"]
 OLDER_BINARY = os.environ.get("KEYLEDGER_OLDER_BINARY")  # which may not know that flag
 
 running = set()
+reserved_ports = []  # descriptors
 
 
 class HarnessError(AssertionError):
@@ -47,13 +48,18 @@ def free_port():
     """A port that nobody has now, for a server whose port others are told before it starts.
 
     Not one of those that the system gives out by itself: other tests, which run at the same time, would
-    soon have it.
+    soon have it. Nor one that another test was given: an abstract socket of that name reserves it
+    until this process ends, also while its server is down.
     """
     while True:
         port = random.randrange(10_000, 32_000)
+        reservation = socket.socket(socket.AF_UNIX)
         with socket.socket() as probe, contextlib.suppress(OSError):
+            reservation.bind(f"\0keyledger-test-port-{port}")
             probe.bind(("127.0.0.1", port))
+            reserved_ports.append(reservation.detach())
             return port
+        reservation.close()
 
 
 def contended_seconds():
