@@ -18,14 +18,19 @@ constexpr std::string_view token_mark = "[token]";
 
 // A URL where a token was found may contain it, or another one that still works.
 std::string without_tokens(std::string_view text, const KnownDigest& is_known) {
+    const auto is_token = [&](std::string_view token, TokenForm form) {
+        return form == TokenForm::minted || is_known(digest_of_token(token));
+    };
     std::string clean(text);
-    bool has_encoded = false;
     find_tokens(text, [&](std::string_view token, TokenForm form) {
-        if (form != TokenForm::minted && !is_known(digest_of_token(token))) return;
-        has_encoded |= text.find(token) == text.npos;
+        if (!is_token(token, form)) return;
         for (std::size_t at = clean.find(token); at != clean.npos;
              at = clean.find(token, at + token_mark.size()))
             clean.replace(at, token.size(), token_mark);
+    });
+    bool has_encoded = false;
+    find_tokens(clean, [&](std::string_view token, TokenForm form) {
+        has_encoded |= is_token(token, form);
     });
     return has_encoded ? "[text with an encoded token]" : clean;
 }

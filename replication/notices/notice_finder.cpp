@@ -57,7 +57,7 @@ bool NoticeFinder::follow_webhooks(Timestamp now) {
         oldest = std::min(oldest.value_or(webhook.created_seq), webhook.created_seq);
         wants_expiry |= (webhook.types & bit_of(NoticeType::expiring)) != 0;
     }
-    // A new webhook hears of expiring keys at once.
+    // Keys that only a new webhook cares about are looked at now, not within the hour.
     next_key_ = 0;
     next_walk_ = wants_expiry ? now : Timestamp::max();
     if (oldest && !next_seq_) {

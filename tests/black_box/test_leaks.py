@@ -103,6 +103,11 @@ class Scanners(LeakCase):
             self.assertEqual(self.report(key.token, headers=headers), ["secret_ended"])
         self.assertEqual([self.code(key.token), self.code(current)], ["revoked", "valid"])
 
+    def test_an_encoded_token_is_not_kept_either(self):
+        key = self.key(self.home)
+        self.report({"token": key.token, "place": f"{key.token} {key.token.replace('_', '%5F')}"})
+        self.assertEqual(self.reason(key).split(": ")[1], "[text with an encoded token]")
+
     def test_a_long_place_is_cut_between_characters(self):
         key = self.key(self.home)
         self.report({"token": key.token, "place": "ñ" * 2000})
