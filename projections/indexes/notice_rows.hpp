@@ -26,7 +26,7 @@ void append_notice_rows(std::vector<Row>& rows, const Event& event);
 // Of the newest notice of that type about the key.
 std::optional<NoticeSubject> announced(const EventLog& log, const KeyId& key, NoticeType type);
 
-// For who has no tables.
+// For tools that have not loaded the tables.
 bool has_webhooks(const EventLog& log);
 
 // As last stated, or as the webhook starts. Without `given_up`.
