@@ -62,6 +62,10 @@ info:
     and rejected by name if not. Every body of a write can have `reason`, which is recorded in the event, and
     `force`, which allows a change that leaves no administrator key.
 
+    **Ledger format 3** is needed for calendar windows, accounts, charges, credits, `allowedOrigins` and
+    `maxKeyLifetime`. Until all nodes of the cluster can read it, such requests are rejected with 409 and the rule
+    `upgrade_unfinished`. The first one raises the ledger to that format, which older versions can't open.
+
     **Lists** accept `limit` and `cursor`, and return `items` and `nextCursor`.
   license:
     name: Apache 2.0
@@ -74,6 +78,8 @@ tags:
     description: Tenants or products, each with its own key prefix, environments, scopes and error format.
   - name: Keys
     description: Create, change and revoke keys.
+  - name: Limits
+    description: Share limits between keys, charge for work afterwards, and add credits.
   - name: Incidents
     description: Revoke many keys at once, or find and revoke the keys of leaked tokens.
   - name: Events
@@ -344,8 +350,8 @@ paths:
       operationId: listKeys
       summary: List the keys of a workspace
       description: |
-        Scope `keys:read`. Returns the keys that match all given filters. All items of a page reflect the same
-        event.
+        Scope `keys:read`. Returns the keys that match all given filters, without accounts. All items of a page
+        reflect the same event.
       parameters:
         - $ref: '#/components/parameters/limitParam'
         - $ref: '#/components/parameters/cursorParam'
@@ -379,6 +385,11 @@ paths:
           schema:
             type: string
             minLength: 1
+        - name: account
+          in: query
+          description: Only the keys of this account.
+          schema:
+            $ref: '#/components/schemas/KeyId'
         - name: scope
           in: query
           description: Only keys that grant this scope, directly or by a wildcard.
@@ -497,6 +508,139 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/KeyAndToken'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskLow'
+  /v1/workspaces/{workspace}/accounts:
+    parameters:
+      - $ref: '#/components/parameters/workspaceParam'
+    get:
+      tags: [Limits]
+      operationId: listAccounts
+      summary: List the accounts of a workspace
+      description: Scope `keys:read`. Also accepts the other filters of listKeys.
+      parameters:
+        - $ref: '#/components/parameters/limitParam'
+        - $ref: '#/components/parameters/cursorParam'
+        - $ref: '#/components/parameters/asOfParam'
+        - name: order
+          in: query
+          description: 'Which accounts come first, by the time they were created. Default: `oldest`.'
+          schema:
+            type: string
+            enum: [oldest, newest]
+        - name: environment
+          in: query
+          schema:
+            type: string
+            minLength: 1
+        - name: q
+          in: query
+          description: Part of the name or ID. Ignores case and accents.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 256
+      responses:
+        '200':
+          description: One page of accounts.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AccountPage'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+    post:
+      tags: [Limits]
+      operationId: createAccount
+      summary: Create an account
+      description: |
+        Scope `keys:write`. An account has a rate limit and a quota that are shared by all keys that name it in
+        `account`. It is stored as a key without a token, so use its ID with `/v1/keys/{id}` to read, update,
+        charge or credit it, and to get its events and usage. Only `name`, `metadata`, `rateLimit` and `quota`
+        can be changed; any other change is rejected with 409 and the rule `is_account`.
+      parameters:
+        - $ref: '#/components/parameters/idempotencyKeyParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/CreateAccount'
+            example:
+              name: customer-42
+              environment: live
+              quota:
+                limit: 10000
+                window: month
+                timeZone: Europe/Madrid
+      responses:
+        '200':
+          description: The request repeats an earlier one.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            ETag:
+              $ref: '#/components/headers/ETag'
+            Location:
+              $ref: '#/components/headers/Location'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Account'
+        '201':
+          description: The new account.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            ETag:
+              $ref: '#/components/headers/ETag'
+            Location:
+              $ref: '#/components/headers/Location'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Account'
         '400':
           $ref: '#/components/responses/InvalidRequest'
         '401':
@@ -735,7 +879,8 @@ paths:
       description: |
         The endpoint for GitHub's secret scanning partner program. It needs no token: the body must be signed
         with one of GitHub's keys, which the server reads from the file in its setting `leaks.github_keys`.
-        Without that setting, the response is always 401. Tokens are handled as by `/v1/leaks`.
+        Without that setting, the response is always 401. Tokens are handled as by `/v1/leaks`, except that keys
+        with `allowedOrigins` are public by design: they are not revoked, and get the label `false_positive`.
 
         Bodies over 64 KiB are read four at a time, each for at most 10 seconds and up to 8 MiB; more get 429.
       security:
@@ -778,7 +923,8 @@ paths:
       description: |
         Needs no authentication: whoever has a token can end it. If it is the current one of its key, the key is
         revoked. If it was replaced and is still within its grace period, only the token ends. At most 8 KiB.
-        The response is 404 if the setting `leaks.self_revocation` is off.
+        Keys with `allowedOrigins` are public by design, and can't be revoked this way. The response is 404 if
+        the setting `leaks.self_revocation` is off.
       security: []
       requestBody:
         required: true
@@ -795,7 +941,7 @@ paths:
             X-Ledger-Seq:
               $ref: '#/components/headers/LedgerSeq'
         '400':
-          description: The request is invalid, or the token belongs to the last administrator key.
+          description: The request is invalid, or the key can't be revoked this way.
           headers:
             X-Request-Id:
               $ref: '#/components/headers/RequestId'
@@ -861,7 +1007,10 @@ paths:
       tags: [Keys]
       operationId: getKey
       summary: Get a key
-      description: Scope `keys:read`. Also 404 if `asOf` is before the key was created.
+      description: |
+        Scope `keys:read`. Also returns an account, by its ID. Also 404 if `asOf` is before the key was created.
+        With `asOf`, the remaining quota is computed from at most the newest 1,000 events with checks of the key,
+        so it is too high if the window had more.
       parameters:
         - $ref: '#/components/parameters/asOfParam'
       responses:
@@ -1275,6 +1424,128 @@ paths:
           $ref: '#/components/responses/TooManyRequests'
         '503':
           $ref: '#/components/responses/Unavailable'
+  /v1/keys/{id}:charge:
+    parameters:
+      - $ref: '#/components/parameters/keyIdParam'
+    post:
+      tags: [Limits]
+      operationId: chargeKey
+      summary: Charge a key for work that is done
+      description: |
+        Scope `keys:verify` or `keys:write`; a trusted address is not enough. Takes `cost` from the quota of the
+        key and from that of its account, even if that leaves less than 0. Rate limits are not affected. Revoked,
+        expired and suspended keys can be charged, as can keys without a quota: the cost shows in their usage.
+
+        With an `Idempotency-Key`, a repeated request takes nothing and returns the same `remaining`. Workers
+        that may repeat each other's charges must use the same credential.
+      parameters:
+        - $ref: '#/components/parameters/idempotencyKeyParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ChargeKey'
+            example:
+              cost: 10
+      responses:
+        '200':
+          description: The quotas after the charge.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ChargeResult'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskLow'
+  /v1/keys/{id}:credit:
+    parameters:
+      - $ref: '#/components/parameters/keyIdParam'
+    post:
+      tags: [Limits]
+      operationId: creditKey
+      summary: Add credits to a quota
+      description: |
+        Scope `keys:write`. Adds `units` to the remaining quota of a key or account without changing its limit.
+        Credits pay off a debt first, are used after the units of the window, and don't expire. 409 with the rule
+        `no_quota` if the key has no quota of its own, and `too_many_credits` beyond 10^15 credits in total.
+      parameters:
+        - $ref: '#/components/parameters/idempotencyKeyParam'
+        - $ref: '#/components/parameters/ifMatchParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/CreditKey'
+            example:
+              units: 5000
+      responses:
+        '200':
+          description: The updated key.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            ETag:
+              $ref: '#/components/headers/ETag'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Key'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '412':
+          $ref: '#/components/responses/PreconditionFailed'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskLow'
   /v1/keys/{id}/events:
     parameters:
       - $ref: '#/components/parameters/keyIdParam'
@@ -1538,6 +1809,12 @@ paths:
           schema:
             type: string
           example: 192.0.2.7
+        - name: origin
+          in: query
+          description: Origin of the web page that sends the request.
+          schema:
+            type: string
+          example: https://shop.example.com
       responses:
         '200':
           description: The rules, and which of them decided.
@@ -2593,6 +2870,9 @@ paths:
         With an `Idempotency-Key`, a repeated check consumes its `cost` only once; for a quota with `lease`,
         this also needs `durable`. The key is evaluated again in its current state, and its rate limit counts
         only the first request.
+
+        With `"answer": true`, the response also has the status, headers and body to send to the client, so
+        middleware needs only this one call. The response is then 404 if `workspace` does not exist.
       parameters:
         - name: Idempotency-Key
           in: header
@@ -2636,6 +2916,8 @@ paths:
           $ref: '#/components/responses/Unauthenticated'
         '403':
           $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
         '413':
           $ref: '#/components/responses/TooLarge'
         '415':
@@ -2661,7 +2943,7 @@ paths:
         `/v1/verify`, or sends a key with the scope `keys:verify` in `X-Keyledger-Caller`. A caller in
         `trusted_proxies`, or with such a key, can pass the client's address in `X-Forwarded-For`: the rightmost
         address that is not a trusted proxy is used, with or without a port. Without it, the caller's own
-        address is used.
+        address is used. For keys with `allowedOrigins`, the origin is read from `Origin`, or else from `Referer`.
 
         A CORS preflight request (`OPTIONS` with `Access-Control-Request-Method`) without a token returns 200
         without `X-Key-*` headers, and does not count as a check: the application behind the gateway answers it.
@@ -2799,7 +3081,8 @@ paths:
       summary: Get the response body for a denial
       description: |
         For gateways that discard the body of the authorization response. All methods are answered the same way.
-        Does not count as a check, and needs no authentication.
+        Does not count as a check, and needs no authentication. Pass the client's `Origin` to get the CORS
+        headers of a denial.
       security: []
       responses:
         '401':
@@ -2818,6 +3101,7 @@ paths:
       description: |
         The caller is trusted as for `/v1/verify`, or sends its key by HTTP Basic authentication, as the
         password or the user name. For a token that is not valid, the response is only `{"active":false}`.
+        The request has no origin, so keys with `allowedOrigins` are never active.
       security:
         - bearer: []
         - basic: []
@@ -2862,7 +3146,9 @@ paths:
       tags: [Checks]
       operationId: getMe
       summary: Get the caller's own key
-      description: For every valid key of any workspace. Counts as a check, but consumes no quota.
+      description: |
+        For every valid key of any workspace. Counts as a check, but consumes no quota. A key with
+        `allowedOrigins` needs a matching `Origin` or `Referer`.
       responses:
         '200':
           description: The key, without its token.
@@ -3961,8 +4247,8 @@ components:
         $ref: '#/components/schemas/DenialCode'
     RateLimitLimit:
       description: |
-        Maximum number of checks in a window. With 429 it is the limit that was exceeded, which can be the
-        quota. Omitted if there is no such limit.
+        Maximum number of checks in a window. With 429 it is the limit that was exceeded, which can be a
+        quota or a limit of the account. Omitted if there is no such limit.
       schema:
         type: integer
     RateLimitRemaining:
@@ -3976,17 +4262,32 @@ components:
     RateLimitPolicy:
       description: |
         The limits of the key, in the format of draft-ietf-httpapi-ratelimit-headers: `default` counts requests,
-        `quota` counts units. A quota that never resets has no `w`.
+        `quota` counts units, and `account` and `account-quota` are the same for its account. A quota has no `w`
+        if it never resets, or if it has a calendar window.
       schema:
         type: string
       example: '"default";q=300;w=60, "quota";q=10000;w=2592000'
     RateLimit:
       description: |
         What remains of each limit, in the format of draft-ietf-httpapi-ratelimit-headers. A quota that never
-        resets has no `t`.
+        resets has no `t`, and a debt is shown as 0.
       schema:
         type: string
       example: '"default";r=275;t=30, "quota";r=9990;t=835740'
+    AllowOrigin:
+      description: |
+        The origin of the request, if some key of the workspace that is not revoked has it in `allowedOrigins`.
+        It lets the script of a web page read the denial.
+      schema:
+        type: string
+    ExposeHeaders:
+      description: The headers that a script may read. Sent with `Access-Control-Allow-Origin`.
+      schema:
+        type: string
+    VaryOrigin:
+      description: '`Origin`. Sent with `Access-Control-Allow-Origin`.'
+      schema:
+        type: string
 
   requestBodies:
     OptionalRemarks:
@@ -4255,6 +4556,12 @@ components:
           $ref: '#/components/headers/RateLimitPolicy'
         RateLimit:
           $ref: '#/components/headers/RateLimit'
+        Access-Control-Allow-Origin:
+          $ref: '#/components/headers/AllowOrigin'
+        Access-Control-Expose-Headers:
+          $ref: '#/components/headers/ExposeHeaders'
+        Vary:
+          $ref: '#/components/headers/VaryOrigin'
       content:
         application/problem+json:
           schema:
@@ -4287,6 +4594,12 @@ components:
           $ref: '#/components/headers/RateLimitPolicy'
         RateLimit:
           $ref: '#/components/headers/RateLimit'
+        Access-Control-Allow-Origin:
+          $ref: '#/components/headers/AllowOrigin'
+        Access-Control-Expose-Headers:
+          $ref: '#/components/headers/ExposeHeaders'
+        Vary:
+          $ref: '#/components/headers/VaryOrigin'
       content:
         application/problem+json:
           schema:
@@ -4296,7 +4609,8 @@ components:
             description: Any JSON, as defined by the workspace.
     Denied429:
       description: |
-        The rate limit or quota is exceeded. Body and content type follow the error format of the workspace.
+        A rate limit or quota of the key or its account is exceeded. Body and content type follow the error format
+        of the workspace.
       headers:
         X-Request-Id:
           $ref: '#/components/headers/RequestId'
@@ -4318,6 +4632,12 @@ components:
           $ref: '#/components/headers/RateLimitPolicy'
         RateLimit:
           $ref: '#/components/headers/RateLimit'
+        Access-Control-Allow-Origin:
+          $ref: '#/components/headers/AllowOrigin'
+        Access-Control-Expose-Headers:
+          $ref: '#/components/headers/ExposeHeaders'
+        Vary:
+          $ref: '#/components/headers/VaryOrigin'
       content:
         application/problem+json:
           schema:
@@ -4392,6 +4712,19 @@ components:
       description: A whole number with s, m, h or d; from one second to 366 days.
       pattern: ^[1-9][0-9]{0,7}[smhd]$
       examples: [1m, 30d]
+    QuotaWindow:
+      type: string
+      description: |
+        A calendar `day`, `week` (from Monday) or `month` in the quota's time zone, or a fixed length aligned to
+        the Unix epoch: a whole number with s, m, h or d, from one second to 366 days.
+      pattern: ^(day|week|month|[1-9][0-9]{0,7}[smhd])$
+      examples: [month, 30d]
+    TimeZone:
+      type: [string, 'null']
+      description: 'An IANA time zone; only for calendar windows. Default: `UTC`.'
+      maxLength: 64
+      pattern: ^[A-Z][A-Za-z0-9_+-]*(/[A-Za-z0-9_+-]+){0,2}$
+      examples: [Europe/Madrid]
     Slug:
       type: string
       pattern: ^[a-z0-9]([a-z0-9-]{0,62}[a-z0-9])?$
@@ -4463,7 +4796,7 @@ components:
       type: object
       description: |
         At most `limit` units in each window or, without a window, in the lifetime of the key. The limit is
-        exact, even across restarts and rotations. Windows have a fixed length, aligned to the Unix epoch.
+        exact, even across restarts and rotations.
       required: [limit]
       additionalProperties: false
       not:
@@ -4482,8 +4815,11 @@ components:
         window:
           description: Null if the quota never resets.
           oneOf:
-            - $ref: '#/components/schemas/Window'
+            - $ref: '#/components/schemas/QuotaWindow'
             - type: 'null'
+        timeZone:
+          $ref: '#/components/schemas/TimeZone'
+          x-omitempty: true
         lease:
           type: [boolean, 'null']
           description: |
@@ -4503,13 +4839,21 @@ components:
           format: int64
         window:
           oneOf:
-            - $ref: '#/components/schemas/Duration'
+            - $ref: '#/components/schemas/QuotaWindow'
             - type: 'null'
+        timeZone:
+          type: string
+          description: Only for calendar windows.
         remaining:
           type: integer
           format: int64
+          description: What is left of the limit, plus credits. Negative if a charge took more than that.
         resetsAt:
           $ref: '#/components/schemas/TimeOrNull'
+        credits:
+          type: integer
+          format: int64
+          description: The credits that are left, or a debt if negative. Omitted if 0.
         lease:
           type: boolean
           description: Omitted if not set.
@@ -4572,7 +4916,7 @@ components:
       description: Texts by denial code (`revoked`) or status (`401`).
       maxProperties: 100
       propertyNames:
-        pattern: ^([45][0-9][0-9]|malformed|unknown|revoked|suspended|pending|expired|wrong_workspace|wrong_environment|ip_not_allowed|wrong_resource|insufficient_scope|rate_limited|quota_exceeded|missing)$
+        pattern: ^([45][0-9][0-9]|malformed|unknown|revoked|suspended|pending|expired|wrong_workspace|wrong_environment|ip_not_allowed|origin_not_allowed|wrong_resource|insufficient_scope|rate_limited|quota_exceeded|missing)$
       additionalProperties:
         type: string
         minLength: 1
@@ -4587,7 +4931,7 @@ components:
         field of a key.
       maxProperties: 100
       propertyNames:
-        pattern: ^([45][0-9][0-9]|malformed|unknown|revoked|suspended|pending|expired|wrong_workspace|wrong_environment|ip_not_allowed|wrong_resource|insufficient_scope|rate_limited|quota_exceeded|missing|scopes|resource\.[A-Za-z0-9._-]{1,64})$
+        pattern: ^([45][0-9][0-9]|malformed|unknown|revoked|suspended|pending|expired|wrong_workspace|wrong_environment|ip_not_allowed|origin_not_allowed|wrong_resource|insufficient_scope|rate_limited|quota_exceeded|missing|scopes|resource\.[A-Za-z0-9._-]{1,64})$
       additionalProperties:
         type: string
         minLength: 1
@@ -4657,6 +5001,16 @@ components:
           oneOf:
             - $ref: '#/components/schemas/PortalSettings'
             - type: 'null'
+        maxKeyLifetime:
+          description: |
+            How long a key can be valid after its newest token was created, from `1s` to `3650d`. When a key is
+            created, imported or updated, a later `expiresAt` is rejected with 400, and a missing or null one is
+            set to the latest time. Rotation moves an expiry that was at the latest time to the new latest time.
+            Existing keys are not changed. Not for `system`. Omitted if not set.
+          oneOf:
+            - $ref: '#/components/schemas/Duration'
+            - type: 'null'
+          x-omitempty: true
     PortalSettings:
       type: object
       additionalProperties: false
@@ -4838,6 +5192,19 @@ components:
         examples: [192.0.2.0/24]
       examples:
         - ['192.0.2.0/24', '2001:db8::/32']
+    AllowedOrigins:
+      type: [array, 'null']
+      description: |
+        Origins of the web pages in which the key can be used; if empty, it needs no origin. `*.` at the start
+        of a host stands for one or more labels. Stored in lower case, without a default port or trailing slash.
+        Clients other than browsers can send any origin, so give such a key a rate limit. Not for keys of
+        `system`.
+      maxItems: 100
+      items:
+        type: string
+        examples: ['https://shop.example.com']
+      examples:
+        - ['https://shop.example.com', 'https://*.example.org', 'http://localhost:3000']
     NewKey:
       type: object
       required: [name, environment, scopes]
@@ -4866,7 +5233,7 @@ components:
         metadata:
           $ref: '#/components/schemas/Metadata'
         expiresAt:
-          description: Can be in the past; the key is then `expired`.
+          description: Can be in the past; the key is then `expired`. Limited by `maxKeyLifetime` of the workspace.
           $ref: '#/components/schemas/TimeToSet'
         notBefore:
           $ref: '#/components/schemas/TimeToSet'
@@ -4882,6 +5249,15 @@ components:
             - type: 'null'
         allowedIps:
           $ref: '#/components/schemas/AllowedIps'
+        allowedOrigins:
+          $ref: '#/components/schemas/AllowedOrigins'
+          x-omitempty: true
+        account:
+          description: An account of the same workspace, whose limits apply in addition to the key's own.
+          oneOf:
+            - $ref: '#/components/schemas/KeyId'
+            - type: 'null'
+          x-omitempty: true
     KeyPatch:
       type: object
       description: |
@@ -4889,7 +5265,7 @@ components:
         as null: `x-omitempty` makes oapi-codegen omit them (to send null, use its option `nullable-type`).
 
         You can send back what you read: the fields of `Key` that are not listed here are accepted if they have
-        their current value, as are `remaining` and `resetsAt` of the quota.
+        their current value, as are `remaining`, `resetsAt` and `credits` of the quota.
       properties:
         name:
           type: string
@@ -4920,6 +5296,15 @@ components:
           x-omitempty: true
         allowedIps:
           $ref: '#/components/schemas/AllowedIps'
+          x-omitempty: true
+        allowedOrigins:
+          $ref: '#/components/schemas/AllowedOrigins'
+          x-omitempty: true
+        account:
+          description: Null takes the key out of its account. What it has used stays with the old account.
+          oneOf:
+            - $ref: '#/components/schemas/KeyId'
+            - type: 'null'
           x-omitempty: true
         resource:
           description: Merged with the current resource of the key; null removes the restriction.
@@ -4964,7 +5349,9 @@ components:
           $ref: '#/components/schemas/Window'
     QuotaPatch:
       type: object
-      description: Merged with the current quota of the key; `limit` is required if it has none.
+      description: |
+        Merged with the current quota of the key; `limit` is required if it has none. Changing `window` to a
+        duration or null removes the time zone. Units that were used still count in the new window.
       not:
         required: [lease, limit]
         properties:
@@ -4981,8 +5368,11 @@ components:
         window:
           description: Null if the quota never resets.
           oneOf:
-            - $ref: '#/components/schemas/Window'
+            - $ref: '#/components/schemas/QuotaWindow'
             - type: 'null'
+          x-omitempty: true
+        timeZone:
+          $ref: '#/components/schemas/TimeZone'
           x-omitempty: true
         lease:
           type: [boolean, 'null']
@@ -5069,9 +5459,20 @@ components:
           type: array
           items:
             type: string
+        allowedOrigins:
+          type: array
+          description: Omitted if not set.
+          items:
+            type: string
+        account:
+          description: The account whose limits the key shares. Omitted if not set.
+          $ref: '#/components/schemas/KeyId'
+        origin:
+          type: string
+          description: '`account` for an account; omitted for a key.'
         secrets:
           type: array
-          description: Oldest first; the last one is current.
+          description: Oldest first; the last one is current. Empty for an account.
           items:
             $ref: '#/components/schemas/Secret'
         revision:
@@ -5080,6 +5481,111 @@ components:
         seq:
           description: Its newest change.
           $ref: '#/components/schemas/Seq'
+    Account:
+      description: |
+        Limits that several keys share. It has the fields of a key, but no token, owner, scopes or expiry, and
+        the rate limit of its environment does not apply to it.
+      allOf:
+        - $ref: '#/components/schemas/Key'
+    AccountPage:
+      type: object
+      required: [items, nextCursor]
+      properties:
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/Account'
+        nextCursor:
+          $ref: '#/components/schemas/NextCursor'
+    CreateAccount:
+      type: object
+      required: [name, environment]
+      additionalProperties: false
+      properties:
+        name:
+          type: string
+          minLength: 1
+          maxLength: 200
+        environment:
+          $ref: '#/components/schemas/Name'
+          examples: [live]
+        metadata:
+          $ref: '#/components/schemas/Metadata'
+          x-omitempty: true
+        rateLimit:
+          oneOf:
+            - $ref: '#/components/schemas/RateLimit'
+            - type: 'null'
+          x-omitempty: true
+        quota:
+          oneOf:
+            - $ref: '#/components/schemas/Quota'
+            - type: 'null'
+          x-omitempty: true
+        reason:
+          $ref: '#/components/schemas/Reason'
+          x-omitempty: true
+        force:
+          $ref: '#/components/schemas/Force'
+          x-omitempty: true
+    ChargeKey:
+      type: object
+      required: [cost]
+      additionalProperties: false
+      properties:
+        cost:
+          type: integer
+          description: Quota units to take.
+          minimum: 0
+          maximum: 1000000000
+        reason:
+          $ref: '#/components/schemas/Reason'
+          x-omitempty: true
+        force:
+          $ref: '#/components/schemas/Force'
+          x-omitempty: true
+    ChargeResult:
+      type: object
+      required: [keyId, cost, quota]
+      properties:
+        keyId:
+          $ref: '#/components/schemas/KeyId'
+        cost:
+          type: integer
+        quota:
+          description: Null if the key has no quota of its own.
+          oneOf:
+            - $ref: '#/components/schemas/QuotaState'
+            - type: 'null'
+        account:
+          $ref: '#/components/schemas/ChargedAccount'
+    ChargedAccount:
+      type: object
+      description: The account of the key. Omitted if it has none.
+      required: [id, quota]
+      properties:
+        id:
+          $ref: '#/components/schemas/KeyId'
+        quota:
+          oneOf:
+            - $ref: '#/components/schemas/QuotaState'
+            - type: 'null'
+    CreditKey:
+      type: object
+      required: [units]
+      additionalProperties: false
+      properties:
+        units:
+          type: integer
+          format: int64
+          minimum: 1
+          maximum: 1000000000000000
+        reason:
+          $ref: '#/components/schemas/Reason'
+          x-omitempty: true
+        force:
+          $ref: '#/components/schemas/Force'
+          x-omitempty: true
     KeyAndToken:
       type: object
       required: [key, token]
@@ -5116,11 +5622,15 @@ components:
       description: |
         The content of `data` depends on the type:
 
-        - `WorkspaceCreated`, `KeyCreated`: the values of the new workspace or key
-        - `WorkspaceChanged`, `KeyScoped`, `KeyChanged`: the changed values, in `before` and `after`
+        - `WorkspaceCreated`, `KeyCreated`: the values of the new workspace or key; `origin` is `account` for an
+          account
+        - `WorkspaceChanged`, `KeyScoped`, `KeyChanged`: the changed values, in `before` and `after`. A change
+          that sets a calendar window also has its end (`windowEnd`)
         - `KeyRotated`: version and hint of the new secret; digests are never shown. If only old tokens were
           ended, the current one gets a new version, and keeps its hint
-        - `KeysUsed`: `rows` of checks
+        - `KeyCredited`: the `units` that were added to the quota
+        - `KeysUsed`: `rows` of checks. A row with `count` 0 is a charge, with what was `remaining` after it, or
+          the units that a check took from an account. Rows of calendar quotas have `windowEnd`
         - `HistoryRead`: who read the history: the `route`, the `keyId` and `workspace`, the `filter`, the range
           of events, the number of events shown, and the number of reads (`count`)
         - `StreamHeadsSealed`: the root hash over the state of all key histories
@@ -5150,7 +5660,7 @@ components:
              HistoryRead, StreamHeadsSealed, LogKeyRotated, TablesDigest,
              NodeAdded, NodeRemoved, QuotaLeased, QuotaReturned,
              RetentionSet, UsageSummarized, DetailsRemoved, EventsArchived, ValuesErased, ErasureFinished,
-             WebhookSet, NoticeRaised, DeliveriesStated]
+             WebhookSet, NoticeRaised, DeliveriesStated, KeyCredited]
     Event:
       type: object
       required: [seq, id, type, version, time, workspace, stream, revision, actor, requestId, reason, data,
@@ -5445,7 +5955,7 @@ components:
                 type: [string, 'null']
                 description: |
                   What the rule requires: a time, the scopes of the key or those that are missing, its resource,
-                  its address ranges, the remaining quota according to the ledger, or `not_in_ledger`.
+                  its address ranges or origins, the remaining quota according to the ledger, or `not_in_ledger`.
               event:
                 description: The event behind this result.
                 oneOf:
@@ -5498,7 +6008,7 @@ components:
           type: string
           description: |
             Surrounding spaces, tabs and line breaks are ignored. If the text does not have the format of a
-            token, the result is `malformed`.
+            token, the result is `malformed`; with `answer`, an empty text is `missing`.
         workspace:
           description: Workspace that the key must belong to.
           oneOf:
@@ -5521,6 +6031,17 @@ components:
           type: [string, 'null']
           description: 'Address of the client, with or without a port: `192.0.2.7`, `[2001:db8::1]:443`.'
           examples: [192.0.2.7]
+        origin:
+          type: [string, 'null']
+          description: |
+            `Origin` of the client's request, or else its `Referer`: a URL is reduced to its origin. Keys with
+            `allowedOrigins` are denied without it.
+          examples: ['https://shop.example.com']
+          x-omitempty: true
+        answer:
+          type: [boolean, 'null']
+          description: 'Add `answer`, `name` and `expiresAt` to the response. Default: false.'
+          x-omitempty: true
         cost:
           type: [integer, 'null']
           description: 'Quota units to consume. Default: 1.'
@@ -5557,6 +6078,18 @@ components:
           oneOf:
             - $ref: '#/components/schemas/QuotaState'
             - type: 'null'
+        account:
+          $ref: '#/components/schemas/AccountLimits'
+        name:
+          type: [string, 'null']
+          description: Only with `answer`. Null if it was erased.
+          x-omitempty: true
+        expiresAt:
+          description: Only with `answer`.
+          $ref: '#/components/schemas/TimeOrNull'
+          x-omitempty: true
+        answer:
+          $ref: '#/components/schemas/VerifyAnswer'
     VerifyDenied:
       type: object
       required: [valid, code]
@@ -5580,6 +6113,56 @@ components:
           oneOf:
             - $ref: '#/components/schemas/QuotaState'
             - type: 'null'
+        account:
+          description: Present with `rate_limited` and `quota_exceeded`, if the key has an account.
+          $ref: '#/components/schemas/AccountLimits'
+        exceeded:
+          $ref: '#/components/schemas/LimitName'
+        name:
+          type: [string, 'null']
+          description: Only with `answer`, if the token is known. Null if it was erased.
+          x-omitempty: true
+        expiresAt:
+          description: Only with `answer`, if the token is known.
+          $ref: '#/components/schemas/TimeOrNull'
+          x-omitempty: true
+        answer:
+          $ref: '#/components/schemas/VerifyAnswer'
+    LimitName:
+      type: string
+      description: |
+        The limit that denied a check, named as in the `RateLimit` header: the rate limit (`default`) or `quota`
+        of the key, or the rate limit (`account`) or quota (`account-quota`) of its account.
+      enum: [default, quota, account, account-quota]
+    AccountLimits:
+      type: object
+      description: The account of the key, and what remains of its limits. Omitted if the key has no account.
+      required: [id, rateLimit, quota]
+      properties:
+        id:
+          $ref: '#/components/schemas/KeyId'
+        rateLimit:
+          $ref: '#/components/schemas/RateLimitState'
+        quota:
+          oneOf:
+            - $ref: '#/components/schemas/QuotaState'
+            - type: 'null'
+    VerifyAnswer:
+      type: object
+      description: |
+        What to send to the client; only with `"answer": true`. For a denial, this is the response of
+        `/v1/authorize`, in the error format of `workspace`, or else of the key's workspace. For a valid key, the
+        status is 200, the body is empty, and the headers are the limit headers to add to your own response.
+      required: [status, headers, body]
+      properties:
+        status:
+          type: integer
+        headers:
+          type: object
+          additionalProperties:
+            type: string
+        body:
+          type: string
     RateLimitState:
       type: [object, 'null']
       description: Null if there is no limit.
@@ -5597,10 +6180,11 @@ components:
       type: string
       description: |
         The first reason that applies. 401: malformed, unknown, revoked, suspended, pending, expired,
-        wrong_workspace, missing. 403: wrong_environment, ip_not_allowed, wrong_resource, insufficient_scope.
-        429: rate_limited, quota_exceeded.
+        wrong_workspace, missing. 403: wrong_environment, ip_not_allowed, origin_not_allowed, wrong_resource,
+        insufficient_scope. 429: rate_limited, quota_exceeded.
       enum: [malformed, unknown, revoked, suspended, pending, expired, wrong_workspace, wrong_environment,
-             ip_not_allowed, wrong_resource, insufficient_scope, rate_limited, quota_exceeded, missing]
+             ip_not_allowed, origin_not_allowed, wrong_resource, insufficient_scope, rate_limited,
+             quota_exceeded, missing]
     Introspection:
       type: object
       required: [active]
@@ -6160,7 +6744,9 @@ components:
       properties:
         error:
           type: string
-          description: '`unsupported_token_type`: the token belongs to the last administrator key, and still works.'
+          description: |
+            `unsupported_token_type`: the token belongs to the last administrator key or to a key with
+            `allowedOrigins`, and still works.
           enum: [invalid_request, unsupported_token_type]
         error_description:
           type: string
@@ -6544,7 +7130,8 @@ components:
               type: array
               description: |
                 Fields of the key: `name`, `owner`, `metadata`, `expiresAt`, `rateLimit`, `quota`, `allowedIps`,
-                `resource`, `notBefore` or `scopes`; `secrets` if older tokens were ended.
+                `allowedOrigins`, `account`, `resource`, `notBefore` or `scopes`; `secrets` if older tokens were
+                ended, and `credits` if credits were added.
               items:
                 type: string
     RotatedNoticeData:
@@ -7018,7 +7605,7 @@ components:
                  idempotency_mismatch, too_many_items, too_many_keys, expiry_before_start, events_too_large,
                  node_not_found, last_voting_node, voters_missing, too_many_nodes, node_was_removed,
                  node_too_old, upgrade_unfinished, owner_has_keys, disk_low, webhook_not_found,
-                 too_many_webhooks]
+                 too_many_webhooks, is_account, no_quota, too_many_credits, expiry_too_late]
         requestId:
           type: string
         removedBy:
