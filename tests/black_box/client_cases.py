@@ -106,7 +106,7 @@ class GuardCases(DriverCase):
             {},
             {"Authorization": "Basic YTpi"},
             {"X-Api-Key": "nonsense"},
-            {"X-Api-Key": self.customer(scopes=["other"]).token},
+            {"X-Api-Key": self.customer(scopes=["other:read"]).token},
             {"X-Api-Key": self.key(self.workspace(), scopes=SCOPES).token},
             {"X-Api-Key": good, "Authorization": f"Bearer {other}"},
         ):
@@ -286,6 +286,12 @@ class ClientCases(GuardCases):
         self.assertEqual((self.proxy.to_lose, self.code(made["token"])), (0, "valid"))
         keys = self.expect(self.root.get(f"/v1/workspaces/{workspace}/keys"))["items"]
         self.assertEqual([key["id"] for key in keys], [made["key"]["id"]])
+
+    def test_a_rotation_whose_answer_is_lost_keeps_the_grace_period(self):
+        key = self.customer()
+        self.proxy.to_lose = 1
+        token = self.shared.do("rotateKey", id=key.id, body={"grace": "1h"})["token"]
+        self.assertEqual((self.code(token), self.code(key.token)), ("valid", "valid"))
 
     def test_a_repeat_with_the_callers_idempotency_key_leaves_the_token_alone(self):
         order = {"workspace": "acme", "body": NEW_KEY, "idempotencyKey": "order-42"}

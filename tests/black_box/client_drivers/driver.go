@@ -1,0 +1,147 @@
+// The Go driver of client_cases.py. The header X-Test-Scope adds a scope to a request's check, and
+// X-Test-Cancel cancels its context.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"sync/atomic"
+
+	"keyledger.example/keyledger"
+)
+
+type object = map[string]any
+
+type operation struct {
+	Op, ID, Workspace, Token, IdempotencyKey, Method, Path string
+	IfMatch, Cost, Units                                   int64
+	Body                                                   json.RawMessage
+	Query                                                  map[string]string
+}
+
+var hookCalls atomic.Int64
+
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func decode[T any](text []byte) (value T) {
+	must(json.Unmarshal(text, &value))
+	return value
+}
+
+func perform(ctx context.Context, kl *keyledger.Client, o operation) (any, error) {
+	var options []keyledger.Option
+	if o.IdempotencyKey != "" {
+		options = append(options, keyledger.IdempotencyKey(o.IdempotencyKey))
+	}
+	if o.IfMatch != 0 {
+		options = append(options, keyledger.IfMatch(o.IfMatch))
+	}
+	switch o.Op {
+	case "verify":
+		return kl.Verify(ctx, o.Token, decode[keyledger.VerifyOptions](o.Body))
+	case "createKey":
+		key := decode[keyledger.CreateKeyRequest](o.Body)
+		return kl.CreateKey(ctx, o.Workspace, key, options...)
+	case "getKey":
+		return kl.GetKey(ctx, o.ID)
+	case "updateKey":
+		return kl.UpdateKey(ctx, o.ID, decode[keyledger.Patch](o.Body), options...)
+	case "rotateKey":
+		return kl.RotateKey(ctx, o.ID, decode[keyledger.RotateKeyRequest](o.Body))
+	case "revokeKey":
+		return kl.RevokeKey(ctx, o.ID, decode[keyledger.Remarks](o.Body))
+	case "createAccount":
+		return kl.CreateAccount(ctx, o.Workspace, decode[keyledger.CreateAccount](o.Body))
+	case "listKeys", "listAccounts":
+		list, query, items := kl.ListKeys, url.Values{}, []keyledger.Key{}
+		if o.Op == "listAccounts" {
+			list = kl.ListAccounts
+		}
+		for name, value := range o.Query {
+			query.Set(name, value)
+		}
+		err := list(ctx, o.Workspace, query, func(key keyledger.Key) error {
+			items = append(items, key)
+			return nil
+		})
+		return items, err
+	case "charge":
+		return kl.Charge(ctx, o.ID, keyledger.ChargeKey{Cost: o.Cost}, options...)
+	case "credit":
+		return kl.Credit(ctx, o.ID, keyledger.CreditKey{Units: o.Units}, options...)
+	case "call":
+		var in, out any
+		if o.Body != nil {
+			in = o.Body
+		}
+		err := kl.Call(ctx, o.Method, o.Path, in, &out)
+		return out, err
+	case "hookCalls":
+		return hookCalls.Load(), nil
+	}
+	panic(o.Op)
+}
+
+func outcome(result any, err error) object {
+	if err == nil {
+		return object{"result": result}
+	}
+	failure := &keyledger.Error{}
+	errors.As(err, &failure)
+	fields := object{"status": failure.Status, "code": failure.Code, "rule": nil}
+	if failure.Rule != "" {
+		fields["rule"] = failure.Rule
+	}
+	fields["unavailable"] = errors.Is(err, keyledger.ErrUnavailable)
+	return object{"error": fields}
+}
+
+func main() {
+	settings := decode[struct {
+		URL, Token, OnUnavailable string
+		Retries                   *int
+		Proxies                   int
+		Check                     keyledger.VerifyOptions
+	}]([]byte(os.Getenv("DRIVER")))
+	kl := keyledger.New(settings.URL, settings.Token)
+	if settings.Retries != nil {
+		kl.Retries = *settings.Retries
+	}
+	guard := kl.Guard(settings.Check.Workspace)
+	guard.Options, guard.Proxies = settings.Check, settings.Proxies
+	guard.AllowWhenUnavailable = settings.OnUnavailable == "allow"
+	guard.OnError = func(*http.Request, error) { hookCalls.Add(1) }
+	guard.PerRequest = func(r *http.Request, options *keyledger.VerifyOptions) {
+		options.Scopes = append(options.Scopes, r.Header.Values("X-Test-Scope")...)
+	}
+	leads := guard.Wrap(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		must(json.NewEncoder(w).Encode(object{"key": keyledger.KeyOf(r.Context())}))
+	}))
+	http.HandleFunc("/leads", func(w http.ResponseWriter, r *http.Request) {
+		ctx, cancel := context.WithCancel(r.Context())
+		defer cancel()
+		if r.Header.Get("X-Test-Cancel") != "" {
+			cancel()
+		}
+		leads.ServeHTTP(w, r.WithContext(ctx))
+	})
+	http.HandleFunc("/driver", func(w http.ResponseWriter, r *http.Request) {
+		var o operation
+		must(json.NewDecoder(r.Body).Decode(&o))
+		must(json.NewEncoder(w).Encode(outcome(perform(r.Context(), kl, o))))
+	})
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(err)
+	fmt.Println("listening", listener.Addr().(*net.TCPAddr).Port)
+	must(http.Serve(listener, nil))
+}

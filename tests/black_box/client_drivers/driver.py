@@ -1,0 +1,111 @@
+"""The Python driver of client_cases.py. Its argument is wsgi, flask, django or fastapi."""
+
+import json
+import os
+import socket
+import sys
+import wsgiref.simple_server
+
+from keyledger import ASGIMiddleware, Keyledger, KeyledgerError, Unavailable, WSGIMiddleware
+
+settings = json.loads(os.environ["DRIVER"])
+retries = {"retries": settings["retries"]} if "retries" in settings else {}
+kl = Keyledger(settings["url"], settings["token"], **retries)
+errors = []
+options = settings["check"] | {
+    "on_error": errors.append,
+    "proxies": settings.get("proxies", 0),
+    "skip": lambda request: request.get("path", request.get("PATH_INFO")) == "/driver",
+}
+if "onUnavailable" in settings:
+    options["on_unavailable"] = settings["onUnavailable"]
+
+
+def perform(text):
+    given = json.loads(text)
+    key_id, workspace, body = given.get("id"), given.get("workspace"), given.get("body")
+    once = {"idempotency_key": given.get("idempotencyKey")}
+    operations = {
+        "verify": lambda: kl.verify(given["token"], **body),
+        "createKey": lambda: kl.create_key(workspace, **body, **once),
+        "getKey": lambda: kl.get_key(key_id),
+        "updateKey": lambda: kl.update_key(key_id, if_match=given.get("ifMatch"), **body),
+        "rotateKey": lambda: kl.rotate_key(key_id, **body),
+        "revokeKey": lambda: kl.revoke_key(key_id, **body),
+        "listKeys": lambda: list(kl.list_keys(workspace, **given["query"])),
+        "createAccount": lambda: kl.create_account(workspace, **body),
+        "listAccounts": lambda: list(kl.list_accounts(workspace, **given["query"])),
+        "charge": lambda: kl.charge(key_id, given["cost"], **once),
+        "credit": lambda: kl.credit(key_id, given["units"], **once),
+        "call": lambda: kl.call(given["method"], given["path"], body),
+        "hookCalls": lambda: len(errors),
+    }
+    try:
+        return {"result": operations[given["op"]]()}
+    except KeyledgerError as error:
+        fields = {"status": error.status, "code": error.code, "rule": error.rule}
+        return {"error": fields | {"unavailable": isinstance(error, Unavailable)}}
+
+
+def wsgi_app():
+    def app(environ, start_response):
+        document = {"key": environ["keyledger.key"]}
+        if environ["PATH_INFO"] == "/driver":
+            document = perform(environ["wsgi.input"].read(int(environ["CONTENT_LENGTH"])))
+        start_response("200 OK", [("Content-Type", "application/json")])
+        return [json.dumps(document).encode()]
+
+    return WSGIMiddleware(app, kl, **options)
+
+
+def flask_app():
+    from flask import Flask, request
+
+    app = Flask(__name__)
+    app.add_url_rule("/leads", "leads", lambda: {"key": request.environ["keyledger.key"]})
+    app.wsgi_app = WSGIMiddleware(app.wsgi_app, kl, **options)
+    return app
+
+
+def django_app():
+    from django.conf import settings
+    from django.core.wsgi import get_wsgi_application
+    from django.http import JsonResponse
+    from django.urls import path
+
+    leads = path("leads", lambda request: JsonResponse({"key": request.META["keyledger.key"]}))
+    settings.configure(ROOT_URLCONF=(leads,), ALLOWED_HOSTS=["127.0.0.1"])
+    return WSGIMiddleware(get_wsgi_application(), kl, **options)
+
+
+def serve_fastapi():
+    import uvicorn
+    from fastapi import FastAPI, Request
+
+    app = FastAPI()
+    app.add_middleware(ASGIMiddleware, client=kl, **options)
+
+    @app.api_route("/leads", methods=["GET", "OPTIONS"])
+    def leads(request: Request):
+        return {"key": request.state.key}
+
+    @app.post("/driver")
+    async def driver(request: Request):
+        return perform(await request.body())
+
+    listener = socket.create_server(("127.0.0.1", 0))
+    listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    print("listening", listener.getsockname()[1], flush=True)
+    uvicorn.Server(uvicorn.Config(app, log_level="warning", lifespan="on")).run([listener])
+
+
+def serve_wsgi(app):
+    server = wsgiref.simple_server.make_server("127.0.0.1", 0, app)
+    print("listening", server.server_port, flush=True)
+    server.serve_forever()
+
+
+if sys.argv[1] == "fastapi":
+    serve_fastapi()
+else:
+    serve_wsgi({"wsgi": wsgi_app, "flask": flask_app, "django": django_app}[sys.argv[1]]())

@@ -1,0 +1,195 @@
+// Package keyledger is a client library and net/http middleware for the keyledger API key server.
+package keyledger
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Client is safe for concurrent use. Create it with New, and change its fields before first use.
+type Client struct {
+	HTTP    *http.Client
+	Timeout time.Duration // of one attempt, 2 s by default; the context limits the whole call
+	Retries int           // after the first attempt, 2 by default
+
+	url, token string
+	invalid    error
+}
+
+// New returns a client for a server at http://, https:// or unix:/path. The token is the
+// application's own key, and may be empty where the server trusts the caller. If an argument is
+// malformed, every call returns an error.
+func New(server, token string) *Client {
+	// The server closes a connection that has been idle for 75 s.
+	transport := &http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: 60 * time.Second}
+	if strings.HasPrefix(server, "unix:") {
+		path := strings.TrimPrefix(server, "unix:")
+		transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, "unix", path)
+		}
+		server = "http://localhost"
+	}
+	noRedirects := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	c := &Client{
+		HTTP:    &http.Client{Transport: transport, CheckRedirect: noRedirects},
+		Timeout: 2 * time.Second,
+		Retries: 2,
+		url:     strings.TrimRight(server, "/"),
+		token:   strings.TrimSpace(token),
+	}
+	u, err := url.Parse(c.url)
+	if err != nil || u.Hostname() == "" || (u.Scheme != "http" && u.Scheme != "https") {
+		c.invalid = errors.New("keyledger: the URL must start with http://, https:// or unix:")
+	}
+	if strings.IndexFunc(c.token, func(r rune) bool { return r < ' ' || r > '~' }) >= 0 {
+		c.invalid = errors.New("keyledger: the token must be printable ASCII")
+	}
+	return c
+}
+
+// An Option changes the headers of a call.
+type Option func(http.Header)
+
+// IdempotencyKey makes a change safe to repeat across calls, for 24 hours.
+func IdempotencyKey(key string) Option {
+	return func(h http.Header) { h.Set("Idempotency-Key", key) }
+}
+
+// IfMatch applies a change only if the key still has this revision.
+func IfMatch(revision int64) Option {
+	return func(h http.Header) { h.Set("If-Match", fmt.Sprintf(`"%d"`, revision)) }
+}
+
+// Ptr returns a pointer to value, for optional fields such as VerifyOptions.Cost.
+func Ptr[T any](value T) *T { return &value }
+
+func headerOf(options []Option) http.Header {
+	header := http.Header{}
+	for _, option := range options {
+		option(header)
+	}
+	return header
+}
+
+// Call sends a request to any route. It encodes in as JSON and decodes the response into out;
+// either may be nil. If out is a *[]byte, it receives the response as it is.
+func (c *Client) Call(
+	ctx context.Context, method, path string, in, out any, options ...Option,
+) error {
+	if c.invalid != nil {
+		return c.invalid
+	}
+	var body []byte
+	header := headerOf(options)
+	if in != nil {
+		var err error
+		if body, err = json.Marshal(in); err != nil {
+			return fmt.Errorf("keyledger: %w", err)
+		}
+		header.Set("Content-Type", "application/json")
+	}
+	if c.token != "" {
+		header.Set("Authorization", "Bearer "+c.token)
+	}
+	var random [17]byte
+	if _, err := rand.Read(random[:]); err != nil {
+		return fmt.Errorf("keyledger: %w", err)
+	}
+	if method != "GET" && method != "HEAD" && header.Get("Idempotency-Key") == "" {
+		// Every attempt has the same key and bytes, so the server applies the change once.
+		header.Set("Idempotency-Key", hex.EncodeToString(random[:16]))
+	}
+	jitter := 0.75 + float64(random[16])/512
+	backoff := 50 * time.Millisecond
+	for retries := c.Retries; ; retries-- {
+		wait, err := c.attempt(ctx, method, path, header, body, out)
+		if !errors.Is(err, ErrUnavailable) || retries <= 0 || wait > c.Timeout {
+			return err
+		}
+		if least := time.Duration(jitter * float64(backoff)); wait < least {
+			wait = least
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(wait):
+		}
+		if backoff *= 2; backoff > time.Second {
+			backoff = time.Second
+		}
+	}
+}
+
+func (c *Client) attempt(
+	ctx context.Context, method, path string, header http.Header, body []byte, out any,
+) (retryAfter time.Duration, err error) {
+	limited, cancel := context.WithTimeout(ctx, c.Timeout)
+	defer cancel()
+	request, err := http.NewRequestWithContext(limited, method, c.url+path, bytes.NewReader(body))
+	if err != nil {
+		return 0, fmt.Errorf("keyledger: %w", err)
+	}
+	request.Header = header.Clone()
+	response, err := c.HTTP.Do(request)
+	if err != nil {
+		return 0, transportError(ctx, err)
+	}
+	defer response.Body.Close()
+	data, err := io.ReadAll(response.Body)
+	if err != nil {
+		return 0, transportError(ctx, err)
+	}
+	if response.StatusCode >= 300 {
+		seconds, _ := strconv.ParseUint(response.Header.Get("Retry-After"), 10, 31)
+		return time.Duration(seconds) * time.Second, responseError(response.StatusCode, data)
+	}
+	if raw, ok := out.(*[]byte); ok {
+		*raw = data
+	} else if out != nil && response.StatusCode != http.StatusNoContent {
+		if err := json.Unmarshal(data, out); err != nil {
+			return 0, fmt.Errorf("keyledger: unexpected response: %w", err)
+		}
+	}
+	return 0, nil
+}
+
+// Pages calls visit for each item of a list, fetching page by page, until visit returns an error.
+// The parameter "limit" is the size of a page.
+func Pages[T any](
+	ctx context.Context, c *Client, path string, query url.Values, visit func(T) error,
+) error {
+	next := url.Values{}
+	for name, values := range query {
+		next[name] = values
+	}
+	for {
+		var page struct {
+			Items      []T
+			NextCursor string
+		}
+		if err := c.Call(ctx, "GET", path+"?"+next.Encode(), nil, &page); err != nil {
+			return err
+		}
+		for _, item := range page.Items {
+			if err := visit(item); err != nil {
+				return err
+			}
+		}
+		if page.NextCursor == "" {
+			return nil
+		}
+		next.Set("cursor", page.NextCursor)
+	}
+}

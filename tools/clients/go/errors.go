@@ -1,0 +1,56 @@
+package keyledger
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// ErrUnavailable matches, with errors.Is, a call that got no response, or 408, 502, 503 or 504,
+// after all retries. A change may have been made.
+var ErrUnavailable = errors.New("keyledger: unavailable")
+
+// Error is a failed call. Code and Rule are stable; Status is 0 if there was no response.
+// A denied key is a Verdict, not an error.
+type Error struct {
+	Problem
+	cause error
+}
+
+func (e *Error) Error() string { return fmt.Sprintf("keyledger: %s (%s)", e.Detail, e.Code) }
+
+func (e *Error) Unwrap() error { return e.cause }
+
+func (e *Error) Is(target error) bool {
+	switch e.Status {
+	case 0, 408, 502, 503, 504:
+		return target == ErrUnavailable
+	}
+	return false
+}
+
+func responseError(status int, body []byte) error {
+	problem := Problem{Code: "unexpected_response", Detail: fmt.Sprint("HTTP ", status)}
+	_ = json.Unmarshal(body, &problem) // a proxy's error page isn't JSON
+	problem.Status = int64(status)
+	return &Error{Problem: problem}
+}
+
+// transportError tells an outage from what middleware must not fail open on: a cancelled request,
+// a rejected certificate, or a URL with the wrong protocol.
+func transportError(ctx context.Context, err error) error {
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	// Most of these errors have no exported type, or lose it on the way through net/http.
+	for _, text := range []string{
+		"tls: ", "x509: ", "malformed HTTP", "to HTTPS client", "invalid header field",
+	} {
+		if strings.Contains(err.Error(), text) {
+			return fmt.Errorf("keyledger: %w", err)
+		}
+	}
+	return &Error{Problem{Code: "unreachable", Detail: err.Error()}, err}
+}

@@ -1,0 +1,3 @@
+module keyledger.example/keyledger
+
+go 1.19

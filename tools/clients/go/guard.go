@@ -1,0 +1,184 @@
+package keyledger
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"net/netip"
+	"strings"
+)
+
+// Longer values are cut, so that no client can make keyledger reject the request itself.
+const fieldLengthMax = 1024
+
+// Tokens have at most 512 bytes, so keyledger denies this one as "malformed".
+var malformed = strings.Repeat("x", 513)
+
+// Guard is middleware that lets only requests with a valid key through.
+type Guard struct {
+	Client *Client
+	// Options are sent with every check. Workspace is required.
+	Options VerifyOptions
+	// PerRequest may change the options, such as Scopes, Cost or IP, for one request.
+	PerRequest func(*http.Request, *VerifyOptions)
+	// Proxies is the number of reverse proxies in front that append to X-Forwarded-For.
+	Proxies int
+	// AllowWhenUnavailable passes requests on, without a key, on ErrUnavailable.
+	AllowWhenUnavailable bool
+	// OnError is called whenever a key could not be checked. By default the error is logged.
+	OnError func(*http.Request, error)
+}
+
+// Guard returns middleware that requires a key of the workspace with all the scopes.
+func (c *Client) Guard(workspace string, scopes ...string) Guard {
+	return Guard{Client: c, Options: VerifyOptions{Workspace: workspace, Scopes: scopes}}
+}
+
+type verdictKey struct{}
+
+// KeyOf returns the verdict for the request's key. It is nil for a CORS preflight, and for a
+// request that AllowWhenUnavailable passed on.
+func KeyOf(ctx context.Context) *Verdict {
+	verdict, _ := ctx.Value(verdictKey{}).(*Verdict)
+	return verdict
+}
+
+// Wrap guards a handler. It panics without Options.Workspace, since any workspace's key would pass.
+func (g Guard) Wrap(next http.Handler) http.Handler {
+	if g.Client == nil || g.Options.Workspace == "" || g.Proxies < 0 {
+		panic("keyledger: a Guard needs Client, Options.Workspace and Proxies >= 0")
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		token := tokenOf(r.Header)
+		if token == "" && r.Method == "OPTIONS" && has(r.Header, "Access-Control-Request-Method") {
+			next.ServeHTTP(w, r)
+			return
+		}
+		verdict, err := g.Client.Verify(r.Context(), token, g.optionsFor(r))
+		answer := verdict.Answer
+		if err == nil && (answer == nil || verdict.Valid != (answer.Status == http.StatusOK)) {
+			err = errors.New("keyledger: the verdict has no usable answer")
+		}
+		if err != nil {
+			g.fail(w, r, next, err)
+			return
+		}
+		for name, value := range answer.Headers {
+			if strings.EqualFold(name, "Vary") {
+				w.Header().Add(name, value)
+			} else {
+				w.Header().Set(name, value)
+			}
+		}
+		if !verdict.Valid {
+			w.WriteHeader(int(answer.Status))
+			_, _ = io.WriteString(w, answer.Body)
+			return
+		}
+		next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), verdictKey{}, &verdict)))
+	})
+}
+
+func (g Guard) optionsFor(r *http.Request) VerifyOptions {
+	options := g.Options
+	if options.IP == "" {
+		options.IP = addressOf(r, g.Proxies)
+	}
+	for _, name := range []string{"Origin", "Referer"} {
+		if options.Origin == "" {
+			options.Origin = truncate(r.Header.Get(name))
+		}
+	}
+	if g.PerRequest != nil {
+		// Copies, since concurrent requests share g.Options.
+		options.Scopes = append([]string(nil), options.Scopes...)
+		if options.Cost != nil {
+			options.Cost = Ptr(*options.Cost)
+		}
+		if options.Resource != nil {
+			options.Resource = Ptr(*options.Resource)
+		}
+		g.PerRequest(r, &options)
+	}
+	if options.Workspace == "" {
+		options.Workspace = g.Options.Workspace
+	}
+	options.Answer = true
+	return options
+}
+
+func (g Guard) fail(w http.ResponseWriter, r *http.Request, next http.Handler, err error) {
+	if g.OnError != nil {
+		g.OnError(r, err)
+	} else if !errors.Is(err, context.Canceled) {
+		log.Printf("could not check an API key: %v", err)
+	}
+	unavailable := errors.Is(err, ErrUnavailable)
+	if unavailable && g.AllowWhenUnavailable {
+		next.ServeHTTP(w, r)
+		return
+	}
+	status, code := http.StatusInternalServerError, "internal"
+	if unavailable || r.Context().Err() != nil {
+		status, code = http.StatusServiceUnavailable, "unavailable"
+		w.Header().Set("Retry-After", "1")
+	}
+	w.Header().Set("Content-Type", "application/problem+json")
+	w.Header().Set("Cache-Control", "no-store")
+	w.WriteHeader(status)
+	const title = "The API key could not be checked"
+	fmt.Fprintf(w, `{"status":%d,"code":%q,"title":%q}`, status, code, title)
+}
+
+func has(header http.Header, name string) bool { return len(header.Values(name)) > 0 }
+
+func truncate(value string) string {
+	if len(value) > fieldLengthMax {
+		return value[:fieldLengthMax]
+	}
+	return value
+}
+
+func tokenOf(header http.Header) string {
+	tokens := append([]string(nil), header.Values("X-Api-Key")...)
+	for _, value := range header.Values("Authorization") {
+		if scheme, bearer, _ := strings.Cut(value, " "); strings.EqualFold(scheme, "Bearer") {
+			tokens = append(tokens, strings.Trim(bearer, " "))
+		}
+	}
+	found := ""
+	for _, token := range tokens {
+		if found == "" {
+			found = token
+		} else if token != "" && token != found {
+			return malformed
+		}
+	}
+	return truncate(found)
+}
+
+func addressOf(r *http.Request, proxies int) string {
+	host, _, err := net.SplitHostPort(r.RemoteAddr)
+	if err != nil {
+		host = r.RemoteAddr
+	}
+	if proxies > 0 {
+		// Entries further left come from the client, and may be forged.
+		hops := strings.Split(strings.Join(r.Header.Values("X-Forwarded-For"), ","), ",")
+		if len(hops) < proxies {
+			return ""
+		}
+		host = strings.TrimSpace(hops[len(hops)-proxies])
+	} else if has(r.Header, "X-Forwarded-For") || has(r.Header, "Forwarded") {
+		return "" // the peer is probably a proxy, whose address must not satisfy allowedIps
+	}
+	address, err := netip.ParseAddr(host)
+	if err != nil || address.Zone() != "" {
+		return ""
+	}
+	return address.Unmap().String()
+}

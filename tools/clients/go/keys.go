@@ -1,0 +1,134 @@
+package keyledger
+
+import (
+	"context"
+	"errors"
+	"net/url"
+)
+
+// Patch is a JSON merge patch: it changes the fields that it names, and nil clears one.
+type Patch map[string]any
+
+func keyPath(id string) string { return "/v1/keys/" + url.PathEscape(id) }
+
+func workspacePath(slug string) string { return "/v1/workspaces/" + url.PathEscape(slug) }
+
+// call returns the zero value with an error, so a failed Verify is never Valid.
+func call[T any](
+	ctx context.Context, c *Client, method, path string, in any, options []Option,
+) (T, error) {
+	var out, zero T
+	if err := c.Call(ctx, method, path, in, &out, options...); err != nil {
+		return zero, err
+	}
+	return out, nil
+}
+
+// Verify checks a token. Without check.Workspace, a key of any workspace is valid.
+func (c *Client) Verify(
+	ctx context.Context, token string, check VerifyOptions, options ...Option,
+) (Verdict, error) {
+	body := struct {
+		Token string `json:"token"`
+		VerifyOptions
+	}{token, check}
+	verdict, err := call[Verdict](ctx, c, "POST", "/v1/verify", body, options)
+	if err == nil && verdict.Code == "" {
+		return Verdict{}, errors.New("keyledger: the response is not a verdict")
+	}
+	return verdict, err
+}
+
+// CreateKey creates a key. Token is empty only if your own IdempotencyKey repeats a request.
+func (c *Client) CreateKey(
+	ctx context.Context, workspace string, key CreateKeyRequest, options ...Option,
+) (KeyAndToken, error) {
+	path := workspacePath(workspace) + "/keys"
+	return c.issue(ctx, path, key, RotateKeyRequest{Grace: "0s"}, options)
+}
+
+// RotateKey gives a key a new token, which is empty only if your own IdempotencyKey repeats a
+// request.
+func (c *Client) RotateKey(
+	ctx context.Context, id string, rotation RotateKeyRequest, options ...Option,
+) (KeyAndToken, error) {
+	// A second rotation keeps the grace period: 0s would end the token that is still in use.
+	return c.issue(ctx, keyPath(id)+":rotate", rotation, rotation, options)
+}
+
+// A replayed response has no token. Under a generated idempotency key nobody has seen that token,
+// so it is replaced. Under the caller's key it may be in use.
+func (c *Client) issue(
+	ctx context.Context, path string, body any, rotation RotateKeyRequest, options []Option,
+) (KeyAndToken, error) {
+	issued, err := call[KeyAndToken](ctx, c, "POST", path, body, options)
+	if headerOf(options).Get("Idempotency-Key") != "" {
+		return issued, err
+	}
+	for rotations := 0; err == nil && issued.Token == ""; rotations++ {
+		if rotations > c.Retries {
+			detail := "the token of " + issued.Key.ID + " was lost: rotate the key"
+			return issued, &Error{Problem: Problem{Code: "token_lost", Detail: detail}}
+		}
+		var next KeyAndToken
+		err = c.Call(ctx, "POST", keyPath(issued.Key.ID)+":rotate", rotation, &next)
+		if err == nil {
+			issued.Key, issued.Token = next.Key, next.Token
+		}
+	}
+	return issued, err
+}
+
+// GetKey returns a key or an account.
+func (c *Client) GetKey(ctx context.Context, id string, options ...Option) (Key, error) {
+	return call[Key](ctx, c, "GET", keyPath(id), nil, options)
+}
+
+// UpdateKey changes a key or an account.
+func (c *Client) UpdateKey(
+	ctx context.Context, id string, patch Patch, options ...Option,
+) (Key, error) {
+	return call[Key](ctx, c, "PATCH", keyPath(id), patch, options)
+}
+
+// RevokeKey revokes a key permanently.
+func (c *Client) RevokeKey(
+	ctx context.Context, id string, remarks Remarks, options ...Option,
+) (Key, error) {
+	return call[Key](ctx, c, "POST", keyPath(id)+":revoke", remarks, options)
+}
+
+// ListKeys calls visit for each key that matches query, until visit returns an error.
+func (c *Client) ListKeys(
+	ctx context.Context, workspace string, query url.Values, visit func(Key) error,
+) error {
+	return Pages(ctx, c, workspacePath(workspace)+"/keys", query, visit)
+}
+
+// CreateAccount creates limits that several keys share.
+func (c *Client) CreateAccount(
+	ctx context.Context, workspace string, account CreateAccount, options ...Option,
+) (Key, error) {
+	return call[Key](ctx, c, "POST", workspacePath(workspace)+"/accounts", account, options)
+}
+
+// ListAccounts calls visit for each account that matches query, until visit returns an error.
+func (c *Client) ListAccounts(
+	ctx context.Context, workspace string, query url.Values, visit func(Key) error,
+) error {
+	return Pages(ctx, c, workspacePath(workspace)+"/accounts", query, visit)
+}
+
+// Charge takes a cost from the quota for work already done, even below zero.
+func (c *Client) Charge(
+	ctx context.Context, id string, charge ChargeKey, options ...Option,
+) (ChargeResult, error) {
+	return call[ChargeResult](ctx, c, "POST", keyPath(id)+":charge", charge, options)
+}
+
+// Credit tops up the quota without changing its limit.
+func (c *Client) Credit(
+	ctx context.Context, id string, credit CreditKey, options ...Option,
+) (Key, error) {
+	return call[Key](ctx, c, "POST", keyPath(id)+":credit", credit, options)
+}

@@ -1,0 +1,226 @@
+"""The client: `call` for any route, and methods for the common ones."""
+
+# Any stands for JSON.
+# ruff: noqa: ANN401
+
+import json
+import random
+import ssl
+import time
+import uuid
+from collections.abc import Iterator, Mapping
+from typing import Any, Unpack, cast
+from urllib.parse import quote, urlencode
+
+from . import schema
+from .errors import KeyledgerError, Unavailable
+from .transport import Transport, close_all
+
+UNAVAILABLE = (408, 502, 503, 504)
+Verdict = schema.VerifyAllowed | schema.VerifyDenied
+
+
+def key_path(key_id: str, action: str = "") -> str:
+    return f"/v1/keys/{quote(key_id, safe='')}{action}"
+
+
+def workspace_path(workspace: str, collection: str) -> str:
+    return f"/v1/workspaces/{quote(workspace, safe='')}/{collection}"
+
+
+def decode(status: int, content_type: str, data: bytes) -> Any:
+    is_json = content_type.partition(";")[0].endswith(("/json", "+json"))
+    try:
+        document = json.loads(data) if is_json and data else data or None
+    except ValueError as error:
+        if status not in UNAVAILABLE:
+            raise KeyledgerError(status, {"detail": f"invalid JSON: {error}"}) from error
+        document = None
+    if 200 <= status < 300:
+        return document
+    kind = Unavailable if status in UNAVAILABLE else KeyledgerError
+    raise kind(status, document if isinstance(document, dict) else {})
+
+
+class Keyledger:
+    """Safe for threads. Keyword arguments and results have the API's field names.
+
+    `url` is http://, https:// or unix:/path. `timeout` limits connecting and each read, in seconds.
+    """
+
+    def __init__(
+        self,
+        url: str,
+        token: str | None = None,
+        *,
+        timeout: float = 2.0,
+        retries: int = 2,
+        ssl_context: ssl.SSLContext | None = None,
+    ) -> None:
+        token = (token or "").strip()
+        if not (token.isascii() and token.isprintable()):
+            raise ValueError("the token must be printable ASCII")
+        self._transport = Transport(url, timeout, ssl_context)
+        self._headers = {"Authorization": f"Bearer {token}"} if token else {}
+        self._retries = retries
+
+    def close(self) -> None:
+        """Closes idle connections."""
+        close_all(self._transport.idle)
+
+    def call(
+        self,
+        method: str,
+        path: str,
+        body: Any = None,
+        *,
+        query: Mapping[str, Any] | None = None,
+        headers: Mapping[str, str] | None = None,
+        idempotency_key: str | None = None,
+    ) -> Any:
+        """Any route. Returns decoded JSON, bytes for other content, or None for no content."""
+        method = method.upper()
+        sent = dict(self._headers)
+        if body is not None:
+            sent["Content-Type"] = "application/json"
+        if method not in ("GET", "HEAD"):
+            # Every attempt has the same key and bytes, so the server applies the change once.
+            sent["Idempotency-Key"] = idempotency_key or str(uuid.uuid4())
+        sent |= {name.title(): value for name, value in (headers or {}).items()}
+        if parameters := {
+            name: json.dumps(value) if isinstance(value, bool) else value
+            for name, value in (query or {}).items()
+            if value is not None
+        }:
+            path += ("&" if "?" in path else "?") + urlencode(parameters, True, quote_via=quote)
+        data = None if body is None else json.dumps(body).encode()
+        retries, backoff = self._retries, 0.05
+        while True:
+            retry_after = 0
+            try:
+                response, content = self._transport.send(method, path, data, sent)
+                if (seconds := response.getheader("Retry-After", "")).isdecimal():
+                    retry_after = int(seconds)
+                return decode(response.status, response.getheader("Content-Type", ""), content)
+            except Unavailable:
+                if retries <= 0 or retry_after > self._transport.timeout:
+                    raise
+            time.sleep(max(retry_after, backoff * random.uniform(0.75, 1.25)))
+            retries, backoff = retries - 1, min(2 * backoff, 1.0)
+
+    def pages(self, path: str, **query: Any) -> Iterator[Any]:
+        """The items of a list, fetched page by page. `limit` is the size of a page."""
+        while True:
+            page = self.call("GET", path, query=query)
+            yield from page["items"]
+            if not page.get("nextCursor"):
+                return
+            query["cursor"] = page["nextCursor"]
+
+    def verify(
+        self,
+        token: str,
+        *,
+        idempotency_key: str | None = None,
+        **options: Unpack[schema.VerifyOptions],
+    ) -> Verdict:
+        """Checks a token. Without `workspace`, a key of any workspace is valid."""
+        body = {"token": token, **options}
+        verdict = self.call("POST", "/v1/verify", body, idempotency_key=idempotency_key)
+        if not (isinstance(verdict, dict) and isinstance(verdict.get("valid"), bool)):
+            raise KeyledgerError(200, {"detail": "the response is not a verdict"})
+        return cast(Verdict, verdict)
+
+    def create_key(
+        self,
+        workspace: str,
+        *,
+        idempotency_key: str | None = None,
+        **key: Unpack[schema.CreateKeyRequest],
+    ) -> schema.KeyAndToken:
+        """`token` is None only if your own `idempotency_key` repeats an earlier request."""
+        return self._issue(workspace_path(workspace, "keys"), key, idempotency_key, {"grace": "0s"})
+
+    def rotate_key(
+        self,
+        key_id: str,
+        *,
+        idempotency_key: str | None = None,
+        **rotation: Unpack[schema.RotateKeyRequest],
+    ) -> schema.KeyAndToken:
+        """`token` is None only if your own `idempotency_key` repeats an earlier request."""
+        # A second rotation keeps the grace period: 0s would end the token that is still in use.
+        return self._issue(key_path(key_id, ":rotate"), rotation, idempotency_key, rotation)
+
+    def _issue(
+        self, path: str, body: Any, idempotency_key: str | None, rotation: schema.RotateKeyRequest
+    ) -> schema.KeyAndToken:
+        # A replayed response has no token. Under a generated idempotency key nobody has seen that
+        # token, so it is replaced. Under the caller's key it may be in use.
+        issued: schema.KeyAndToken = self.call("POST", path, body, idempotency_key=idempotency_key)
+        rotations = 0
+        while not (issued["token"] or idempotency_key):
+            key_id = issued["key"]["id"]
+            if rotations > self._retries:
+                detail = f"the token of {key_id} was lost: rotate the key"
+                raise Unavailable(0, {"code": "token_lost", "detail": detail})
+            issued |= self.call("POST", key_path(key_id, ":rotate"), rotation)
+            rotations += 1
+        return issued
+
+    def get_key(self, key_id: str) -> schema.Key:
+        """A key or an account."""
+        return cast(schema.Key, self.call("GET", key_path(key_id)))
+
+    def update_key(
+        self, key_id: str, *, if_match: int | None = None, **patch: Unpack[schema.KeyPatch]
+    ) -> schema.Key:
+        """Changes the given fields of a key or an account; None clears one."""
+        headers = {} if if_match is None else {"If-Match": f'"{if_match}"'}
+        return cast(schema.Key, self.call("PATCH", key_path(key_id), patch, headers=headers))
+
+    def revoke_key(self, key_id: str, **remarks: Unpack[schema.Remarks]) -> schema.Key:
+        return cast(schema.Key, self.call("POST", key_path(key_id, ":revoke"), remarks))
+
+    def list_keys(self, workspace: str, **query: Any) -> Iterator[schema.Key]:
+        return self.pages(workspace_path(workspace, "keys"), **query)
+
+    def create_account(
+        self,
+        workspace: str,
+        *,
+        idempotency_key: str | None = None,
+        **account: Unpack[schema.CreateAccount],
+    ) -> schema.Key:
+        """Creates limits that several keys share."""
+        path = workspace_path(workspace, "accounts")
+        return cast(schema.Key, self.call("POST", path, account, idempotency_key=idempotency_key))
+
+    def list_accounts(self, workspace: str, **query: Any) -> Iterator[schema.Key]:
+        return self.pages(workspace_path(workspace, "accounts"), **query)
+
+    def charge(
+        self,
+        key_id: str,
+        cost: int,
+        *,
+        reason: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> schema.ChargeResult:
+        """Takes `cost` from the quota for work already done, even below zero."""
+        path, body = key_path(key_id, ":charge"), {"cost": cost, "reason": reason}
+        return cast(
+            schema.ChargeResult, self.call("POST", path, body, idempotency_key=idempotency_key)
+        )
+
+    def credit(
+        self,
+        key_id: str,
+        units: int,
+        *,
+        reason: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> schema.Key:
+        """Tops up the quota without changing its limit."""
+        path, body = key_path(key_id, ":credit"), {"units": units, "reason": reason}
+        return cast(schema.Key, self.call("POST", path, body, idempotency_key=idempotency_key))

@@ -1,0 +1,23 @@
+"""What a call raises. A denied key is a result, not an error."""
+
+from collections.abc import Mapping
+from typing import Any
+
+
+class KeyledgerError(Exception):
+    """A failed call. `code` and `rule` are stable; `status` is 0 if there was no response."""
+
+    def __init__(self, status: int, problem: Mapping[str, Any]) -> None:
+        super().__init__(status, problem)
+        self.status = status
+        self.problem = problem
+        self.code: str = problem.get("code", "unexpected_response")
+        self.rule: str | None = problem.get("rule")
+        self.request_id: str | None = problem.get("requestId")
+
+    def __str__(self) -> str:
+        return f"{self.problem.get('detail', f'HTTP {self.status}')} ({self.code})"
+
+
+class Unavailable(KeyledgerError):
+    """No response, or 408, 502, 503 or 504, after all retries. A change may have been made."""

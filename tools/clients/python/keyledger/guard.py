@@ -1,0 +1,131 @@
+"""What the middleware decides about a request, independent of the framework."""
+
+import ipaddress
+import json
+import logging
+from collections.abc import Callable, Mapping
+from typing import Any, Literal, NamedTuple, Unpack
+
+from .client import Keyledger
+from .errors import KeyledgerError, Unavailable
+from .schema import VerifyAllowed, VerifyOptions
+
+# Longer values are cut, so that no client can make keyledger reject the request itself.
+FIELD_LENGTH_MAX = 1024
+# Tokens have at most 512 bytes, so keyledger denies this one as `malformed`.
+MALFORMED = "x" * 513
+
+Headers = Mapping[str, str]  # with names in lower case, and values decoded as Latin-1
+
+
+class Decision(NamedTuple):
+    """Status 200 passes the request on and adds `headers` to the application's response."""
+
+    status: int
+    headers: Mapping[str, str]
+    body: bytes = b""
+    key: VerifyAllowed | None = None
+
+
+PASS = Decision(200, {})
+
+
+def failure(status: int, code: str, headers: Mapping[str, str]) -> Decision:
+    problem = {"status": status, "code": code, "title": "The API key could not be checked"}
+    common = {"Content-Type": "application/problem+json", "Cache-Control": "no-store"}
+    return Decision(status, {**common, **headers}, json.dumps(problem).encode())
+
+
+def token_of(headers: Headers) -> str:
+    scheme, _, bearer = headers.get("authorization", "").partition(" ")
+    bearer = bearer.strip(" ") if scheme.lower() == "bearer" else ""
+    plain = headers.get("x-api-key", "")
+    if bearer and plain and bearer != plain:
+        return MALFORMED
+    token = (bearer or plain)[:FIELD_LENGTH_MAX]
+    return token.encode("latin-1", "replace").decode("utf-8", "replace")
+
+
+def address_of(headers: Headers, peer: str, proxies: int) -> str | None:
+    if proxies:
+        # Entries further left come from the client, and may be forged.
+        hops = headers.get("x-forwarded-for", "").split(",")
+        peer = hops[-proxies].strip() if len(hops) >= proxies else ""
+    elif "x-forwarded-for" in headers or "forwarded" in headers:
+        return None  # the peer is probably a proxy, whose address must not satisfy allowedIps
+    try:
+        return None if "%" in peer else str(ipaddress.ip_address(peer))
+    except ValueError:
+        return None
+
+
+def log_error(error: KeyledgerError) -> None:
+    logging.getLogger("keyledger").error("could not check an API key: %s", error)
+
+
+class Guard:
+    """The settings of a middleware. Other keyword arguments are options of `verify`.
+
+    `per_request` and `skip` get the ASGI scope or the WSGI environ. The first returns options that
+    override the fixed ones; the second returns True for requests that need no key.
+    """
+
+    def __init__(
+        self,
+        app: Callable[..., Any],
+        client: Keyledger,
+        *,
+        per_request: Callable[[Any], VerifyOptions] | None = None,
+        skip: Callable[[Any], bool] | None = None,
+        proxies: int = 0,
+        on_unavailable: Literal["deny", "allow"] = "deny",
+        on_error: Callable[[KeyledgerError], object] = log_error,
+        **options: Unpack[VerifyOptions],
+    ) -> None:
+        if unknown := options.keys() - VerifyOptions.__annotations__.keys():
+            raise TypeError(f"unknown options: {', '.join(sorted(unknown))}")
+        if not options.get("workspace"):
+            raise ValueError("workspace is required: without it, any workspace's key is valid")
+        if on_unavailable not in ("deny", "allow"):
+            raise ValueError('on_unavailable must be "deny" or "allow"')
+        if proxies < 0:
+            raise ValueError("proxies must not be negative")
+        self.app, self.client, self.options = app, client, options
+        self.per_request, self.skip, self.proxies = per_request, skip, proxies
+        self.on_unavailable, self.on_error = on_unavailable, on_error
+
+    def question(
+        self, request: object, method: str, headers: Headers, peer: str
+    ) -> tuple[str, VerifyOptions] | None:
+        """The token and options to verify, or None if the request needs no key."""
+        token = token_of(headers)
+        preflight = method == "OPTIONS" and "access-control-request-method" in headers
+        if (preflight and not token) or (self.skip and self.skip(request)):
+            return None
+        origin = headers.get("origin") or headers.get("referer") or ""
+        options: VerifyOptions = {
+            "ip": address_of(headers, peer, self.proxies),
+            "origin": origin[:FIELD_LENGTH_MAX] or None,
+        }
+        options.update(self.options)
+        if self.per_request:
+            options.update(self.per_request(request))
+        options["workspace"] = options["workspace"] or self.options["workspace"]
+        options["answer"] = True
+        return token, options
+
+    def decide(self, token: str, options: VerifyOptions) -> Decision:
+        try:
+            verdict = self.client.verify(token, **options)
+            answer = verdict.get("answer")
+            if not answer or verdict["valid"] != (answer["status"] == 200):
+                raise KeyledgerError(200, {"detail": "the verdict has no usable answer"})
+        except KeyledgerError as error:
+            self.on_error(error)
+            if not isinstance(error, Unavailable):
+                return failure(500, "internal", {})
+            if self.on_unavailable == "allow":
+                return PASS
+            return failure(503, "unavailable", {"Retry-After": "1"})
+        key = verdict if verdict["valid"] is True else None
+        return Decision(answer["status"], answer["headers"], answer["body"].encode(), key)
