@@ -85,7 +85,8 @@ class DriverCase:
         return self.document(key_id)["quota"]["remaining"]
 
     def denied(self, answer, status, code):
-        self.assertEqual((answer.status, answer.header("X-Keyledger-Code")), (status, code), answer)
+        self.assertEqual((answer.status, answer.json.get("code")), (status, code), answer)
+        self.assertIsNone(answer.header("X-Keyledger-Code"))  # a dialect may hide the code
 
 
 class GuardCases(DriverCase):
@@ -113,8 +114,9 @@ class GuardCases(DriverCase):
             with self.subTest(headers):
                 wanted = self.anonymous.get("/v1/authorize/acme/leads:read", headers=headers)
                 answer = self.shared.visit(headers=headers)
-                self.assertEqual((answer.status, answer.body), (wanted.status, wanted.body))
-                for name in ("Content-Type", "WWW-Authenticate", "X-Keyledger-Code"):
+                self.denied(answer, wanted.status, wanted.json["code"])
+                self.assertEqual(answer.json["detail"], wanted.json["detail"])
+                for name in ("Content-Type", "WWW-Authenticate"):
                     self.assertEqual(answer.header(name), wanted.header(name), name)
 
     def test_odd_headers_are_denied_even_when_failing_open(self):

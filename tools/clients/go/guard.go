@@ -68,9 +68,12 @@ func (g Guard) Wrap(next http.Handler) http.Handler {
 			return
 		}
 		for name, value := range answer.Headers {
-			if strings.EqualFold(name, "Vary") {
+			switch http.CanonicalHeaderKey(name) {
+			case "X-Keyledger-Code":
+				// It would tell an unknown key from a revoked one, which a workspace may hide.
+			case "Vary":
 				w.Header().Add(name, value)
-			} else {
+			default:
 				w.Header().Set(name, value)
 			}
 		}

@@ -128,4 +128,6 @@ class Guard:
                 return PASS
             return failure(503, "unavailable", {"Retry-After": "1"})
         key = verdict if verdict["valid"] is True else None
-        return Decision(answer["status"], answer["headers"], answer["body"].encode(), key)
+        # This header would tell an unknown key from a revoked one, which a workspace may hide.
+        headers = {k: v for k, v in answer["headers"].items() if k.lower() != "x-keyledger-code"}
+        return Decision(answer["status"], headers, answer["body"].encode(), key)
