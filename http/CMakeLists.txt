@@ -41,6 +41,7 @@ add_library(http_documents STATIC
     requests/erasure_body.cpp
     requests/field_reader.cpp
     admin/key_patch.cpp
+    requests/limit_bodies.cpp
     requests/key_settings.cpp
     requests/node_body.cpp
     requests/own_names.cpp
@@ -57,6 +58,7 @@ add_library(http_documents STATIC
     verify/credential.cpp
     verify/session_cookie.cpp
     verify/known_questions.cpp
+    verify/browser.cpp
     verify/limit_headers.cpp
     verify/verify_body.cpp
     requests/if_match.cpp
@@ -134,6 +136,8 @@ add_library(http STATIC
     admin/key_handlers.cpp
     admin/key_status_handlers.cpp
     admin/session_handlers.cpp
+    admin/limit_handlers.cpp
+    admin/admin_door_reads.cpp
     admin/key_list_handler.cpp
     audit/key_proof_handler.cpp
     audit/ledger_handlers.cpp
@@ -150,6 +154,8 @@ add_library(http STATIC
     application_actions.cpp
     application_pages.cpp
     verify/authenticate.cpp
+    verify/account_limits.cpp
+    verify/client_answer.cpp
     verify/answers.cpp
     verify/check.cpp
     verify/data_plane.cpp

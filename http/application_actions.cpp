@@ -36,7 +36,7 @@ asio::awaitable<void> Application::answer_action(Action action, Exchange& exchan
         case Action::create_key:
             return keys_.create(exchange);
         case Action::list_keys:
-            return list_keys(door_, exchange);
+            return list_keys(door_, exchange, Listed::keys);
         case Action::import_keys:
             return keys_.import(exchange);
         case Action::revoke_keys:
@@ -61,6 +61,14 @@ asio::awaitable<void> Application::answer_action(Action action, Exchange& exchan
             return keys_.suspend(exchange);
         case Action::resume_key:
             return keys_.resume(exchange);
+        case Action::create_account:
+            return keys_.create_account(exchange);
+        case Action::list_accounts:
+            return list_keys(door_, exchange, Listed::accounts);
+        case Action::charge_key:
+            return keys_.charge(exchange);
+        case Action::credit_key:
+            return keys_.credit(exchange);
         case Action::key_events:
             return asks_for_proof(exchange.request) ? ledger_.key_proof(exchange)
                                                     : audit_.key_events(exchange);

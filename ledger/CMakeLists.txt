@@ -79,6 +79,8 @@ add_library(ledger STATIC
     decide/decide_keys.cpp
     decide/decide_nodes.cpp
     decide/decide_quotas.cpp
+    decide/key_lifetime.cpp
+    decide/spending.cpp
     decide/decide_retention.cpp
     decide/decide_revocations.cpp
     decide/decide_uses.cpp
@@ -95,7 +97,10 @@ add_library(ledger STATIC
     rules/limits.cpp
     rules/node_formats.cpp
     rules/outcome.cpp
+    rules/calendar.cpp
+    rules/quota.cpp
     rules/quota_lease.cpp
+    rules/web_origin.cpp
     rules/retention.cpp
     rules/scope.cpp
     rules/secret.cpp
@@ -119,7 +124,7 @@ compile_alone(base/sha256.cpp)  # wants OpenSSL without its warnings
 target_link_libraries(ledger
     PUBLIC project_options Boost::headers
     PRIVATE event_schema RocksDB::rocksdb-shared OpenSSL::Crypto ZLIB::ZLIB
-        PkgConfig::sodium PkgConfig::utf8proc simdjson::simdjson)
+        PkgConfig::sodium PkgConfig::utf8proc simdjson::simdjson ${cctz_library})
 precompile(ledger ${standard_headers} <ledger/rules/command.hpp> <ledger/rules/event.hpp>)
 
 # Runs in every build, and changes the header only where there is another commit.

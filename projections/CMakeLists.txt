@@ -10,6 +10,7 @@ add_library(projections STATIC
     export/cloud_event.cpp
     integrity/chains.cpp
     integrity/erasures.cpp
+    export/envelope_json.cpp
     export/event_json.cpp
     export/exported_event.cpp
     export/notice_json.cpp
@@ -26,6 +27,7 @@ add_library(projections STATIC
     integrity/key_proof.cpp
     integrity/lost_totals.cpp
     tables/key_record.cpp
+    tables/origin_index.cpp
     tables/owner_index.cpp
     replay/plausible.cpp
     tables/rate_cell.cpp

@@ -296,38 +296,6 @@ bool AdminDoor::workspace_in_path(Exchange& exchange, const Caller& caller) cons
     return true;
 }
 
-std::optional<PastKey> AdminDoor::key_at(const KeyId& key, std::uint64_t seq) const {
-    {
-        const ReadGuard reading = tables_.read();
-        const KeyEntry* entry = tables_.find_key(key);
-        if (!entry) return {};
-        if (entry->record().head().seq <= seq) return PastKey{entry->state(), entry->use()};
-    }
-    return history_.key_at(key, seq);
-}
-
-std::optional<PastKey> AdminDoor::key_as_of(const KeyId& key, std::uint64_t seq) const {
-    std::optional<PastKey> past = key_at(key, seq);
-    if (past && past->use.last_seq > seq) past = history_.key_at(key, seq);
-    return past;
-}
-
-std::optional<AsOf> AdminDoor::as_of(const std::optional<AskedMoment>& moment) const {
-    const std::uint64_t applied = tables_.applied();
-    if (!moment) return AsOf{applied, now()};
-    if (const auto* time = std::get_if<Timestamp>(&*moment)) {
-        const std::optional<std::uint64_t> seq = history_.seq_at(*time, applied);
-        return seq ? std::optional(AsOf{*seq, *time}) : std::nullopt;
-    }
-    const auto* const judged = std::get_if<JudgedEvent>(&*moment);
-    const std::uint64_t seq =
-        std::min(judged ? judged->seq : std::get<std::uint64_t>(*moment), applied);
-    const std::optional<PastEvent> last = history_.event(seq);
-    if (!last) return {};
-    const Timestamp time = last->event.envelope.time;
-    return AsOf{seq, judged ? std::max(judged->at, time) : time};
-}
-
 void AdminDoor::note_read(const Exchange& exchange, const Caller& caller, const QueryReader& query,
                           HistoryView view) const {
     // What is no workspace may be anything that was put there by mistake.

@@ -51,6 +51,12 @@ public:
         return authenticator_.require(scope, exchange);
     }
 
+    boost::asio::awaitable<std::optional<Caller>> require_either(std::string_view scope,
+                                                                 std::string_view other,
+                                                                 Exchange& exchange) const {
+        return authenticator_.require_either(scope, other, exchange);
+    }
+
     boost::asio::awaitable<std::optional<Caller>> require_sign_in(Exchange& exchange) const {
         return authenticator_.require_sign_in(exchange);
     }
@@ -79,7 +85,7 @@ public:
     boost::asio::awaitable<bool> submit_own(Exchange& exchange, const Caller& caller,
                                             Command command, std::optional<std::uint64_t> revision);
 
-    // What the server does for somebody who has no key of `system`, and has shown a leaked token.
+    // Submits a command for an unauthenticated caller who has presented a leaked token.
     // Nothing if a refusal was answered.
     enum class Awaited : std::uint8_t { commit, every_node };
     boost::asio::awaitable<std::optional<Receipt>> submit_for_stranger(Exchange& exchange,
@@ -105,6 +111,13 @@ public:
     std::optional<PastKey> key_at(const KeyId& key, std::uint64_t seq) const;
     // The same with its uses as of then: so a command and its repeat are answered alike.
     std::optional<PastKey> key_as_of(const KeyId& key, std::uint64_t seq) const;
+    // The same for a recent event. If the key has had too many uses to count its quota from the
+    // history, the counts are the current ones.
+    std::optional<PastKey> key_after(const KeyId& key, std::uint64_t seq) const;
+    // As it is now, with PastKey::is_last_charged.
+    std::optional<PastKey> key_to_change(const KeyId& key) const;
+    // The key that a command created: `asked`, unless the request is a repeat.
+    KeyId created_key(const KeyId& asked, const Receipt& receipt) const;
     // Without a moment: now. Not beyond what is applied; nothing before the first event.
     std::optional<AsOf> as_of(const std::optional<AskedMoment>& moment) const;
     // The history was read: an event will say so.

@@ -53,7 +53,8 @@ boost::asio::awaitable<KeyCounts> count_keys(const AdminDoor& door, std::string 
         KeyState key;
         for (; place < end; ++place) {
             keys[place]->read(key);
-            if (!sign_in_of(key)) count_key(counts, key, keys[place]->use(), now);
+            if (!sign_in_of(key) && !key.is_account())
+                count_key(counts, key, keys[place]->use(), now);
         }
         return place < keys.size();
     };

@@ -38,6 +38,7 @@ std::optional<Rejection> make_customers(const OwnerBounds& bounds, CreateKey& cr
     if (settings.owner.empty()) settings.owner = bounds.owner;
     if (settings.rate_limit) return refuse("/rateLimit");
     if (settings.quota) return refuse("/quota");
+    if (settings.account) return refuse("/account");
     if (!settings.allowed_ranges.empty()) return refuse("/allowedIps");
     if (!settings.metadata.empty()) return refuse("/metadata");
     return {};
@@ -89,7 +90,7 @@ void KeyHandlers::answer_key_and_token(Exchange& exchange, int status, const Pas
 }
 
 bool KeyHandlers::answer_key_after(Exchange& exchange, const KeyId& key, const Receipt& receipt) {
-    const std::optional<PastKey> past = door_.key_as_of(key, receipt.seq);
+    const std::optional<PastKey> past = door_.key_after(key, receipt.seq);
     if (!past) {
         answer_problem(exchange, Rejection{Refusal::key_not_found, "", {to_text(key)}});
         return false;
@@ -111,8 +112,8 @@ asio::awaitable<void> KeyHandlers::create(Exchange& exchange) {
     }
     CreateKey create = std::move(body->command);
     if (const auto& bounds = caller->authority.bound_owner) {
-        // They are counted.
-        if (bounds->keys_max) co_await index_owners(door_, exchange.captures.front());
+        // The owner's other keys are counted, and say which account this one gets.
+        co_await index_owners(door_, exchange.captures.front());
         if (auto rejection = make_customers(*bounds, create)) {
             rejection->pointer = names.to_theirs(std::move(rejection->pointer));
             answer_problem(exchange, *rejection);
@@ -135,11 +136,7 @@ asio::awaitable<void> KeyHandlers::create(Exchange& exchange) {
     }
     const auto* const receipt = std::get_if<Receipt>(&outcome);
     if (!receipt) co_return;
-    if (receipt->replayed) {
-        const std::optional<PastEvent> created = door_.history().event(receipt->first_seq);
-        const KeyId* made = created ? key_of(created->event.body) : nullptr;
-        if (made) key = *made;
-    }
+    key = door_.created_key(key, *receipt);
     const std::optional<PastKey> past = door_.key_as_of(key, receipt->seq);
     if (!past) {
         answer_problem(exchange, ApiError::internal);
@@ -205,7 +202,7 @@ asio::awaitable<void> KeyHandlers::change(Exchange& exchange) {
     if (!key || !door_.has_type(exchange, BodyType::merge_patch)) co_return;
     const auto merged_until = std::chrono::steady_clock::now() + merging_max;
     for (;;) {
-        const std::optional<PastKey> current = door_.key_at(*key, door_.tables().applied());
+        const std::optional<PastKey> current = door_.key_to_change(*key);
         if (!current) {
             answer_problem(exchange, ApiError::internal);
             co_return;
@@ -248,7 +245,7 @@ asio::awaitable<void> KeyHandlers::set_scopes(Exchange& exchange) {
     if (!caller) co_return;
     const std::optional<KeyId> key = door_.key_in_path(exchange, *caller);
     if (!key || !door_.has_type(exchange, BodyType::json)) co_return;
-    const std::optional<PastKey> current = door_.key_at(*key, door_.tables().applied());
+    const std::optional<PastKey> current = door_.key_to_change(*key);
     if (!current) {
         answer_problem(exchange, ApiError::internal);
         co_return;
@@ -286,7 +283,7 @@ asio::awaitable<void> KeyHandlers::rotate(Exchange& exchange) {
     const auto receipt =
         co_await door_.submit(exchange, *caller, std::move(command), std::move(body->remarks));
     if (!receipt) co_return;
-    const std::optional<PastKey> past = door_.key_as_of(*key, receipt->seq);
+    const std::optional<PastKey> past = door_.key_after(*key, receipt->seq);
     if (!past) {
         answer_problem(exchange, ApiError::internal);
         co_return;
@@ -322,7 +319,7 @@ asio::awaitable<void> KeyHandlers::revoke(Exchange& exchange) {
     SecretTimes secrets;
     UsageCounts uses;
     const auto find = [&] {
-        past = door_.key_as_of(*key, receipt->seq);
+        past = door_.key_after(*key, receipt->seq);
         if (past) secrets = secrets_after(*past, *receipt);
         uses = uses_of_last_day(door_.history(), {&*key, 1}, now).at(*key);
     };

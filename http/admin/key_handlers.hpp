@@ -24,6 +24,10 @@ public:
     boost::asio::awaitable<void> resume(Exchange& exchange);
     boost::asio::awaitable<void> revoke_many(Exchange& exchange);
     boost::asio::awaitable<void> revoke_tokens(Exchange& exchange);
+    // In limit_handlers.cpp.
+    boost::asio::awaitable<void> create_account(Exchange& exchange);
+    boost::asio::awaitable<void> charge(Exchange& exchange);
+    boost::asio::awaitable<void> credit(Exchange& exchange);
 
     // What became of each digest; again, where the request is a repeat.
     std::vector<DigestResult> results_of(const std::vector<Digest>& digests, const Caller& caller,

@@ -30,6 +30,8 @@ struct KeyFilter {
     std::optional<std::string> environment, owner, scope, text;
     std::optional<Timestamp> unused_since, expires_before, rotated_before;
     bool sessions = false;  // those alone; else they are left out
+    bool accounts = false;  // likewise
+    std::optional<KeyId> account;
 };
 
 // `part` is folded already.
@@ -62,6 +64,8 @@ bool matches(const KeyFilter& filter, const KeyState& key, const KeyUse& use,
              const WorkspaceDocument& workspace, Timestamp now) {
     const KeySettings& settings = key.settings;
     if (sign_in_of(key).has_value() != filter.sessions) return false;
+    if (key.is_account() != filter.accounts) return false;
+    if (filter.account && settings.account != filter.account) return false;
     if (!has_status(filter, status_of(key, now))) return false;
     if (filter.environment && key.environment != *filter.environment) return false;
     if (filter.owner && tidied(settings.owner) != *filter.owner) return false;
@@ -105,6 +109,10 @@ KeyFilter read_filter(QueryReader& query, Timestamp now) {
     filter.expires_before = query.time("expiresBefore", now, TimeRole::future);
     filter.rotated_before = query.time("rotatedBefore", now, TimeRole::past);
     filter.sessions = query.boolean("sessions").value_or(false);
+    if (const std::optional<std::string> account = query.text("account", filter_bytes_max)) {
+        filter.account = parse_key_id(*account);
+        if (!filter.account) query.add_fault("account", FieldProblem::not_a_key_id);
+    }
     return filter;
 }
 
@@ -208,18 +216,32 @@ std::optional<WorkspaceState> workspace_then(const AdminDoor& door, std::string_
     return in_the_past ? door.history().workspace_at(slug, then.seq) : door.workspace_now(slug);
 }
 
+void note_past_list(const AdminDoor& door, Exchange& exchange, const Caller& caller,
+                    const QueryReader& query, const Listing& listing) {
+    const auto retention = door.tables().retention();
+    tell_removed_details(exchange, listing.seq, retention->removal(Details::uses).until);
+    door.note_read(exchange, caller, query,
+                   {.route = listing.filter.accounts ? "/v1/workspaces/{workspace}/accounts"
+                                                     : "/v1/workspaces/{workspace}/keys",
+                    .until = listing.seq,
+                    .of_workspace = exchange.captures.front(),
+                    .events = 0});
+}
+
 }  // namespace
 
-asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange) {
+asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, Listed listed) {
     const std::optional<Caller> caller = co_await door.require("keys:read", exchange);
     if (!caller || !door.workspace_in_path(exchange, *caller)) co_return;
     const Timestamp now = door.now();
     QueryReader query(exchange.request.query,
-                      {"limit", "cursor", "asOf", "status", "environment", "owner", "scope",
-                       "unusedSince", "expiresBefore", "rotatedBefore", "q", "sessions", "order"});
+                      {"limit", "cursor", "asOf", "status", "environment", "owner", "scope", "q",
+                       "unusedSince", "expiresBefore", "rotatedBefore", "sessions", "order",
+                       "account"});
     const Page page = read_page(query);
     const std::optional<AskedMoment> as_of = query.moment("asOf", now);
     KeyFilter filter = read_filter(query, now);
+    filter.accounts = listed == Listed::accounts;
     const bool newest_first = query.word("order", {"oldest", "newest"}) == 1;
     const bool is_customer = caller->portal != nullptr;
     if (is_customer) {
@@ -269,15 +291,7 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange) {
     if (more && is_customer) next = cursor_at(own_places(door, listing), next);
     write_next_cursor(writer, more ? std::optional(next) : std::nullopt);
     writer.end_object();
-    if (as_of) {
-        const auto retention = door.tables().retention();
-        tell_removed_details(exchange, listing.seq, retention->removal(Details::uses).until);
-        door.note_read(exchange, *caller, query,
-                       {.route = "/v1/workspaces/{workspace}/keys",
-                        .until = listing.seq,
-                        .of_workspace = exchange.captures.front(),
-                        .events = 0});
-    }
+    if (as_of) note_past_list(door, exchange, *caller, query, listing);
     answer_json(exchange, 200, std::move(body));
 }
 

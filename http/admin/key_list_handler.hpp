@@ -1,5 +1,5 @@
 #pragma once
-// GET /v1/workspaces/{ws}/keys: keys by filter, the oldest or the newest first.
+// GET /v1/workspaces/{ws}/keys and /accounts: by filter, the oldest or the newest first.
 
 #include "http/admin/admin_door.hpp"
 
@@ -12,6 +12,7 @@ inline constexpr std::size_t past_keys_per_slice = 4;
 // For one page; a list that is longer goes on by its cursor.
 inline constexpr std::size_t past_keys_per_page_max = 10'000;
 
-boost::asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange);
+enum class Listed : std::uint8_t { keys, accounts };
+boost::asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, Listed listed);
 
 }  // namespace keyledger::inline http

@@ -14,13 +14,15 @@ namespace {
 constexpr std::string_view by_patch = "PATCH /v1/keys/{id}";
 constexpr std::string_view by_scopes = "PUT /v1/keys/{id}/scopes";
 constexpr std::string_view by_rotation = "POST /v1/keys/{id}:rotate";
+constexpr std::string_view by_credit = "POST /v1/keys/{id}:credit";
 constexpr std::string_view by_status = "POST /v1/keys/{id}:suspend, :resume or :revoke";
 
 constexpr ReadOnlyMember scopes_member{"scopes", FieldProblem::changed_elsewhere, by_scopes};
 
 // Those that neither PATCH nor PUT changes.
-constexpr std::array<ReadOnlyMember, 12> fixed_members{{
+constexpr std::array<ReadOnlyMember, 13> fixed_members{{
     {"id"},
+    {"origin"},
     {"workspace", FieldProblem::fixed_at_creation},
     {"environment", FieldProblem::fixed_at_creation},
     {"status", FieldProblem::changed_elsewhere, by_status},
@@ -34,7 +36,7 @@ constexpr std::array<ReadOnlyMember, 12> fixed_members{{
     {"seq"},
 }};
 
-constexpr std::array<ReadOnlyMember, 9> settings_members{{
+constexpr std::array<ReadOnlyMember, 11> settings_members{{
     {"name", FieldProblem::changed_elsewhere, by_patch},
     {"owner", FieldProblem::changed_elsewhere, by_patch},
     {"metadata", FieldProblem::changed_elsewhere, by_patch},
@@ -44,9 +46,12 @@ constexpr std::array<ReadOnlyMember, 9> settings_members{{
     {"allowedIps", FieldProblem::changed_elsewhere, by_patch},
     {"resource", FieldProblem::changed_elsewhere, by_patch},
     {"notBefore", FieldProblem::changed_elsewhere, by_patch},
+    {"account", FieldProblem::changed_elsewhere, by_patch},
+    {"allowedOrigins", FieldProblem::changed_elsewhere, by_patch},
 }};
 
-constexpr std::array<ReadOnlyMember, 2> quota_members{{{"remaining"}, {"resetsAt"}}};
+constexpr std::array<ReadOnlyMember, 3> quota_members{
+    {{"remaining"}, {"resetsAt"}, {"credits", FieldProblem::changed_elsewhere, by_credit}}};
 
 JsonValue* member_of(JsonValue& object, std::string_view name) {
     const auto found = std::ranges::find(object.items, name, &JsonValue::name);
@@ -62,8 +67,8 @@ JsonValue document_of(const PastKey& key, Timestamp now) {
 
 // Uses and time move some members on without a new revision: where a body has read the key before
 // its last use, or in an earlier window, `current` is made to say what the body says of them.
-void accept_earlier_uses(const JsonValue& body, const std::optional<Timestamp>& used,
-                         JsonValue& current) {
+void accept_earlier_uses(const JsonValue& body, const PastKey& key, JsonValue& current) {
+    const std::optional<Timestamp>& used = key.use.last_used_at;
     const JsonValue* const last_used = body.find("lastUsedAt");
     const auto time = last_used ? parse_rfc3339(last_used->text) : std::nullopt;
     const bool was_unused = last_used && last_used->kind == JsonKind::null;
@@ -75,7 +80,11 @@ void accept_earlier_uses(const JsonValue& body, const std::optional<Timestamp>& 
     const JsonValue* const resets = quota ? quota->find("resetsAt") : nullptr;
     const JsonValue* const remaining = quota ? quota->find("remaining") : nullptr;
     if (!resets || !remaining || now->kind != JsonKind::object) return;
-    if (!is_earlier && says_the_same(*resets, *now->find("resetsAt"))) return;
+    // Charges, and the checks of an account's keys, take units without setting lastUsedAt.
+    const bool may_be_charged = key.state.is_account() || key.is_last_charged;
+    if (!is_earlier && !may_be_charged && says_the_same(*resets, *now->find("resetsAt"))) return;
+    std::erase_if(now->items, [](const JsonValue& item) { return item.name == "credits"; });
+    if (const JsonValue* credits = quota->find("credits")) now->items.push_back(*credits);
     *member_of(*now, "resetsAt") = *resets;
     *member_of(*now, "remaining") = *remaining;
 }
@@ -106,7 +115,7 @@ std::optional<std::uint64_t> take_what_was_read(JsonValue& body, const PastKey& 
                           (limit && names_any(*limit, quota_members));
     if (!was_read) return revision;
     JsonValue current = document_of(key, now);
-    if (revision) accept_earlier_uses(body, key.use.last_used_at, current);
+    if (revision) accept_earlier_uses(body, key, current);
     forget_uses_of_secrets(body);
     forget_uses_of_secrets(current);
     // Where the key has moved on, the answer is that, whatever else differs.
@@ -146,6 +155,7 @@ public:
             depends_on_current |= target.kind == JsonKind::object;
             target.name = member.name;
             merge_patch(target, member);
+            if (member.name == "quota") drop_unused_zone(target, member);
             member = std::move(target);
         }
         return result;
@@ -154,8 +164,8 @@ public:
 private:
     // As Setting numbers them.
     static constexpr std::string_view names[settings_count] = {
-        "name",  "owner",      "metadata", "expiresAt", "rateLimit",
-        "quota", "allowedIps", "resource", "notBefore"};
+        "name",       "owner",    "metadata",  "expiresAt", "rateLimit",     "quota",
+        "allowedIps", "resource", "notBefore", "account",   "allowedOrigins"};
 
     std::string current_text(std::string_view name) const {
         if (name == "metadata") return current_.metadata;
@@ -165,16 +175,16 @@ private:
         std::string text;
         JsonWriter writer(text);
         if (name == "resource" && resource) write_resource(writer, resource);
-        if (name == "rateLimit" && rate) text = limit_text(rate->limit, rate->window);
-        if (name == "quota" && quota) text = limit_text(quota->limit, quota->window, quota->lease);
+        if (name == "rateLimit" && rate) write_rate_limit(writer, rate);
+        if (name == "quota" && quota) write_quota_limit(writer, quota);
         return text;
     }
 
-    static std::string limit_text(std::uint64_t limit, std::optional<Duration> window,
-                                  bool lease = false) {
-        const std::string length = window ? '"' + ledger::to_text(*window) + '"' : "null";
-        return R"({"limit":)" + std::to_string(limit) + R"(,"window":)" + length +
-               (lease ? R"(,"lease":true})" : "}");
+    // A window that is no longer a calendar one takes its time zone with it.
+    static void drop_unused_zone(JsonValue& quota, const JsonValue& patch) {
+        const JsonValue* window = quota.find("window");
+        if (patch.find("timeZone") || (window && parse_calendar_unit(window->text))) return;
+        std::erase_if(quota.items, [](const JsonValue& item) { return item.name == "timeZone"; });
     }
 
     const JsonValue& patch_;
@@ -207,9 +217,10 @@ Parsed<ChangeKeyBody> parse_change_key(std::string_view body, const PastKey& cur
             into.revision = take_what_was_read(asked, current, now, {&scopes_member, 1}, notes);
             const KeyPatch patch(asked, settings);
             const JsonValue merged = patch.merged(into.merged);
-            const Members members(merged, root, notes,
-                                  {"name", "owner", "metadata", "expiresAt", "rateLimit", "quota",
-                                   "allowedIps", "resource", "notBefore", "reason", "force"});
+            const Members members(
+                merged, root, notes,
+                {"name", "owner", "metadata", "expiresAt", "rateLimit", "quota", "allowedIps",
+                 "resource", "notBefore", "account", "allowedOrigins", "reason", "force"});
             into.command.changed = patch.changed();
             read_name_change(merged, settings, notes, into.command.settings);
             read_settings(members, notes, now, into.command.settings);

@@ -115,7 +115,8 @@ std::vector<KeyId> keys_at(const Tables& tables, const std::string& workspace, s
     KeyState key;
     for (; place < end; ++place) {
         keys[place]->read(key);
-        if (!sign_in_of(key)) ids.push_back(key.id);
+        // An account's rows repeat the cost of its keys.
+        if (!sign_in_of(key) && !key.is_account()) ids.push_back(key.id);
     }
     return ids;
 }

@@ -185,13 +185,18 @@ void read_options(const Members& members, FaultNotes& notes, WorkspaceDocument& 
     }
     if (const JsonValue* portal = members.optional("portal"))
         document.portal = read_portal(*portal, members.at("portal"), notes);
+    if (const JsonValue* lifetime = members.optional("maxKeyLifetime")) {
+        document.max_key_lifetime = read_duration(*lifetime, members.at("maxKeyLifetime"), notes,
+                                                  key_lifetime_min, key_lifetime_max);
+    }
 }
 
 void read_workspace(const JsonValue& json, FaultNotes& notes, WorkspaceBody& body) {
     const Place root;
     const Members members(json, root, notes,
                           {slug_field, "name", "prefix", "environments", "scopes", "emptyScopes",
-                           "onStale", "locale", "errors", "portal", "reason", "force"});
+                           "onStale", "locale", "errors", "portal", "maxKeyLifetime", "reason",
+                           "force"});
     WorkspaceDocument& document = body.document;
     if (const JsonValue* slug = members.required(slug_field)) {
         document.slug =

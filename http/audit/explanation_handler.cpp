@@ -3,6 +3,7 @@
 #include "http/requests/client_address.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/scope.hpp"
+#include "ledger/rules/web_origin.hpp"
 #include "projections/export/event_json.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/history/explanation.hpp"
@@ -19,12 +20,15 @@ namespace asio = boost::asio;
 
 namespace {
 
+constexpr std::size_t origin_query_bytes_max = 2048;
+
 // What a check would ask, owned.
 struct AskedQuestion {
     std::optional<std::string> workspace, environment;
     std::vector<std::string> scopes;
     std::optional<Resource> resource;
     std::optional<Address> address;
+    std::string origin;
 };
 
 AskedQuestion read_question(QueryReader& query) {
@@ -37,6 +41,7 @@ AskedQuestion read_question(QueryReader& query) {
         asked.address = parse_client_address(*text);
         if (!asked.address) query.add_fault("ip", FieldProblem::not_an_address_range);
     }
+    asked.origin = page_origin(query.text("origin", origin_query_bytes_max).value_or(""));
     return asked;
 }
 
@@ -64,6 +69,7 @@ void write_rules(JsonWriter& writer, const AdminDoor& door, const Explanation& e
             .field("rule", to_text(rule.rule))
             .field("result", to_text(rule.result));
         write_text_or_null(writer.key("detail"), rule.detail);
+        if (rule.limit != Limit::none) writer.field("limit", to_text(rule.limit));
         write_event(writer.key("event"), door, rule.event);
         writer.end_object();
     }
@@ -113,7 +119,8 @@ asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange) {
     const std::optional<KeyId> key = door.key_in_path(exchange, *caller);
     if (!key) co_return;
     QueryReader query(exchange.request.query,
-                      {"at", "scopes", "resource", "environment", "workspace", "ip", "secret"});
+                      {"at", "scopes", "resource", "environment", "workspace", "ip", "secret",
+                       "origin"});
     const std::optional<AskedMoment> moment = query.moment("at", door.now());
     const AskedQuestion asked = read_question(query);
     const auto secret = query.whole_number("secret", 1, std::numeric_limits<std::uint32_t>::max());
@@ -126,7 +133,8 @@ asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange) {
                       .environment = asked.environment,
                       .scopes = scopes,
                       .resource = {},
-                      .address = asked.address};
+                      .address = asked.address,
+                      .origin = asked.origin};
     if (asked.resource) question.resource = {asked.resource->kind, asked.resource->id};
     std::optional<AsOf> as_of;
     std::optional<PastKey> past;
@@ -135,10 +143,15 @@ asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange) {
     if (secret) version = static_cast<std::uint32_t>(*secret);
     const auto find = [&] {
         as_of = door.as_of(moment);
-        if (as_of) past = door.key_as_of(*key, as_of->seq);
+        const auto read = [&](const KeyId& id) {
+            return moment ? door.key_as_of(id, as_of->seq) : door.key_after(id, as_of->seq);
+        };
+        if (as_of) past = read(*key);
         if (!past) return;
-        const std::optional<Explanation> explanation =
-            explain(door.history(), *past, as_of->seq, as_of->at, question, version);
+        const auto& shared = past->state.settings.account;
+        const std::optional<PastKey> account = shared ? read(*shared) : std::nullopt;
+        const auto explanation = explain(door.history(), *past, as_of->seq, as_of->at, question,
+                                         version, account ? &*account : nullptr);
         if (explanation) document = document_of(door, *key, *as_of, *explanation);
     };
     co_await door.history_thread().once(find);

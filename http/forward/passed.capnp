@@ -45,6 +45,7 @@ struct Use {
   # By which a repeat is known: Idempotency in ledger/rules/event.hpp. Null if it can't be.
   repeatSlot @9 :Data;
   repeatRequest @10 :Data;
+  origin @11 :Data;  # of the web page
 }
 
 struct Answer {
@@ -72,7 +73,9 @@ struct Response {
 struct Verdict {
   seq @0 :UInt64;  # the newest event that the answer must reflect
   outcome @1 :UInt8;
-  quotaRemaining @2 :UInt64;
+  quotaRemaining @2 :Int64;
   replayed @3 :Bool;    # it was paid for before
   mismatched @4 :Bool;  # another check has its Idempotency-Key; all but this is unset
+  accountRemaining @5 :Int64;
+  exceeded @6 :UInt8;  # Limit, ledger/rules/limits.hpp; older versions leave it at 0
 }

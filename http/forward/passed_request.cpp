@@ -148,6 +148,7 @@ void write(const UseKey& use, passed::Use::Builder out) {
     if (use.address) out.setAddress(data_of(*use.address));
     out.setRecordAddress(use.record_address);
     out.setCost(use.cost);
+    if (!use.origin.empty()) out.setOrigin(data_of(use.origin));
     if (use.idempotency) {
         const auto& [slot, request] = *use.idempotency;
         out.setRepeatSlot({slot.data(), slot.size()});
@@ -169,6 +170,7 @@ std::optional<UseKey> use_of(passed::Use::Reader in) {
     if (!read_address(in.hasAddress(), in.getAddress(), use.address)) return {};
     use.record_address = in.getRecordAddress();
     use.cost = in.getCost();
+    use.origin = view_of(in.getOrigin());
     if (in.hasRepeatSlot()) {
         const auto slot = digest_from_bytes(view_of(in.getRepeatSlot()));
         const auto request = digest_from_bytes(view_of(in.getRepeatRequest()));
@@ -242,10 +244,13 @@ std::optional<PassedAnswer> response_of(passed::Response::Reader in) {
 
 std::optional<PassedAnswer> verdict_of(passed::Verdict::Reader in) {
     if (in.getOutcome() >= outcomes_count) return {};
+    if (in.getExceeded() > static_cast<std::uint8_t>(Limit::account_quota)) return {};
     PassedVerdict verdict;
     verdict.seq = in.getSeq();
     verdict.use.outcome = static_cast<Outcome>(in.getOutcome());
     verdict.use.quota_remaining = in.getQuotaRemaining();
+    verdict.use.account_remaining = in.getAccountRemaining();
+    verdict.use.exceeded = static_cast<Limit>(in.getExceeded());
     verdict.replayed = in.getReplayed();
     verdict.mismatched = in.getMismatched();
     return verdict;
@@ -310,6 +315,8 @@ std::string encode_answer(const PassedAnswer& answer) {
         said.setSeq(verdict->seq);
         said.setOutcome(static_cast<std::uint8_t>(verdict->use.outcome));
         said.setQuotaRemaining(verdict->use.quota_remaining);
+        said.setAccountRemaining(verdict->use.account_remaining);
+        said.setExceeded(static_cast<std::uint8_t>(verdict->use.exceeded));
         said.setReplayed(verdict->replayed);
         said.setMismatched(verdict->mismatched);
     }

@@ -59,6 +59,13 @@ std::optional<std::string> token_in_form(const Request& request) {
     return form.faults().empty() ? token : std::nullopt;
 }
 
+// A key for web pages is public by design: having its token proves no leak.
+bool is_public_token(const Tables& tables, const Digest& digest) {
+    const ReadGuard reading = tables.read();
+    const KeyEntry* key = tables.find_digest(digest);
+    return key && key->record().has_allowed_origins();
+}
+
 // As many as one command takes, from `next` on.
 RevokeDigests known_leaks(const std::vector<GithubMatch>& matches, std::size_t& next) {
     RevokeDigests command;
@@ -89,7 +96,7 @@ KnownDigest LeakHandlers::known_anywhere() const {
     };
 }
 
-// Whoever can show a token could use it, which is worse: so no scope for changes is needed.
+// Anyone who has a token could use it, which is worse than revoking it: keys:verify is enough.
 asio::awaitable<void> LeakHandlers::report(Exchange& exchange) {
     const std::optional<Caller> caller = co_await door_.require("keys:verify", exchange);
     if (!caller || !door_.has_type(exchange, BodyType::json)) co_return;
@@ -148,6 +155,12 @@ asio::awaitable<void> LeakHandlers::revoke_own(Exchange& exchange) {
         // A leader that was cut off may not know a new token: it must not claim that it is gone.
         if (exchange.cluster && !exchange.cluster->is_current())
             answer_unavailable(exchange, ApiError::stale);
+        co_return;
+    }
+    const auto is_public = [&](const Digest& one) { return is_public_token(door_.tables(), one); };
+    if (std::ranges::any_of(revocation.digests, is_public)) {
+        answer_oauth_error(exchange, "unsupported_token_type",
+                           "This key is meant for web pages. Only an administrator can revoke it.");
         co_return;
     }
     revocation.reasons.assign(revocation.digests.size(), "revoked by its holder (RFC 7009)");
@@ -228,6 +241,8 @@ asio::awaitable<void> LeakHandlers::report_from_github(Exchange& exchange) {
         answer_problem(exchange, matches->faults());
         co_return;
     }
+    for (GithubMatch& match : **matches)
+        if (match.known && is_public_token(door_.tables(), *match.known)) match.known.reset();
     for (std::size_t next = 0;;) {
         RevokeDigests leaks = known_leaks(**matches, next);
         if (leaks.digests.empty()) break;

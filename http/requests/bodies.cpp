@@ -10,15 +10,7 @@ constexpr std::string_view digest_prefix = "sha256:";
 
 // What a key that is made here and one that is brought in have in common.
 void read_new_key(const Members& members, FaultNotes& notes, Timestamp now, CreateKey& command) {
-    if (const JsonValue* name = members.required("name")) {
-        command.settings.name =
-            read_text(*name, members.at("name"), notes, name_characters_max).value_or("");
-    }
-    if (const JsonValue* environment = members.required("environment")) {
-        command.environment = read_shaped(*environment, members.at("environment"), notes, is_name,
-                                          FieldProblem::not_a_name)
-                                  .value_or("");
-    }
+    read_name_and_environment(members, notes, command);
     if (const JsonValue* scopes = members.required("scopes")) {
         command.scopes = read_scopes(*scopes, members.at("scopes"), notes);
     }
@@ -40,7 +32,7 @@ CreateKey read_imported_key(const JsonValue& value, const Place& place, FaultNot
     const Members members(
         value, place, notes,
         {"digest", "name", "environment", "scopes", "resource", "owner", "metadata", "expiresAt",
-         "notBefore", "rateLimit", "quota", "allowedIps"});
+         "notBefore", "rateLimit", "quota", "allowedIps", "account", "allowedOrigins"});
     CreateKey command;
     command.origin = Origin::imported;
     if (const JsonValue* digest = members.required("digest")) {
@@ -65,7 +57,8 @@ Parsed<CreateKeyBody> parse_create_key(std::string_view body, OwnNames& names, T
             const Members members(
                 asked, root, notes,
                 {"name", "environment", "scopes", "resource", "owner", "metadata", "expiresAt",
-                 "notBefore", "rateLimit", "quota", "allowedIps", "reason", "force"});
+                 "notBefore", "rateLimit", "quota", "allowedIps", "account", "allowedOrigins",
+                 "reason", "force"});
             read_new_key(members, notes, now, into.command);
             read_remarks(members, notes, into.remarks);
         });

@@ -66,6 +66,10 @@ enum class FieldProblem : std::uint8_t {
     not_an_api_url,
     not_a_json_type,  // a media type whose body is JSON
     not_an_origin,    // of a page that may frame the portal
+    not_a_page_origin,
+    not_a_quota_window,
+    not_a_time_zone,
+    time_zone_needs_calendar,
     not_a_webhook_url,
     webhook_needs_https,
     webhook_port_refused,

@@ -3,10 +3,12 @@
 #include "http/requests/bodies.hpp"
 #include "ledger/base/characters.hpp"
 #include "ledger/base/unicode.hpp"
+#include "ledger/rules/calendar.hpp"
 #include "ledger/rules/identifiers.hpp"
 #include "ledger/rules/scope.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 #include <cmath>
 
@@ -25,6 +27,27 @@ std::optional<Duration> read_window(const JsonValue& value, const Place& place, 
     if (!window || *window % std::chrono::seconds(1) == Duration::zero()) return window;
     notes.add(place, FieldProblem::not_whole_seconds);
     return std::nullopt;
+}
+
+bool read_quota_window(const JsonValue& value, const Place& place, FaultNotes& notes,
+                       QuotaLimit& quota) {
+    const bool is_word = value.kind == JsonKind::string && !value.text.empty() &&
+                         std::isalpha(static_cast<unsigned char>(value.text.front()));
+    if (!is_word) return (quota.window = read_window(value, place, notes)).has_value();
+    quota.unit = parse_calendar_unit(value.text).value_or(CalendarUnit::none);
+    if (!quota.is_calendar()) notes.add(place, FieldProblem::not_a_quota_window);
+    return quota.is_calendar();
+}
+
+void read_time_zone(const Members& members, FaultNotes& notes, QuotaLimit& quota) {
+    const JsonValue* zone = members.optional("timeZone");
+    const Place place = members.at("timeZone");
+    const auto is_zone = [](std::string_view name) { return is_known_zone(std::string(name)); };
+    if (quota.is_calendar()) quota.time_zone = utc_zone;
+    if (zone && !quota.is_calendar())
+        notes.add(place, FieldProblem::time_zone_needs_calendar);
+    else if (zone && read_shaped(*zone, place, notes, is_zone, FieldProblem::not_a_time_zone))
+        quota.time_zone = zone->text;
 }
 
 }  // namespace
@@ -201,20 +224,20 @@ std::optional<RateLimit> read_rate_limit(const JsonValue& value, const Place& pl
 
 std::optional<QuotaLimit> read_quota(const JsonValue& value, const Place& place,
                                      FaultNotes& notes) {
-    const Members members(value, place, notes, {"limit", "window", "lease"});
+    const Members members(value, place, notes, {"limit", "window", "timeZone", "lease"});
     const JsonValue* limit = members.required("limit");
     const JsonValue* window = members.optional("window");
     const JsonValue* lease = members.optional("lease");
     const bool leased = lease && read_boolean(*lease, members.at("lease"), notes).value_or(false);
     const std::uint64_t least = leased ? quota_lease_limit_min : 0;
     std::optional<std::uint64_t> units;
-    std::optional<Duration> length;
     if (limit) {
         units = read_whole_number(*limit, members.at("limit"), notes, least, quota_limit_max);
     }
-    if (window) length = read_window(*window, members.at("window"), notes);
-    if (!units || (window && !length)) return std::nullopt;
-    return QuotaLimit{*units, length, leased};
+    QuotaLimit quota{units.value_or(0), {}, leased};
+    if (window && !read_quota_window(*window, members.at("window"), notes, quota)) return {};
+    read_time_zone(members, notes, quota);
+    return units ? std::optional(std::move(quota)) : std::nullopt;
 }
 
 std::optional<Resource> read_resource(const JsonValue& value, const Place& place,

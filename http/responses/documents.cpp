@@ -1,5 +1,6 @@
 #include "http/responses/documents.hpp"
 
+#include "ledger/rules/quota.hpp"
 #include "projections/export/value_json.hpp"
 
 #include <algorithm>
@@ -30,7 +31,8 @@ void write_secret(JsonWriter& writer, const KeyState& key, const Secret& newest,
 void write_secrets(JsonWriter& writer, const KeyState& key, const SecretTimes& times) {
     writer.begin_array();
     for (const Secret& secret : key.secrets)
-        if (find_secret(key, secret.digest) == &secret) write_secret(writer, key, secret, times);
+        if (!key.is_account() && find_secret(key, secret.digest) == &secret)
+            write_secret(writer, key, secret, times);
     writer.end_array();
 }
 
@@ -90,6 +92,9 @@ void write_key_members(JsonWriter& writer, const KeyState& key, const KeyUse& us
     write_rate_limit(writer.key("rateLimit"), key.settings.rate_limit);
     write_quota_state(writer.key("quota"), key, use, now);
     if (is_administrator) write_ranges(writer.key("allowedIps"), key.settings.allowed_ranges);
+    write_sharing_members(writer, is_administrator ? key.settings.account : std::nullopt,
+                          key.settings.allowed_origins);
+    if (key.is_account()) writer.field("origin", "account");
     const bool is_told = secrets.empty() && key.secrets.size() == 1;
     write_secrets(writer.key("secrets"), key, is_told ? SecretTimes{use.last_used_at} : secrets);
     writer.field("revision", key.revision).field("seq", key.seq);
@@ -101,18 +106,16 @@ void write_quota_state(JsonWriter& writer, const KeyState& key, const KeyUse& us
         writer.value(nullptr);
         return;
     }
-    std::optional<std::string> window;
-    std::optional<Timestamp> resets_at;
-    if (quota->window) {
-        window = ledger::to_text(*quota->window);
-        resets_at = window_end(now, *quota->window);
-    }
-    writer.begin_object()
-        .field("limit", quota->limit)
-        .field("window", window)
-        .field("remaining", quota_remaining(*quota, use, now))
-        .field("resetsAt", resets_at);
-    if (quota->lease) writer.field("lease", true);
+    write_quota_state(writer, *quota, quota_balance(*quota, use, now),
+                      quota_resets_at(*quota, use.quota_window, now));
+}
+
+void write_quota_state(JsonWriter& writer, const QuotaLimit& quota, const QuotaBalance& balance,
+                       const std::optional<Timestamp>& resets_at) {
+    write_quota_members(writer.begin_object(), quota);
+    writer.field("remaining", balance.remaining).field("resetsAt", resets_at);
+    if (balance.credits != 0) writer.field("credits", balance.credits);
+    if (quota.lease) writer.field("lease", true);
     writer.end_object();
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// Keys, workspaces and proofs as they stand in answers: every member always there, null where there
-// is nothing.
+// Keys, workspaces and proofs as they stand in answers: null where there is nothing. Only the
+// members for accounts, credits, origins and lifetimes are left out when unset.
 
 #include "ledger/base/json_writer.hpp"
 #include "ledger/proof/merkle_tree.hpp"
@@ -24,7 +24,7 @@ struct KeyCounts {
 void append_workspace(std::string& out, const WorkspaceState& workspace,
                       const KeyCounts* counts = nullptr);
 
-// A customer does not see what the company keeps with the key: metadata and allowed addresses.
+// A customer does not see what the company keeps with the key: metadata, addresses, account.
 enum class KeyReader : std::uint8_t { administrator, customer };
 
 // At `now`, which settles its status and what is left of its quota. Never a digest. `secrets` is
@@ -37,8 +37,10 @@ void write_key_members(JsonWriter& writer, const KeyState& key, const KeyUse& us
                        const SecretTimes& secrets = {},
                        KeyReader reader = KeyReader::administrator);
 
-// {limit, window, remaining, resetsAt}, or null.
+// {limit, window, remaining, resetsAt}, with timeZone, credits and lease where set; or null.
 void write_quota_state(JsonWriter& writer, const KeyState& key, const KeyUse& use, Timestamp now);
+void write_quota_state(JsonWriter& writer, const QuotaLimit& quota, const QuotaBalance& balance,
+                       const std::optional<Timestamp>& resets_at);
 
 // "hashes": each in base64, in the order of the proof.
 void write_hashes(JsonWriter& writer, const Proof& hashes);

@@ -11,7 +11,8 @@ std::string_view english(Refusal refusal) {
         case Refusal::slug_taken:
             return "This slug is already taken by another workspace: {0}";
         case Refusal::workspace_reserved:
-            return "In the workspace `system`, only the name and the locale can be changed.";
+            return "In the workspace `system`, only the name and the locale can be changed. It "
+                   "has no accounts, and its keys have no allowedOrigins.";
         case Refusal::unknown_environment:
             return "The workspace has no such environment: {0}";
         case Refusal::scope_not_in_catalogue:
@@ -69,6 +70,17 @@ std::string_view english(Refusal refusal) {
             return "No such webhook.";
         case Refusal::too_many_webhooks:
             return "There can be at most {0} webhooks. Remove one first.";
+        case Refusal::unknown_account:
+            return "This is not an account of the workspace.";
+        case Refusal::is_account:
+            return "An account has no token. Only its name, metadata, rate limit and quota can "
+                   "be changed.";
+        case Refusal::no_quota:
+            return "Credits need a quota. For credits alone, set a quota with a limit of 0.";
+        case Refusal::too_many_credits:
+            return "A key can have at most {0} credits.";
+        case Refusal::expiry_too_late:
+            return "The maxKeyLifetime of the workspace allows no expiry after {0}.";
         case Refusal::disk_low:
             return "Nothing new can be created while so little disk space is free: {0}. Free some, "
                    "or enlarge the disk. Existing keys can still be checked, changed and revoked.";
@@ -201,6 +213,8 @@ std::string_view english(Outcome outcome) {
             return "This API key belongs to another environment";
         case Outcome::ip_not_allowed:
             return "This API key is not allowed from this address";
+        case Outcome::origin_not_allowed:
+            return "This API key is not allowed from this origin";
         case Outcome::wrong_resource:
             return "This API key belongs to another resource";
         case Outcome::insufficient_scope:

@@ -12,7 +12,7 @@ std::string_view spanish(Refusal refusal) {
             return "Este identificador ya lo usa otro espacio de trabajo: {0}";
         case Refusal::workspace_reserved:
             return "En el espacio de trabajo `system` solo se pueden cambiar el nombre y el "
-                   "idioma.";
+                   "idioma. No tiene cuentas, y sus API keys no tienen allowedOrigins.";
         case Refusal::unknown_environment:
             return "El espacio de trabajo no tiene este entorno: {0}";
         case Refusal::scope_not_in_catalogue:
@@ -73,6 +73,18 @@ std::string_view spanish(Refusal refusal) {
             return "No existe ese webhook.";
         case Refusal::too_many_webhooks:
             return "Puede haber {0} webhooks como máximo. Elimine uno primero.";
+        case Refusal::unknown_account:
+            return "Esta no es una cuenta del espacio de trabajo.";
+        case Refusal::is_account:
+            return "Una cuenta no tiene token. Solo se pueden cambiar su nombre, sus metadatos, "
+                   "su límite de solicitudes y su cuota.";
+        case Refusal::no_quota:
+            return "Los créditos necesitan una cuota. Para usar solo créditos, defina una cuota "
+                   "con límite 0.";
+        case Refusal::too_many_credits:
+            return "Una API key puede tener como máximo {0} créditos.";
+        case Refusal::expiry_too_late:
+            return "El maxKeyLifetime del espacio de trabajo no permite que venza después de {0}.";
         case Refusal::disk_low:
             return "No se puede crear nada nuevo mientras haya tan poco espacio libre en el disco: "
                    "{0}. Libere espacio o amplíe el disco. Las claves existentes se pueden seguir "
@@ -207,6 +219,8 @@ std::string_view spanish(Outcome outcome) {
             return "Esta API key pertenece a otro entorno";
         case Outcome::ip_not_allowed:
             return "Esta API key no se puede usar desde esta dirección";
+        case Outcome::origin_not_allowed:
+            return "Esta API key no se puede usar desde este origen";
         case Outcome::wrong_resource:
             return "Esta API key pertenece a otro recurso";
         case Outcome::insufficient_scope:

@@ -149,12 +149,17 @@ ApiError error_of(Refusal refusal) {
         case Refusal::upgrade_unfinished:
         case Refusal::too_many_webhooks:
         case Refusal::owner_has_keys:
+        case Refusal::is_account:
+        case Refusal::no_quota:
+        case Refusal::too_many_credits:
             return ApiError::conflict;
         case Refusal::unknown_environment:
         case Refusal::scope_not_in_catalogue:
         case Refusal::document_too_large:
         case Refusal::too_many_items:
         case Refusal::expiry_before_start:
+        case Refusal::expiry_too_late:
+        case Refusal::unknown_account:
             return ApiError::invalid_request;
         case Refusal::beyond_authority:
             return ApiError::forbidden;
@@ -194,6 +199,8 @@ ApiError error_of(TransportFault fault) {
     return ApiError::internal;
 }
 
+// One case for each refusal, so that the compiler notices a missing one.
+// NOLINTNEXTLINE(readability-function-size)
 std::string_view to_text(Refusal refusal) {
     switch (refusal) {
         case Refusal::workspace_not_found:
@@ -254,6 +261,16 @@ std::string_view to_text(Refusal refusal) {
             return "webhook_not_found";
         case Refusal::too_many_webhooks:
             return "too_many_webhooks";
+        case Refusal::unknown_account:
+            return "unknown_account";
+        case Refusal::is_account:
+            return "is_account";
+        case Refusal::no_quota:
+            return "no_quota";
+        case Refusal::too_many_credits:
+            return "too_many_credits";
+        case Refusal::expiry_too_late:
+            return "expiry_too_late";
         case Refusal::disk_low:
             return "disk_low";
     }

@@ -55,20 +55,37 @@ void append_rate(std::string& out, const Check& check) {
                Digits(rate.remaining), R"(,"reset":)", reset.of(epoch_seconds(rate.reset)), "}");
 }
 
-// What this check left, although others may have spent more since.
-void write_quota(JsonWriter& writer, const Check& check) {
-    const auto& quota = check.state->settings.quota;
+// `left` is what this check left, although others may have spent more since.
+void write_quota(JsonWriter& writer, const KeyState& key, const KeyUse& use,
+                 std::optional<std::int64_t> left, Timestamp now) {
+    const auto& quota = key.settings.quota;
     writer.key("quota");
     if (!quota) {
         writer.value(nullptr);
         return;
     }
-    KeyUse use = check.use;
-    if (check.quota_remaining) {
-        use.quota_window = quota->window ? window_index(check.now, *quota->window) : 0;
-        use.quota_spent = quota->limit - std::min(*check.quota_remaining, quota->limit);
+    QuotaBalance balance = quota_balance(*quota, use, now);
+    balance.remaining = left.value_or(balance.remaining);
+    write_quota_state(writer, *quota, balance, quota_resets_at(*quota, use.quota_window, now));
+}
+
+// The key's quota, and its account with that one's limits.
+void write_quota_and_account(JsonWriter& writer, const Check& check) {
+    write_quota(writer, *check.state, check.use, check.quota_remaining, check.now);
+    if (!check.account) return;
+    const CheckedAccount& account = *check.account;
+    writer.key("account").begin_object().field("id", to_text(account.state.id)).key("rateLimit");
+    if (const auto& rate = account.state.settings.rate_limit) {
+        writer.begin_object()
+            .field("limit", rate->limit)
+            .field("remaining", account.rate_remaining)
+            .field("reset", epoch_seconds(window_end(check.now, rate->window)))
+            .end_object();
+    } else {
+        writer.value(nullptr);
     }
-    write_quota_state(writer, *check.state, use, check.now);
+    write_quota(writer, account.state, account.use, account.quota_remaining, check.now);
+    writer.end_object();
 }
 
 // What nearly all checks are answered, many thousand times a second: so most of it is put in as it
@@ -90,11 +107,11 @@ void append_valid(std::string& body, const Check& check) {
     body += key.scopes.empty() ? R"(,"scopes":[])" : R"("])";
     append_all(body, R"(,"metadata":)", metadata.empty() ? "null" : metadata, R"(,"rateLimit":)");
     append_rate(body, check);
-    if (!key.settings.quota) {
+    if (!key.settings.quota && !check.account) {
         body += R"(,"quota":null})";
         return;
     }
-    write_quota(writer, check);
+    write_quota_and_account(writer, check);
     writer.end_object();
 }
 
@@ -139,8 +156,8 @@ void answer_verify(Exchange& exchange, const Check& check) {
     if (check.outcome == Outcome::rate_limited || check.outcome == Outcome::quota_exceeded) {
         std::string rate;
         append_rate(rate, check);
-        writer.key("rateLimit").raw(rate);
-        write_quota(writer, check);
+        writer.field("exceeded", to_text(exceeded_limit(check))).key("rateLimit").raw(rate);
+        write_quota_and_account(writer, check);
     }
     writer.end_object();
 }

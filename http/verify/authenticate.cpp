@@ -200,6 +200,19 @@ asio::awaitable<std::optional<Caller>> Authenticator::require(std::string_view s
     co_return std::nullopt;
 }
 
+// The scope is chosen first, so that the caller's key is checked and counted once.
+asio::awaitable<std::optional<Caller>> Authenticator::require_either(std::string_view scope,
+                                                                     std::string_view other,
+                                                                     Exchange& exchange) const {
+    const ReadGuard reading = checker_.tables().read();
+    const Digest digest = digest_of_token(admin_credential(exchange.request).token);
+    if (const KeyEntry* entry = checker_.tables().find_digest(digest)) {
+        const std::vector<std::string> held = entry->state().scopes;
+        if (!covers(held, scope) && covers(held, other)) scope = other;
+    }
+    return require(scope, exchange);
+}
+
 asio::awaitable<std::optional<Caller>> Authenticator::require_sign_in(Exchange& exchange) const {
     const Credential credential = admin_credential(exchange.request);
     if (!has_credential(credential, exchange)) co_return std::nullopt;

@@ -65,6 +65,10 @@ public:
     // session for whatever scope.
     boost::asio::awaitable<std::optional<Caller>> require(std::string_view scope,
                                                           Exchange& exchange) const;
+    // The same for a route that either scope opens. A refusal names the first.
+    boost::asio::awaitable<std::optional<Caller>> require_either(std::string_view scope,
+                                                                 std::string_view other,
+                                                                 Exchange& exchange) const;
     // The same for whoever may sign in to the console, or has signed in, whatever its scopes; for
     // links too.
     boost::asio::awaitable<std::optional<Caller>> require_sign_in(Exchange& exchange) const;

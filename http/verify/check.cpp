@@ -11,6 +11,8 @@
 
 #include "http/verify/check.hpp"
 
+#include "http/verify/account_limits.hpp"
+#include "http/verify/browser.hpp"
 #include "http/verify/data_plane.hpp"
 #include "ledger/base/characters.hpp"
 #include "ledger/rules/limits.hpp"
@@ -52,6 +54,23 @@ std::string_view joined(std::span<const std::string_view> scopes, std::string& b
         buffer += scope;
     }
     return buffer;
+}
+
+bool takes_units(const Check& check) {
+    return check.state->settings.quota || (check.account && check.account->state.settings.quota);
+}
+
+// For a check that no quota applies to, or that takes nothing.
+void count_rate(Check& check, bool spends) {
+    if (check.account) [[unlikely]] {
+        spends ? void(take_rates(check)) : read_rates(check);
+    } else if (spends && check.rate) {
+        const auto left = check.key->rate.take(*check.rate, check.now);
+        if (!left) check.outcome = Outcome::rate_limited;
+        check.rate_remaining = left.value_or(0);
+    } else if (check.rate) {
+        check.rate_remaining = check.key->rate.remaining(*check.rate, check.now);
+    }
 }
 
 }  // namespace
@@ -136,7 +155,7 @@ void Checker::decide(Check& check, std::size_t thread, const Cluster* cluster) c
     const bool is_current = !cluster || cluster->is_current(lease);
 
     const bool spends = check.spends && check.outcome == Outcome::valid;
-    if (spends && (check.state->settings.quota || check.durable)) {
+    if (spends && (takes_units(check) || check.durable)) {
         // A commit needs no read lease; units that were leased to this node do.
         check.needs_commit = !is_current || !pay_from_lease(check);
         if (check.needs_commit) return;
@@ -146,13 +165,7 @@ void Checker::decide(Check& check, std::size_t thread, const Cluster* cluster) c
             check.age = cluster->age(lease);
             if (check.freshness == Freshness::stale) return;
         }
-        if (spends && check.rate) {
-            const auto left = check.key->rate.take(*check.rate, check.now);
-            if (!left) check.outcome = Outcome::rate_limited;
-            check.rate_remaining = left.value_or(0);
-        } else if (check.rate) {
-            check.rate_remaining = check.key->rate.remaining(*check.rate, check.now);
-        }
+        count_rate(check, spends);
     }
     if (check.key) count(check, spends && check.outcome == Outcome::valid, thread);
     count_outcome(check.outcome, thread);
@@ -189,6 +202,10 @@ void Checker::look_up(Check& check) const {
     check.use = key->use();
     check.workspace = &key->workspace.state.load()->document;
     check.rate = effective_rate_limit(state, *check.workspace);
+    if (state.settings.account) [[unlikely]]
+        look_up_account(tables_, check);
+    if (!state.settings.allowed_origins.empty() && check.client) [[unlikely]]
+        check.question.origin = origin_of_request(*check.client);
     if (check.of_own_resource && state.settings.resource) {
         check.question.resource =
             ResourceView{state.settings.resource->kind, state.settings.resource->id};
@@ -206,8 +223,10 @@ bool Checker::tolerates_stale(const Check& check) const {
 
 // From what this node holds of the key's quota. False if it must be decided and committed.
 bool Checker::pay_from_lease(Check& check) const {
+    if (check.durable) return false;
+    if (check.account) return pay_with_account(purses_, check);
     const auto& quota = check.state->settings.quota;
-    if (!quota || !quota->lease || check.durable) return false;
+    if (!quota || !quota->lease) return false;
     using Kind = QuotaPayment::Kind;
     const QuotaPayment payment =
         purses_.pay(*check.key, *check.state, check.rate, check.cost, check.now);
@@ -215,7 +234,8 @@ bool Checker::pay_from_lease(Check& check) const {
     if (payment.kind == Kind::rate_limited) check.outcome = Outcome::rate_limited;
     if (payment.kind == Kind::paid) check.paid = check.cost;
     check.rate_remaining = payment.rate_left;
-    check.quota_remaining = quota_remaining(*quota, check.use, check.now) + payment.left;
+    check.quota_remaining =
+        quota_remaining(*quota, check.use, check.now) + static_cast<std::int64_t>(payment.left);
     return true;
 }
 
@@ -246,7 +266,10 @@ void Checker::count_outcome(Outcome outcome, std::size_t thread) const {
 void DataPlane::write_answer(DataRoute route, Exchange& exchange, const Check& check) {
     switch (route) {
         case DataRoute::verify:
-            answer_verify(exchange, check);
+            if (check.wants_answer) [[unlikely]]
+                write_client_answer(exchange, check);
+            else
+                answer_verify(exchange, check);
             return;
         case DataRoute::introspect:
             answer_introspect(exchange, check);
@@ -277,6 +300,7 @@ UseKey Checker::command_for(const Check& check) const {
     if (const auto& resource = question.resource)
         command.resource = Resource{std::string(resource->kind), std::string(resource->id)};
     command.address = question.address;
+    command.origin = question.origin;
     command.record_address = uses_.detail() == UsageDetail::each;
     command.cost = check.cost;
     return command;
@@ -289,6 +313,11 @@ void Checker::decide_committed(Check& check, const UseVerdict& verdict, std::siz
         check.outcome = verdict.outcome;
         if (check.rate) check.rate_remaining = check.key->rate.remaining(*check.rate, check.now);
         if (check.state->settings.quota) check.quota_remaining = verdict.quota_remaining;
+        check.exceeded = verdict.exceeded;
+        if (check.account) {
+            read_rates(check);
+            check.account->quota_remaining = verdict.account_remaining;
+        }
         if (verdict.outcome != Outcome::valid) count(check, false, thread);
     }
     count_outcome(check.outcome, thread);

@@ -13,11 +13,22 @@
 
 namespace keyledger::inline http {
 
+struct Request;
+
 // Whether the tables of this node showed all that the cluster had promised by then.
 enum class Freshness : std::uint8_t {
     current,
     stale,     // a revocation may be missing: nothing was decided or counted
     tolerated  // stale, in a workspace that prefers an old answer to none
+};
+
+// The account of a check's key, and its limits right after the check was counted.
+struct CheckedAccount {
+    const KeyEntry* entry = nullptr;
+    KeyState state;
+    KeyUse use;
+    std::uint32_t rate_remaining = 0;
+    std::optional<std::int64_t> quota_remaining;
 };
 
 // The code that reads the request fills in the first part, and Checker the second. The response is
@@ -34,6 +45,9 @@ struct Check {
     bool spends = true;            // takes from rate limit and quota, if it is valid
     bool of_own_resource = false;  // the resource asked about is the one that the key is bound to
     bool accepts_stale = false;    // judged by a stale node too, whatever the workspace says
+    bool wants_answer = false;     // verify also returns the response for the client
+    // The client's own request, if that is what came. Few keys need its origin, so it is read late.
+    const Request* client = nullptr;
 
     // What it comes to. `unknown` is also what it is before: whoever reads a request that holds no
     // usable token says so here (missing, malformed), and then there is nothing to look up.
@@ -49,12 +63,22 @@ struct Check {
     const Secret* secret = nullptr;
     const WorkspaceDocument* workspace = nullptr;
     KeyUse use;
+    CheckedAccount* account = nullptr;  // in a buffer of this thread, like `state`
 
     // Its limits, right after this check was counted.
     const RateLimit* rate = nullptr;
     std::uint32_t rate_remaining = 0;
-    std::optional<std::uint64_t> quota_remaining;
+    Limit exceeded = Limit::none;  // the one that denied it: ask exceeded_limit()
+    std::optional<std::int64_t> quota_remaining;
     std::uint64_t paid = 0;  // units spent from those that are leased to this node
 };
+
+// `Check::exceeded` is set only where there was a choice, and never by a leader of an older
+// version.
+inline Limit exceeded_limit(const Check& check) {
+    if (check.exceeded != Limit::none) return check.exceeded;
+    if (check.outcome == Outcome::rate_limited) return Limit::rate;
+    return check.outcome == Outcome::quota_exceeded ? Limit::quota : Limit::none;
+}
 
 }  // namespace keyledger::inline http

@@ -2,6 +2,7 @@
 
 #include "http/forward/leader.hpp"
 #include "http/requests/query.hpp"
+#include "http/verify/browser.hpp"
 #include "http/verify/credential.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
@@ -131,6 +132,7 @@ void DataPlane::answer_errors(std::string_view rest, Exchange& exchange) {
     }
     Check check;
     check.outcome = *outcome;
+    check.client = &exchange.request;
     write_denied(exchange, *entry, check);
 }
 
@@ -139,6 +141,11 @@ void DataPlane::write_denied(Exchange& exchange, const WorkspaceEntry& entry, co
     const CompiledDialect& dialect =
         dialects_.of(workspace.document, workspace.revision, exchange.thread);
     answer_denied(exchange, check, workspace.document.slug, dialect);
+    const OriginIndex& origins = checker_.tables().origins();
+    if (origins.is_empty()) return;
+    const std::string_view origin =
+        check.client ? origin_of_request(*check.client) : check.question.origin;
+    if (origins.allows(entry.slug, origin)) append_cors_headers(exchange.response.headers, origin);
 }
 
 }  // namespace keyledger::inline http

@@ -66,11 +66,15 @@ private:
                           const Digest& digest, const UseVerdict& verdict, Exchange& exchange);
     void write_answer(DataRoute route, Exchange& exchange, const Check& check);
     void write_denied(Exchange& exchange, const WorkspaceEntry& entry, const Check& check);
+    // Verify with "answer": true (client_answer.cpp).
+    void write_client_answer(Exchange& exchange, const Check& check);
     void answer_errors(std::string_view rest, Exchange& exchange);
 
     // Fill in what is asked (read_check.cpp). False if the answer is written already.
     bool read_check(DataRoute route, std::string_view rest, const Admitted& caller,
                     Exchange& exchange, Check& out) const;
+    bool read_verify(Exchange& exchange, Check& out) const;
+    bool has_workspace(std::string_view slug, Exchange& exchange) const;
     bool read_form(Exchange& exchange, Check& out) const;
     bool read_path(DataRoute route, std::string_view rest, const Admitted& caller,
                    Exchange& exchange, Check& out) const;

@@ -46,6 +46,7 @@ bool KnownQuestions::find(std::string_view body, Check& out) const {
         out.question = known.question;
         out.cost = known.cost;
         out.durable = known.durable;
+        out.wants_answer = known.wants_answer;
         return true;
     }
     return false;
@@ -54,6 +55,7 @@ bool KnownQuestions::find(std::string_view body, Check& out) const {
 void KnownQuestions::learn(std::string_view body, std::size_t token_at, const Check& check) {
     const Question& question = check.question;
     if (body.size() > bytes_max || question.address || question.resource) return;
+    if (!question.origin.empty()) return;
     // Else it stands there in other words than its own.
     if (!is_plain(check.token) || !body.substr(token_at).starts_with(check.token)) return;
     Known& known = known_[next_];
@@ -67,6 +69,7 @@ void KnownQuestions::learn(std::string_view body, std::size_t token_at, const Ch
     known.question = question;
     known.cost = check.cost;
     known.durable = check.durable;
+    known.wants_answer = check.wants_answer;
     if (question.workspace) known.question.workspace = known.workspace;
     if (question.environment) known.question.environment = known.environment;
     known.question.scopes = known.scope_views;

@@ -25,7 +25,7 @@ public:
     bool find(std::string_view body, Check& out) const;
 
     // A body that was read as `check`, with its token, as it came, from `token_at` on. One that
-    // names an address or a resource hardly comes again, and is passed over.
+    // names an address, resource or origin hardly comes again, and is passed over.
     void learn(std::string_view body, std::size_t token_at, const Check& check);
 
 private:
@@ -37,6 +37,7 @@ private:
         Question question;  // with views into the above
         std::uint64_t cost = 1;
         bool durable = false;
+        bool wants_answer = false;
     };
 
     std::array<Known, 8> known_;

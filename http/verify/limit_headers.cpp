@@ -2,10 +2,13 @@
 
 #include "ledger/base/text.hpp"
 #include "ledger/rules/limits.hpp"
+#include "ledger/rules/quota.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <string_view>
+#include <utility>
 
 namespace keyledger::inline http {
 namespace {
@@ -13,49 +16,85 @@ namespace {
 // Integers of structured fields have at most 15 digits (RFC 9651, section 3.3.1).
 constexpr std::uint64_t header_integer_max = 999'999'999'999'999;
 
-struct LimitState {
-    std::string_view name;
-    std::uint64_t limit = 0;
-    std::uint64_t remaining = 0;
-    std::optional<Duration> window;  // without one it never refills
-};
-
 std::uint64_t whole_seconds(Duration time) {
     const auto seconds = std::chrono::ceil<std::chrono::seconds>(time).count();
     return static_cast<std::uint64_t>(std::max<std::int64_t>(seconds, 1));
 }
 
-std::uint64_t seconds_left(Duration window, Timestamp now) {
-    return whole_seconds(window_end(now, window) - now);
+struct LimitState {
+    Limit name = Limit::none;
+    std::uint64_t limit = 0;
+    std::uint64_t remaining = 0;
+    std::optional<Duration> window;  // if its length is fixed
+    std::optional<Timestamp> end;    // without one it never refills
+    std::uint64_t next = 0;          // what the next window will have
+};
+
+LimitState rate_of(Limit name, const RateLimit& rate, std::uint32_t left, Timestamp now) {
+    return {name, rate.limit, left, rate.window, window_end(now, rate.window), rate.limit};
 }
 
-LimitState rate_of(const Check& check) {
-    return {"default", check.rate->limit, check.rate_remaining, check.rate->window};
+LimitState quota_of(Limit name, const QuotaLimit& quota, const KeyUse& use,
+                    std::optional<std::int64_t> left, Timestamp now) {
+    const auto without_debt = [](std::int64_t units) {
+        return static_cast<std::uint64_t>(std::max<std::int64_t>(units, 0));
+    };
+    const std::uint64_t remaining = without_debt(left.value_or(quota_remaining(quota, use, now)));
+    return {.name = name,
+            .limit = std::min(quota.limit, header_integer_max),
+            .remaining = std::min(remaining, header_integer_max),
+            .window = quota.window,
+            .end = quota_resets_at(quota, use.quota_window, now),
+            .next = quota.limit + without_debt(use.credits)};
 }
 
-LimitState quota_of(const Check& check) {
-    const QuotaLimit& quota = *check.state->settings.quota;
-    const std::uint64_t remaining =
-        check.quota_remaining.value_or(quota_remaining(quota, check.use, check.now));
-    return {"quota", std::min(quota.limit, header_integer_max),
-            std::min(remaining, header_integer_max), quota.window};
-}
+// The limits that apply to a check, in the order of Limit.
+class AppliedLimits {
+public:
+    explicit AppliedLimits(const Check& check) {
+        const Timestamp now = check.now;
+        if (check.rate) add(rate_of(Limit::rate, *check.rate, check.rate_remaining, now));
+        if (const auto* key = check.state; key && key->settings.quota)
+            add(quota_of(Limit::quota, *key->settings.quota, check.use, check.quota_remaining,
+                         now));
+        const CheckedAccount* account = check.account;
+        if (!account) return;
+        if (const auto& rate = account->state.settings.rate_limit)
+            add(rate_of(Limit::account_rate, *rate, account->rate_remaining, now));
+        if (const auto& quota = account->state.settings.quota)
+            add(quota_of(Limit::account_quota, *quota, account->use, account->quota_remaining,
+                         now));
+    }
+
+    const LimitState* begin() const { return limits_.data(); }
+    const LimitState* end() const { return limits_.data() + size_; }
+    const LimitState* find(Limit name) const {
+        const LimitState* found = std::ranges::find(*this, name, &LimitState::name);
+        return found == end() ? nullptr : found;
+    }
+
+private:
+    void add(const LimitState& limit) { limits_.at(size_++) = limit; }
+
+    std::array<LimitState, 4> limits_;
+    std::size_t size_ = 0;
+};
 
 void append_policy(std::string& out, const LimitState& state) {
-    append_all(out, "\"", state.name, "\";q=", Digits(state.limit));
+    append_all(out, "\"", to_text(state.name), "\";q=", Digits(state.limit));
     if (state.window) append_all(out, ";w=", Digits(whole_seconds(*state.window)));
 }
 
 void append_state(std::string& out, const LimitState& state, Timestamp now) {
-    append_all(out, "\"", state.name, "\";r=", Digits(state.remaining));
-    if (state.window) append_all(out, ";t=", Digits(seconds_left(*state.window, now)));
+    append_all(out, "\"", to_text(state.name), "\";r=", Digits(state.remaining));
+    if (state.end) append_all(out, ";t=", Digits(whole_seconds(*state.end - now)));
 }
 
-void append_single(std::string& out, const LimitState& state, Timestamp now) {
+void append_single(std::string& out, const LimitState& state) {
     append_all(out, "X-RateLimit-Limit: ", Digits(state.limit),
                "\r\nX-RateLimit-Remaining: ", Digits(state.remaining), "\r\n");
-    if (!state.window) return;
-    const auto end = std::chrono::floor<std::chrono::seconds>(window_end(now, *state.window));
+    if (!state.end) return;
+    const auto end = std::chrono::floor<std::chrono::seconds>(*state.end);
     const auto epoch_seconds = static_cast<std::uint64_t>(end.time_since_epoch().count());
     append_all(out, "X-RateLimit-Reset: ", Digits(epoch_seconds), "\r\n");
 }
@@ -78,41 +117,38 @@ void append_rate_alone(std::string& out, const RateLimit& rate, std::uint32_t le
 
 void append_limit_headers(std::string& headers, const Check& check) {
     const bool has_quota = check.state && check.state->settings.quota;
-    if (!has_quota) {
+    if (!has_quota && !check.account) {
         if (check.rate) append_rate_alone(headers, *check.rate, check.rate_remaining, check.now);
         return;
     }
-    std::optional<LimitState> rate;
-    if (check.rate) rate = rate_of(check);
-    const LimitState quota = quota_of(check);
-    if (check.outcome == Outcome::quota_exceeded) {
-        append_single(headers, quota, check.now);
-    } else if (rate) {
-        append_single(headers, *rate, check.now);
+    const AppliedLimits limits(check);
+    if (limits.begin() == limits.end()) return;
+    for (const Limit name : {exceeded_limit(check), Limit::rate, Limit::account_rate}) {
+        const LimitState* shown = limits.find(name);
+        if (!shown) continue;
+        append_single(headers, *shown);
+        break;
     }
-    const std::string_view between = rate ? ", " : "";
-    headers += "RateLimit-Policy: ";
-    if (rate) append_policy(headers, *rate);
-    headers += between;
-    append_policy(headers, quota);
-    headers += "\r\nRateLimit: ";
-    if (rate) append_state(headers, *rate, check.now);
-    headers += between;
-    append_state(headers, quota, check.now);
+    std::string_view before = "RateLimit-Policy: ";
+    for (const LimitState& limit : limits) {
+        headers += std::exchange(before, ", ");
+        append_policy(headers, limit);
+    }
+    before = "\r\nRateLimit: ";
+    for (const LimitState& limit : limits) {
+        headers += std::exchange(before, ", ");
+        append_state(headers, limit, check.now);
+    }
     headers += "\r\n";
 }
 
 std::optional<std::uint64_t> retry_after_seconds(const Check& check) {
-    if (check.outcome == Outcome::rate_limited && check.rate) {
-        if (check.rate->limit == 0) return {};
-        return seconds_left(check.rate->window, check.now);
-    }
-    if (check.outcome == Outcome::quota_exceeded && check.state && check.state->settings.quota) {
-        const QuotaLimit& quota = *check.state->settings.quota;
-        if (!quota.window || quota.limit == 0) return {};
-        return seconds_left(*quota.window, check.now);
-    }
-    return 1;
+    const AppliedLimits limits(check);
+    const LimitState* denied = limits.find(exceeded_limit(check));
+    if (!denied) return 1;
+    const std::uint64_t needed = check.outcome == Outcome::quota_exceeded ? check.cost : 1;
+    if (!denied->end || denied->next < needed) return {};
+    return whole_seconds(*denied->end - check.now);
 }
 
 }  // namespace keyledger::inline http

@@ -10,8 +10,9 @@
 namespace keyledger::inline http {
 
 // RateLimit and RateLimit-Policy (draft-ietf-httpapi-ratelimit-headers) have an item for each
-// limit: "default" for checks, "quota" for units. X-RateLimit-* have room for one: the limit that
-// denied the check, else the rate limit.
+// limit: "default" for checks, "quota" for units, and "account" and "account-quota" for those of
+// the key's account. X-RateLimit-* have room for one: the limit that denied the check, else the
+// key's rate limit, else the account's.
 void append_limit_headers(std::string& headers, const Check& check);
 
 // Seconds until a denied check may be tried again: the end of the window that is used up. None

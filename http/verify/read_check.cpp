@@ -72,8 +72,7 @@ bool DataPlane::read_check(DataRoute route, std::string_view rest, const Admitte
     bool is_read = true;
     switch (route) {
         case DataRoute::verify:
-            is_read = parse_verify_body(exchange.request.body, out);
-            if (!is_read) answer_faulty_body(exchange);
+            is_read = read_verify(exchange, out);
             break;
         case DataRoute::introspect:
             is_read = read_form(exchange, out);
@@ -98,6 +97,28 @@ bool DataPlane::read_check(DataRoute route, std::string_view rest, const Admitte
     }
     out.question.workspace = *caller.workspace;
     return true;
+}
+
+bool DataPlane::read_verify(Exchange& exchange, Check& out) const {
+    if (!parse_verify_body(exchange.request.body, out)) {
+        answer_faulty_body(exchange);
+        return false;
+    }
+    if (!out.wants_answer) return true;
+    // Middleware passes on a request without a credential as an empty token.
+    if (out.token.empty()) out.outcome = Outcome::missing;
+    return !out.question.workspace || has_workspace(*out.question.workspace, exchange);
+}
+
+bool DataPlane::has_workspace(std::string_view slug, Exchange& exchange) const {
+    if (checker_.tables().find_workspace(slug)) return true;
+    // It may have been made since.
+    if (exchange.read_leases && !exchange.read_leases->is_current()) {
+        answer_unavailable(exchange, ApiError::stale);
+    } else {
+        answer_unknown_workspace(exchange, std::string(slug));
+    }
+    return false;
 }
 
 bool DataPlane::read_form(Exchange& exchange, Check& out) const {
@@ -147,16 +168,7 @@ bool DataPlane::read_path(DataRoute route, std::string_view rest, const Admitted
         return false;
     }
     if (count == 4) out.question.resource = {parts[2], parts[3]};
-    if (!checker_.tables().find_workspace(workspace)) {
-        // It may have been made since.
-        const bool stale = exchange.read_leases && !exchange.read_leases->is_current();
-        if (stale) {
-            answer_unavailable(exchange, ApiError::stale);
-        } else {
-            answer_unknown_workspace(exchange, workspace);
-        }
-        return false;
-    }
+    if (!has_workspace(workspace, exchange)) return false;
     out.question.workspace = workspace;
     read_client(exchange.request, caller, out);
     return true;
@@ -168,6 +180,7 @@ void DataPlane::read_client(const Request& request, const Admitted& caller, Chec
         named.empty() ? credential_of(request) : credential_in(request, named);
     out.question.address = trust_.client_address(request, caller.key);
     out.token = credential.token;
+    out.client = &request;
     // nginx makes 500 of any 400, so that a pair of credentials that differ is 401 here.
     if (credential.kind == CredentialKind::differing) out.outcome = Outcome::malformed;
     if (credential.kind == CredentialKind::none ||

@@ -9,6 +9,7 @@
 #include "ledger/rules/identifiers.hpp"
 #include "ledger/rules/scope.hpp"
 #include "ledger/rules/secret.hpp"
+#include "ledger/rules/web_origin.hpp"
 
 #include <simdjson.h>
 
@@ -33,11 +34,14 @@ enum Field : unsigned {
     ip_field,
     cost_field,
     durable_field,
+    origin_field,
+    answer_field,
     fields_count
 };
 
 constexpr std::array<std::string_view, fields_count> field_names{
-    "token", "workspace", "environment", "scopes", "resource", "ip", "cost", "durable"};
+    "token", "workspace", "environment", "scopes", "resource", "ip", "cost", "durable",
+    "origin", "answer"};
 
 unsigned field_of(std::string_view name) {
     for (unsigned i = 0; i < fields_count; ++i) {
@@ -106,6 +110,16 @@ bool read_cost(ondemand::value value, Check& out) {
     return cost && *cost <= cost_max;
 }
 
+// Any text, since it comes from the client: what is no origin matches none.
+bool read_asked_origin(ondemand::value value, Check& out) {
+    thread_local std::string origin;
+    std::string_view url;
+    if (value.get_string().get(url) != simdjson::SUCCESS) return false;
+    origin = page_origin(url);
+    out.question.origin = origin;
+    return true;
+}
+
 bool read_field(unsigned field, ondemand::value value, Check& out) {
     std::string_view text;
     switch (field) {
@@ -131,6 +145,10 @@ bool read_field(unsigned field, ondemand::value value, Check& out) {
             return read_cost(value, out);
         case durable_field:
             return value.get_bool().get(out.durable) == simdjson::SUCCESS;
+        case origin_field:
+            return read_asked_origin(value, out);
+        case answer_field:
+            return value.get_bool().get(out.wants_answer) == simdjson::SUCCESS;
         default:
             return false;
     }
@@ -229,7 +247,8 @@ std::vector<FieldFault> explain_verify_body(std::string_view body) {
         const Place root;
         const Members members(
             json, root, notes,
-            {"token", "workspace", "environment", "scopes", "resource", "ip", "cost", "durable"});
+            {"token", "workspace", "environment", "scopes", "resource", "ip", "cost", "durable",
+             "origin", "answer"});
         if (const JsonValue* token = members.required("token")) {
             read_shaped(*token, members.at("token"), notes, is_credential,
                         FieldProblem::empty_text);
@@ -259,6 +278,13 @@ std::vector<FieldFault> explain_verify_body(std::string_view body) {
         }
         if (const JsonValue* durable = members.optional("durable")) {
             read_boolean(*durable, members.at("durable"), notes);
+        }
+        if (const JsonValue* origin = members.optional("origin")) {
+            read_shaped(*origin, members.at("origin"), notes, is_credential,
+                        FieldProblem::empty_text);
+        }
+        if (const JsonValue* answer = members.optional("answer")) {
+            read_boolean(*answer, members.at("answer"), notes);
         }
     });
     if (!parsed) return parsed.faults();

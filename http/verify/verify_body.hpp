@@ -10,8 +10,6 @@
 
 namespace keyledger::inline http {
 
-inline constexpr std::uint64_t cost_max = 1'000'000'000;
-
 // Fills in what is asked, quickly, from a body that is right; false for any other, and then
 // explain_verify_body says what is wrong. 64 readable bytes must follow the body. The views are
 // into the body, or into buffers of this thread that the next parse uses again.

@@ -39,6 +39,12 @@ Result<void> require_authority(const Circumstances& given, std::string_view work
     return {};
 }
 
+Result<void> require_format(const Circumstances& given, std::uint32_t format, std::string field) {
+    if (format == ledger_format_oldest) return {};
+    if (format <= read_by_all(given.state.formats(), given.state.nodes())) return {};
+    return Rejection{Refusal::upgrade_unfinished, std::move(field)};
+}
+
 Result<const WorkspaceDocument*> workspace_of(const Circumstances& given, const std::string& slug) {
     const WorkspaceState* workspace = given.state.workspace(slug);
     if (!workspace) return Rejection{Refusal::workspace_not_found, "", {slug}};
@@ -47,7 +53,7 @@ Result<const WorkspaceDocument*> workspace_of(const Circumstances& given, const 
 
 const KeyState* key_of_token(const Circumstances& given, const Digest& digest) {
     const KeyState* key = given.state.key_of_digest(digest);
-    return key && find_secret(*key, digest) ? key : nullptr;
+    return key && !key->is_account() && find_secret(*key, digest) ? key : nullptr;
 }
 
 bool can_administer(const KeyState& key, Timestamp now) {

@@ -30,6 +30,10 @@ inline Draft on_key_stream(const KeyState& key, EventBody body) {
 Result<void> require_authority(const Circumstances& given, std::string_view workspace,
                                const std::vector<std::string>& scopes, std::string field = "");
 
+// Refuses an event of a format that some node can't read yet. `field` is what needs it.
+Result<void> require_format(const Circumstances& given, std::uint32_t format,
+                            std::string field = "");
+
 // The workspace that a command names.
 Result<const WorkspaceDocument*> workspace_of(const Circumstances& given, const std::string& slug);
 

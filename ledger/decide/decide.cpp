@@ -65,6 +65,8 @@ Result<Decision> decide(LedgerView& state, const Submission& submission, Timesta
             [&](const RevokeKeys& c) { return revoke_keys(circumstances, c); },
             [&](const RevokeDigests& c) { return revoke_digests(circumstances, c); },
             [&](const UseKey& c) { return use_key(circumstances, c); },
+            [&](const ChargeKey& c) { return charge_key(circumstances, c); },
+            [&](const CreditKey& c) { return credit_key(circumstances, c); },
             [&](const RecordUses& c) { return record_uses(circumstances, c); },
             [&](const RecordStart& c) { return record_start(circumstances, c); },
             [&](const RecordStop& c) { return record_stop(circumstances, c); },

@@ -6,6 +6,7 @@
 #include "ledger/rules/judge.hpp"
 #include "ledger/rules/member_node.hpp"
 #include "ledger/rules/node_formats.hpp"
+#include "ledger/rules/quota.hpp"
 #include "ledger/rules/quota_lease.hpp"
 #include "ledger/rules/result.hpp"
 #include "ledger/rules/retention.hpp"
@@ -72,6 +73,12 @@ public:
     // taken.
     virtual bool rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const = 0;
     virtual bool take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) = 0;
+    // Undoes take_rate, if another limit then denies the check.
+    virtual void return_rate(const KeyId&, const RateLimit&, Timestamp) {}
+    // See ledger/rules/calendar.hpp. Nothing if the zone is unknown here; then UTC is used.
+    virtual std::optional<Timestamp> end_in_calendar(const QuotaLimit&, Timestamp) const {
+        return {};
+    }
 };
 
 // An event before the sequencer gives it its place.
@@ -95,7 +102,9 @@ struct UseVerdict {
     Outcome outcome = Outcome::unknown;
     std::optional<KeyId> key;
     std::uint32_t secret_version = 0;
-    std::uint64_t quota_remaining = 0;  // after it, of a key that has a quota
+    std::int64_t quota_remaining = 0;    // after it, of a key that has a quota
+    std::int64_t account_remaining = 0;  // likewise, of its account
+    Limit exceeded = Limit::none;        // which one denied it
     friend bool operator==(const UseVerdict&, const UseVerdict&) = default;
 };
 

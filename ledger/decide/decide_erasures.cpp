@@ -38,6 +38,7 @@ Result<LivingKeys> living_keys(const Circumstances& given, const EraseValues& co
     bool is_unread = false;
     for (const std::string& workspace : command.workspaces) {
         given.state.each_key_of_owner(workspace, command.owner, [&](const KeyState& key) {
+            if (key.is_account()) return;
             is_unread = is_unread || !read.contains(key.id);
             if (key.revoked_at) return;
             living.keys.insert(key.id);

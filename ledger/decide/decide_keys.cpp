@@ -1,12 +1,15 @@
 #include "ledger/decide/decide_keys.hpp"
 
+#include "ledger/decide/key_lifetime.hpp"
 #include "ledger/decide/owner_bounds.hpp"
+#include "ledger/decide/spending.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/scope.hpp"
 
 #include <algorithm>
 #include <cstring>
 #include <set>
+#include <utility>
 
 namespace keyledger::inline ledger {
 namespace {
@@ -28,6 +31,13 @@ Result<const KeyState*> living_key(const Circumstances& given, const KeyId& id) 
     return key;
 }
 
+// For commands that make no sense without a token.
+Result<const KeyState*> key_with_token(const Circumstances& given, const KeyId& id) {
+    const KeyState* key = TRY(living_key(given, id));
+    if (key->is_account()) return Rejection{Refusal::is_account};
+    return key;
+}
+
 Result<void> require_grantable(const WorkspaceDocument& workspace,
                                const std::vector<std::string>& scopes) {
     for (std::size_t i = 0; i < scopes.size(); ++i) {
@@ -40,7 +50,7 @@ Result<void> require_grantable(const WorkspaceDocument& workspace,
 }
 
 // `field` is the one that the caller gave.
-Result<void> require_lifetime(const KeySettings& settings, const char* field = "/expiresAt") {
+Result<void> require_lifetime(const auto& settings, const char* field = "/expiresAt") {
     const auto &begin = settings.not_before, &end = settings.expires_at;
     if (begin && end && *end <= *begin) return Rejection{Refusal::expiry_before_start, field};
     return {};
@@ -54,13 +64,21 @@ Result<void> require_room(const KeySettings& settings, const std::vector<std::st
     if (resource) bytes += resource->kind.size() + resource->id.size();
     for (const std::string& scope : scopes) bytes += scope.size() + entry_overhead;
     bytes += settings.allowed_ranges.size() * 2 * entry_overhead;
+    for (const std::string& origin : settings.allowed_origins)
+        bytes += origin.size() + entry_overhead;
     if (bytes <= document_bytes_max) return {};
     return Rejection{Refusal::document_too_large,
                      "",
                      {std::to_string(bytes) + " > " + std::to_string(document_bytes_max)}};
 }
 
-// What older programs can't read.
+// The field to blame if older programs can't read these settings.
+std::string newer_field(const StatedSettings& settings) {
+    if (settings.account) return "/account";
+    if (!settings.allowed_origins.empty()) return "/allowedOrigins";
+    return settings.quota && settings.quota->is_calendar() ? "/quota/window" : "";
+}
+
 Result<void> require_readable(const Circumstances& given, const std::optional<QuotaLimit>& quota) {
     if (quota && quota->lease && given.state.formats().agreed < quota_leases_format)
         return Rejection{Refusal::upgrade_unfinished, "/quota/lease"};
@@ -69,9 +87,20 @@ Result<void> require_readable(const Circumstances& given, const std::optional<Qu
 
 Result<void> require_readable(const Circumstances& given, const KeyChanged& changed) {
     TRY(require_readable(given, changed.after.quota));
-    if (format_of(changed) <= read_by_all(given.state.formats(), given.state.nodes())) return {};
-    const bool is_resource = changed.has(Setting::resource);
-    return Rejection{Refusal::upgrade_unfinished, is_resource ? "/resource" : "/notBefore"};
+    std::string field = newer_field(changed.after);
+    if (field.empty()) field = changed.has(Setting::resource) ? "/resource" : "/notBefore";
+    return require_format(given, format_of(changed), std::move(field));
+}
+
+// Keys of `system` administer the ledger: they are neither public nor a customer's.
+Result<void> require_fit_for(const Circumstances& given, const std::string& workspace,
+                             const StatedSettings& settings) {
+    if (workspace == system_slug && !settings.allowed_origins.empty())
+        return Rejection{Refusal::workspace_reserved, "/allowedOrigins"};
+    if (!settings.account) return {};
+    const KeyState* account = given.state.key(*settings.account);
+    if (account && account->is_account() && account->workspace == workspace) return {};
+    return Rejection{Refusal::unknown_account, "/account"};
 }
 
 Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& workspace,
@@ -81,20 +110,28 @@ Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& works
     }
     TRY(require_authority(given, workspace.slug, command.scopes, "/scopes"));
     TRY(require_grantable(workspace, command.scopes));
-    TRY(require_lifetime(command.settings));
+    KeyCreated created{.key = command.key,
+                       .environment = command.environment,
+                       .settings = stated(command.settings),
+                       .scopes = in_canonical_order(command.scopes),
+                       .origin = command.origin,
+                       .digest = command.digest,
+                       .hint = command.hint};
+    StatedSettings& settings = created.settings;
+    if (command.origin != Origin::account)
+        settings.expires_at = TRY(bounded_expiry(workspace, given.now, settings.expires_at));
+    else if (workspace.slug == system_slug)
+        return Rejection{Refusal::workspace_reserved};
+    TRY(require_lifetime(settings));
     TRY(require_room(command.settings, command.scopes));
-    TRY(require_readable(given, command.settings.quota));
+    TRY(require_fit_for(given, workspace.slug, settings));
+    TRY(require_readable(given, settings.quota));
+    TRY(require_format(given, format_of(created), newer_field(settings)));
     if (given.state.key_of_digest(command.digest))
         return Rejection{Refusal::digest_taken, "/digest"};
     return Draft{.workspace = workspace.slug,
                  .stream = {.kind = StreamKind::key, .key = command.key},
-                 .body = KeyCreated{.key = command.key,
-                                    .environment = command.environment,
-                                    .settings = stated(command.settings),
-                                    .scopes = in_canonical_order(command.scopes),
-                                    .origin = command.origin,
-                                    .digest = command.digest,
-                                    .hint = command.hint}};
+                 .body = std::move(created)};
 }
 
 // Which of the settings that the patch names really differ; the others say nothing.
@@ -118,7 +155,24 @@ KeyChanged difference(const KeyState& key, const ChangeKey& command) {
     compare(Setting::allowed_ranges, &StatedSettings::allowed_ranges);
     compare(Setting::resource, &StatedSettings::resource);
     compare(Setting::not_before, &StatedSettings::not_before);
+    compare(Setting::account, &StatedSettings::account);
+    compare(Setting::allowed_origins, &StatedSettings::allowed_origins);
     return changed;
+}
+
+bool fits_account(const KeyChanged& changed) {
+    std::uint32_t others = changed.changed;
+    for (const auto own : {Setting::name, Setting::metadata, Setting::rate_limit, Setting::quota})
+        others &= ~(1U << static_cast<unsigned>(own));
+    return others == 0;
+}
+
+// What was spent goes on counting in the window that is current under the new quota.
+std::int64_t window_after(const Circumstances& given, const KeyChanged& changed) {
+    const auto &before = changed.before.quota, &after = changed.after.quota;
+    if (!after || !after->is_calendar()) return 0;
+    const bool goes_on = before && has_same_windows(*before, *after);
+    return current_window(given, *after, goes_on ? given.state.use(changed.key).quota_window : 0);
 }
 
 // A change that could shut the last administrator out, sooner or later.
@@ -143,6 +197,8 @@ Result<Decision> create_key(const Circumstances& given, const CreateKey& command
     const WorkspaceDocument* workspace = TRY(workspace_of(given, command.workspace));
     Draft draft = TRY(drafted(given, *workspace, command));
     TRY(require_owners_key(given, *workspace, command));
+    if (const std::optional<KeyId> account = owners_account(given, workspace->slug))
+        std::get<KeyCreated>(draft.body).settings.account = account;
     return one_event(std::move(draft));
 }
 
@@ -170,7 +226,7 @@ Result<Decision> import_keys(const Circumstances& given, const ImportKeys& comma
 }
 
 Result<Decision> scope_key(const Circumstances& given, const ScopeKey& command) {
-    const KeyState* key = TRY(living_key(given, command.key));
+    const KeyState* key = TRY(key_with_token(given, command.key));
     const WorkspaceDocument* workspace = TRY(workspace_of(given, key->workspace));
     TRY(require_authority(given, key->workspace, command.scopes, "/scopes"));
     TRY(require_grantable(*workspace, command.scopes));
@@ -187,7 +243,17 @@ Result<Decision> scope_key(const Circumstances& given, const ScopeKey& command) 
 Result<Decision> change_key(const Circumstances& given, const ChangeKey& command) {
     const KeyState* key = TRY(living_key(given, command.key));
     KeyChanged changed = difference(*key, command);
+    if (key->is_account() && !fits_account(changed)) return Rejection{Refusal::is_account};
+    // An expiry from before the workspace had its maximum may stay.
+    if (changed.has(Setting::expires_at)) {
+        const WorkspaceDocument* workspace = TRY(workspace_of(given, key->workspace));
+        ChangeKey bounded = command;
+        bounded.settings.expires_at =
+            TRY(bounded_expiry(*workspace, token_created_at(*key), changed.after.expires_at));
+        changed = difference(*key, bounded);
+    }
     if (changed.changed == 0) return Decision{};
+    TRY(require_fit_for(given, key->workspace, changed.after));
     TRY(require_readable(given, changed));
     const KeySettings after = changed_settings(key->settings, changed);
     if (changed.has(Setting::expires_at))
@@ -196,24 +262,45 @@ Result<Decision> change_key(const Circumstances& given, const ChangeKey& command
         TRY(require_lifetime(after, "/notBefore"));
     TRY(require_room(after, key->scopes));
     if (narrows(changed)) TRY(require_administrator_without(given, *key));
+    changed.window = window_after(given, changed);
     return one_event(on_key_stream(*key, std::move(changed)));
 }
 
-Result<Decision> rotate_key(const Circumstances& given, const RotateKey& command) {
+Result<Decision> credit_key(const Circumstances& given, const CreditKey& command) {
     const KeyState* key = TRY(living_key(given, command.key));
+    const auto& quota = key->settings.quota;
+    if (!quota) return Rejection{Refusal::no_quota};
+    TRY(require_format(given, limits_format));
+    const std::int64_t held = quota_balance(*quota, given.state.use(key->id), given.now).credits;
+    if (std::cmp_greater(command.units, std::min(credits_max - held, credits_max)))
+        return Rejection{Refusal::too_many_credits, "/units", {std::to_string(credits_max)}};
+    return one_event(on_key_stream(*key, KeyCredited{key->id, command.units}));
+}
+
+Result<Decision> rotate_key(const Circumstances& given, const RotateKey& command) {
+    const KeyState* key = TRY(key_with_token(given, command.key));
     if (given.state.key_of_digest(command.digest)) return Rejection{Refusal::digest_taken};
-    return one_event(
-        on_key_stream(*key, KeyRotated{.key = key->id,
-                                       .version = key->secrets.back().version + 1,
-                                       .digest = command.digest,
-                                       .hint = command.hint,
-                                       .older_valid_until = given.now + command.grace}));
+    KeyRotated rotated{.key = key->id,
+                       .version = key->secrets.back().version + 1,
+                       .digest = command.digest,
+                       .hint = command.hint,
+                       .older_valid_until = given.now + command.grace};
+    const WorkspaceDocument* workspace = TRY(workspace_of(given, key->workspace));
+    ChangeKey renewal{key->id, 1U << static_cast<unsigned>(Setting::expires_at), {}};
+    renewal.settings.expires_at = renewed_expiry(*workspace, *key, given.now);
+    if (!renewal.settings.expires_at) return one_event(on_key_stream(*key, std::move(rotated)));
+    // Only the new token gets a new lifetime.
+    rotated.older_valid_until =
+        std::clamp(*key->settings.expires_at, given.now, rotated.older_valid_until);
+    Decision decision = one_event(on_key_stream(*key, std::move(rotated)));
+    decision.events.push_back(on_key_stream(*key, difference(*key, renewal)));
+    return decision;
 }
 
 // No event ends secrets alone. A rotation ends all older ones, and one to the token that the key
 // has already changes nothing else: older programs can read it too.
 Result<Decision> retire_secrets(const Circumstances& given, const RetireSecrets& command) {
-    const KeyState* key = TRY(living_key(given, command.key));
+    const KeyState* key = TRY(key_with_token(given, command.key));
     const Secret& current = key->secrets.back();
     const bool others_are_good = std::ranges::any_of(key->secrets, [&](const Secret& secret) {
         return secret.digest != current.digest && secret.valid_until > given.now;
@@ -227,20 +314,21 @@ Result<Decision> retire_secrets(const Circumstances& given, const RetireSecrets&
 }
 
 Result<Decision> suspend_key(const Circumstances& given, const SuspendKey& command) {
-    const KeyState* key = TRY(living_key(given, command.key));
+    const KeyState* key = TRY(key_with_token(given, command.key));
     if (key->suspended_at) return Decision{};
     TRY(require_administrator_without(given, *key));
     return one_event(on_key_stream(*key, KeySuspended{key->id}));
 }
 
 Result<Decision> resume_key(const Circumstances& given, const ResumeKey& command) {
-    const KeyState* key = TRY(living_key(given, command.key));
+    const KeyState* key = TRY(key_with_token(given, command.key));
     if (!key->suspended_at) return Decision{};
     return one_event(on_key_stream(*key, KeyResumed{key->id}));
 }
 
 Result<Decision> revoke_key(const Circumstances& given, const RevokeKey& command) {
     const KeyState* key = TRY(key_to_change(given, command.key));
+    if (key->is_account()) return Rejection{Refusal::is_account};
     if (key->revoked_at) return Decision{};
     TRY(require_administrator_without(given, *key));
     return one_event(on_key_stream(*key, KeyRevoked{key->id}));

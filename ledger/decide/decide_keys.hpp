@@ -9,6 +9,7 @@ Result<Decision> create_key(const Circumstances& given, const CreateKey& command
 Result<Decision> import_keys(const Circumstances& given, const ImportKeys& command);
 Result<Decision> scope_key(const Circumstances& given, const ScopeKey& command);
 Result<Decision> change_key(const Circumstances& given, const ChangeKey& command);
+Result<Decision> credit_key(const Circumstances& given, const CreditKey& command);
 Result<Decision> rotate_key(const Circumstances& given, const RotateKey& command);
 Result<Decision> retire_secrets(const Circumstances& given, const RetireSecrets& command);
 Result<Decision> suspend_key(const Circumstances& given, const SuspendKey& command);

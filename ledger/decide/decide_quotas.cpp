@@ -1,5 +1,6 @@
 #include "ledger/decide/decide_quotas.hpp"
 
+#include "ledger/decide/spending.hpp"
 #include "ledger/rules/quota_lease.hpp"
 
 #include <algorithm>
@@ -11,10 +12,6 @@ Draft on_uses_stream(const KeyState& key, EventBody body) {
     return {.workspace = key.workspace,
             .stream = {.kind = StreamKind::uses, .key = {}},
             .body = std::move(body)};
-}
-
-std::int64_t window_at(const QuotaLimit& quota, Timestamp now) {
-    return quota.window ? window_index(now, *quota.window) : 0;
 }
 
 // A node that has stopped, or has started again since, would never give back what it got.
@@ -47,15 +44,17 @@ Result<Decision> lease_quota(const Circumstances& given, const LeaseQuota& comma
     if (!key || status_of(*key, given.now) != KeyStatus::active) return Decision{};
     const auto& quota = key->settings.quota;
     if (!quota || !quota->lease || !is_running(given.state, command.holder)) return Decision{};
-    const std::int64_t window = window_at(*quota, given.now);
+    const KeyUse use = given.state.use(key->id);
+    const std::int64_t window = current_window(given, *quota, use.quota_window);
     const QuotaLease* held = find_lease(given.state.quota_leases(key->id), command.holder.node);
     if (!may_grow(held, command.holder, window, *key)) return Decision{};
-    const std::uint64_t remaining = quota_remaining(*quota, given.state.use(key->id), given.now);
+    const std::uint64_t remaining = quota_leasable(*quota, use, given.now);
     const std::uint64_t units =
         std::min(command.units, quota_share(remaining, members(given.state.nodes())));
     if (units == 0) return Decision{};
     Timestamp until = given.now + quota_lease_time;
     if (quota->window) until = std::min(until, window_end(given.now, *quota->window));
+    if (quota->is_calendar()) until = std::min(until, Timestamp(Duration(window)));
     Decision decision;
     decision.events.push_back(on_uses_stream(*key, QuotaLeased{.of_key = key->id,
                                                                .holder = command.holder,
@@ -76,7 +75,7 @@ Result<Decision> return_quota(const Circumstances& given, const ReturnQuota& com
         return Decision{};
     }
     const std::uint64_t spent = std::min(command.spent, held->units);
-    const bool same_window = held->window == window_at(*key->settings.quota, given.now);
+    const bool same_window = !is_window_over(*key->settings.quota, held->window, given.now);
     Decision decision;
     decision.events.push_back(
         on_uses_stream(*key, QuotaReturned{.of_key = key->id,

@@ -103,6 +103,7 @@ Result<Decision> revoke_keys(const Circumstances& given, const RevokeKeys& comma
             return Rejection{
                 Refusal::key_not_found, "/ids/" + std::to_string(i), {to_text(command.keys[i])}};
         }
+        if (key->is_account()) return Rejection{Refusal::is_account, "/ids/" + std::to_string(i)};
         named.insert(key->id);
     }
     if (const std::string owner = tidied(command.owner.value_or("")); !owner.empty()) {

@@ -1,5 +1,8 @@
 #include "ledger/decide/decide_uses.hpp"
 
+#include "ledger/decide/spending.hpp"
+#include "ledger/rules/evolve.hpp"
+
 #include <algorithm>
 #include <cassert>
 #include <optional>
@@ -81,6 +84,11 @@ std::optional<AskedKey> find_asked(const Circumstances& given, const UseKey& com
     return AskedKey{*key, *find_secret(*key, command.digest), workspace->document};
 }
 
+const KeyState* account_with_quota(const Circumstances& given, const KeyState& key) {
+    const KeyState* account = account_of(given.state, key);
+    return account && account->settings.quota ? account : nullptr;
+}
+
 // Without regard to limits; with what is left of its quota.
 UseVerdict judged(const Circumstances& given, const UseKey& command, const AskedKey& asked) {
     const std::vector<std::string_view> scopes(command.scopes.begin(), command.scopes.end());
@@ -88,7 +96,8 @@ UseVerdict judged(const Circumstances& given, const UseKey& command, const Asked
                       .environment = {},
                       .scopes = scopes,
                       .resource = {},
-                      .address = command.address};
+                      .address = command.address,
+                      .origin = command.origin};
     if (command.workspace) question.workspace = *command.workspace;
     if (command.environment) question.environment = *command.environment;
     if (command.resource) question.resource = {command.resource->kind, command.resource->id};
@@ -99,37 +108,33 @@ UseVerdict judged(const Circumstances& given, const UseKey& command, const Asked
     verdict.outcome = judge(key, secret, workspace, question, given.now);
     if (const auto& quota = key.settings.quota)
         verdict.quota_remaining = quota_remaining(*quota, given.state.use(key.id), given.now);
+    if (const KeyState* account = account_with_quota(given, key)) {
+        verdict.account_remaining =
+            quota_remaining(*account->settings.quota, given.state.use(account->id), given.now);
+    }
     return verdict;
 }
 
-// Rate and quota together, so that a denial by either spends neither.
-Outcome spent(const Circumstances& given, const UseKey& command, const KeyState& key,
-              const WorkspaceDocument& workspace) {
-    const RateLimit* rate = effective_rate_limit(key, workspace);
-    if (rate && !given.state.rate_open(key.id, *rate, given.now)) return Outcome::rate_limited;
-    const auto& quota = key.settings.quota;
-    if (quota && quota_remaining(*quota, given.state.use(key.id), given.now) < command.cost) {
-        return Outcome::quota_exceeded;
-    }
-    if (rate && !given.state.take_rate(key.id, *rate, given.now)) return Outcome::rate_limited;
-    return Outcome::valid;
-}
-
-UseRow row_of(const Circumstances& given, const UseKey& command, const KeyState& key,
-              const Secret& secret) {
-    const KeyUse use = given.state.use(key.id);
-    UseRow row;
-    row.key = key.id;
-    row.secret_version = secret.version;
+UseRow row_of(const Circumstances& given, const UseKey& command, const AskedKey& asked,
+              std::uint64_t cost) {
+    UseRow row = spending_row(given, asked.key, cost);
+    row.secret_version = asked.secret.version;
     row.scope = joined(command.scopes);
     if (command.resource) row.resource = command.resource->kind + '/' + command.resource->id;
     if (command.record_address && command.address) row.address = to_text(*command.address);
     row.count = 1;
     row.spent = 1;
-    row.cost = key.settings.quota ? command.cost : 0;
-    row.first = row.last = given.now;
-    row.total = use.total + 1;
-    row.prev_seq = use.last_seq;
+    row.total += 1;
+    return row;
+}
+
+UseRow charge_row(const Circumstances& given, const KeyState& key, std::uint64_t cost) {
+    UseRow row = spending_row(given, key, cost);
+    if (const auto& quota = key.settings.quota) {
+        KeyUse use = given.state.use(key.id);
+        evolve(use, row, &*quota, given.state.next_seq());
+        row.balance = quota_balance(*quota, use, given.now);
+    }
     return row;
 }
 
@@ -146,11 +151,40 @@ Result<Decision> use_key(const Circumstances& given, const UseKey& command) {
     decision.use = judged(given, command, *asked);
     if (decision.use.outcome != Outcome::valid) return decision;
     const KeyState& key = asked->key;
-    decision.use.outcome = spent(given, command, key, asked->workspace);
-    if (decision.use.outcome != Outcome::valid) return decision;
-    if (key.settings.quota) decision.use.quota_remaining -= command.cost;
+    UseVerdict& verdict = decision.use;
+    verdict.exceeded = admit_check(given, key, asked->workspace, command.cost);
+    if (verdict.exceeded != Limit::none) {
+        const bool is_rate =
+            verdict.exceeded == Limit::rate || verdict.exceeded == Limit::account_rate;
+        verdict.outcome = is_rate ? Outcome::rate_limited : Outcome::quota_exceeded;
+        return decision;
+    }
+    const KeyState* account = account_with_quota(given, key);
     KeysUsed used;
-    used.rows.push_back(row_of(given, command, key, asked->secret));
+    used.rows.push_back(
+        row_of(given, command, *asked, key.settings.quota || account ? command.cost : 0));
+    if (key.settings.quota) verdict.quota_remaining -= static_cast<std::int64_t>(command.cost);
+    if (account && command.cost > 0) {
+        verdict.account_remaining -= static_cast<std::int64_t>(command.cost);
+        used.rows.push_back(spending_row(given, *account, command.cost));
+    }
+    decision.events.push_back(on_uses_stream(std::move(used)));
+    return decision;
+}
+
+// The key's status doesn't matter: the work was done.
+Result<Decision> charge_key(const Circumstances& given, const ChargeKey& command) {
+    const KeyState* key = given.state.key(command.key);
+    if (!key) return Rejection{Refusal::key_not_found, "", {to_text(command.key)}};
+    TRY(require_authority(given, key->workspace, key->scopes));
+    const auto& if_match = given.submission.if_match;
+    if (if_match && *if_match != key->revision) return Rejection{Refusal::stale_revision};
+    TRY(require_format(given, limits_format));
+    KeysUsed used;
+    used.rows.push_back(charge_row(given, *key, command.cost));
+    if (const KeyState* account = account_with_quota(given, *key))
+        used.rows.push_back(charge_row(given, *account, command.cost));
+    Decision decision;
     decision.events.push_back(on_uses_stream(std::move(used)));
     return decision;
 }

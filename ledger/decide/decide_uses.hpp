@@ -14,6 +14,7 @@ Result<Decision> use_key(const Circumstances& given, const UseKey& command);
 // What a use comes to that was paid for already, and is asked again: the key is judged as it is
 // now, and nothing is taken from its limits.
 UseVerdict judge_again(const Circumstances& given, const UseKey& command);
+Result<Decision> charge_key(const Circumstances& given, const ChargeKey& command);
 Result<Decision> record_uses(const Circumstances& given, const RecordUses& command);
 
 }  // namespace keyledger::inline ledger

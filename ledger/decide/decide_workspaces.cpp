@@ -53,9 +53,10 @@ Draft on_ledger(const WorkspaceDocument& document, EventBody body) {
 }
 
 // What older programs can't read.
-Result<void> require_readable(const Circumstances& given, const auto& fact) {
-    if (format_of(fact) <= read_by_all(given.state.formats(), given.state.nodes())) return {};
-    return Rejection{Refusal::upgrade_unfinished, "/portal"};
+Result<void> require_readable(const Circumstances& given, const auto& fact,
+                              const WorkspaceDocument& document) {
+    return require_format(given, format_of(fact),
+                          document.max_key_lifetime ? "/maxKeyLifetime" : "/portal");
 }
 
 // Only its name and language: anything else could lock its own administrators out.
@@ -70,9 +71,9 @@ Result<void> require_environments_of_keys(const Circumstances& given,
                                           const WorkspaceDocument& after) {
     std::string missing;
     given.state.each_key(after.slug, [&](const KeyState& key) {
-        if (missing.empty() && !key.revoked_at && !find_environment(after, key.environment)) {
-            missing = key.environment;
-        }
+        // An account can't be revoked, so it would hold its environment for ever.
+        if (key.revoked_at || key.is_account()) return;
+        if (missing.empty() && !find_environment(after, key.environment)) missing = key.environment;
     });
     if (!missing.empty()) {
         return Rejection{Refusal::environment_in_use, "/environments", {missing}};
@@ -90,7 +91,7 @@ Result<Decision> create_workspace(const Circumstances& given, const CreateWorksp
     }
     TRY(require_room(document));
     WorkspaceCreated created{document};
-    TRY(require_readable(given, created));
+    TRY(require_readable(given, created, document));
     Decision decision;
     decision.events.push_back(on_ledger(document, std::move(created)));
     return decision;
@@ -114,7 +115,7 @@ Result<Decision> change_workspace(const Circumstances& given, const ChangeWorksp
         TRY(require_environments_of_keys(given, after));
     }
     WorkspaceChanged changed{before, after};
-    TRY(require_readable(given, changed));
+    TRY(require_readable(given, changed, after));
     Decision decision;
     decision.events.push_back(on_ledger(after, std::move(changed)));
     return decision;

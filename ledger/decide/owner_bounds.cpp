@@ -88,4 +88,17 @@ Result<void> require_owners_key(const Circumstances& given, const WorkspaceDocum
     return Rejection{Refusal::too_many_keys, "", {std::to_string(*bounds->keys_max)}};
 }
 
+std::optional<KeyId> owners_account(const Circumstances& given, std::string_view workspace) {
+    const OwnerBounds* bounds = bounds_of(given.submission);
+    if (!bounds) return {};
+    std::optional<KeyId> account;
+    std::uint64_t newest = 0;
+    given.state.each_key_of_owner(workspace, bounds->owner, [&](const KeyState& key) {
+        if (!key.settings.account || key.created_seq < newest) return;
+        account = key.settings.account;
+        newest = key.created_seq;
+    });
+    return account;
+}
+
 }  // namespace keyledger::inline ledger

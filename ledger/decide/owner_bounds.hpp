@@ -17,4 +17,8 @@ Result<void> require_owners_key(const Circumstances& given, const KeyState& key)
 Result<void> require_owners_key(const Circumstances& given, const WorkspaceDocument& workspace,
                                 const CreateKey& command);
 
+// The account for a key that a customer creates: that of their newest key that has one, revoked or
+// not. Otherwise a new key would escape the limits that their keys share.
+std::optional<KeyId> owners_account(const Circumstances& given, std::string_view workspace);
+
 }  // namespace keyledger::inline ledger

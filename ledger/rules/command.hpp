@@ -107,6 +107,17 @@ struct UseKey {
     bool record_address = false;  // usage.detail = each
     std::uint64_t cost = 1;
     std::optional<Idempotency> idempotency{};  // for the submission
+    std::string origin{};                      // of the web page; empty: none
+};
+
+// Takes what work has cost from the key's quota and its account's, below zero if need be.
+struct ChargeKey {
+    KeyId key;
+    std::uint64_t cost = 0;
+};
+struct CreditKey {
+    KeyId key;
+    std::uint64_t units = 0;
 };
 
 // A node wants to spend units of a key's quota without asking for each. It gets fewer if fewer can
@@ -236,7 +247,7 @@ using AnyCommand =
                  SealStreamHeads, RotateLogKey, RecordTablesDigest, AddNode, RemoveNode, LeaseQuota,
                  ReturnQuota, SetRetention, SummarizeUsage, RemoveDetails, ConfirmArchive,
                  EraseValues, FinishErasure, CreateWebhook, ChangeWebhook, RemoveWebhook,
-                 RaiseNotices, StateDeliveries>;
+                 RaiseNotices, StateDeliveries, ChargeKey, CreditKey>;
 
 // Copied and destroyed in command.cpp, for the reason that EventBody has.
 struct Command : AnyCommand {

@@ -16,7 +16,7 @@ constexpr std::array<std::string_view, std::variant_size_v<AnyFact>> type_names{
     "TablesDigest",     "NodeAdded",        "NodeRemoved",       "QuotaLeased",
     "QuotaReturned",    "RetentionSet",     "UsageSummarized",   "DetailsRemoved",
     "EventsArchived",   "ValuesErased",     "ErasureFinished",   "WebhookSet",
-    "NoticeRaised",     "DeliveriesStated", "EventRemoved",
+    "NoticeRaised",     "DeliveriesStated", "KeyCredited",       "EventRemoved",
 };
 
 }  // namespace
@@ -70,6 +70,8 @@ StatedSettings stated(const KeySettings& settings) {
     said.allowed_ranges = settings.allowed_ranges;
     said.resource = settings.resource;
     said.not_before = settings.not_before;
+    said.account = settings.account;
+    said.allowed_origins = settings.allowed_origins;
     return said;
 }
 

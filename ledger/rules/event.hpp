@@ -83,6 +83,8 @@ struct StatedSettings {
     std::vector<AddressRange> allowed_ranges;
     std::optional<Resource> resource;
     std::optional<Timestamp> not_before;
+    std::optional<KeyId> account{};
+    std::vector<std::string> allowed_origins{};
     friend bool operator==(const StatedSettings&, const StatedSettings&) = default;
 };
 
@@ -113,14 +115,17 @@ enum class Setting : std::uint8_t {
     quota,
     allowed_ranges,
     resource,  // from here on since format 3 (node_formats.hpp)
-    not_before
+    not_before,
+    account,
+    allowed_origins
 };
-inline constexpr std::size_t settings_count = 9;
+inline constexpr std::size_t settings_count = 11;
 
 struct KeyChanged {
     KeyId key;
     std::uint32_t changed = 0;  // bit 1 << Setting
     StatedSettings before, after;
+    std::int64_t window = 0;  // if it sets a calendar quota: the end of the current window
     bool has(Setting setting) const { return (changed >> static_cast<unsigned>(setting)) & 1U; }
     friend bool operator==(const KeyChanged&, const KeyChanged&) = default;
 };
@@ -150,7 +155,15 @@ struct KeyRevoked {
     friend bool operator==(const KeyRevoked&, const KeyRevoked&) = default;
 };
 
-// Checks of one key that look alike, folded into one row.
+// Units are added to the key's quota. They outlast its window, and leave its limit alone.
+struct KeyCredited {
+    KeyId key;
+    std::uint64_t units = 0;
+    friend bool operator==(const KeyCredited&, const KeyCredited&) = default;
+};
+
+// Checks of one key that look alike, folded into one row. A row with a count of 0 only takes units:
+// it is a charge, or the account's part in the row before it.
 struct UseRow {
     KeyId key;
     std::uint32_t secret_version = 0;
@@ -164,6 +177,10 @@ struct UseRow {
     Timestamp first{}, last{};
     std::uint64_t total = 0;     // the key's running total after this row
     std::uint64_t prev_seq = 0;  // the key's event before it, of any kind
+    std::int64_t window = 0;     // of a calendar quota: the end of the window
+    QuotaBalance balance{};      // after a charge, so that a repeat gets the same answer
+    // Whether it counts towards the key's last use.
+    bool is_valid_check() const { return outcome == Outcome::valid && count > 0; }
     friend bool operator==(const UseRow&, const UseRow&) = default;
 };
 
@@ -176,6 +193,8 @@ struct FlushTag {
 struct KeysUsed {
     FlushTag flush;  // number 0: not a flush, but a use that was committed before its answer
     std::vector<UseRow> rows;
+    // A charge has an event of its own.
+    bool is_charge() const { return flush.number == 0 && !rows.empty() && rows.front().count == 0; }
     friend bool operator==(const KeysUsed&, const KeysUsed&) = default;
 };
 
@@ -275,7 +294,7 @@ using AnyFact =
                  LedgerStopped, HistoryRead, StreamHeadsSealed, LogKeyRotated, TablesDigest,
                  NodeAdded, NodeRemoved, QuotaLeased, QuotaReturned, RetentionSet, UsageSummarized,
                  DetailsRemoved, EventsArchived, ValuesErased, ErasureFinished, WebhookSet,
-                 NoticeRaised, DeliveriesStated, EventRemoved>;
+                 NoticeRaised, DeliveriesStated, KeyCredited, EventRemoved>;
 // All but EventRemoved, the last one.
 inline constexpr std::size_t stored_kinds = std::variant_size_v<AnyFact> - 1;
 

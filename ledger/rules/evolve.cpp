@@ -1,6 +1,7 @@
 #include "ledger/rules/evolve.hpp"
 
 #include "ledger/rules/overloaded.hpp"
+#include "ledger/rules/quota.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -18,7 +19,9 @@ KeySettings settings_of(const StatedSettings& stated) {
             .quota = stated.quota,
             .allowed_ranges = stated.allowed_ranges,
             .resource = stated.resource,
-            .not_before = stated.not_before};
+            .not_before = stated.not_before,
+            .account = stated.account,
+            .allowed_origins = stated.allowed_origins};
 }
 
 void rotate(KeyState& key, const KeyRotated& rotated, Timestamp time) {
@@ -48,6 +51,8 @@ KeySettings changed_settings(KeySettings now, const KeyChanged& changed) {
     if (changed.has(Setting::allowed_ranges)) now.allowed_ranges = after.allowed_ranges;
     if (changed.has(Setting::resource)) now.resource = after.resource;
     if (changed.has(Setting::not_before)) now.not_before = after.not_before;
+    if (changed.has(Setting::account)) now.account = after.account;
+    if (changed.has(Setting::allowed_origins)) now.allowed_origins = after.allowed_origins;
     return now;
 }
 
@@ -86,6 +91,7 @@ void evolve(KeyState& key, const Event& event, const Digest& leaf) {
                    [&](const KeySuspended&) { key.suspended_at = time; },
                    [&](const KeyResumed&) { key.suspended_at.reset(); },
                    [&](const KeyRevoked&) { key.revoked_at = time; },
+                   [](const KeyCredited&) {},
                    [](const auto&) { assert(false && "an event of a key's stream"); },
                },
                event.body);
@@ -96,15 +102,20 @@ void evolve(KeyState& key, const Event& event, const Digest& leaf) {
 
 void evolve(KeyUse& use, const KeyState& before, const Event& event) {
     use.last_seq = event.envelope.seq;
+    const Timestamp time = event.envelope.time;
+    const auto& old_quota = before.settings.quota;
+    const bool is_over = !old_quota || is_window_over(*old_quota, use.quota_window, time);
+    if (const auto* credited = std::get_if<KeyCredited>(&event.body)) {
+        // A debt that has ended with its window must not eat into the credit.
+        if (is_over) reset_quota(use);
+        use.credits += static_cast<std::int64_t>(credited->units);
+        return;
+    }
     const auto* changed = std::get_if<KeyChanged>(&event.body);
     if (!changed || !changed->has(Setting::quota)) return;
-    const auto& old_quota = before.settings.quota;
     const auto& new_quota = changed->after.quota;
-    const Timestamp time = event.envelope.time;
-    const bool turned =
-        old_quota && old_quota->window && use.quota_window < window_index(time, *old_quota->window);
-    if (!old_quota || !new_quota || turned) use.quota_spent = 0;
-    use.quota_window = new_quota && new_quota->window ? window_index(time, *new_quota->window) : 0;
+    if (is_over || !new_quota) reset_quota(use);
+    use.quota_window = new_quota ? window_number(*new_quota, time, changed->window) : 0;
 }
 
 const QuotaLimit* quota_spent_by(const KeysUsed& used, const KeyState& key) {
@@ -115,16 +126,12 @@ const QuotaLimit* quota_spent_by(const KeysUsed& used, const KeyState& key) {
 void evolve(KeyUse& use, const UseRow& row, const QuotaLimit* quota, std::uint64_t seq) {
     use.total = row.total;
     use.last_seq = seq;
-    if (row.outcome == Outcome::valid) {
+    if (row.is_valid_check()) {
         use.last_used_at = use.last_used_at ? std::max(*use.last_used_at, row.last) : row.last;
     }
     if (row.cost == 0 || !quota) return;
-    const std::int64_t window = quota->window ? window_index(row.last, *quota->window) : 0;
-    if (window > use.quota_window) {
-        use.quota_window = window;
-        use.quota_spent = 0;
-    }
-    use.quota_spent += row.cost;
+    enter_window(use, window_number(*quota, row.last, row.window));
+    take_units(use, *quota, row.cost);
 }
 
 void evolve(WorkspaceState& workspace, const Event& event) {

@@ -1,6 +1,7 @@
 #include "ledger/rules/judge.hpp"
 
 #include "ledger/rules/scope.hpp"
+#include "ledger/rules/web_origin.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -51,6 +52,11 @@ constexpr JudgeRule rules[] = {
      }},
     {Outcome::ip_not_allowed,
      [](const JudgeCase& c) { return !address_allowed(c.key, c.question.address); }},
+    {Outcome::origin_not_allowed,
+     [](const JudgeCase& c) {
+         const auto& patterns = c.key.settings.allowed_origins;
+         return !patterns.empty() && !matches_origin(patterns, c.question.origin);
+     }},
     {Outcome::wrong_resource,
      [](const JudgeCase& c) { return !resource_allowed(c.key, c.question.resource); }},
     {Outcome::insufficient_scope,
@@ -93,6 +99,7 @@ std::vector<std::string_view> missing_scopes(const KeyState& key,
 
 const RateLimit* effective_rate_limit(const KeyState& key, const WorkspaceDocument& workspace) {
     if (key.settings.rate_limit) return &*key.settings.rate_limit;
+    if (key.is_account()) return nullptr;
     const Environment* environment = find_environment(workspace, key.environment);
     return environment && environment->rate_limit ? &*environment->rate_limit : nullptr;
 }

@@ -26,6 +26,7 @@ struct Question {
     std::span<const std::string_view> scopes;  // all of them are needed
     std::optional<ResourceView> resource;
     std::optional<Address> address;  // the client's; unknown if there is none
+    std::string_view origin{};       // of the web page, as page_origin() has it; empty: none
 };
 
 // A credential, and what is asked of it. All of it lasts for the call.
@@ -46,8 +47,9 @@ struct JudgeRule {
 std::span<const JudgeRule> judge_rules();
 
 // The first reason against it, in this order: revoked (the key, or this version of its secret),
-// suspended, pending, expired, wrong_workspace, wrong_environment, ip_not_allowed, wrong_resource,
-// insufficient_scope; or valid. Rates and quotas come after it, and are not judged here.
+// suspended, pending, expired, wrong_workspace, wrong_environment, ip_not_allowed,
+// origin_not_allowed, wrong_resource, insufficient_scope; or valid. Rates and quotas come after it,
+// and are not judged here.
 Outcome judge(const KeyState& key, const Secret& secret, const WorkspaceDocument& workspace,
               const Question& question, Timestamp now);
 
@@ -56,7 +58,8 @@ std::vector<std::string_view> missing_scopes(const KeyState& key,
                                              const WorkspaceDocument& workspace,
                                              std::span<const std::string_view> wanted);
 
-// The key's own rate limit, or its environment's; null if there is neither.
+// The key's own rate limit, or its environment's; null if there is neither. An account has only its
+// own.
 const RateLimit* effective_rate_limit(const KeyState& key, const WorkspaceDocument& workspace);
 
 }  // namespace keyledger::inline ledger

@@ -38,10 +38,4 @@ std::optional<Timestamp> token_rotated_at(const KeyState& key) {
     return first.version == 1 ? std::nullopt : std::optional(first.created_at);
 }
 
-std::uint64_t quota_remaining(const QuotaLimit& quota, const KeyUse& use, Timestamp now) {
-    const bool turned = quota.window && use.quota_window < window_index(now, *quota.window);
-    const std::uint64_t spent = turned ? 0 : use.quota_spent;
-    return quota.limit > spent ? quota.limit - spent : 0;
-}
-
 }  // namespace keyledger::inline ledger

@@ -40,8 +40,9 @@ struct Secret {
     friend bool operator==(const Secret&, const Secret&) = default;
 };
 
-// Whether a key was minted here, or only its digest was brought in.
-enum class Origin : std::uint8_t { minted, imported };
+// Whether a key was minted here, or only its digest was brought in. An account holds limits that
+// keys share; it is stored as a key whose digest is random, so that no token opens it.
+enum class Origin : std::uint8_t { minted, imported, account };
 
 // What an administrator sets, and may change.
 struct KeySettings {
@@ -54,6 +55,8 @@ struct KeySettings {
     std::vector<AddressRange> allowed_ranges;  // empty: from everywhere
     std::optional<Resource> resource;
     std::optional<Timestamp> not_before;
+    std::optional<KeyId> account{};
+    std::vector<std::string> allowed_origins{};  // see web_origin.hpp; empty: no origin is needed
     friend bool operator==(const KeySettings&, const KeySettings&) = default;
 };
 
@@ -63,7 +66,8 @@ struct KeyUse {
     std::optional<Timestamp> last_used_at;  // newest valid one
     std::uint64_t last_seq = 0;             // newest event that speaks of the key, of any kind
     std::uint64_t quota_spent = 0;          // in the window of `quota_window`
-    std::int64_t quota_window = 0;          // window_index; 0 without a window
+    std::int64_t quota_window = 0;          // its number: see quota.hpp
+    std::int64_t credits = 0;               // negative: a debt
     friend bool operator==(const KeyUse&, const KeyUse&) = default;
 };
 
@@ -83,6 +87,7 @@ struct KeyState {
     // Leaf hash of that event, which the next one in its stream names: through it, of all before
     // it, and of the commitments that stand for erasable values.
     Digest head{};
+    bool is_account() const { return origin == Origin::account; }
     friend bool operator==(const KeyState&, const KeyState&) = default;
 };
 
@@ -98,8 +103,5 @@ const Secret* find_secret(const KeyState& key, const Digest& digest);
 // When the key got its current token, if it was made with another one. KeyState::rotated_at may be
 // later: a token is stated again where only an older one was ended (decide_revocations.cpp).
 std::optional<Timestamp> token_rotated_at(const KeyState& key);
-
-// Units of `quota` left at `now`.
-std::uint64_t quota_remaining(const QuotaLimit& quota, const KeyUse& use, Timestamp now);
 
 }  // namespace keyledger::inline ledger

@@ -6,7 +6,8 @@
 //   2       QuotaLeased and QuotaReturned; `lease` of a quota, in KeyCreated and KeyChanged
 //   3       `resource` and `notBefore` in KeyChanged; `portal` of a workspace; the events of
 //           retention_facts.hpp and notice_facts.hpp; beside the events, rows that list uses
-//           (projections/indexes/use_list.hpp); on the disk, packed uses (stored/packed_uses.hpp)
+//           (projections/indexes/use_list.hpp); on the disk, packed uses (stored/packed_uses.hpp);
+//           calendar windows, accounts, charges, KeyCredited, allowed origins, `maxKeyLifetime`
 //
 // A program that meets an event that it does not know can't go on. So while the nodes of a cluster
 // are upgraded one after the other, nothing of a newer format is written until all of them read it
@@ -25,7 +26,7 @@ inline constexpr std::uint32_t ledger_format_newest = 3, ledger_format_oldest = 
 // The format that each thing needs which is not in the oldest.
 inline constexpr std::uint32_t quota_leases_format = 2, moved_keys_format = 3, portals_format = 3,
                                use_lists_format = 3, retention_format = 3, packed_uses_format = 3,
-                               webhooks_format = 3;
+                               webhooks_format = 3, limits_format = 3;
 
 // Each node says up to which format it reads whenever it starts, behind its version in
 // LedgerStarted: "0.1.0" alone for the oldest, "0.1.0+format.2", "0.1.0+reads.3+format.2". It

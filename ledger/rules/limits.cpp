@@ -1,8 +1,34 @@
 #include "ledger/rules/limits.hpp"
 
+#include <array>
 #include <cassert>
 
 namespace keyledger::inline ledger {
+
+namespace {
+
+// In the order of CalendarUnit.
+constexpr std::array<std::string_view, 4> calendar_unit_names{"", "day", "week", "month"};
+
+}  // namespace
+
+std::string_view to_text(Limit limit) {
+    constexpr std::array<std::string_view, 5> names{"", "default", "quota", "account",
+                                                    "account-quota"};
+    return names.at(static_cast<std::size_t>(limit));
+}
+
+std::optional<std::string> window_text(const QuotaLimit& quota) {
+    if (quota.is_calendar())
+        return std::string(calendar_unit_names.at(static_cast<std::size_t>(quota.unit)));
+    return quota.window ? std::optional(to_text(*quota.window)) : std::nullopt;
+}
+
+std::optional<CalendarUnit> parse_calendar_unit(std::string_view text) {
+    for (std::size_t i = 1; i < calendar_unit_names.size(); ++i)
+        if (calendar_unit_names[i] == text) return static_cast<CalendarUnit>(i);
+    return {};
+}
 
 std::int64_t window_index(Timestamp time, Duration window) {
     assert(window > Duration{});

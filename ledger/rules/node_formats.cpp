@@ -12,6 +12,16 @@ void agree(NodeFormats& formats, const MemberNodes& members) {
     formats.agreed = std::max(formats.agreed, read);
 }
 
+bool has_newer_limits(const StatedSettings& settings) {
+    return settings.account || !settings.allowed_origins.empty() ||
+           (settings.quota && settings.quota->is_calendar());
+}
+
+std::uint32_t format_of_document(const WorkspaceDocument& document) {
+    if (document.max_key_lifetime) return limits_format;
+    return document.portal ? portals_format : ledger_format_oldest;
+}
+
 }  // namespace
 
 std::uint32_t NodeFormats::of(std::uint64_t node) const {
@@ -36,17 +46,32 @@ std::uint32_t read_by_all(const NodeFormats& formats, const MemberNodes& members
     return all.empty() ? ledger_format_oldest : std::ranges::min(all);
 }
 
+std::uint32_t format_of(const KeyCreated& created) {
+    const bool is_newer = created.origin == Origin::account || has_newer_limits(created.settings);
+    return is_newer ? limits_format : ledger_format_oldest;
+}
+
+std::uint32_t format_of(const KeyCredited&) {
+    return limits_format;
+}
+
+// Its other new fields appear only with keys that have raised the format already.
+std::uint32_t format_of(const KeysUsed& used) {
+    return used.is_charge() ? limits_format : ledger_format_oldest;
+}
+
 std::uint32_t format_of(const KeyChanged& changed) {
+    if (has_newer_limits(changed.before) || has_newer_limits(changed.after)) return limits_format;
     const bool is_moved = changed.has(Setting::resource) || changed.has(Setting::not_before);
     return is_moved ? moved_keys_format : ledger_format_oldest;
 }
 
 std::uint32_t format_of(const WorkspaceCreated& created) {
-    return created.document.portal ? portals_format : ledger_format_oldest;
+    return format_of_document(created.document);
 }
 
 std::uint32_t format_of(const WorkspaceChanged& changed) {
-    return changed.before.portal || changed.after.portal ? portals_format : ledger_format_oldest;
+    return std::max(format_of_document(changed.before), format_of_document(changed.after));
 }
 
 std::uint32_t format_of(const WebhookSet&) {

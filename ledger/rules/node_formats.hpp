@@ -35,6 +35,9 @@ std::vector<std::uint64_t> nodes_with_ledger(const NodeFormats& formats,
                                              const MemberNodes& members);
 
 // The format that a ledger has from this event on, at least.
+std::uint32_t format_of(const KeyCreated& created);
+std::uint32_t format_of(const KeyCredited& credited);
+std::uint32_t format_of(const KeysUsed& used);
 std::uint32_t format_of(const KeyChanged& changed);
 std::uint32_t format_of(const WorkspaceCreated& created);
 std::uint32_t format_of(const WorkspaceChanged& changed);

@@ -36,6 +36,8 @@ std::string_view to_text(Outcome outcome) {
             return "quota_exceeded";
         case Outcome::missing:
             return "missing";
+        case Outcome::origin_not_allowed:
+            return "origin_not_allowed";
     }
     std::abort();
 }
@@ -63,6 +65,7 @@ int status_of(Outcome outcome) {
             return 401;
         case Outcome::wrong_environment:
         case Outcome::ip_not_allowed:
+        case Outcome::origin_not_allowed:
         case Outcome::wrong_resource:
         case Outcome::insufficient_scope:
             return 403;

@@ -25,8 +25,10 @@ enum class Outcome : std::uint8_t {
     rate_limited,
     quota_exceeded,
     missing,  // no credential at all
+    origin_not_allowed,
 };
-inline constexpr std::size_t outcomes_count = 15;
+inline constexpr std::size_t outcomes_count = 16;
+inline constexpr auto last_outcome = static_cast<Outcome>(outcomes_count - 1);
 
 std::string_view to_text(Outcome outcome);
 std::optional<Outcome> parse_outcome(std::string_view text);

@@ -1,5 +1,7 @@
 #include "ledger/rules/quota_lease.hpp"
 
+#include "ledger/rules/quota.hpp"
+
 #include <algorithm>
 
 namespace keyledger::inline ledger {
@@ -40,14 +42,11 @@ void evolve(QuotaLeases& leases, const KeyChanged& changed) {
     if (!changed.has(Setting::quota)) return;
     const auto& before = changed.before.quota;
     const auto& after = changed.after.quota;
-    if (!before || !after || before->window != after->window) leases.clear();
+    if (!before || !after || !has_same_windows(*before, *after)) leases.clear();
 }
 
 void evolve(KeyUse& use, const QuotaLeased& leased) {
-    if (leased.window > use.quota_window) {
-        use.quota_window = leased.window;
-        use.quota_spent = 0;
-    }
+    enter_window(use, leased.window);
     use.quota_spent += leased.units;
 }
 

@@ -41,6 +41,11 @@ enum class Refusal : std::uint8_t {
     owner_has_keys,      // an owner is to be erased, and nobody said what becomes of their keys
     webhook_not_found,
     too_many_webhooks,
+    unknown_account,  // not an account of the key's workspace
+    is_account,       // only a key can have this done to it
+    no_quota,         // credits need one
+    too_many_credits,
+    expiry_too_late,  // beyond the workspace's maximum key lifetime
     disk_low,            // nothing new is created on a disk that is nearly full
 };
 

@@ -19,6 +19,8 @@ inline constexpr std::string_view session_resource_kind = "session", link_resour
 inline constexpr std::size_t environments_max = 32;
 inline constexpr std::size_t catalogue_max = 1000;
 inline constexpr std::size_t document_bytes_max = 24 * 1024;
+inline constexpr Duration key_lifetime_min = std::chrono::seconds(1);
+inline constexpr Duration key_lifetime_max = std::chrono::days(3650);
 
 struct Environment {
     std::string name;
@@ -65,6 +67,7 @@ struct WorkspaceDocument {
     Locale locale = Locale::en;
     std::optional<ErrorDialect> errors;
     std::optional<PortalSettings> portal{};
+    std::optional<Duration> max_key_lifetime{};  // from the creation of a key's current token
     friend bool operator==(const WorkspaceDocument&, const WorkspaceDocument&) = default;
 };
 

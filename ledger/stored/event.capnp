@@ -71,6 +71,7 @@ struct Event {
     webhookSet @45 :WebhookSet;
     noticeRaised @46 :NoticeRaised;
     deliveriesStated @47 :DeliveriesStated;
+    keyCredited @48 :KeyCredited;
   }
 }
 
@@ -110,6 +111,7 @@ struct KeyChanged {
   changed @0 :UInt64;   # bit 1 << Setting, ledger/rules/event.hpp
   before @1 :Settings;  # name: erasable 6, owner: erasable 7, metadata: erasable 8
   after @2 :Settings;   # name: erasable 3, owner: erasable 4, metadata: erasable 5
+  window @3 :Int64;     # since format 3; if it sets a calendar quota: when the current window ends
 }
 
 struct KeyRotated {
@@ -124,6 +126,10 @@ struct KeySuspended {}
 struct KeyResumed {}
 
 struct KeyRevoked {}
+
+struct KeyCredited {
+  units @0 :UInt64;
+}
 
 struct KeysUsed {
   node @0 :UInt64;
@@ -202,7 +208,7 @@ struct QuotaLeased {
   units @5 :UInt64;
   until @6 :Int64;
   keyRevision @7 :UInt64;
-  window @8 :Int64;  # its number, counted from the epoch; 0 if the quota has none
+  window @8 :Int64;  # its number, counted from the epoch, or the end of a calendar window; 0 if there is none
 }
 
 struct QuotaReturned {
@@ -295,6 +301,10 @@ struct UseRow {
   scope @11 :Text;
   resource @12 :Text;
   address @13 :Data;  # erasable 9, followed by the row's number from 0
+  # Since format 3, which also has rows with a count of 0: a charge, or an account's part in a check.
+  window @14 :Int64;     # of a calendar quota: when the window ends
+  remaining @15 :Int64;  # after a charge
+  credits @16 :Int64;    # likewise
 }
 
 struct StatedUse {
@@ -308,6 +318,7 @@ struct StatedUse {
   leases @7 :List(StatedLease);
   secrets @8 :List(StatedSecret);
   days @9 :List(DayOfUse);
+  credits @10 :Int64;
 }
 
 struct StatedLease {
@@ -359,6 +370,14 @@ struct Settings {
   # Since format 3, and in KeyChanged alone: KeyCreated has fields of its own for them.
   resource @7 :Resource;
   notBefore @8 :Moment;
+  # Since format 3.
+  account @9 :KeyRef;
+  allowedOrigins @10 :List(Text);
+}
+
+struct KeyRef {
+  keyHigh @0 :UInt64;
+  keyLow @1 :UInt64;
 }
 
 struct EventSeq {
@@ -378,6 +397,9 @@ struct QuotaLimit {
   limit @0 :UInt64;
   window @1 :Int64;  # milliseconds; 0 if there is none
   lease @2 :UInt64;  # 0 or 1
+  # Since format 3: both or neither, and only if `window` is 0.
+  unit @3 :UInt64;  # CalendarUnit, ledger/rules/limits.hpp
+  timeZone @4 :Text;
 }
 
 # IPv4 stands as IPv4-mapped IPv6.
@@ -403,6 +425,7 @@ struct WorkspaceDocument {
   scopes @7 :List(ScopeEntry);
   errors @8 :ErrorDialect;
   portal @9 :Portal;       # since format 3
+  maxKeyLifetime @10 :Int64;  # since format 3; milliseconds, 0 if there is none
 }
 
 struct Portal {

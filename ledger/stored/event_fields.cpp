@@ -55,7 +55,9 @@ struct Structs : NoticeReader {
                optional(in.hasQuota(), in.getQuota(), out.quota) &&
                list(in.hasAllowedRanges(), in.getAllowedRanges(), out.allowed_ranges) &&
                optional(in.hasResource(), in.getResource(), out.resource) &&
-               optional(in.hasNotBefore(), in.getNotBefore(), out.not_before);
+               optional(in.hasNotBefore(), in.getNotBefore(), out.not_before) &&
+               optional(in.hasAccount(), in.getAccount(), out.account) &&
+               texts(in.hasAllowedOrigins(), in.getAllowedOrigins(), out.allowed_origins);
     }
 
     static bool read(stored::NamedText::Reader in, std::pair<std::string, std::string>& out) {
@@ -87,6 +89,7 @@ struct Structs : NoticeReader {
     }
 
     static bool read(stored::WorkspaceDocument::Reader in, WorkspaceDocument& out) {
+        if (in.getMaxKeyLifetime() != 0) out.max_key_lifetime = Duration(in.getMaxKeyLifetime());
         return number(in.getLocale(), Locale::es, out.locale) &&
                number(in.getEmptyScopes(), EmptyScopes::all, out.empty_scopes) &&
                number(in.getOnStale(), OnStale::serve, out.on_stale) &&
@@ -99,22 +102,6 @@ struct Structs : NoticeReader {
                optional(in.hasPortal(), in.getPortal(), out.portal);
     }
 
-    static bool read(stored::UseRow::Reader in, UseRow& out) {
-        out.key.uuid = joined({in.getKeyHigh(), in.getKeyLow()});
-        out.secret_version = in.getSecretVersion();
-        out.count = in.getCount();
-        out.first = at(in.getFirst());
-        out.last = at(in.getLast());
-        out.total = in.getTotal();
-        out.prev_seq = in.getPrevSeq();
-        out.spent = in.getSpent();
-        out.cost = in.getCost();
-        return number(in.getOutcome(), Outcome::missing, out.outcome) &&
-               text(in.hasScope(), in.getScope(), out.scope) &&
-               text(in.hasResource(), in.getResource(), out.resource) &&
-               digest(in.hasAddress(), in.getAddress(), out.address.commitment);
-    }
-
     static bool read(stored::WorkspaceCreated::Reader in, WorkspaceCreated& out) {
         return required(in.hasDocument(), in.getDocument(), out.document);
     }
@@ -125,7 +112,7 @@ struct Structs : NoticeReader {
     }
 
     static bool read(stored::KeyCreated::Reader in, KeyCreated& out) {
-        return number(in.getOrigin(), Origin::imported, out.origin) &&
+        return number(in.getOrigin(), Origin::account, out.origin) &&
                required(in.hasSettings(), in.getSettings(), out.settings) &&
                !out.settings.resource && !out.settings.not_before &&  // below is their place
                text(in.hasEnvironment(), in.getEnvironment(), out.environment) &&
@@ -142,6 +129,7 @@ struct Structs : NoticeReader {
     }
 
     static bool read(stored::KeyChanged::Reader in, KeyChanged& out) {
+        out.window = in.getWindow();
         return number(in.getChanged(), (1U << settings_count) - 1, out.changed) &&
                required(in.hasBefore(), in.getBefore(), out.before) &&
                required(in.hasAfter(), in.getAfter(), out.after);
@@ -216,26 +204,6 @@ struct Structs : NoticeReader {
     static bool read(stored::NodeRemoved::Reader in, NodeRemoved& out) {
         out.node = in.getNode();
         return true;
-    }
-
-    template <class Reader, class Fact>
-    static bool read_lease(Reader in, Fact& out) {
-        out.of_key.uuid = joined({in.getOfKeyHigh(), in.getOfKeyLow()});
-        out.holder = {.node = in.getNode(), .boot = in.getBoot(), .number = in.getNumber()};
-        out.units = in.getUnits();
-        return true;
-    }
-
-    static bool read(stored::QuotaLeased::Reader in, QuotaLeased& out) {
-        out.until = at(in.getUntil());
-        out.window = in.getWindow();
-        out.key_revision = in.getKeyRevision();
-        return read_lease(in, out);
-    }
-
-    static bool read(stored::QuotaReturned::Reader in, QuotaReturned& out) {
-        out.spent = in.getSpent();
-        return read_lease(in, out);
     }
 };
 
@@ -335,6 +303,8 @@ bool read_body(stored::Event::Body::Reader in, Event& out) {
             return fact<NoticeRaised>(in.hasNoticeRaised(), in.getNoticeRaised(), out);
         case Body::DELIVERIES_STATED:
             return fact<DeliveriesStated>(in.hasDeliveriesStated(), in.getDeliveriesStated(), out);
+        case Body::KEY_CREDITED:
+            return fact<KeyCredited>(in.hasKeyCredited(), in.getKeyCredited(), out);
     }
     return false;  // a kind that this schema does not know
 }

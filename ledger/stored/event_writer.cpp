@@ -35,6 +35,9 @@ void write(const UseRow& row, stored::UseRow::Builder out) {
     out.setOutcome(static_cast<std::uint32_t>(row.outcome));
     out.setSpent(row.spent);
     out.setCost(row.cost);
+    out.setWindow(row.window);
+    out.setRemaining(row.balance.remaining);
+    out.setCredits(row.balance.credits);
     if (!row.scope.empty()) out.setScope(text(row.scope));
     if (!row.resource.empty()) out.setResource(text(row.resource));
     if (is_set(row.address.commitment)) out.setAddress(data(row.address.commitment));
@@ -55,6 +58,7 @@ void write(const KeyCreated& fact, stored::KeyCreated::Builder out) {
 void write(const KeyChanged& fact, stored::KeyChanged::Builder out) {
     assert(fact.changed >> settings_count == 0);
     out.setChanged(fact.changed);
+    out.setWindow(fact.window);
     write_changed(fact.before, out.initBefore());
     write_changed(fact.after, out.initAfter());
 }
@@ -179,6 +183,7 @@ void write_body(const EventBody& body, stored::Event::Body::Builder out) {
                    [&](const KeySuspended&) { out.initKeySuspended(); },
                    [&](const KeyResumed&) { out.initKeyResumed(); },
                    [&](const KeyRevoked&) { out.initKeyRevoked(); },
+                   [&](const KeyCredited& fact) { out.initKeyCredited().setUnits(fact.units); },
                    [&](const KeysUsed& fact) { write(fact, out.initKeysUsed()); },
                    [&](const UsageGap& fact) { write(fact, out.initUsageGap()); },
                    [&](const LedgerStarted& fact) { write(fact, out.initLedgerStarted()); },

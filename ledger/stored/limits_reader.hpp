@@ -4,6 +4,7 @@
 #include "ledger/rules/address.hpp"
 #include "ledger/rules/limits.hpp"
 #include "ledger/stored/numbers.hpp"
+#include "ledger/stored/spelling.hpp"
 
 #include <ledger/stored/event.capnp.h>
 
@@ -27,7 +28,14 @@ struct LimitsReader {
         out.limit = in.getLimit();
         if (in.getWindow() != 0) out.window = Duration(in.getWindow());
         out.lease = in.getLease() == 1;
-        return in.getLease() <= 1;
+        return in.getLease() <= 1 && number(in.getUnit(), CalendarUnit::month, out.unit) &&
+               text(in.hasTimeZone(), in.getTimeZone(), out.time_zone) &&
+               out.is_calendar() == in.hasTimeZone() && !(out.is_calendar() && out.window);
+    }
+
+    static bool read(stored::KeyRef::Reader in, KeyId& out) {
+        out.uuid = joined({in.getKeyHigh(), in.getKeyLow()});
+        return true;
     }
 
     static bool read(stored::AddressRange::Reader in, AddressRange& out) {

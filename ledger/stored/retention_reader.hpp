@@ -2,8 +2,8 @@
 // What the events of retention_facts.hpp say in a stored event.
 
 #include "ledger/rules/event.hpp"
-#include "ledger/stored/limits_reader.hpp"
 #include "ledger/stored/spelling.hpp"
+#include "ledger/stored/spending_reader.hpp"
 
 #include <ledger/stored/event.capnp.h>
 
@@ -12,8 +12,8 @@
 namespace keyledger::inline ledger {
 
 // `out` is new. False if a field has no value that a writer gives it.
-struct RetentionReader : LimitsReader {
-    using LimitsReader::read;
+struct RetentionReader : SpendingReader {
+    using SpendingReader::read;
 
     static bool read(stored::StatedLease::Reader in, QuotaLease& out) {
         out.holder = {.node = in.getNode(), .boot = in.getBoot(), .number = in.getNumber()};
@@ -34,7 +34,7 @@ struct RetentionReader : LimitsReader {
         out.day = Timestamp(std::chrono::days(in.getDay()));
         out.count = in.getCount();
         out.cost = in.getCost();
-        return number(in.getOutcome(), Outcome::missing, out.outcome);
+        return number(in.getOutcome(), last_outcome, out.outcome);
     }
 
     static bool read(stored::StatedUse::Reader in, StatedUse& out) {
@@ -43,6 +43,7 @@ struct RetentionReader : LimitsReader {
         out.use.last_seq = in.getLastSeq();
         out.use.quota_spent = in.getQuotaSpent();
         out.use.quota_window = in.getQuotaWindow();
+        out.use.credits = in.getCredits();
         const auto read_one = [](auto element, auto& into) { return read(element, into); };
         if (in.hasLastUsedAt()) {
             if (!is_known(in.getLastUsedAt())) return false;

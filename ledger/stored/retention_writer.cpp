@@ -55,6 +55,7 @@ void write_use(const StatedUse& row, stored::StatedUse::Builder out) {
     out.setLastSeq(row.use.last_seq);
     out.setQuotaSpent(row.use.quota_spent);
     out.setQuotaWindow(row.use.quota_window);
+    out.setCredits(row.use.credits);
     if (row.use.last_used_at) out.initLastUsedAt().setAt(milliseconds(*row.use.last_used_at));
     write_list(
         row.leases, [&](capnp::uint size) { return out.initLeases(size); }, write_stated_lease);

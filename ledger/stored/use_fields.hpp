@@ -30,9 +30,12 @@ enum class UseField : std::uint8_t {
     prev_seq,
     outcome,
     spent,
-    cost
+    cost,
+    window,
+    remaining,
+    credits
 };
-inline constexpr std::size_t use_fields = 9, use_row_texts = 3;
+inline constexpr std::size_t use_fields = 12, use_row_texts = 3;
 
 struct UseFieldPlace {
     std::size_t word;  // of the row
@@ -50,8 +53,11 @@ inline constexpr std::array<UseFieldPlace, use_fields> use_field_places{{
     {7, 0, half_word},
     {7, 32, half_word},
     {8, 0, whole_word},
+    {9, 0, whole_word},
+    {10, 0, whole_word},
+    {11, 0, whole_word},
 }};
-inline constexpr std::size_t use_row_words_max = 9, use_key_words = 2;
+inline constexpr std::size_t use_row_words_max = 12, use_key_words = 2;
 
 struct UseNumbers {
     Halves key;

@@ -57,7 +57,17 @@ void write(const StatedSettings& settings, stored::Settings::Builder out) {
         quota.setLimit(settings.quota->limit);
         if (settings.quota->window) quota.setWindow(settings.quota->window->count());
         quota.setLease(settings.quota->lease ? 1 : 0);
+        quota.setUnit(static_cast<std::uint64_t>(settings.quota->unit));
+        if (settings.quota->is_calendar()) quota.setTimeZone(text(settings.quota->time_zone));
     }
+    if (settings.account) {
+        const Halves id = halves(settings.account->uuid);
+        stored::KeyRef::Builder account = out.initAccount();
+        account.setKeyHigh(id.high);
+        account.setKeyLow(id.low);
+    }
+    write_texts(settings.allowed_origins,
+                [&](capnp::uint size) { return out.initAllowedOrigins(size); });
     if (settings.allowed_ranges.empty()) return;
     auto ranges = out.initAllowedRanges(size32(settings.allowed_ranges.size()));
     for (capnp::uint i = 0; i < ranges.size(); ++i) {
@@ -103,6 +113,7 @@ void write(const WorkspaceDocument& document, stored::WorkspaceDocument::Builder
     }
     if (document.errors) write(*document.errors, out.initErrors());
     if (document.portal) write(*document.portal, out.initPortal());
+    if (document.max_key_lifetime) out.setMaxKeyLifetime(document.max_key_lifetime->count());
 }
 
 }  // namespace keyledger::inline ledger

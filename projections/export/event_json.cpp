@@ -12,6 +12,10 @@ std::string number_text(std::uint64_t number) {
     return std::to_string(number);
 }
 
+std::string_view origin_text(Origin origin) {
+    return origin == Origin::account ? "account" : origin == Origin::imported ? "import" : "mint";
+}
+
 class EventWriter {
 public:
     EventWriter(std::string& out, const RowFilter& shows_row)
@@ -68,10 +72,11 @@ private:
         writer_.field("keyId", to_text(created.key)).field("environment", created.environment);
         constexpr std::uint32_t all = (1U << static_cast<unsigned>(Setting::resource)) - 1;
         write_settings(created.settings, all, "/data/");
+        write_sharing_members(writer_, created.settings.account, created.settings.allowed_origins);
         write_texts(writer_.key("scopes"), created.scopes);
         write_resource(writer_.key("resource"), created.settings.resource);
         writer_.field("notBefore", created.settings.not_before)
-            .field("origin", created.origin == Origin::imported ? "import" : "mint")
+            .field("origin", origin_text(created.origin))
             .field("secretVersion", 1);
         write_text_or_null(writer_.key("hint"), created.hint);
     }
@@ -90,6 +95,11 @@ private:
         writer_.end_object().key("after").begin_object();
         write_settings(changed.after, changed.changed, "/data/after/");
         writer_.end_object();
+        if (changed.window != 0) writer_.field("windowEnd", Timestamp(Duration(changed.window)));
+    }
+
+    void members(const KeyCredited& credited) {
+        writer_.field("keyId", to_text(credited.key)).field("units", credited.units);
     }
 
     void members(const KeyRotated& rotated) {
@@ -110,7 +120,7 @@ private:
             .begin_array();
         std::size_t shown = 0;
         for (const UseRow& row : used.rows) {
-            if (!shows_row_ || shows_row_(row)) write_row(row, shown++);
+            if (!shows_row_ || shows_row_(row)) write_row(row, shown++, used.is_charge());
         }
         writer_.end_array();
     }
@@ -280,9 +290,15 @@ private:
         }
         if (wanted(Setting::resource)) write_resource(writer_.key("resource"), settings.resource);
         if (wanted(Setting::not_before)) writer_.field("notBefore", settings.not_before);
+        if (wanted(Setting::account)) {
+            write_text_or_null(writer_.key("account"),
+                               settings.account ? to_text(*settings.account) : "");
+        }
+        if (wanted(Setting::allowed_origins))
+            write_texts(writer_.key("allowedOrigins"), settings.allowed_origins);
     }
 
-    void write_row(const UseRow& row, std::size_t index) {
+    void write_row(const UseRow& row, std::size_t index, bool is_charge) {
         writer_.begin_object()
             .field("keyId", to_text(row.key))
             .field("secretVersion", row.secret_version)
@@ -296,8 +312,10 @@ private:
             .field("first", row.first)
             .field("last", row.last)
             .field("total", row.total)
-            .field("prevSeq", row.prev_seq)
-            .end_object();
+            .field("prevSeq", row.prev_seq);
+        if (row.window != 0) writer_.field("windowEnd", Timestamp(Duration(row.window)));
+        if (is_charge) writer_.field("remaining", row.balance.remaining);
+        writer_.end_object();
     }
 
     JsonWriter writer_;
@@ -310,24 +328,6 @@ private:
 void append_event(std::string& out, const Event& event, const Digest& leaf_hash,
                   const RowFilter& shows_row) {
     EventWriter(out, shows_row).write(event, leaf_hash);
-}
-
-void write_actor(JsonWriter& writer, const Actor& actor) {
-    const bool admin = actor.kind == ActorKind::admin_key;
-    writer.begin_object().field("kind", admin ? "admin_key" : "system");
-    write_text_or_null(writer.key("id"), admin ? to_text(actor.id) : std::string());
-    write_text_or_null(writer.key("address"), actor.address.value);
-    writer.end_object();
-}
-
-std::string stream_text(const Stream& stream) {
-    switch (stream.kind) {
-        case StreamKind::key: return to_text(stream.key);
-        case StreamKind::uses: return "uses";
-        case StreamKind::audit: return "audit";
-        case StreamKind::ledger: return "ledger";
-    }
-    return "";
 }
 
 }  // namespace keyledger::inline projections

@@ -47,6 +47,7 @@ Activity activity_of(const EventBody& body) {
                           [](const KeyScoped&) { return updated; },
                           [](const KeyChanged&) { return updated; },
                           [](const KeyRotated&) { return updated; },
+                          [](const KeyCredited&) { return updated; },
                           [](const KeySuspended&) { return suspended; },
                           [](const KeyResumed&) { return resumed; },
                           [](const KeyRevoked&) { return disabled; },

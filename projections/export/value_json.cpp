@@ -51,17 +51,6 @@ void write_portal(JsonWriter& writer, const std::optional<PortalSettings>& porta
     writer.end_object();
 }
 
-void write_limit(JsonWriter& writer, std::uint64_t limit, std::optional<Duration> window,
-                 bool lease = false) {
-    writer.begin_object().field("limit", limit).key("window");
-    if (window)
-        writer.value(ledger::to_text(*window));
-    else
-        writer.value(nullptr);
-    if (lease) writer.field("lease", true);
-    writer.end_object();
-}
-
 }  // namespace
 
 void write_text_or_null(JsonWriter& writer, std::string_view text) {
@@ -111,16 +100,33 @@ void write_portal_texts(JsonWriter& writer, const std::optional<PortalSettings>&
 
 void write_rate_limit(JsonWriter& writer, const std::optional<RateLimit>& limit) {
     if (limit)
-        write_limit(writer, limit->limit, limit->window);
+        writer.begin_object()
+            .field("limit", limit->limit)
+            .field("window", ledger::to_text(limit->window))
+            .end_object();
     else
         writer.value(nullptr);
 }
 
+void write_quota_members(JsonWriter& writer, const QuotaLimit& quota) {
+    writer.field("limit", quota.limit).field("window", window_text(quota));
+    if (quota.is_calendar()) writer.field("timeZone", quota.time_zone);
+}
+
 void write_quota_limit(JsonWriter& writer, const std::optional<QuotaLimit>& limit) {
-    if (limit)
-        write_limit(writer, limit->limit, limit->window, limit->lease);
-    else
+    if (!limit) {
         writer.value(nullptr);
+        return;
+    }
+    write_quota_members(writer.begin_object(), *limit);
+    if (limit->lease) writer.field("lease", true);
+    writer.end_object();
+}
+
+void write_sharing_members(JsonWriter& writer, const std::optional<KeyId>& account,
+                           std::span<const std::string> allowed_origins) {
+    if (account) writer.field("account", to_text(*account));
+    if (!allowed_origins.empty()) write_texts(writer.key("allowedOrigins"), allowed_origins);
 }
 
 void write_resource(JsonWriter& writer, const std::optional<Resource>& resource) {
@@ -153,6 +159,11 @@ void write_workspace_members(JsonWriter& writer, const WorkspaceDocument& docume
     }
     if (wanted(&Document::errors)) write_dialect(writer.key("errors"), document.errors);
     if (wanted(&Document::portal)) write_portal(writer.key("portal"), document.portal);
+    const auto& lifetime = document.max_key_lifetime;
+    if (other ? wanted(&Document::max_key_lifetime) : lifetime.has_value()) {
+        write_text_or_null(writer.key("maxKeyLifetime"),
+                           lifetime ? ledger::to_text(*lifetime) : "");
+    }
 }
 
 }  // namespace keyledger::inline projections

@@ -21,6 +21,11 @@ void write_portal_texts(JsonWriter& writer, const std::optional<PortalSettings>&
 void write_ranges(JsonWriter& writer, std::span<const AddressRange> ranges);
 void write_rate_limit(JsonWriter& writer, const std::optional<RateLimit>& limit);
 void write_quota_limit(JsonWriter& writer, const std::optional<QuotaLimit>& limit);
+// `limit`, `window` and any `timeZone`, into an object that is open.
+void write_quota_members(JsonWriter& writer, const QuotaLimit& quota);
+// `account` and `allowedOrigins`, likewise; each only if it is set.
+void write_sharing_members(JsonWriter& writer, const std::optional<KeyId>& account,
+                           std::span<const std::string> allowed_origins);
 void write_resource(JsonWriter& writer, const std::optional<Resource>& resource);
 
 // The members of a workspace document, into an object that is open: all of them, or only those in

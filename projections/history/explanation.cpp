@@ -2,6 +2,7 @@
 
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/overloaded.hpp"
+#include "ledger/rules/quota.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -15,7 +16,8 @@ namespace {
 // Which event set what a rule looks at. A key's own making says all that no later one did.
 struct Origins {
     std::uint64_t created = 0, scopes = 0, start = 0, expiry = 0, rate = 0, quota = 0;
-    std::uint64_t ranges = 0, resource = 0;
+    std::uint64_t ranges = 0, resource = 0, web_origins = 0;
+    std::uint64_t account_quota = 0;
     std::optional<std::uint64_t> suspension, revocation;
     std::optional<std::uint64_t> empty_scopes;  // of the workspace
     std::optional<std::uint64_t> ending;        // of the secret: the rotation that says when
@@ -42,7 +44,7 @@ Origins origins_of(const History& history, const KeyId& key, std::uint64_t as_of
                        [&](const KeyCreated&) {
                            origins.created = origins.scopes = origins.expiry = seq;
                            origins.rate = origins.quota = origins.ranges = seq;
-                           origins.start = origins.resource = seq;
+                           origins.start = origins.resource = origins.web_origins = seq;
                        },
                        [&](const KeyScoped&) { origins.scopes = seq; },
                        [&](const KeyChanged& e) {
@@ -52,6 +54,7 @@ Origins origins_of(const History& history, const KeyId& key, std::uint64_t as_of
                            if (e.has(Setting::allowed_ranges)) origins.ranges = seq;
                            if (e.has(Setting::resource)) origins.resource = seq;
                            if (e.has(Setting::not_before)) origins.start = seq;
+                           if (e.has(Setting::allowed_origins)) origins.web_origins = seq;
                        },
                        [&](const KeyRotated& e) { note_ending(origins, seq, e, secret_version); },
                        [&](const KeySuspended&) { origins.suspension = seq; },
@@ -88,13 +91,15 @@ class Explainer {
 public:
     // `secret` is one of the key's.
     Explainer(PastKey past, const Secret& secret, WorkspaceDocument workspace,
-              const Origins& origins, Timestamp at, const Question& question)
+              const Origins& origins, Timestamp at, const Question& question,
+              const PastKey* account)
         : past_(std::move(past)),
           secret_(secret),
           workspace_(std::move(workspace)),
           origins_(origins),
           at_(at),
-          question_(question) {}
+          question_(question),
+          account_(account) {}
 
     Explanation explained() {
         explanation_.secret_version = secret_.version;
@@ -104,6 +109,8 @@ public:
         const KeyState& key = past_.state;
         const JudgeCase asked{key, secret_, workspace_, question_, at_};
         for (const JudgeRule& rule : judge_rules()) {
+            // Most keys never have anything to do with web pages.
+            if (rule.code == Outcome::origin_not_allowed && !concerns_origins()) continue;
             ExplainedRule explained = described(rule.code);
             if (rule.fails(asked)) {
                 explained.result = RuleResult::failed;
@@ -122,6 +129,11 @@ private:
         if (explanation_.code != Outcome::valid) rule.result = RuleResult::not_reached;
         if (rule.result == RuleResult::failed) explanation_.code = rule.rule;
         explanation_.rules.push_back(std::move(rule));
+    }
+
+    bool concerns_origins() const {
+        return !past_.state.settings.allowed_origins.empty() || !question_.origin.empty() ||
+               origins_.web_origins != origins_.created;
     }
 
     // What the rule is held to, and whether it is asked about.
@@ -162,6 +174,12 @@ private:
                 return made(is_set || question_.address, listed_ranges(key),
                             when(is_set || was_set, origins_.ranges));
             }
+            case Outcome::origin_not_allowed: {
+                const auto& patterns = key.settings.allowed_origins;
+                const bool was_set = origins_.web_origins != origins_.created;
+                return made(!patterns.empty() || !question_.origin.empty(), listed(patterns),
+                            when(!patterns.empty() || was_set, origins_.web_origins));
+            }
             case Outcome::wrong_resource: {
                 const bool is_set = key.settings.resource.has_value();
                 const bool was_set = origins_.resource != origins_.created;
@@ -190,7 +208,8 @@ private:
     }
 
     ExplainedRule rate() const {
-        if (!effective_rate_limit(past_.state, workspace_)) {
+        const bool is_shared = account_ && account_->state.settings.rate_limit;
+        if (!effective_rate_limit(past_.state, workspace_) && !is_shared) {
             return {Outcome::rate_limited, RuleResult::passed, {}, {}};
         }
         std::optional<std::uint64_t> seq;
@@ -198,15 +217,26 @@ private:
         return {Outcome::rate_limited, RuleResult::not_asked, std::string(not_in_ledger), seq};
     }
 
-    ExplainedRule quota() const {
-        const auto& limit = past_.state.settings.quota;
+    ExplainedRule quota_of(const PastKey& key, std::uint64_t set_by) const {
+        const auto& limit = key.state.settings.quota;
         if (!limit) return {Outcome::quota_exceeded, RuleResult::passed, {}, {}};
-        if (!past_.has_all_uses)
+        if (!key.has_all_uses)
             return {Outcome::quota_exceeded, RuleResult::not_asked, std::string(not_in_ledger),
-                    origins_.quota};
-        const std::uint64_t left = quota_remaining(*limit, past_.use, at_);
+                    set_by};
+        const std::int64_t left = quota_remaining(*limit, key.use, at_);
         const RuleResult result = left > 0 ? RuleResult::passed : RuleResult::failed;
-        return {Outcome::quota_exceeded, result, std::to_string(left), origins_.quota};
+        return {Outcome::quota_exceeded, result, std::to_string(left), set_by};
+    }
+
+    // The account's quota is shown if it alone denies, or if the key has none.
+    ExplainedRule quota() const {
+        ExplainedRule own = quota_of(past_, origins_.quota);
+        if (!account_ || !account_->state.settings.quota) return own;
+        ExplainedRule shared = quota_of(*account_, origins_.account_quota);
+        own.limit = Limit::quota;
+        shared.limit = Limit::account_quota;
+        const bool denies = shared.result == RuleResult::failed && own.result != RuleResult::failed;
+        return denies || !past_.state.settings.quota ? shared : own;
     }
 
     PastKey past_;
@@ -215,6 +245,7 @@ private:
     Origins origins_;
     Timestamp at_;
     const Question& question_;
+    const PastKey* account_;
     Explanation explanation_;
 };
 
@@ -236,7 +267,8 @@ std::string_view to_text(RuleResult result) {
 
 std::optional<Explanation> explain(const History& history, const PastKey& key, std::uint64_t as_of,
                                    Timestamp at, const Question& question,
-                                   std::optional<std::uint32_t> secret_version) {
+                                   std::optional<std::uint32_t> secret_version,
+                                   const PastKey* account) {
     const std::vector<Secret>& secrets = key.state.secrets;
     const auto secret = secret_version
                             ? std::ranges::find(secrets, *secret_version, &Secret::version)
@@ -248,7 +280,8 @@ std::optional<Explanation> explain(const History& history, const PastKey& key, s
     Origins origins = origins_of(history, key.state.id, as_of, secret->version);
     const auto meanings = history.empty_scopes(slug, as_of);
     if (!meanings.empty()) origins.empty_scopes = meanings.back().first;
-    return Explainer(key, *secret, std::move(workspace->document), origins, at, question)
+    if (account) origins.account_quota = origins_of(history, account->state.id, as_of, 1).quota;
+    return Explainer(key, *secret, std::move(workspace->document), origins, at, question, account)
         .explained();
 }
 

@@ -25,6 +25,7 @@ struct ExplainedRule {
     RuleResult result = RuleResult::not_reached;
     std::string detail;  // what it was held to, in no language: a time, a list, a limit
     std::optional<std::uint64_t> event;  // the seq of the event that set it so
+    Limit limit = Limit::none;           // whose quota it is, if the key's account has one
 };
 
 struct Explanation {
@@ -38,9 +39,10 @@ inline constexpr std::string_view not_in_ledger = "not_in_ledger";
 
 // The key as it stood after the event `as_of`, judged at `at`, which may lie after it: nothing is
 // taken to have happened in between. By that version of its secret, or the newest. Nothing if the
-// log can't be read, or the key has no such secret.
+// log can't be read, or the key has no such secret. `account` is the key's at that event.
 std::optional<Explanation> explain(const History& history, const PastKey& key, std::uint64_t as_of,
                                    Timestamp at, const Question& question,
-                                   std::optional<std::uint32_t> secret_version = {});
+                                   std::optional<std::uint32_t> secret_version = {},
+                                   const PastKey* account = nullptr);
 
 }  // namespace keyledger::inline projections

@@ -188,6 +188,7 @@ std::optional<PastKey> History::key_at(const KeyId& key, std::uint64_t seq) cons
         return past;
     }
     std::vector<std::uint64_t> uses = newest_rows(key, after(seq), uses_read_max, uses_and_leases);
+    const bool is_cut = uses.size() >= uses_read_max && (!summary || uses.front() > summary->seq);
     if (summary) {
         std::erase_if(uses, [&](std::uint64_t use) { return use <= summary->seq; });
         uses.insert(uses.begin(), summary->seq);
@@ -199,6 +200,7 @@ std::optional<PastKey> History::key_at(const KeyId& key, std::uint64_t seq) cons
     if (!whole) return {};
     whole->has_all_uses = past->has_all_uses;
     whole->uses_as_of = past->uses_as_of;
+    whole->has_exact_quota = !is_cut;
     return whole;
 }
 
@@ -222,7 +224,7 @@ bool History::tell_last_use(PastKey& past, std::uint64_t until, std::size_t limi
         for (const UseRow& row : used->rows) {
             if (row.key != past.state.id) continue;
             use.total = std::max(use.total, row.total);
-            if (row.outcome != Outcome::valid) continue;
+            if (!row.is_valid_check()) continue;
             use.last_used_at = use.last_used_at ? std::max(*use.last_used_at, row.last) : row.last;
         }
     }

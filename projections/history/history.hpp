@@ -32,6 +32,9 @@ struct PastKey {
     // or empty if there is none.
     bool has_all_uses = true;
     std::optional<Timestamp> uses_as_of{};
+    // False if it had more uses than are read: then too much of its quota may be left.
+    bool has_exact_quota = true;
+    bool is_last_charged = false;  // its newest event is a charge; set only for a change to it
 };
 
 enum class KeyEvents : std::uint8_t {

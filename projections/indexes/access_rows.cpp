@@ -89,6 +89,7 @@ void append_access_rows(std::vector<Row>& rows, const Event& event, const KeySta
             },
             [&](const WorkspaceChanged& e) { append_workspace_row(rows, envelope.seq, e.after); },
             [&](const KeyCreated& e) {
+                if (e.origin == Origin::account) return;
                 RowMaker(rows, envelope, e.key, e.settings.resource).add(held(e.scopes), {}, "+");
             },
             [&](const KeyScoped& e) {

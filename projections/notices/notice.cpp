@@ -14,8 +14,8 @@ namespace {
 
 // In the order of Setting.
 constexpr std::array<std::string_view, settings_count> changed_field_names{
-    "name",  "owner",      "metadata", "expiresAt", "rateLimit",
-    "quota", "allowedIps", "resource", "notBefore"};
+    "name",       "owner",    "metadata",  "expiresAt", "rateLimit",     "quota",
+    "allowedIps", "resource", "notBefore", "account",   "allowedOrigins"};
 
 std::optional<KeyState> key_after(const KeyId& id, std::uint64_t seq, const Tables& tables,
                                   const History& history) {
@@ -51,6 +51,7 @@ std::optional<NoticeType> notice_type_of(const Event& event, const KeyState& key
 }
 
 std::vector<std::string> changed_fields(const EventBody& body) {
+    if (std::holds_alternative<KeyCredited>(body)) return {"credits"};
     const auto* const changed = std::get_if<KeyChanged>(&body);
     if (!changed) return {std::holds_alternative<KeyScoped>(body) ? "scopes" : "secrets"};
     std::vector<std::string> fields;

@@ -1,7 +1,9 @@
 #include "projections/replay/plausible.hpp"
 
+#include "ledger/rules/calendar.hpp"
 #include "ledger/rules/limits.hpp"
 #include "ledger/rules/overloaded.hpp"
+#include "ledger/rules/quota.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -32,11 +34,16 @@ bool is_window(Duration window) {
     return window > Duration{} && window <= duration_max;
 }
 
+bool is_window_end(std::int64_t window) {
+    return is_past(Timestamp(Duration(window)));
+}
+
 bool is_sound(const std::optional<RateLimit>& rate) {
     return !rate || is_window(rate->window);
 }
 
 bool is_sound(const std::optional<QuotaLimit>& quota) {
+    if (quota && quota->is_calendar()) return is_zone_name(quota->time_zone);
     return !quota || !quota->window || is_window(*quota->window);
 }
 
@@ -47,6 +54,7 @@ bool is_sound(const StatedSettings& settings) {
 
 bool is_sound(const WorkspaceDocument& document) {
     return is_slug(document.slug) && is_tag(document.prefix) &&
+           (!document.max_key_lifetime || is_window(*document.max_key_lifetime)) &&
            std::ranges::all_of(document.environments, [](const Environment& environment) {
                return is_name(environment.name) && is_tag(environment.tag) &&
                       is_sound(environment.rate_limit);
@@ -54,7 +62,7 @@ bool is_sound(const WorkspaceDocument& document) {
 }
 
 bool is_sound(const UseRow& row) {
-    return is_past(row.first) && is_past(row.last);
+    return is_past(row.first) && is_past(row.last) && is_window_end(row.window);
 }
 
 }  // namespace
@@ -68,17 +76,22 @@ bool is_plausible(const Event& event) {
                 return is_sound(e.before) && is_sound(e.after) && e.before.slug == e.after.slug;
             },
             [](const KeyCreated& e) { return is_sound(e.settings); },
-            [](const KeyChanged& e) { return is_sound(e.before) && is_sound(e.after); },
+            [](const KeyChanged& e) {
+                return is_sound(e.before) && is_sound(e.after) && is_window_end(e.window);
+            },
+            [](const KeyCredited& e) { return e.units <= quota_limit_max; },
             [](const KeyRotated& e) { return is_written(e.older_valid_until); },
             [](const KeysUsed& e) {
                 return std::ranges::all_of(e.rows, [](const UseRow& row) { return is_sound(row); });
             },
             [](const UsageGap& e) { return is_written(e.from) && is_written(e.until); },
-            [](const QuotaLeased& e) { return is_past(e.until); },
+            [](const QuotaLeased& e) { return is_past(e.until) && is_window_end(e.window); },
             [](const HistoryRead& e) { return is_past(e.first) && is_past(e.last); },
             [](const UsageSummarized& e) {
                 return std::ranges::all_of(e.rows, [](const StatedUse& row) {
-                    return !row.use.last_used_at || is_past(*row.use.last_used_at);
+                    return is_past(row.use.last_used_at.value_or(first_counted)) &&
+                           is_window_end(row.use.quota_window) &&
+                           row.use.credits >= -credits_max && row.use.credits <= credits_max;
                 });
             },
             [](const NoticeRaised& e) { return is_written(e.subject.moment); },

@@ -1,6 +1,7 @@
 #include "projections/tables/key_record.hpp"
 
 #include "projections/tables/record_codec.hpp"
+#include "projections/tables/record_flags.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -10,46 +11,9 @@
 namespace keyledger::inline projections {
 namespace {
 
+using namespace record_flags;
+
 constexpr std::size_t digest_bytes = sizeof(Digest);
-constexpr std::uint64_t prefix_bits_max = 128;
-
-// What a plain key does not have. In the order in which the values follow, lowest bit first.
-enum Flag : std::uint64_t {
-    expires_at = 1 << 0,
-    rate_limit = 1 << 1,
-    quota = 1 << 2,
-    revoked_at = 1 << 3,
-    rotated_at = 1 << 4,
-    suspended_at = 1 << 5,
-    imported = 1 << 6,  // no value
-    not_before = 1 << 7,
-    allowed_ranges = 1 << 8,
-    resource = 1 << 9,
-    quota_window = 1 << 10,  // behind the quota's limit
-    quota_lease = 1 << 11,   // no value
-    flags_end = 1 << 12,
-};
-
-std::uint64_t flags_of(const KeyState& key) {
-    const KeySettings& settings = key.settings;
-    std::uint64_t flags = 0;
-    const auto mark = [&](bool is_there, Flag flag) {
-        if (is_there) flags |= flag;
-    };
-    mark(settings.expires_at.has_value(), expires_at);
-    mark(settings.rate_limit.has_value(), rate_limit);
-    mark(settings.quota.has_value(), quota);
-    mark(key.revoked_at.has_value(), revoked_at);
-    mark(key.rotated_at.has_value(), rotated_at);
-    mark(key.suspended_at.has_value(), suspended_at);
-    mark(key.origin == Origin::imported, imported);
-    mark(key.settings.not_before.has_value(), not_before);
-    mark(!settings.allowed_ranges.empty(), allowed_ranges);
-    mark(key.settings.resource.has_value(), resource);
-    mark(settings.quota && settings.quota->window, quota_window);
-    mark(settings.quota && settings.quota->lease, quota_lease);
-    return flags;
-}
 
 // Most times are close to another one. Any two have a distance: it may wrap around.
 std::int64_t distance(Timestamp from, Timestamp to) {
@@ -70,91 +34,14 @@ Timestamp minted_at(const KeyId& id) {
     return Timestamp(std::chrono::milliseconds(half(id.uuid, 0) >> 16));
 }
 
-void append_maybe(std::string& out, const std::optional<Timestamp>& time) {
-    if (time) append_time(out, *time);
-}
-
-void append_flagged(std::string& out, const KeyState& key) {
-    const KeySettings& settings = key.settings;
-    append_maybe(out, settings.expires_at);
-    if (settings.rate_limit) {
-        append_number(out, settings.rate_limit->limit);
-        append_signed(out, settings.rate_limit->window.count());
-    }
-    if (settings.quota) {
-        append_number(out, settings.quota->limit);
-        if (settings.quota->window) append_signed(out, settings.quota->window->count());
-    }
-    append_maybe(out, key.revoked_at);
-    append_maybe(out, key.rotated_at);
-    append_maybe(out, key.suspended_at);
-    append_maybe(out, key.settings.not_before);
-    if (!settings.allowed_ranges.empty()) {
-        append_number(out, settings.allowed_ranges.size());
-        for (const AddressRange& range : settings.allowed_ranges) {
-            const auto& base = range.base.bytes;
-            out.append(reinterpret_cast<const char*>(base.data()), base.size());
-            append_number(out, range.prefix_bits);
-        }
-    }
-    if (key.settings.resource) {
-        append_text(out, key.settings.resource->kind);
-        append_text(out, key.settings.resource->id);
-    }
-}
-
 void append_secrets(std::string& out, const std::vector<Secret>& secrets, Timestamp key_made) {
     append_number(out, secrets.size());
     for (const Secret& secret : secrets) {
         append_number(out, secret.version);
         append_text(out, secret.hint);
         append_signed(out, distance(key_made, secret.created_at));
-        append_number(out, secret.valid_until ? 1 : 0);
-        append_maybe(out, secret.valid_until);
+        append_time(out, secret.valid_until);
         if (&secret != &secrets.back()) out += view_of(secret.digest);
-    }
-}
-
-void read_quota(RecordReader& in, std::uint64_t flags, std::optional<QuotaLimit>& into) {
-    into.reset();
-    if (!(flags & quota)) return;
-    into.emplace().limit = in.number();
-    if (flags & quota_window) into->window = Duration(in.signed_number());
-    into->lease = (flags & quota_lease) != 0;
-}
-
-void read_ranges(RecordReader& in, std::vector<AddressRange>& ranges) {
-    ranges.resize(in.count());
-    for (AddressRange& range : ranges) {
-        const std::string_view base = in.bytes(range.base.bytes.size());
-        std::copy(base.begin(), base.end(), range.base.bytes.begin());
-        range.prefix_bits = static_cast<std::uint8_t>(in.number(prefix_bits_max));
-    }
-}
-
-void read_flagged(RecordReader& in, std::uint64_t flags, KeyState& key) {
-    KeySettings& settings = key.settings;
-    const auto read_time = [&](Flag flag, std::optional<Timestamp>& into) {
-        into = flags & flag ? std::optional(in.time()) : std::nullopt;
-    };
-    read_time(expires_at, settings.expires_at);
-    settings.rate_limit.reset();
-    if (flags & rate_limit) {
-        settings.rate_limit.emplace().limit = in.number_u32();
-        settings.rate_limit->window = Duration(in.signed_number());
-    }
-    read_quota(in, flags, settings.quota);
-    read_time(revoked_at, key.revoked_at);
-    read_time(rotated_at, key.rotated_at);
-    read_time(suspended_at, key.suspended_at);
-    key.origin = flags & imported ? Origin::imported : Origin::minted;
-    read_time(not_before, key.settings.not_before);
-    settings.allowed_ranges.clear();
-    if (flags & allowed_ranges) read_ranges(in, settings.allowed_ranges);
-    key.settings.resource.reset();
-    if (flags & resource) {
-        in.text(key.settings.resource.emplace().kind);
-        in.text(key.settings.resource->id);
     }
 }
 
@@ -310,6 +197,13 @@ std::string_view KeyRecord::owner() const {
     if (in.number() == 0) pass_grant(in);
     pass_text(in);
     return in.bytes(in.number());
+}
+
+bool KeyRecord::has_allowed_origins() const {
+    RecordReader in(bytes().substr(2 * digest_bytes));
+    in.number();
+    in.number();
+    return (in.number() & with_origins) != 0;
 }
 
 // Nearly all are asked for their current one.

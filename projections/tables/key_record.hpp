@@ -5,7 +5,7 @@
 //   record  := digest:32 head:32 revision:number seq:number flags:number
 //              made:distance events_since:number (0 grant | number of a grant)
 //              name:text owner:text metadata:text
-//              what the flags name, in their order: see key_record.cpp
+//              what the flags name, in their order: see record_flags.hpp
 //              secrets:(count secret*), the oldest first
 //   grant   := environment:text scopes:(count text*)
 //   secret  := version:number hint:text made:distance valid_until:(0 | 1 time)
@@ -59,6 +59,7 @@ public:
     bool has_secret(const Digest& digest) const;
     // KeySettings::owner, without reading the rest.
     std::string_view owner() const;
+    bool has_allowed_origins() const;
 
 private:
     explicit KeyRecord(std::string_view bytes);

@@ -46,6 +46,13 @@ std::optional<std::uint32_t> RateCell::take(const RateLimit& limit, Timestamp no
     }
 }
 
+void RateCell::give_back(const RateLimit& limit, Timestamp now) {
+    const auto window = static_cast<std::uint32_t>(window_index(now, limit.window));
+    std::uint64_t bits = bits_.load(std::memory_order_relaxed);
+    while (unpacked(bits).window == window && unpacked(bits).taken > 0)
+        if (bits_.compare_exchange_weak(bits, bits - 1, std::memory_order_relaxed)) return;
+}
+
 bool RateCell::open(const RateLimit& limit, Timestamp now) const {
     return current(bits(), limit, now).taken < limit.limit;
 }

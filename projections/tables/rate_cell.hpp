@@ -16,6 +16,8 @@ public:
     // newer one.
     std::optional<std::uint32_t> take(const RateLimit& limit, Timestamp now);
     bool open(const RateLimit& limit, Timestamp now) const;
+    // Undoes a take at that same `now`, unless its window is over.
+    void give_back(const RateLimit& limit, Timestamp now);
     // Places left at `now`.
     std::uint32_t remaining(const RateLimit& limit, Timestamp now) const;
 

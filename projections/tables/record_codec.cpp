@@ -25,6 +25,21 @@ void append_pairs(std::string& out, const std::vector<std::pair<std::string, std
     }
 }
 
+// Only what is set, so that the digests of ledgers without these settings stay the same.
+void append_newer_facts(std::string& out, const KeySettings& settings) {
+    if (settings.quota && settings.quota->is_calendar()) {
+        out += 'c';
+        append_number(out, static_cast<std::uint64_t>(settings.quota->unit));
+        append_text(out, settings.quota->time_zone);
+    }
+    if (const auto& account = settings.account)
+        out.append("a").append(account->uuid.begin(), account->uuid.end());
+    for (const std::string& origin : settings.allowed_origins) {
+        out += 'o';
+        append_text(out, origin);
+    }
+}
+
 }  // namespace
 
 void append_number(std::string& out, std::uint64_t number) {
@@ -96,11 +111,15 @@ void append_facts(std::string& out, const KeyState& key) {
     append_number(out, key.created_seq);
     append_number(out, key.seq);
     append_digest(out, key.head);
+    append_newer_facts(out, key.settings);
 }
 
 void append_use(std::string& out, const KeyUse& use) {
     append_number(out, use.total);
-    append_time(out, use.last_used_at);
+    // Two flags in one number, for the reason that append_newer_facts has.
+    append_number(out, (use.last_used_at ? 1U : 0U) | (use.credits != 0 ? 2U : 0U));
+    if (use.last_used_at) append_time(out, *use.last_used_at);
+    if (use.credits != 0) append_signed(out, use.credits);
     append_number(out, use.last_seq);
     append_number(out, use.quota_spent);
     append_signed(out, use.quota_window);
@@ -132,7 +151,8 @@ void append_workspace_record(std::string& out, const WorkspaceState& workspace) 
         append_pairs(out, document.errors->messages);
         append_pairs(out, document.errors->names);
     }
-    append_number(out, document.portal ? 1 : 0);
+    append_number(out, (document.portal ? 1U : 0U) | (document.max_key_lifetime ? 2U : 0U));
+    if (document.max_key_lifetime) append_signed(out, document.max_key_lifetime->count());
     if (document.portal) {
         append_number(out, document.portal->origins.size());
         for (const std::string& origin : document.portal->origins) append_text(out, origin);
@@ -202,7 +222,9 @@ std::vector<std::pair<std::string, std::string>> RecordReader::pairs() {
 KeyUse RecordReader::use() {
     KeyUse use;
     use.total = number();
-    use.last_used_at = maybe_time();
+    const std::uint64_t flags = number(3);
+    if (flags & 1) use.last_used_at = time();
+    if (flags & 2) use.credits = signed_number();
     use.last_seq = number();
     use.quota_spent = number();
     use.quota_window = signed_number();
@@ -236,7 +258,9 @@ WorkspaceState RecordReader::workspace() {
         errors.messages = pairs();
         errors.names = pairs();
     }
-    if (flag()) {
+    const std::uint64_t flags = number(3);
+    if (flags & 2) document.max_key_lifetime = Duration(signed_number());
+    if (flags & 1) {
         PortalSettings& portal = document.portal.emplace();
         portal.origins.resize(count());
         for (std::string& origin : portal.origins) origin = text();

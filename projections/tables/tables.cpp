@@ -43,8 +43,8 @@ void KeyEntry::read(KeyState& key) const {
 }
 
 KeyUse KeyEntry::use() const {
-    const KeyUse* use = use_.load();
-    return use ? *use : unused(record());
+    const PackedUse* use = use_.load();
+    return use ? use->unpacked() : unused(record());
 }
 
 WorkspaceEntry::~WorkspaceEntry() {
@@ -76,12 +76,14 @@ WorkspaceEntry& Tables::add_workspace(WorkspaceState state) {
 }
 
 void Tables::set_state(KeyEntry& entry, const KeyState& state) {
+    origins_.add(state);
+    if (entry.record().has_allowed_origins()) origins_.remove(entry.state());
     reclaimer_.retire(entry.record_.exchange(KeyRecord::make(state, grants_)));
 }
 
 void Tables::set_use(KeyEntry& entry, const KeyUse& use) {
     const bool is_unused = use.total == 0 && use == unused(entry.record());
-    const KeyUse* old = entry.use_.exchange(is_unused ? nullptr : new KeyUse(use));
+    const PackedUse* old = entry.use_.exchange(is_unused ? nullptr : new PackedUse(use));
     if (old) reclaimer_.retire(old);
 }
 
@@ -89,6 +91,7 @@ KeyEntry& Tables::add_key(const KeyId& id, WorkspaceEntry& workspace, const KeyR
     KeyEntry& entry = keys_.emplace_back(id, workspace, record);
     by_id_.insert(hash_of(id), keys_.size() - 1);
     workspace.keys.emplace_back(&entry);
+    if (record->has_allowed_origins()) origins_.add(entry.state());
     return entry;
 }
 
@@ -100,6 +103,7 @@ void Tables::apply_created(const Event& event, const KeyCreated& created, const 
 }
 
 void Tables::apply_life_cycle(const Event& event, const KeyId& id, const Digest& leaf) {
+    if (const auto* credited = std::get_if<KeyCredited>(&event.body)) raise_format(*credited);
     KeyEntry& entry = key_entry(id);
     if (holds(entry, event.envelope.seq)) return;
     if (!changing_) changing_.emplace(Changing{&entry, entry.state(), entry.use(), {}});
@@ -163,11 +167,19 @@ void Tables::apply_uses(const Event& event, const KeysUsed& used) {
         const WorkspaceState& workspace = *entry.workspace.state.load(std::memory_order_relaxed);
         const RateLimit* rate = effective_rate_limit(state, workspace.document);
         if (rate) entry.rate.add(row.spent, *rate, row.last);
+        if (state.settings.account) count_account_rate(*state.settings.account, row);
     }
     if (used.flush.number == 0) return;
     NodeRun& run = runs_[used.flush.node];
     run.last_flush = std::max(run.last_flush, used.flush.number);
     for (const UseRow& row : used.rows) run.last_counted = std::max(run.last_counted, row.last);
+}
+
+void Tables::count_account_rate(const KeyId& id, const UseRow& row) {
+    const KeyEntry* account = find_key(id);
+    if (!account) return;  // the key's record came from a snapshot, and is newer than the event
+    const std::optional<RateLimit> rate = account->state().settings.rate_limit;
+    if (rate) account->rate.add(row.spent, *rate, row.last);
 }
 
 void Tables::apply_lease(const Event& event, const auto& fact) {
@@ -215,6 +227,11 @@ void Tables::apply_member(const auto& fact) {
     nodes_.store(std::move(nodes));
 }
 
+void Tables::raise_format(const auto& fact) {
+    if (format_of(fact) > quota_leases_format && format_of(fact) > formats_.load()->agreed)
+        apply_formats(fact);
+}
+
 void Tables::apply_formats(const auto& fact) {
     auto formats = std::make_shared<NodeFormats>(*formats_.load());
     evolve(*formats, fact, *nodes_.load());
@@ -242,15 +259,21 @@ void Tables::apply(const Event& event, const Digest& leaf) {
     if (changing_ && !(key && *key == changing_->entry->id)) show_changed();
     std::visit(Overloaded{
                    [&](const WorkspaceCreated& e) {
-                       if (format_of(e) > quota_leases_format) apply_formats(e);
+                       raise_format(e);
                        apply_workspace(event, e.document.slug);
                    },
                    [&](const WorkspaceChanged& e) {
-                       if (format_of(e) > quota_leases_format) apply_formats(e);
+                       raise_format(e);
                        apply_workspace(event, e.after.slug);
                    },
-                   [&](const KeyCreated& e) { apply_created(event, e, leaf); },
-                   [&](const KeysUsed& e) { apply_uses(event, e); },
+                   [&](const KeyCreated& e) {
+                       raise_format(e);
+                       apply_created(event, e, leaf);
+                   },
+                   [&](const KeysUsed& e) {
+                       raise_format(e);
+                       apply_uses(event, e);
+                   },
                    [&](const LedgerStarted& e) {
                        apply_run(event);
                        apply_formats(e);
@@ -271,7 +294,7 @@ void Tables::apply(const Event& event, const Digest& leaf) {
                    },
                    [&](const KeyChanged& e) {
                        if (quota_leases_.contains(e.key)) change_leases(e.key, e);
-                       if (format_of(e) > quota_leases_format) apply_formats(e);
+                       raise_format(e);
                        apply_life_cycle(event, e.key, leaf);
                    },
                    [&](const LogKeyRotated& e) { log_key_ = e.after; },
@@ -292,6 +315,10 @@ void Tables::apply(const Event& event, const Digest& leaf) {
                    [](const auto&) {},  // changes no key and no workspace
                },
                event.body);
+    end_event(envelope, leaf);
+}
+
+void Tables::end_event(const Envelope& envelope, const Digest& leaf) {
     if (command_left_ > 0) command_left_ -= 1;
     if (command_left_ == 0) show_changed();
     if (envelope.stream.kind != StreamKind::key)

@@ -7,6 +7,7 @@
 #include "ledger/rules/key_state.hpp"
 #include "ledger/rules/member_node.hpp"
 #include "ledger/rules/node_formats.hpp"
+#include "ledger/rules/quota.hpp"
 #include "ledger/rules/quota_lease.hpp"
 #include "ledger/rules/retention.hpp"
 #include "ledger/rules/webhook.hpp"
@@ -16,7 +17,9 @@
 #include "projections/tables/growing_array.hpp"
 #include "projections/tables/key_record.hpp"
 #include "projections/tables/number_index.hpp"
+#include "projections/tables/origin_index.hpp"
 #include "projections/tables/owner_index.hpp"
+#include "projections/tables/packed_use.hpp"
 #include "projections/tables/rate_cell.hpp"
 #include "projections/tables/reclaimer.hpp"
 #include "projections/tables/secret_uses.hpp"
@@ -61,7 +64,7 @@ private:
     void fetch_use_ahead() const;
 
     std::atomic<const KeyRecord*> record_;
-    std::atomic<const KeyUse*> use_{nullptr};  // null: it was never used
+    std::atomic<const PackedUse*> use_{nullptr};  // null: it was never used
 };
 
 struct WorkspaceEntry {
@@ -147,6 +150,7 @@ public:
     // Those that the keys' records name by number.
     const Grants& grants() const { return grants_; }
     const SecretUses& secret_uses() const { return secret_uses_; }
+    const OriginIndex& origins() const { return origins_; }
     // Filled on demand, by the thread that needs it.
     OwnerIndex& owners() const { return owners_; }
 
@@ -237,17 +241,21 @@ private:
     void apply_life_cycle(const Event& event, const KeyId& id, const Digest& leaf);
     void apply_workspace(const Event& event, const std::string& slug);
     void apply_uses(const Event& event, const KeysUsed& used);
+    void count_account_rate(const KeyId& id, const UseRow& row);
     void apply_lease(const Event& event, const auto& fact);
     void set_quota_leases(const KeyId& id, QuotaLeases leases);
     void change_leases(const KeyId& id, const auto&... fact);
     void apply_run(const Event& event);
     void apply_member(const auto& fact);
     void apply_formats(const auto& fact);
+    // For events that need a newer format only if they use one of its features.
+    void raise_format(const auto& fact);
     void apply_retention(const Envelope& envelope, const auto& fact);
     void apply_webhook(const Envelope& envelope, const WebhookSet& set);
     void apply_summary(const Event& event, const UsageSummarized& summarized);
     void apply_erasure(std::uint64_t seq, const ValuesErased& erased);
     void note_time(Timestamp time);
+    void end_event(const Envelope& envelope, const Digest& leaf);
 
     mutable Reclaimer reclaimer_;
     Grants grants_{reclaimer_};
@@ -259,6 +267,7 @@ private:
     UseTail use_tail_;
     SecretUses secret_uses_;
     mutable OwnerIndex owners_;
+    OriginIndex origins_;
     std::atomic<std::uint64_t> applied_{0};
     std::atomic<std::int64_t> ledger_time_{0};
     SharedValue<MemberNodes> nodes_{std::make_shared<const MemberNodes>()};

@@ -20,7 +20,7 @@ void KeyEntry::fetch_ahead() const {
 
 // Of a key that was never used its record tells.
 void KeyEntry::fetch_use_ahead() const {
-    const KeyUse* use = use_.load(std::memory_order_relaxed);
+    const PackedUse* use = use_.load(std::memory_order_relaxed);
     const void* told_by = use;
     if (!use)
         told_by = record_.load(std::memory_order_relaxed)->bytes().data() + 2 * sizeof(Digest);

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <iterator>
 #include <utility>
 
 namespace keyledger::inline replication {
@@ -110,17 +111,18 @@ Result<Receipt> BatchBuilder::add_use(const Submission& submission) {
     return receipt;
 }
 
-// `event` tells of one use.
+// `event` holds one check: the key's row, and perhaps its account's, which stay together.
 void BatchBuilder::join(Draft event, Timestamp decided_at) {
-    UseRow& row = std::get<KeysUsed>(event.body).rows.front();
-    const std::size_t bytes = stored_bytes(row);
+    std::vector<UseRow>& rows = std::get<KeysUsed>(event.body).rows;
+    std::size_t bytes = 0;
+    for (const UseRow& row : rows) bytes += stored_bytes(row);
     if (uses_ && uses_->bytes + bytes > use_rows_bytes_max) {
         end_uses();
-        row.prev_seq = growing_.view().use(row.key).last_seq;
+        for (UseRow& row : rows) row.prev_seq = growing_.view().use(row.key).last_seq;
     }
-    growing_.view().count(row);
+    for (const UseRow& row : rows) growing_.view().count(row);
     if (uses_) {
-        std::get<KeysUsed>(uses_->event.body).rows.push_back(std::move(row));
+        std::ranges::move(rows, std::back_inserter(std::get<KeysUsed>(uses_->event.body).rows));
     } else {
         uses_.emplace(OpenUses{.event = std::move(event)});
     }

@@ -1,6 +1,7 @@
 #include "replication/commit/pending_view.hpp"
 
 #include "ledger/base/unicode.hpp"
+#include "ledger/rules/calendar.hpp"
 #include "ledger/rules/erasure.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/overloaded.hpp"
@@ -56,6 +57,10 @@ void PendingView::on_formats(const auto& fact) {
     formats_ = std::move(formats);
 }
 
+void PendingView::raise_format(const auto& fact) {
+    if (format_of(fact) > std::max(quota_leases_format, formats_->agreed)) on_formats(fact);
+}
+
 void PendingView::on_erasure(const ValuesErased& erased) {
     for (const ErasedKey& one : erased.keys)
         if (one.lost != 0) evolve(const_cast<KeyState&>(*key(one.key)).settings, one);  // our own
@@ -89,6 +94,7 @@ void PendingView::count(const UseRow& row) {
 
 void PendingView::on_uses(const KeysUsed& used, std::uint64_t seq) {
     const bool counted = std::exchange(counted_, false);
+    raise_format(used);
     for (const UseRow& row : used.rows) {
         KeyUse& use = counting(row.key);
         if (counted) {
@@ -103,6 +109,15 @@ void PendingView::on_uses(const KeysUsed& used, std::uint64_t seq) {
     if (used.flush.number != 0) flushes_[{used.flush.node, used.flush.boot}] = used.flush.number;
 }
 
+void PendingView::on_created(const Envelope& envelope, const KeyCreated& created,
+                             const Digest& leaf) {
+    raise_format(created);
+    keys_.emplace(created.key, born(envelope, created, leaf));
+    uses_.emplace(created.key, KeyUse{}).first->second.last_seq = envelope.seq;
+    digests_[created.digest] = created.key;
+    created_.push_back(created.key);
+}
+
 void PendingView::apply(const Event& event, const Digest& leaf) {
     const Envelope& envelope = event.envelope;
     const auto on_workspace = [&](const std::string& slug) {
@@ -115,30 +130,24 @@ void PendingView::apply(const Event& event, const Digest& leaf) {
         if (const auto* changed = std::get_if<KeyChanged>(&event.body)) {
             on_lease(body.key, *changed);
             if (changed->has(Setting::owner)) moved_.insert(body.key);
-            if (format_of(*changed) > quota_leases_format) on_formats(*changed);
         }
+        if constexpr (NeedsFormat<std::remove_cvref_t<decltype(body)>>) raise_format(body);
         KeyState& state = const_cast<KeyState&>(*key(body.key));  // our own
         evolve(counting(body.key), state, event);
         evolve(state, event, leaf);
         digests_[state.secrets.back().digest] = body.key;
     };
-    const auto on_created = [&](const KeyCreated& created) {
-        keys_.emplace(created.key, born(envelope, created, leaf));
-        uses_.emplace(created.key, KeyUse{}).first->second.last_seq = envelope.seq;
-        digests_[created.digest] = created.key;
-        created_.push_back(created.key);
-    };
     std::visit(
         Overloaded{
             [&](const WorkspaceCreated& e) {
-                if (format_of(e) > quota_leases_format) on_formats(e);
+                raise_format(e);
                 on_workspace(e.document.slug);
             },
             [&](const WorkspaceChanged& e) {
-                if (format_of(e) > quota_leases_format) on_formats(e);
+                raise_format(e);
                 on_workspace(e.after.slug);
             },
-            [&](const KeyCreated& e) { on_created(e); },
+            [&](const KeyCreated& e) { on_created(envelope, e, leaf); },
             [&](const KeysUsed& e) { on_uses(e, envelope.seq); },
             [&](const LedgerStarted& e) {
                 on_run(event);
@@ -282,6 +291,17 @@ bool PendingView::rate_open(const KeyId& id, const RateLimit& limit, Timestamp n
 bool PendingView::take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) {
     const RateCell* cell = rate_cell(id);
     return !cell || const_cast<RateCell*>(cell)->take(limit, now).has_value();
+}
+
+void PendingView::return_rate(const KeyId& id, const RateLimit& limit, Timestamp now) {
+    if (const KeyEntry* entry = tables_.find_key(id)) entry->rate.give_back(limit, now);
+}
+
+std::optional<Timestamp> PendingView::end_in_calendar(const QuotaLimit& quota,
+                                                      Timestamp now) const {
+    const std::optional<Timestamp> end = calendar_end(quota.unit, quota.time_zone, now);
+    if (!end) unknown_zones_.insert(quota.time_zone);
+    return end;
 }
 
 }  // namespace keyledger::inline replication

@@ -16,6 +16,7 @@
 #include <set>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 namespace keyledger::inline replication {
@@ -57,6 +58,11 @@ public:
     const Webhooks& webhooks() const override { return *webhooks_; }
     bool rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const override;
     bool take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) override;
+    void return_rate(const KeyId& id, const RateLimit& limit, Timestamp now) override;
+    std::optional<Timestamp> end_in_calendar(const QuotaLimit& quota, Timestamp now) const override;
+
+    // The time zones that were needed since the last call, and that this machine lacks.
+    std::set<std::string> take_unknown_zones() { return std::exchange(unknown_zones_, {}); }
 
 private:
     KeyUse& counting(const KeyId& id) const;
@@ -66,6 +72,8 @@ private:
     void on_lease(const KeyId& id, const auto&... fact);
     void on_member(const auto& fact);
     void on_formats(const auto& fact);
+    void raise_format(const auto& fact);
+    void on_created(const Envelope& envelope, const KeyCreated& created, const Digest& leaf);
     void on_erasure(const ValuesErased& erased);
     void on_webhook(const Envelope& envelope, const WebhookSet& set);
     void on_run(const Event& event);
@@ -89,6 +97,7 @@ private:
     std::shared_ptr<const RetentionState> retention_;
     std::shared_ptr<const Webhooks> webhooks_;
     std::string log_key_;
+    mutable std::set<std::string> unknown_zones_;
     std::uint64_t next_seq_ = 0;
     Timestamp ledger_time_{};
     bool counted_ = false;  // what the next event tells of

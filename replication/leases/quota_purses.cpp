@@ -24,10 +24,6 @@ BootTime::duration spendable(Duration lasts) {
     return std::chrono::duration_cast<BootTime::duration>(lasts) / 10 * 9;
 }
 
-std::int64_t window_at(const QuotaLimit& quota, Timestamp now) {
-    return quota.window ? window_index(now, *quota.window) : 0;
-}
-
 // What a node may be given of the key's quota at `now`.
 std::uint64_t share_of(const Tables& tables, const KeyEntry& key, Timestamp now) {
     const KeyState state = key.state();
@@ -36,7 +32,7 @@ std::uint64_t share_of(const Tables& tables, const KeyEntry& key, Timestamp now)
     const auto nodes = tables.nodes();
     const auto members =
         std::ranges::count_if(*nodes, [](const auto& node) { return !node.second.removed; });
-    return quota_share(quota_remaining(*quota, key.use(), now), static_cast<std::size_t>(members));
+    return quota_share(quota_leasable(*quota, key.use(), now), static_cast<std::size_t>(members));
 }
 
 }  // namespace
@@ -119,7 +115,7 @@ QuotaPayment QuotaPurses::pay(const KeyEntry& key, const KeyState& state, const 
     purse.wanted += cost;
     QuotaPayment payment;
     if (!purse.is_open || purse.key_revision != state.revision || purse.left() < cost ||
-        purse.window != window_at(*state.settings.quota, now) || clock_.now() >= purse.stops) {
+        is_window_over(*state.settings.quota, purse.window, now) || clock_.now() >= purse.stops) {
         return payment;
     }
     payment.kind = QuotaPayment::Kind::paid;

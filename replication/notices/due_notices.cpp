@@ -17,7 +17,8 @@ std::vector<NoticeRaised> due_quota(const KeyState& key, const KeyUse& use) {
     std::vector<NoticeRaised> due;
     const std::optional<QuotaLimit>& quota = key.settings.quota;
     if (!quota || use.quota_spent == 0) return due;
-    const Timestamp end(quota->window ? *quota->window * (use.quota_window + 1) : Duration{});
+    const Timestamp end(quota->window ? *quota->window * (use.quota_window + 1)
+                                      : Duration(use.quota_window));
     const std::uint64_t spent = std::min(use.quota_spent, quota->limit);
     for (const std::uint64_t percent : quota_warning_percents)
         if (spent * 100 >= quota->limit * percent)

@@ -117,6 +117,9 @@ std::vector<Submitted> Sequencer::decide(std::vector<Waiting>& turn) {
             answers.emplace_back(receipt.error());
         }
     }
+    for (const std::string& zone : builder_.growing().view().take_unknown_zones())
+        logger_.warn("time_zone_unknown zone={} what=\"its windows end in UTC: install tzdata\"",
+                     zone);
     builder_.end_uses();
     put_back(turn, answers.size());
     return answers;

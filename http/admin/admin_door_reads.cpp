@@ -1,0 +1,69 @@
+// Keys as of an event, for the answers of administrative routes (declared in admin_door.hpp).
+
+#include "http/admin/admin_door.hpp"
+#include "projections/indexes/index_rows.hpp"
+
+#include <algorithm>
+
+namespace keyledger::inline http {
+
+std::optional<PastKey> AdminDoor::key_at(const KeyId& key, std::uint64_t seq) const {
+    {
+        const ReadGuard reading = tables_.read();
+        const KeyEntry* entry = tables_.find_key(key);
+        if (!entry) return {};
+        if (entry->record().head().seq <= seq) return PastKey{entry->state(), entry->use()};
+    }
+    return history_.key_at(key, seq);
+}
+
+std::optional<PastKey> AdminDoor::key_as_of(const KeyId& key, std::uint64_t seq) const {
+    std::optional<PastKey> past = key_at(key, seq);
+    if (past && past->use.last_seq > seq) past = history_.key_at(key, seq);
+    return past;
+}
+
+std::optional<AsOf> AdminDoor::as_of(const std::optional<AskedMoment>& moment) const {
+    const std::uint64_t applied = tables_.applied();
+    if (!moment) return AsOf{applied, now()};
+    if (const auto* time = std::get_if<Timestamp>(&*moment)) {
+        const std::optional<std::uint64_t> seq = history_.seq_at(*time, applied);
+        return seq ? std::optional(AsOf{*seq, *time}) : std::nullopt;
+    }
+    const auto* const judged = std::get_if<JudgedEvent>(&*moment);
+    const std::uint64_t seq =
+        std::min(judged ? judged->seq : std::get<std::uint64_t>(*moment), applied);
+    const std::optional<PastEvent> last = history_.event(seq);
+    if (!last) return {};
+    const Timestamp time = last->event.envelope.time;
+    return AsOf{seq, judged ? std::max(judged->at, time) : time};
+}
+
+std::optional<PastKey> AdminDoor::key_after(const KeyId& key, std::uint64_t seq) const {
+    std::optional<PastKey> past = key_as_of(key, seq);
+    if (!past || past->has_exact_quota) return past;
+    const std::optional<PastKey> newest = key_at(key, no_end);
+    if (!newest || newest->state.settings.quota != past->state.settings.quota) return past;
+    past->use.quota_spent = newest->use.quota_spent;
+    past->use.quota_window = newest->use.quota_window;
+    past->use.credits = newest->use.credits;
+    return past;
+}
+
+std::optional<PastKey> AdminDoor::key_to_change(const KeyId& key) const {
+    std::optional<PastKey> past = key_at(key, tables_.applied());
+    if (!past || !past->state.settings.quota || past->use.last_seq <= past->state.seq) return past;
+    const std::optional<PastEvent> last = history_.event(past->use.last_seq);
+    const auto* used = last ? std::get_if<KeysUsed>(&last->event.body) : nullptr;
+    past->is_last_charged = used && used->is_charge();
+    return past;
+}
+
+KeyId AdminDoor::created_key(const KeyId& asked, const Receipt& receipt) const {
+    if (!receipt.replayed) return asked;
+    const std::optional<PastEvent> created = history_.event(receipt.first_seq);
+    const KeyId* made = created ? key_of(created->event.body) : nullptr;
+    return made ? *made : asked;
+}
+
+}  // namespace keyledger::inline http

@@ -1,0 +1,20 @@
+#pragma once
+// The bodies of requests that create an account, charge a key, or add credits.
+
+#include "http/requests/bodies.hpp"
+
+#include <cstdint>
+#include <string_view>
+
+namespace keyledger::inline http {
+
+struct UnitsBody {
+    std::uint64_t units = 0;
+    Remarks remarks;
+};
+
+Parsed<CreateKeyBody> parse_create_account(std::string_view body);
+Parsed<UnitsBody> parse_charge(std::string_view body);
+Parsed<UnitsBody> parse_credit(std::string_view body);
+
+}  // namespace keyledger::inline http

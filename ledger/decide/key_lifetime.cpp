@@ -1,0 +1,38 @@
+#include "ledger/decide/key_lifetime.hpp"
+
+#include <chrono>
+
+namespace keyledger::inline ledger {
+
+namespace {
+
+// "expiresAt": "90d" counts from when the request was read, a moment before the token's creation.
+constexpr Duration latest_expiry_slack = std::chrono::seconds(1);
+
+}  // namespace
+
+Timestamp token_created_at(const KeyState& key) {
+    return token_rotated_at(key).value_or(key.created_at);
+}
+
+Result<std::optional<Timestamp>> bounded_expiry(const WorkspaceDocument& workspace,
+                                                Timestamp token_created,
+                                                const std::optional<Timestamp>& asked) {
+    if (!workspace.max_key_lifetime) return asked;
+    const Timestamp latest = token_created + *workspace.max_key_lifetime;
+    if (asked > latest)
+        return Rejection{Refusal::expiry_too_late, "/expiresAt", {to_rfc3339(latest)}};
+    return std::optional(asked.value_or(latest));
+}
+
+std::optional<Timestamp> renewed_expiry(const WorkspaceDocument& workspace, const KeyState& key,
+                                        Timestamp now) {
+    const std::optional<Timestamp>& expiry = key.settings.expires_at;
+    if (!workspace.max_key_lifetime || !expiry) return {};
+    const Timestamp latest = token_created_at(key) + *workspace.max_key_lifetime;
+    const Timestamp renewed = now + *workspace.max_key_lifetime;
+    const bool is_latest = *expiry <= latest && latest - *expiry < latest_expiry_slack;
+    return is_latest && renewed != *expiry ? std::optional(renewed) : std::nullopt;
+}
+
+}  // namespace keyledger::inline ledger

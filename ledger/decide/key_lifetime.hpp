@@ -1,0 +1,22 @@
+#pragma once
+// A workspace's maximum key lifetime, which counts from the creation of a key's current token.
+
+#include "ledger/decide/circumstances.hpp"
+
+#include <optional>
+
+namespace keyledger::inline ledger {
+
+Timestamp token_created_at(const KeyState& key);
+
+// The expiry that a key gets if `asked` is requested: the latest allowed one in place of none.
+Result<std::optional<Timestamp>> bounded_expiry(const WorkspaceDocument& workspace,
+                                                Timestamp token_created,
+                                                const std::optional<Timestamp>& asked);
+
+// The expiry after a rotation at `now`, if the key expired as late as it was allowed to. Nothing if
+// its expiry stays.
+std::optional<Timestamp> renewed_expiry(const WorkspaceDocument& workspace, const KeyState& key,
+                                        Timestamp now);
+
+}  // namespace keyledger::inline ledger

@@ -1,0 +1,68 @@
+#include "ledger/decide/spending.hpp"
+
+#include "ledger/rules/calendar.hpp"
+
+#include <string>
+#include <utility>
+
+namespace keyledger::inline ledger {
+
+namespace {
+
+bool has_units_for(const Circumstances& given, const KeyState& key, std::uint64_t cost) {
+    const auto& quota = key.settings.quota;
+    if (!quota) return true;
+    return std::cmp_less_equal(cost, quota_remaining(*quota, given.state.use(key.id), given.now));
+}
+
+}  // namespace
+
+const KeyState* account_of(const LedgerView& state, const KeyState& key) {
+    return key.settings.account ? state.key(*key.settings.account) : nullptr;
+}
+
+std::int64_t current_window(const Circumstances& given, const QuotaLimit& quota,
+                            std::int64_t last_window) {
+    if (!quota.is_calendar()) return window_number(quota, given.now, 0);
+    const auto end_after = [&](Timestamp time) {
+        const std::optional<Timestamp> end = given.state.end_in_calendar(quota, time);
+        return end ? end : calendar_end(quota.unit, std::string(utc_zone), time);
+    };
+    return calendar_window_end(last_window, given.now, end_after)->time_since_epoch().count();
+}
+
+Limit admit_check(const Circumstances& given, const KeyState& key,
+                  const WorkspaceDocument& workspace, std::uint64_t cost) {
+    LedgerView& state = given.state;
+    const KeyState* account = account_of(state, key);
+    const RateLimit* rate = effective_rate_limit(key, workspace);
+    const RateLimit* shared = account ? effective_rate_limit(*account, workspace) : nullptr;
+    if (rate && !state.rate_open(key.id, *rate, given.now)) return Limit::rate;
+    if (shared && !state.rate_open(account->id, *shared, given.now)) return Limit::account_rate;
+    if (!has_units_for(given, key, cost)) return Limit::quota;
+    if (account && !has_units_for(given, *account, cost)) return Limit::account_quota;
+    // Other threads count in the same windows, so the room may be gone by now.
+    if (rate && !state.take_rate(key.id, *rate, given.now)) return Limit::rate;
+    if (!shared || state.take_rate(account->id, *shared, given.now)) return Limit::none;
+    if (rate) state.return_rate(key.id, *rate, given.now);
+    return Limit::account_rate;
+}
+
+UseRow spending_row(const Circumstances& given, const KeyState& key, std::uint64_t cost) {
+    const KeyUse use = given.state.use(key.id);
+    UseRow row;
+    row.key = key.id;
+    row.secret_version = key.secrets.back().version;
+    row.cost = cost;
+    row.first = row.last = given.now;
+    row.total = use.total;
+    row.prev_seq = use.last_seq;
+    const auto& quota = key.settings.quota;
+    // What costs nothing opens no window.
+    if (quota && quota->is_calendar() &&
+        (cost > 0 || !is_window_over(*quota, use.quota_window, given.now)))
+        row.window = current_window(given, *quota, use.quota_window);
+    return row;
+}
+
+}  // namespace keyledger::inline ledger

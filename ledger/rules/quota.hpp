@@ -1,0 +1,52 @@
+#pragma once
+// How a quota is counted.
+//
+//   remaining  = max(limit - spent, 0) + credits
+//   taking     spends the window's units first, then credits; below zero these are a debt
+//   new window spent = 0, and a debt is dropped
+//
+// A window is identified by a number that only grows until the quota is changed: 0 if the quota
+// never resets, window_index() for a fixed length, and the end in milliseconds for a calendar
+// window. Events state that end, so counting needs no time zones.
+
+#include "ledger/rules/key_state.hpp"
+#include "ledger/rules/limits.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+
+namespace keyledger::inline ledger {
+
+// Also bounds debts, so that JSON numbers stay exact.
+inline constexpr auto credits_max = static_cast<std::int64_t>(quota_limit_max);
+
+bool is_window_over(const QuotaLimit& quota, std::int64_t window, Timestamp now);
+// Whether both reset at the same times.
+bool has_same_windows(const QuotaLimit& one, const QuotaLimit& other);
+// The number of the window that `time` is in; `stated` is what the event says of a calendar window.
+std::int64_t window_number(const QuotaLimit& quota, Timestamp time, std::int64_t stated);
+
+QuotaBalance quota_balance(const QuotaLimit& quota, const KeyUse& use, Timestamp now);
+std::int64_t quota_remaining(const QuotaLimit& quota, const KeyUse& use, Timestamp now);
+// What nodes may lease: the window's units less any debt. Only the leader spends credits.
+std::uint64_t quota_leasable(const QuotaLimit& quota, const KeyUse& use, Timestamp now);
+
+// Drops what was spent and any debt; credits stay.
+void reset_quota(KeyUse& use);
+// Resets the counts if `window` is newer than the one they belong to.
+void enter_window(KeyUse& use, std::int64_t window);
+void take_units(KeyUse& use, const QuotaLimit& quota, std::uint64_t cost);
+
+// The end of the calendar window that is current at `now`. `last_window` is the last one that was
+// opened, or 0; `end_after` looks up the quota's next end in the calendar.
+using CalendarLookup = std::function<std::optional<Timestamp>(Timestamp)>;
+std::optional<Timestamp> calendar_window_end(std::int64_t last_window, Timestamp now,
+                                             const CalendarLookup& end_after);
+
+// For display; it decides nothing. Nothing if the quota never resets, or if no window is open and
+// this machine lacks the time zone.
+std::optional<Timestamp> quota_resets_at(const QuotaLimit& quota, std::int64_t last_window,
+                                         Timestamp now);
+
+}  // namespace keyledger::inline ledger

@@ -1,0 +1,30 @@
+// The parts of an event's envelope that other documents show too (declared in event_json.hpp).
+
+#include "projections/export/event_json.hpp"
+#include "projections/export/value_json.hpp"
+
+namespace keyledger::inline projections {
+
+void write_actor(JsonWriter& writer, const Actor& actor) {
+    const bool admin = actor.kind == ActorKind::admin_key;
+    writer.begin_object().field("kind", admin ? "admin_key" : "system");
+    write_text_or_null(writer.key("id"), admin ? to_text(actor.id) : std::string());
+    write_text_or_null(writer.key("address"), actor.address.value);
+    writer.end_object();
+}
+
+std::string stream_text(const Stream& stream) {
+    switch (stream.kind) {
+        case StreamKind::key:
+            return to_text(stream.key);
+        case StreamKind::uses:
+            return "uses";
+        case StreamKind::audit:
+            return "audit";
+        case StreamKind::ledger:
+            return "ledger";
+    }
+    return "";
+}
+
+}  // namespace keyledger::inline projections
