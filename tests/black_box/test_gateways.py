@@ -11,11 +11,13 @@ import time
 import urllib.parse
 
 import gateways
+from browser_gateway_cases import WebPages
 from cases import LedgerCase, made_up_token
 from client import Client, RawConnection
 from forged_requests import forged_headers
 from harness import PATIENCE, ROOT
 from hostile_gateway_cases import HostileClients
+from limit_gateway_cases import SharedLimits
 
 CLIENT = "127.0.0.9"  # where the gateways' clients are; keyledger believes 127.0.0.1 alone
 CLOSED_SECONDS = 2 * PATIENCE  # a recipe says "a second"; the machine may be busy
@@ -53,7 +55,7 @@ def bearer(token):
     return [("Authorization", "Bearer " + token)]
 
 
-class Recipe(HostileClients):
+class Recipe(HostileClients, WebPages, SharedLimits):
     """What every recipe promises."""
 
     gateway_class = None

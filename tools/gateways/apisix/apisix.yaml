@@ -30,9 +30,10 @@ routes:
       forward-auth:
         uri: "http://127.0.0.1:8470/v1/authorize/hostreach/leads:read"
         request_method: GET
-        # Nothing of the client's goes there but the headers that may hold its key; X-Forwarded-For is set by
-        # APISIX. Where the app has a token of its own in Authorization, leave that out here and in no_key.
-        request_headers: [Authorization, X-Api-Key]
+        # Of the client's headers, keyledger gets only those with its key, and those that it compares with
+        # allowedOrigins; X-Forwarded-For is set by APISIX. Where the app has a token of its own in Authorization,
+        # leave that out here and in no_key.
+        request_headers: [Authorization, X-Api-Key, Origin, Referer]
         # Where keyledger sends none of these, APISIX removes the client's.
         upstream_headers: &identity
           - X-Key-Id
@@ -47,6 +48,9 @@ routes:
           - WWW-Authenticate
           - Retry-After
           - Cache-Control
+          - Access-Control-Allow-Origin
+          - Access-Control-Expose-Headers
+          - Vary
           - RateLimit
           - RateLimit-Policy
           - X-RateLimit-Limit
@@ -75,7 +79,7 @@ routes:
       forward-auth:
         uri: "http://127.0.0.1:8470/v1/authorize/hostreach/leads:write"
         request_method: GET
-        request_headers: [Authorization, X-Api-Key]
+        request_headers: [Authorization, X-Api-Key, Origin, Referer]
         upstream_headers: *identity
         client_headers: *shown
         timeout: 800

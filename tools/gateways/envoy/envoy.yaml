@@ -69,6 +69,9 @@ static_resources:
                           - { exact: x-api-key, ignore_case: true }
                           - { exact: x-forwarded-for, ignore_case: true }
                           - { exact: x-request-id, ignore_case: true }
+                          # Compared with a key's allowedOrigins.
+                          - { exact: origin, ignore_case: true }
+                          - { exact: referer, ignore_case: true }
                       http_service:
                         server_uri: &keyledger { uri: "http://127.0.0.1:8470", cluster: keyledger, timeout: 0.8s }
                         path_prefix: /v1/ext-authz/hostreach/leads:read/_
@@ -84,6 +87,9 @@ static_resources:
                               - { exact: www-authenticate, ignore_case: true }
                               - { exact: retry-after, ignore_case: true }
                               - { exact: cache-control, ignore_case: true }
+                              - { exact: access-control-allow-origin, ignore_case: true }
+                              - { exact: access-control-expose-headers, ignore_case: true }
+                              - { exact: vary, ignore_case: true }
                               - { prefix: ratelimit, ignore_case: true }
                               - { prefix: x-ratelimit-, ignore_case: true }
                           allowed_client_headers_on_success:

@@ -8,6 +8,8 @@ local milliseconds_max = 2000
 -- The headers that may hold a client's key. They go to keyledger and no further; leave out the one that holds
 -- something of the app's own.
 local key_headers = { "authorization", "x-api-key" }
+-- Compared with a key's allowedOrigins. The app gets them too.
+local page_headers = { "origin", "referer" }
 local identity = {
     "x-key-id", "x-key-owner", "x-key-environment", "x-key-scopes", "x-key-name", "x-key-workspace",
 }
@@ -15,7 +17,10 @@ local limits = {
     "x-ratelimit-limit", "x-ratelimit-remaining", "x-ratelimit-reset", "ratelimit", "ratelimit-policy",
 }
 -- What a client reads of a denial. Its code and the ledger's seq are none of the client's business.
-local shown = { "content-type", "www-authenticate", "retry-after", "cache-control", "x-request-id" }
+local shown = {
+    "content-type", "www-authenticate", "retry-after", "cache-control", "x-request-id",
+    "access-control-allow-origin", "access-control-expose-headers", "vary",
+}
 
 local function first(headers, name)
     local values = headers and headers[name]
@@ -34,15 +39,17 @@ local function answer(txn, status, headers, body)
     txn:done(reply)
 end
 
--- Nothing of the client's goes there but the headers that may hold its key, each as often as it came.
+-- Of the client's headers, keyledger gets only those with its key or its web page, each as often as it came.
 local function ask(txn)
     local from_client = txn.http:req_get_headers()
     local headers = { ["x-forwarded-for"] = { txn.sf:src() } }
-    for _, name in ipairs(key_headers) do
-        local values = from_client[name]
-        if values then
-            headers[name] = {}
-            for i = 0, #values do table.insert(headers[name], values[i]) end
+    for _, names in ipairs({ key_headers, page_headers }) do
+        for _, name in ipairs(names) do
+            local values = from_client[name]
+            if values then
+                headers[name] = {}
+                for i = 0, #values do table.insert(headers[name], values[i]) end
+            end
         end
     end
     return core.httpclient():get({

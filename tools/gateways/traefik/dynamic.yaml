@@ -68,7 +68,8 @@ http:
         # X-Forwarded-For is then the address that Traefik sees, and nothing else.
         trustForwardHeader: false
         maxResponseBodySize: 65536
-        authRequestHeaders: [{{ join ", " $keys }}]
+        # Origin and Referer are compared with a key's allowedOrigins.
+        authRequestHeaders: [{{ join ", " $keys }}, Origin, Referer]
         # Removed from the client's request first; keyledger sends all six on every 200.
         authResponseHeaders: [X-Key-Id, X-Key-Owner, X-Key-Environment, X-Key-Scopes, X-Key-Name, X-Key-Workspace]
 {{ end }}
