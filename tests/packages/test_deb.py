@@ -7,7 +7,7 @@ import pathlib
 import subprocess
 import unittest
 
-from system import HERE, IDLE, SYSTEMD, VERSION, System, package
+from system import CALENDAR_QUOTA, HERE, IDLE, SYSTEMD, VERSION, System, package
 
 RELEASED = os.environ.get("KEYLEDGER_RELEASED")
 WITH_ROOT_KEY = "export KEYLEDGER_TOKEN=$(cat root.key);"
@@ -61,6 +61,8 @@ class DebianPackage(unittest.TestCase):
         self.assertRegex(exposure, r"exposure level for keyledger.service: [01]\.\d OK")
 
         system.run_when_served(create_key("first"))
+        for command in CALENDAR_QUOTA:
+            system.run(f"{WITH_ROOT_KEY} keyledger {command}")
         system.run("systemctl reload keyledger")
         system.run("keyledger verify --file first.key")
         key = system.run(

@@ -12,7 +12,15 @@ import time
 import unittest
 from typing import Any
 
-from system import POLL_SECONDS, PROGRAM_SECONDS, ROOTS, START_SECONDS, VERSION, package
+from system import (
+    CALENDAR_QUOTA,
+    POLL_SECONDS,
+    PROGRAM_SECONDS,
+    ROOTS,
+    START_SECONDS,
+    VERSION,
+    package,
+)
 
 IMAGE_USER = 10001
 # What Kubernetes tells each container of a Service that is named keyledger.
@@ -105,6 +113,11 @@ class Image(unittest.TestCase):
             self.assertLess(time.monotonic(), end, log.read_text())
             time.sleep(POLL_SECONDS)
         self.assertEqual(log.read_text().count("kubernetes_variables_ignored"), 1)
+
+        # The image has the time zones, also those with an old name.
+        root_key = "/var/lib/keyledger/root.key"
+        for command in CALENDAR_QUOTA:
+            output_of(*health[:-1], *command.split(), "--token-file", root_key)
 
         output_of("runc", *state, "kill", name, "TERM")
         self.assertEqual(server.wait(START_SECONDS), 0, log.read_text())
