@@ -1,0 +1,105 @@
+// The driver of client_cases.py, for the framework that its argument names. It is compiled with
+// `tsc --strict` against the installed package, so it tests the library's types too.
+import { createServer } from "node:http";
+import type { Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { Keyledger, KeyledgerError, UnavailableError } from "keyledger";
+import { expressGuard, fastifyGuard, guard, honoGuard, keyOf } from "keyledger";
+import type { GuardOptions } from "keyledger";
+
+const { url, token, retries, check, onUnavailable, proxies } = JSON.parse(process.env.DRIVER!);
+const client = new Keyledger({ url, token, retries });
+let hookCalls = 0;
+const onError = () => hookCalls++;
+const options: GuardOptions<unknown> = { ...check, onUnavailable, proxies, onError };
+
+async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const found = [];
+  for await (const item of items) found.push(item);
+  return found;
+}
+
+async function perform(order: any): Promise<object> {
+  const { id, workspace, body, query, idempotencyKey, ifMatch } = order;
+  const operations: Record<string, () => unknown> = {
+    verify: () => client.verify(order.token, body),
+    createKey: () => client.keys.create(workspace, body, { idempotencyKey }),
+    getKey: () => client.keys.get(id),
+    updateKey: () => client.keys.update(id, body, { ifMatch }),
+    rotateKey: () => client.keys.rotate(id, body),
+    revokeKey: () => client.keys.revoke(id, body),
+    listKeys: () => all(client.keys.list(workspace, query)),
+    createAccount: () => client.accounts.create(workspace, body),
+    listAccounts: () => all(client.accounts.list(workspace, query)),
+    charge: () => client.charge(id, { cost: order.cost }, { idempotencyKey }),
+    credit: () => client.credit(id, { units: order.units }, { idempotencyKey }),
+    call: () => client.call(order.method, order.path, { body }),
+    hookCalls: () => hookCalls,
+  };
+  try {
+    return { result: await operations[order.op]() };
+  } catch (error) {
+    if (!(error instanceof KeyledgerError)) throw error;
+    const { status, code, rule = null } = error;
+    return { error: { unavailable: error instanceof UnavailableError, status, code, rule } };
+  }
+}
+
+const frameworks: Record<string, () => Promise<Server>> = {
+  async fetch() {
+    const { createAdaptorServer } = await import("@hono/node-server");
+    const leads = guard(client, options, (_, key, _connection: unknown) => Response.json({ key }));
+    const fetch = async (request: Request, connection: unknown) =>
+      request.url.endsWith("/driver")
+        ? Response.json(await perform(await request.json()))
+        : leads(request, connection);
+    return createAdaptorServer({ fetch, overrideGlobalObjects: false }) as Server;
+  },
+  async express() {
+    const { default: express } = await import("express");
+    const app = express();
+    app.use("/leads", expressGuard(client, options));
+    app.all("/leads", (request, response) => response.json({ key: keyOf(request) }));
+    app.post("/driver", express.json(), async (request, response) => {
+      response.json(await perform(request.body));
+    });
+    return createServer(app);
+  },
+  async connect() {
+    const { default: connect } = await import("connect");
+    const { json } = await import("node:stream/consumers");
+    const app = connect();
+    app.use("/leads", expressGuard(client, options));
+    app.use(async (request, response) => {
+      const isOrder = request.url === "/driver";
+      const result = isOrder ? await perform(await json(request)) : { key: keyOf(request) };
+      response.setHeader("Content-Type", "application/json").end(JSON.stringify(result));
+    });
+    return createServer(app);
+  },
+  async fastify() {
+    const { default: fastify } = await import("fastify");
+    const app = fastify();
+    app.register(async (guarded) => {
+      guarded.addHook("onRequest", fastifyGuard(client, options));
+      guarded.all("/leads", async (request) => ({ key: keyOf(request) }));
+    });
+    app.post("/driver", (request) => perform(request.body));
+    await app.ready();
+    return app.server;
+  },
+  async hono() {
+    const { createAdaptorServer } = await import("@hono/node-server");
+    const { Hono } = await import("hono");
+    const app = new Hono();
+    app.use("/leads/*", honoGuard(client, options));
+    app.all("/leads", (context) => context.json({ key: keyOf(context) }));
+    app.post("/driver", async (context) => context.json(await perform(await context.req.json())));
+    return createAdaptorServer(app) as Server;
+  },
+};
+
+const server = await frameworks[process.argv[2]]();
+server.listen(0, "127.0.0.1", () => {
+  console.log(`listening ${(server.address() as AddressInfo).port}`);
+});

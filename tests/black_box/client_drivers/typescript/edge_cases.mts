@@ -1,0 +1,165 @@
+// What a healthy server doesn't provoke, tested with a scripted `fetch`.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { createServer } from "node:https";
+import type { AddressInfo } from "node:net";
+import { test } from "node:test";
+import { guard, Keyledger, UnavailableError } from "keyledger";
+import type { ClientOptions, GuardOptions } from "keyledger";
+
+type Reply = (init: RequestInit) => Response | Promise<Response>;
+
+const json = (body: unknown, status = 200, headers = {}): Reply => () =>
+  Response.json(body, { status, headers });
+const valid = json({ valid: true, answer: { status: 200, headers: { RateLimit: "r" }, body: "" } });
+const busy = (seconds: number) => json({ code: "stale" }, 503, { "Retry-After": `${seconds}` });
+const silent: Reply = ({ signal }) =>
+  new Promise((_, reject) => signal!.addEventListener("abort", () => reject(signal!.reason)));
+
+/** A client that gets these replies in turn, and then the last one again. */
+function scripted(replies: Reply[], options: Partial<ClientOptions> = {}) {
+  const sent: { url: string; headers: Headers; body: any }[] = [];
+  const fetch = async (url: string, init: RequestInit) => {
+    sent.push({ url, headers: new Headers(init.headers), body: JSON.parse(init.body as string) });
+    return replies[Math.min(sent.length, replies.length) - 1](init);
+  };
+  return { sent, client: new Keyledger({ url: "http://a.invalid", fetch, ...options }) };
+}
+
+function visit(client: Keyledger, options: Partial<GuardOptions<Request>> = {}, headers = {}) {
+  const settings = { workspace: "acme", onError() {}, ...options };
+  const handler = guard(client, settings, () => Response.redirect("http://b.invalid/", 303));
+  return handler(new Request("http://app.invalid/?key=k", { headers }));
+}
+
+test("bad settings throw at once, without showing the token", () => {
+  const url = "http://a.invalid";
+  for (const options of [
+    { url: "localhost:8470" }, { url: "http://a:b@c.invalid" }, { url: [] },
+    { url, token: "secret\nsecret" }, { url, timeout: 0 }, { url, retries: NaN },
+  ]) {
+    assert.throws(() => new Keyledger(options), (error) => !String(error).includes("secret"));
+  }
+  const client = new Keyledger({ url, token: "from-a-file\n" });
+  assert.throws(() => visit(client, { workspace: "" }), TypeError);
+  assert.throws(() => visit(client, { proxies: -1 }), TypeError);
+});
+
+test("a path can't change the host", async () => {
+  await assert.rejects(scripted([valid]).client.call("GET", ".b.invalid/"), TypeError);
+});
+
+test("attempts time out, and share the idempotency key that the error reports", async () => {
+  const { client, sent } = scripted([silent], { timeout: 5 });
+  const error = await client.charge("id", { cost: 1 }).catch((thrown) => thrown);
+  assert(error instanceof UnavailableError);
+  assert.match(error.message, /timed out after 5 ms/);
+  await client.charge("id", { cost: 1 }, { retries: 0 }).catch(() => {});
+  const same = sent.map(({ headers }) => headers.get("idempotency-key") === error.idempotencyKey);
+  assert.deepEqual(same, [true, true, true, false]);
+});
+
+test("Retry-After is honoured, unless it exceeds the timeout", async () => {
+  const start = performance.now();
+  await scripted([busy(0.2), valid]).client.verify("t");
+  assert(performance.now() - start >= 195);
+  await assert.rejects(scripted([busy(3), valid]).client.verify("t"), { code: "stale" });
+});
+
+test("after a failure the next node is used, also for later calls", async () => {
+  const url = ["http://a.invalid", "http://b.invalid/prefix/"];
+  const { client, sent } = scripted([busy(60), valid], { url });
+  await client.verify("t");
+  await client.verify("t");
+  const second = "http://b.invalid/prefix/v1/verify";
+  assert.deepEqual(sent.map((call) => call.url), ["http://a.invalid/v1/verify", second, second]);
+});
+
+test("a route that ignores idempotency keys is not retried", async () => {
+  const { client, sent } = scripted([busy(0)]);
+  await assert.rejects(client.call("POST", "/v1/cluster:transfer"), UnavailableError);
+  assert.equal(sent.length, 1);
+});
+
+test("aborting ends a call with the caller's reason", async () => {
+  for (const reply of [silent, busy(2)]) {
+    const { client, sent } = scripted([reply]);
+    const controller = new AbortController();
+    const call = client.verify("t", {}, { signal: controller.signal });
+    setImmediate(() => controller.abort(new RangeError()));
+    await assert.rejects(call, RangeError);
+    assert.equal(sent.length, 1);
+  }
+});
+
+test("replacing a lost token is conditional, and gives up", async () => {
+  const lost = json({ key: { id: "id", revision: 7 }, token: null });
+  for (const replies of [[lost], [lost, json({}, 412)]]) {
+    const { client, sent } = scripted(replies);
+    await assert.rejects(client.keys.rotate("id", { grace: "1h" }), { code: "token_lost" });
+    assert.deepEqual([sent[1].body, sent[1].headers.get("if-match")], [{ grace: "1h" }, '"7"']);
+  }
+});
+
+test("only an outage fails open", async () => {
+  const cutOff = () => new ReadableStream({ pull: (stream) => stream.error(new Error()) });
+  const cases: [Reply, number][] = [
+    [() => new Response("<html>", { status: 502 }), 303],
+    [() => new Response(cutOff()), 303],
+    [() => new Response(cutOff(), { status: 401 }), 500],
+    [() => new Response("<html>"), 500],
+    [() => Response.redirect("http://b.invalid/", 307), 500],
+    [json({ valid: "true" }), 500],
+    [json({ valid: true }), 500],
+    [json(null, 429), 500],
+    [json({}, 500), 500],
+  ];
+  for (const [reply, status] of cases) {
+    const { client } = scripted([reply], { retries: 0 });
+    assert.equal((await visit(client, { onUnavailable: "allow" })).status, status, String(reply));
+  }
+  const check = () => Promise.reject(undefined);
+  const response = await visit(scripted([valid]).client, { onUnavailable: "allow", check });
+  assert.equal(response.status, 500);
+});
+
+test("an untrusted certificate doesn't fail open", async () => {
+  const server = createServer({ key: readFileSync("tls.key"), cert: readFileSync("tls.crt") });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  try {
+    const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    await assert.rejects(new Keyledger({ url }).verify("t"), { code: "tls_error" });
+    assert.equal((await visit(new Keyledger({ url }), { onUnavailable: "allow" })).status, 500);
+  } finally {
+    server.close();
+  }
+});
+
+test("options of one request take priority, but undefined removes nothing", async () => {
+  const { client, sent } = scripted([valid]);
+  const response = await visit(client, {
+    scopes: ["leads:read"],
+    cost: 1,
+    token: (request) => new URL(request.url).searchParams.get("key"),
+    check: async () => ({ cost: 5, ip: "192.0.2.1", scopes: undefined, workspace: null }),
+  }, { Referer: "https://shop.example.com/private?q=1" });
+  assert.deepEqual(sent[0].body, {
+    token: "k", workspace: "acme", scopes: ["leads:read"], cost: 5, ip: "192.0.2.1",
+    origin: "https://shop.example.com", answer: true,
+  });
+  // The handler's redirect has immutable headers.
+  assert.equal(response.headers.get("RateLimit"), "r");
+});
+
+test("only a well-formed address is passed on", async () => {
+  for (const [entry, ip] of [
+    ["192.0.2.1:443", "192.0.2.1"], ["[2001:db8::1]:443", "2001:db8::1"], ["::1", "::1"],
+    ["192.0.2", null], ["192.0.2.1.", null], ["192.0.2.256", null], ["192.0.02.1", null],
+    ["1::2::3", null], ["", null],
+  ]) {
+    const { client, sent } = scripted([valid]);
+    await visit(client, { proxies: 2 }, { "X-Forwarded-For": `10.0.0.1, ${entry}, 10.0.0.2` });
+    assert.equal(sent[0].body.ip, ip, `${entry}`);
+  }
+});

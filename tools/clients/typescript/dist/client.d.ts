@@ -1,0 +1,41 @@
+import type * as api from "./schema.js";
+import type { CallOptions, ClientOptions, Query, RequestOptions } from "./transport.js";
+export type Verdict = api.VerifyAllowed | api.VerifyDenied;
+export type VerifyOptions = Omit<api.VerifyRequest, "token">;
+/** `token` can be null only if you passed an `idempotencyKey`, and the call was a repeat. */
+export type Issued<Options> = api.KeyAndToken & ("idempotencyKey" | "headers" extends Exclude<"idempotencyKey" | "headers", keyof Options> ? {
+    token: string;
+} : unknown);
+/** A client of one keyledger server or cluster. It caches nothing. */
+export declare class Keyledger {
+    #private;
+    constructor(options: ClientOptions);
+    /** Calls any route. Returns parsed JSON, a string for text, or else a `Uint8Array`. */
+    call<T = unknown>(method: string, path: string, options?: CallOptions): Promise<T>;
+    /** Yields the items of any list that has `nextCursor`, fetching pages as needed. */
+    paginate<T = unknown>(path: string, query?: Query, options?: RequestOptions): AsyncGenerator<T, void, undefined>;
+    /** Checks a token. A denial is a result with `valid: false`, not an error. */
+    verify(token: string, check?: VerifyOptions, options?: RequestOptions): Promise<Verdict>;
+    /** Takes units from the quota of a key or account after the work is done, even below zero. */
+    charge(id: string, charge: api.ChargeKey, options?: RequestOptions): Promise<api.ChargeResult>;
+    /** Adds units to the quota of a key or account, without changing its limit. */
+    credit(id: string, credit: api.CreditKey, options?: RequestOptions): Promise<api.Key>;
+    readonly keys: {
+        create: <Options extends RequestOptions = {}>(workspace: string, key: api.CreateKeyRequest, options?: Options) => Promise<Issued<Options>>;
+        get: (id: string, options?: RequestOptions) => Promise<api.Key>;
+        list: (workspace: string, query?: api.KeyQuery, options?: RequestOptions) => AsyncGenerator<api.Key, void, undefined>;
+        /** Omitted fields stay as they are; null clears a field. */
+        update: (id: string, patch: api.KeyPatch, options?: RequestOptions) => Promise<api.Key>;
+        rotate: <Options extends RequestOptions = {}>(id: string, rotation?: api.RotateKeyRequest, options?: Options) => Promise<Issued<Options>>;
+        suspend: (id: string, remarks?: api.Remarks, options?: RequestOptions) => Promise<api.Key>;
+        resume: (id: string, remarks?: api.Remarks, options?: RequestOptions) => Promise<api.Key>;
+        revoke: (id: string, remarks?: api.Remarks, options?: RequestOptions) => Promise<api.RevokedKey>;
+    };
+    /** An account holds limits that several keys share. */
+    readonly accounts: {
+        create: (workspace: string, account: api.CreateAccount, options?: RequestOptions) => Promise<api.Key>;
+        get: (id: string, options?: RequestOptions) => Promise<api.Key>;
+        list: (workspace: string, query?: api.KeyQuery, options?: RequestOptions) => AsyncGenerator<api.Key, void, undefined>;
+        update: (id: string, patch: api.KeyPatch, options?: RequestOptions) => Promise<api.Key>;
+    };
+}

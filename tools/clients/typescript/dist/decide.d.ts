@@ -1,0 +1,32 @@
+import type { Keyledger, VerifyOptions } from "./client.js";
+import type { Incoming } from "./incoming.js";
+import type { VerifyAllowed } from "./schema.js";
+type Check = Omit<VerifyOptions, "answer">;
+/** Any other option of `POST /v1/verify` is passed on. `R` is the framework's request. */
+export interface GuardOptions<R> extends Check {
+    /** Required, because a check without it accepts the keys of every workspace. */
+    workspace: string;
+    /** Options that depend on the request, such as `resource`, `cost` or `ip`. They take priority. */
+    check?: (request: R) => Check | Promise<Check>;
+    /** Finds the token. Default: `Authorization: Bearer`, or `X-Api-Key`. */
+    token?: (request: R) => string | null | undefined;
+    /** How many reverse proxies append to `X-Forwarded-For`. Default: 0. */
+    proxies?: number | undefined;
+    /** During an outage, respond 503 (`deny`, the default), or run the handler without a key. */
+    onUnavailable?: "deny" | "allow" | undefined;
+    /** Called when a check fails, as opposed to being denied. Default: `console.error`. */
+    onError?: (error: unknown, request: R) => unknown;
+}
+export type Decision = {
+    headers: Record<string, string>;
+} & ({
+    allowed: true;
+    key: VerifyAllowed | null;
+} | {
+    allowed: false;
+    status: number;
+    body: string;
+});
+/** Returns a function that decides about one request, and never rejects. */
+export declare function decider<R>(client: Keyledger, options: GuardOptions<R>): (request: R, incoming: Incoming) => Promise<Decision>;
+export {};

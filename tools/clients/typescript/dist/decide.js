@@ -1,0 +1,54 @@
+import { KeyledgerError, UnavailableError } from "./errors.js";
+import { addressOf, bounded, isPreflight, originOf, tokenOf } from "./incoming.js";
+const WITHOUT_KEY = { allowed: true, key: null, headers: {} };
+/** Returns a function that decides about one request, and never rejects. */
+export function decider(client, options) {
+    const { check, token: findToken, proxies = 0, onUnavailable, onError, ...fixed } = options;
+    if (!fixed.workspace)
+        throw new TypeError("workspace is required");
+    if (!Number.isInteger(proxies) || proxies < 0)
+        throw new TypeError("proxies must be a count");
+    async function verify(request, incoming) {
+        const token = bounded(findToken ? findToken(request) ?? "" : tokenOf(incoming));
+        if (!token && isPreflight(incoming))
+            return WITHOUT_KEY;
+        // An undefined value must not remove a fixed requirement.
+        const dynamic = Object.entries((await check?.(request)) ?? {}).filter(([, value]) => value !== undefined);
+        const asked = { ...fixed, ...Object.fromEntries(dynamic) };
+        const verdict = await client.verify(token, {
+            ip: addressOf(incoming, proxies),
+            origin: originOf(incoming),
+            ...asked,
+            workspace: asked.workspace ?? fixed.workspace,
+            answer: true,
+        });
+        const { answer } = verdict;
+        if (!answer)
+            throw new KeyledgerError(200, { detail: "the verdict has no answer" });
+        if (verdict.valid)
+            return { allowed: true, key: verdict, headers: answer.headers };
+        // The code tells a revoked key from an unknown one, which the workspace's errors may hide.
+        const { "X-Keyledger-Code": _, ...headers } = answer.headers;
+        return { ...answer, headers, allowed: false };
+    }
+    async function report(error, request) {
+        if (onError)
+            await onError(error, request);
+        else
+            console.error("keyledger:", error);
+    }
+    return (request, incoming) => verify(request, incoming).catch((error) => {
+        report(error, request).catch(console.error);
+        // Only an outage may fail open. A rejected credential of the application never does.
+        if (!(error instanceof UnavailableError))
+            return failure(500, "Internal Server Error");
+        if (onUnavailable === "allow")
+            return WITHOUT_KEY;
+        return failure(503, "Service Unavailable", { "Retry-After": "1" });
+    });
+}
+function failure(status, title, more = {}) {
+    const body = JSON.stringify({ title, status, detail: "The API key could not be checked." });
+    const headers = { "Content-Type": "application/problem+json", "Cache-Control": "no-store" };
+    return { allowed: false, status, headers: { ...headers, ...more }, body };
+}

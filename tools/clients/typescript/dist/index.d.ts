@@ -1,0 +1,7 @@
+export { Keyledger } from "./client.js";
+export { KeyledgerError, UnavailableError } from "./errors.js";
+export { expressGuard, fastifyGuard, guard, honoGuard, keyOf } from "./middleware.js";
+export type { Issued, Verdict, VerifyOptions } from "./client.js";
+export type { GuardOptions } from "./decide.js";
+export type { CallOptions, ClientOptions, Query, RequestOptions } from "./transport.js";
+export * from "./schema.js";

@@ -1,0 +1,41 @@
+import type { Keyledger } from "./client.js";
+import type { GuardOptions } from "./decide.js";
+import type { VerifyAllowed } from "./schema.js";
+export interface NodeRequest {
+    method?: string | undefined;
+    headers: Record<string, string | string[] | undefined>;
+    socket?: {
+        remoteAddress?: string | undefined;
+    };
+}
+export interface NodeResponse {
+    statusCode: number;
+    setHeader(name: string, value: string): unknown;
+    end(body: string): unknown;
+}
+export interface FastifyReplyLike {
+    code(status: number): unknown;
+    headers(headers: Record<string, string>): unknown;
+    send(body: unknown): unknown;
+}
+export interface HonoContextLike {
+    req: {
+        raw: Request;
+    };
+    env: unknown;
+    header(name: string, value: string): void;
+    newResponse(body: string, init: Response): Response;
+}
+/**
+ * The verified key of an Express or Fastify request, or of a Hono context. Null for a CORS
+ * preflight, when failing open, and on routes without a guard.
+ */
+export declare function keyOf(request: object): VerifyAllowed | null;
+/** Wraps a Fetch-style handler (Workers, Next.js, Bun, Deno). Further arguments are passed on. */
+export declare function guard<R extends Request = Request, Rest extends unknown[] = []>(client: Keyledger, options: GuardOptions<R>, handler: (request: R, key: VerifyAllowed | null, ...rest: Rest) => Response | Promise<Response>): (request: R, ...rest: Rest) => Promise<Response>;
+/** Middleware for Express and Connect. */
+export declare function expressGuard<R extends NodeRequest>(client: Keyledger, options: GuardOptions<R>): (request: R, response: NodeResponse, next: (error?: unknown) => void) => void;
+/** An `onRequest` or `preHandler` hook for Fastify. */
+export declare function fastifyGuard<R extends NodeRequest>(client: Keyledger, options: GuardOptions<R>): (request: R, reply: FastifyReplyLike, done: (error?: Error) => void) => void;
+/** Middleware for Hono. */
+export declare function honoGuard<C extends HonoContextLike>(client: Keyledger, options: GuardOptions<C>): (context: C, next: () => Promise<void>) => Promise<Response | void>;

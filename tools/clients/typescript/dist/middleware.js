@@ -1,0 +1,89 @@
+import { decider } from "./decide.js";
+const keys = new WeakMap();
+/**
+ * The verified key of an Express or Fastify request, or of a Hono context. Null for a CORS
+ * preflight, when failing open, and on routes without a guard.
+ */
+export function keyOf(request) {
+    return keys.get(request) ?? null;
+}
+/** Wraps a Fetch-style handler (Workers, Next.js, Bun, Deno). Further arguments are passed on. */
+export function guard(client, options, handler) {
+    const decide = decider(client, options);
+    return async (request, ...rest) => {
+        const decision = await decide(request, fromFetch(request, rest[0]));
+        if (!decision.allowed)
+            return new Response(decision.body, decision);
+        const response = await handler(request, decision.key, ...rest);
+        const limits = Object.entries(decision.headers);
+        // A WebSocket upgrade can't be copied, and Bun's has no response at all.
+        if (limits.length === 0 || !(response?.status >= 200))
+            return response;
+        // The headers of a fetched response or a redirect are immutable.
+        const copy = new Response(response.body, response);
+        for (const [name, value] of limits)
+            copy.headers.set(name, value);
+        return copy;
+    };
+}
+/** Middleware for Express and Connect. */
+export function expressGuard(client, options) {
+    const decide = decider(client, options);
+    return (request, response, next) => {
+        decide(request, fromNode(request))
+            .then((decision) => {
+            for (const [name, value] of Object.entries(decision.headers)) {
+                response.setHeader(name, value);
+            }
+            if (decision.allowed) {
+                keys.set(request, decision.key);
+                return next();
+            }
+            response.statusCode = decision.status;
+            response.end(decision.body);
+        })
+            .catch(next);
+    };
+}
+/** An `onRequest` or `preHandler` hook for Fastify. */
+export function fastifyGuard(client, options) {
+    const decide = decider(client, options);
+    return (request, reply, done) => {
+        decide(request, fromNode(request))
+            .then((decision) => {
+            reply.headers(decision.headers);
+            if (decision.allowed) {
+                keys.set(request, decision.key);
+                return done();
+            }
+            reply.code(decision.status);
+            // Given a string, Fastify would add a charset to the Content-Type.
+            reply.send(new TextEncoder().encode(decision.body));
+        })
+            .catch(done);
+    };
+}
+/** Middleware for Hono. */
+export function honoGuard(client, options) {
+    const decide = decider(client, options);
+    return async (context, next) => {
+        const decision = await decide(context, fromFetch(context.req.raw, context.env));
+        // Unlike a plain Response, this keeps the headers that earlier middleware has set.
+        if (!decision.allowed)
+            return context.newResponse(decision.body, new Response(null, decision));
+        keys.set(context, decision.key);
+        await next();
+        for (const [name, value] of Object.entries(decision.headers))
+            context.header(name, value);
+    };
+}
+function fromNode({ method, headers, socket }) {
+    return { method, header: (name) => headers[name]?.toString(), peer: socket?.remoteAddress };
+}
+function fromFetch(request, second) {
+    const connection = (second ?? {});
+    const peer = connection.remoteAddr?.hostname ??
+        connection.requestIP?.(request)?.address ??
+        connection.incoming?.socket?.remoteAddress;
+    return { method: request.method, header: (name) => request.headers.get(name), peer };
+}

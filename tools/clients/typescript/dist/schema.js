@@ -1,0 +1,2 @@
+// Generated from http/openapi.yaml, which describes each field. Do not edit.
+export {};

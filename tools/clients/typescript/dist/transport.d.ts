@@ -1,0 +1,31 @@
+export interface ClientOptions {
+    /** The server, or several nodes of a cluster: after a failure, the next one is used. */
+    url: string | readonly string[];
+    /** The application's own key. Checks from a trusted network need none. */
+    token?: string | undefined;
+    /** Milliseconds for each attempt. Default: 2000. */
+    timeout?: number | undefined;
+    /** Attempts after the first. Default: 2. */
+    retries?: number | undefined;
+    fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
+}
+export interface RequestOptions extends Pick<ClientOptions, "timeout" | "retries"> {
+    /** Makes a change at most once across calls. Default: a new key for each call. */
+    idempotencyKey?: string | undefined;
+    /** The revision that the change applies to; any other gives status 412. */
+    ifMatch?: number | undefined;
+    headers?: Record<string, string> | undefined;
+    signal?: AbortSignal | undefined;
+}
+export type Query = Record<string, string | number | boolean | string[] | null | undefined>;
+export interface CallOptions extends RequestOptions {
+    query?: Query | undefined;
+    body?: unknown;
+}
+export declare class Transport {
+    #private;
+    constructor(options: ClientOptions);
+    call(method: string, path: string, options: CallOptions): Promise<unknown>;
+}
+/** The idempotency key that the caller chose, if any. */
+export declare function idempotencyKeyOf(options: RequestOptions): string | undefined;

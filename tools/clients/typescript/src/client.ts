@@ -1,0 +1,117 @@
+import { KeyledgerError } from "./errors.js";
+import type * as api from "./schema.js";
+import type { CallOptions, ClientOptions, Query, RequestOptions } from "./transport.js";
+import { idempotencyKeyOf, Transport } from "./transport.js";
+
+export type Verdict = api.VerifyAllowed | api.VerifyDenied;
+export type VerifyOptions = Omit<api.VerifyRequest, "token">;
+/** `token` can be null only if you passed an `idempotencyKey`, and the call was a repeat. */
+export type Issued<Options> = api.KeyAndToken &
+  ("idempotencyKey" | "headers" extends Exclude<"idempotencyKey" | "headers", keyof Options>
+    ? { token: string }
+    : unknown);
+
+const keyPath = (id: string, action = "") => `/v1/keys/${encodeURIComponent(id)}${action}`;
+const listPath = (workspace: string, list: string) =>
+  `/v1/workspaces/${encodeURIComponent(workspace)}/${list}`;
+
+/** A client of one keyledger server or cluster. It caches nothing. */
+export class Keyledger {
+  readonly #transport: Transport;
+
+  constructor(options: ClientOptions) {
+    this.#transport = new Transport(options);
+  }
+
+  /** Calls any route. Returns parsed JSON, a string for text, or else a `Uint8Array`. */
+  call<T = unknown>(method: string, path: string, options: CallOptions = {}): Promise<T> {
+    return this.#transport.call(method, path, options) as Promise<T>;
+  }
+
+  /** Yields the items of any list that has `nextCursor`, fetching pages as needed. */
+  async *paginate<T = unknown>(
+    path: string, query: Query = {}, options?: RequestOptions,
+  ): AsyncGenerator<T, void, undefined> {
+    for (;;) {
+      type Page = { items: T[]; nextCursor: string | null };
+      const page = await this.call<Page>("GET", path, { ...options, query });
+      yield* page.items;
+      if (!page.nextCursor) return;
+      query = { ...query, cursor: page.nextCursor };
+    }
+  }
+
+  /** Checks a token. A denial is a result with `valid: false`, not an error. */
+  async verify(token: string, check: VerifyOptions = {}, options?: RequestOptions) {
+    const verdict = await this.#post<Verdict>("/v1/verify", { ...check, token }, options);
+    if (typeof verdict?.valid === "boolean") return verdict;
+    throw new KeyledgerError(200, { detail: "the response is not a verdict; check the url" });
+  }
+
+  /** Takes units from the quota of a key or account after the work is done, even below zero. */
+  charge(id: string, charge: api.ChargeKey, options?: RequestOptions) {
+    return this.#post<api.ChargeResult>(keyPath(id, ":charge"), charge, options);
+  }
+
+  /** Adds units to the quota of a key or account, without changing its limit. */
+  credit(id: string, credit: api.CreditKey, options?: RequestOptions) {
+    return this.#post<api.Key>(keyPath(id, ":credit"), credit, options);
+  }
+
+  readonly keys = {
+    create: <Options extends RequestOptions = {}>(
+      workspace: string, key: api.CreateKeyRequest, options?: Options,
+    ) => this.#issue(listPath(workspace, "keys"), key, {}, options),
+    get: (id: string, options?: RequestOptions) => this.call<api.Key>("GET", keyPath(id), options),
+    list: (workspace: string, query?: api.KeyQuery, options?: RequestOptions) =>
+      this.paginate<api.Key>(listPath(workspace, "keys"), query, options),
+    /** Omitted fields stay as they are; null clears a field. */
+    update: (id: string, patch: api.KeyPatch, options?: RequestOptions) =>
+      this.call<api.Key>("PATCH", keyPath(id), { ...options, body: patch }),
+    rotate: <Options extends RequestOptions = {}>(
+      id: string, rotation: api.RotateKeyRequest = {}, options?: Options,
+    ) => this.#issue(keyPath(id, ":rotate"), rotation, rotation, options),
+    suspend: (id: string, remarks: api.Remarks = {}, options?: RequestOptions) =>
+      this.#post<api.Key>(keyPath(id, ":suspend"), remarks, options),
+    resume: (id: string, remarks: api.Remarks = {}, options?: RequestOptions) =>
+      this.#post<api.Key>(keyPath(id, ":resume"), remarks, options),
+    revoke: (id: string, remarks: api.Remarks = {}, options?: RequestOptions) =>
+      this.#post<api.RevokedKey>(keyPath(id, ":revoke"), remarks, options),
+  };
+
+  /** An account holds limits that several keys share. */
+  readonly accounts = {
+    create: (workspace: string, account: api.CreateAccount, options?: RequestOptions) =>
+      this.#post<api.Account>(listPath(workspace, "accounts"), account, options),
+    get: this.keys.get,
+    list: (workspace: string, query?: api.KeyQuery, options?: RequestOptions) =>
+      this.paginate<api.Account>(listPath(workspace, "accounts"), query, options),
+    update: this.keys.update,
+  };
+
+  #post<T>(path: string, body: unknown, options?: RequestOptions): Promise<T> {
+    return this.call<T>("POST", path, { ...options, body });
+  }
+
+  // The server returns a token only once. If that response was lost, nobody has the token, and a
+  // rotation replaces it. It keeps the caller's grace period, which an older token may be in.
+  async #issue<Options extends RequestOptions>(
+    path: string, body: unknown, rotation: api.RotateKeyRequest, options?: Options,
+  ): Promise<Issued<Options>> {
+    let issued = await this.#post<api.KeyAndToken>(path, body, options);
+    // The caller's own idempotency key may repeat an old call, whose token is in use.
+    const replace = idempotencyKeyOf(options ?? {}) === undefined;
+    for (let rotations = 0; replace && !issued.token; rotations++) {
+      const { id, revision } = issued.key;
+      const lost = (cause?: unknown): never => {
+        const detail = `the response with the token of ${id} was lost; rotate the key`;
+        throw new KeyledgerError(0, { code: "token_lost", detail }, cause);
+      };
+      if (rotations === 3) lost();
+      // With If-Match, a token that someone else has issued in the meantime is never replaced.
+      const next = { ...options, ifMatch: revision };
+      issued = await this.#post<typeof issued>(keyPath(id, ":rotate"), rotation, next).catch(lost);
+    }
+    return issued as Issued<Options>;
+  }
+}

@@ -1,0 +1,81 @@
+// The part of the middleware that all frameworks share.
+import type { Keyledger, VerifyOptions } from "./client.js";
+import { KeyledgerError, UnavailableError } from "./errors.js";
+import type { Incoming } from "./incoming.js";
+import { addressOf, bounded, isPreflight, originOf, tokenOf } from "./incoming.js";
+import type { VerifyAllowed } from "./schema.js";
+
+type Check = Omit<VerifyOptions, "answer">;
+
+/** Any other option of `POST /v1/verify` is passed on. `R` is the framework's request. */
+export interface GuardOptions<R> extends Check {
+  /** Required, because a check without it accepts the keys of every workspace. */
+  workspace: string;
+  /** Options that depend on the request, such as `resource`, `cost` or `ip`. They take priority. */
+  check?: (request: R) => Check | Promise<Check>;
+  /** Finds the token. Default: `Authorization: Bearer`, or `X-Api-Key`. */
+  token?: (request: R) => string | null | undefined;
+  /** How many reverse proxies append to `X-Forwarded-For`. Default: 0. */
+  proxies?: number | undefined;
+  /** During an outage, respond 503 (`deny`, the default), or run the handler without a key. */
+  onUnavailable?: "deny" | "allow" | undefined;
+  /** Called when a check fails, as opposed to being denied. Default: `console.error`. */
+  onError?: (error: unknown, request: R) => unknown;
+}
+
+export type Decision = { headers: Record<string, string> } & (
+  | { allowed: true; key: VerifyAllowed | null }
+  | { allowed: false; status: number; body: string }
+);
+
+const WITHOUT_KEY: Decision = { allowed: true, key: null, headers: {} };
+
+/** Returns a function that decides about one request, and never rejects. */
+export function decider<R>(client: Keyledger, options: GuardOptions<R>) {
+  const { check, token: findToken, proxies = 0, onUnavailable, onError, ...fixed } = options;
+  if (!fixed.workspace) throw new TypeError("workspace is required");
+  if (!Number.isInteger(proxies) || proxies < 0) throw new TypeError("proxies must be a count");
+
+  async function verify(request: R, incoming: Incoming): Promise<Decision> {
+    const token = bounded(findToken ? findToken(request) ?? "" : tokenOf(incoming));
+    if (!token && isPreflight(incoming)) return WITHOUT_KEY;
+    // An undefined value must not remove a fixed requirement.
+    const dynamic = Object.entries((await check?.(request)) ?? {}).filter(
+      ([, value]) => value !== undefined,
+    );
+    const asked = { ...fixed, ...Object.fromEntries(dynamic) };
+    const verdict = await client.verify(token, {
+      ip: addressOf(incoming, proxies),
+      origin: originOf(incoming),
+      ...asked,
+      workspace: asked.workspace ?? fixed.workspace,
+      answer: true,
+    });
+    const { answer } = verdict;
+    if (!answer) throw new KeyledgerError(200, { detail: "the verdict has no answer" });
+    if (verdict.valid) return { allowed: true, key: verdict, headers: answer.headers };
+    // The code tells a revoked key from an unknown one, which the workspace's errors may hide.
+    const { "X-Keyledger-Code": _, ...headers } = answer.headers;
+    return { ...answer, headers, allowed: false };
+  }
+
+  async function report(error: unknown, request: R): Promise<void> {
+    if (onError) await onError(error, request);
+    else console.error("keyledger:", error);
+  }
+
+  return (request: R, incoming: Incoming): Promise<Decision> =>
+    verify(request, incoming).catch((error: unknown) => {
+      report(error, request).catch(console.error);
+      // Only an outage may fail open. A rejected credential of the application never does.
+      if (!(error instanceof UnavailableError)) return failure(500, "Internal Server Error");
+      if (onUnavailable === "allow") return WITHOUT_KEY;
+      return failure(503, "Service Unavailable", { "Retry-After": "1" });
+    });
+}
+
+function failure(status: number, title: string, more: Record<string, string> = {}): Decision {
+  const body = JSON.stringify({ title, status, detail: "The API key could not be checked." });
+  const headers = { "Content-Type": "application/problem+json", "Cache-Control": "no-store" };
+  return { allowed: false, status, headers: { ...headers, ...more }, body };
+}

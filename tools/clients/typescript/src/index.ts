@@ -1,0 +1,9 @@
+export { Keyledger } from "./client.js";
+export { KeyledgerError, UnavailableError } from "./errors.js";
+export { expressGuard, fastifyGuard, guard, honoGuard, keyOf } from "./middleware.js";
+
+export type { Issued, Verdict, VerifyOptions } from "./client.js";
+export type { GuardOptions } from "./decide.js";
+export type { CallOptions, ClientOptions, Query, RequestOptions } from "./transport.js";
+// `export type *` would need TypeScript 5.
+export * from "./schema.js";

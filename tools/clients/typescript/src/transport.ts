@@ -1,0 +1,184 @@
+// Sends requests, with timeouts, retries and failover.
+import { KeyledgerError, UnavailableError } from "./errors.js";
+import type { Problem } from "./schema.js";
+
+export interface ClientOptions {
+  /** The server, or several nodes of a cluster: after a failure, the next one is used. */
+  url: string | readonly string[];
+  /** The application's own key. Checks from a trusted network need none. */
+  token?: string | undefined;
+  /** Milliseconds for each attempt. Default: 2000. */
+  timeout?: number | undefined;
+  /** Attempts after the first. Default: 2. */
+  retries?: number | undefined;
+  fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
+}
+
+export interface RequestOptions extends Pick<ClientOptions, "timeout" | "retries"> {
+  /** Makes a change at most once across calls. Default: a new key for each call. */
+  idempotencyKey?: string | undefined;
+  /** The revision that the change applies to; any other gives status 412. */
+  ifMatch?: number | undefined;
+  headers?: Record<string, string> | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+export type Query = Record<string, string | number | boolean | string[] | null | undefined>;
+
+export interface CallOptions extends RequestOptions {
+  query?: Query | undefined;
+  body?: unknown;
+}
+
+type Attempt = { value: unknown } | { error: KeyledgerError; retryAfter?: number };
+
+const UNAVAILABLE = [408, 502, 503, 504];
+// These routes ignore Idempotency-Key, so a retry would take effect twice.
+const NOT_REPEATABLE = /(:test|:transfer|\/backups|\/introspect|[/-]sessions)$/;
+
+export class Transport {
+  readonly #urls: string[];
+  readonly #token: string;
+  readonly #options: ClientOptions;
+  #node = 0;
+
+  // Bad settings must fail here: in fetch they would look like an outage, which may fail open.
+  constructor(options: ClientOptions) {
+    this.#urls = [options.url].flat().map(baseUrl);
+    this.#token = options.token?.trim() ?? "";
+    this.#options = { ...options };
+    if (this.#urls.length === 0) throw new TypeError("url is empty");
+    if (/[^!-~]/.test(this.#token)) throw new TypeError("token has invalid characters");
+    if (!((options.timeout ?? 1) > 0)) throw new TypeError("timeout must be positive");
+    if (!((options.retries ?? 0) >= 0)) throw new TypeError("retries must be 0 or more");
+  }
+
+  async call(method: string, path: string, options: CallOptions): Promise<unknown> {
+    if (!path.startsWith("/")) throw new TypeError("path must start with /");
+    method = method.toUpperCase();
+    const target = withQuery(path, options.query ?? {});
+    const headers = this.#headers(method, options);
+    const body = options.body === undefined ? null : JSON.stringify(options.body);
+    // Following a redirect would send the checked token to another address.
+    const init: RequestInit = { method, headers, body, redirect: "manual" };
+    const timeout = options.timeout ?? this.#options.timeout ?? 2000;
+    const repeatable = method !== "POST" || !NOT_REPEATABLE.test(path);
+    const retries = options.retries ?? (repeatable ? this.#options.retries ?? 2 : 0);
+
+    let node = this.#node;
+    for (let attempt = 0; ; attempt++) {
+      const outcome = await this.#attempt(this.#urls[node] + target, init, timeout, options.signal);
+      if ("value" in outcome) return outcome.value;
+      const { error } = outcome;
+      if (!(error instanceof UnavailableError)) throw error;
+      error.idempotencyKey = headers.get("idempotency-key") ?? undefined;
+      this.#node = node = (node + 1) % this.#urls.length;
+      // One node's Retry-After says nothing about the next.
+      const retryAfter = this.#urls.length === 1 ? outcome.retryAfter ?? 0 : 0;
+      if (attempt >= retries || retryAfter > timeout) throw error;
+      const backoff = Math.min(1000, 50 * 2 ** attempt * (0.5 + Math.random()));
+      await pause(Math.max(backoff, retryAfter), options.signal);
+    }
+  }
+
+  #headers(method: string, options: CallOptions): Headers {
+    const headers = new Headers(options.headers);
+    if (this.#token) headers.set("authorization", `Bearer ${this.#token}`);
+    if (options.body !== undefined) headers.set("content-type", "application/json");
+    if (options.ifMatch !== undefined) headers.set("if-match", `"${options.ifMatch}"`);
+    if (method !== "GET") headers.set("idempotency-key", idempotencyKeyOf(options) ?? uniqueId());
+    return headers;
+  }
+
+  async #attempt(
+    url: string, init: RequestInit, timeout: number, signal: AbortSignal | undefined,
+  ): Promise<Attempt> {
+    if (signal?.aborted) throw signal.reason;
+    const controller = new AbortController();
+    const abort = () => controller.abort();
+    // A longer delay overflows, and the timer would fire at once.
+    const timer = setTimeout(abort, Math.min(timeout, 2 ** 31 - 1));
+    signal?.addEventListener("abort", abort);
+    try {
+      const send = this.#options.fetch ?? fetch;
+      return await read(await send(url, { ...init, signal: controller.signal }));
+    } catch (cause) {
+      if (signal?.aborted) throw signal.reason;
+      const timedOut = controller.signal.aborted;
+      return { error: networkError(timedOut ? new Error(`timed out after ${timeout} ms`) : cause) };
+    } finally {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", abort);
+    }
+  }
+}
+
+/** The idempotency key that the caller chose, if any. */
+export function idempotencyKeyOf(options: RequestOptions): string | undefined {
+  return options.idempotencyKey ?? new Headers(options.headers).get("idempotency-key") ?? undefined;
+}
+
+function baseUrl(text: string): string {
+  const url = new URL(text);
+  if (!/^https?:$/.test(url.protocol) || url.username || url.password) {
+    throw new TypeError("url must be http or https, without credentials");
+  }
+  return url.origin + url.pathname.replace(/\/+$/, "");
+}
+
+function withQuery(path: string, query: Query): string {
+  const pairs = Object.entries(query)
+    .filter(([, value]) => value !== undefined && value !== null)
+    .map(([name, value]) => `${encodeURIComponent(name)}=${encodeURIComponent(String(value))}`);
+  return pairs.length === 0 ? path : path + (path.includes("?") ? "&" : "?") + pairs.join("&");
+}
+
+// Node 18 has no global crypto. An idempotency key must be unique, but needn't be secret.
+function uniqueId(): string {
+  const parts = [Date.now(), Math.random(), Math.random()];
+  return globalThis.crypto?.randomUUID?.() ?? parts.map((part) => part.toString(36)).join("-");
+}
+
+async function read(response: Response): Promise<Attempt> {
+  const { status, headers } = response;
+  if (!response.ok) {
+    // The status alone decides: a 401 whose body is cut off is not an outage.
+    const problem: Partial<Problem> = (await response.json().catch(() => null)) ?? {};
+    if (!UNAVAILABLE.includes(status)) return { error: new KeyledgerError(status, problem) };
+    const retryAfter = 1000 * Number(headers.get("retry-after")) || 0;
+    return { error: new UnavailableError(status, { code: "unavailable", ...problem }), retryAfter };
+  }
+  const bytes = new Uint8Array(await response.arrayBuffer());
+  const type = headers.get("content-type") ?? "";
+  if (bytes.length === 0) return { value: undefined };
+  if (!/^text\/|json/.test(type)) return { value: bytes };
+  const text = new TextDecoder().decode(bytes);
+  try {
+    return { value: /[/+]json\b/.test(type) ? JSON.parse(text) : text };
+  } catch (cause) {
+    return { error: new KeyledgerError(status, { detail: "the response is not JSON" }, cause) };
+  }
+}
+
+// A rejected certificate is a misconfiguration or an impostor, not an outage. Node reports it in
+// `cause.code`, Bun in `code`, and Deno in the message.
+function networkError(cause: unknown): KeyledgerError {
+  type Failure = { code?: unknown; message?: string; cause?: Failure } | undefined;
+  const failure = (cause as Failure)?.cause ?? (cause as Failure);
+  const detail = `can't reach keyledger: ${failure?.message || failure?.code}`;
+  return /CERT|SSL|TLS|SIGNATURE|_CA\b/.test(String(failure?.code)) || /certificate/.test(detail)
+    ? new KeyledgerError(0, { code: "tls_error", detail }, cause)
+    : new UnavailableError(0, { code: "unreachable", detail }, cause);
+}
+
+function pause(milliseconds: number, signal: AbortSignal | undefined): Promise<void> {
+  return new Promise((resolve) => {
+    const done = () => {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", done);
+      resolve();
+    };
+    const timer = setTimeout(done, milliseconds);
+    signal?.addEventListener("abort", done);
+  });
+}
