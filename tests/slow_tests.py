@@ -39,6 +39,9 @@ SLOW: dict[str, tuple[str, ...]] = {
     ),
     "black_box": (
         "crash_test",
+        "test_client_go",
+        "test_client_python",
+        "test_client_typescript",
         "test_cluster_faults",
         "test_cluster_life",
         "test_damage",
@@ -50,6 +53,22 @@ SLOW: dict[str, tuple[str, ...]] = {
 }
 # What a test needs and does not include.
 MORE_SOURCES = {"ledger/rocksdb_kill_test": "tests/support/append_until_killed.cpp"}
+# Tests of the program with a client library: what they use besides the program and its tests.
+CLIENT_SOURCES = {
+    "test_client_go": ("tools/clients/go", "tools/clients/package-go"),
+    "test_client_python": (
+        "http/openapi.yaml",
+        "tools/clients/generate-types",
+        "tools/clients/go/schema.go",
+        "tools/clients/python",
+        "tools/packages/client-python*.txt",
+    ),
+    "test_client_typescript": (
+        "http/openapi.yaml",
+        "tools/clients/typescript",
+        "tools/packages/client-typescript*.txt",
+    ),
+}
 # Tests of other things than the program: all that they look at. A pattern for files, or folders.
 OWN_SOURCES = {
     "test_generated_clients": (
@@ -125,6 +144,12 @@ def files_below(folder: pathlib.Path) -> list[pathlib.Path]:
     ]
 
 
+def files_matching(patterns: Iterable[str]) -> list[pathlib.Path]:
+    places = [place for pattern in patterns for place in ROOT.glob(pattern)]
+    in_folders = [path for place in places if place.is_dir() for path in files_below(place)]
+    return [*(place for place in places if place.is_file()), *in_folders]
+
+
 def hash_of(files: Iterable[pathlib.Path]) -> str:
     total = hashlib.sha256()
     for path in sorted(set(files)):
@@ -148,11 +173,10 @@ def hashes() -> dict[str, str]:
     program = sources.of(ROOT / "tools" / "keyledger.cpp")
     black_box = files_below(ROOT / "tests" / "black_box")
     for name in SLOW["black_box"]:
-        found[name] = hash_of([*program, *black_box, *BUILD_FILES])
+        client = files_matching(CLIENT_SOURCES.get(name, ()))
+        found[name] = hash_of([*program, *black_box, *client, *BUILD_FILES])
     for name, patterns in OWN_SOURCES.items():
-        places = [place for pattern in patterns for place in ROOT.glob(pattern)]
-        folders = [path for place in places if place.is_dir() for path in files_below(place)]
-        found[name] = hash_of([*(place for place in places if place.is_file()), *folders])
+        found[name] = hash_of(files_matching(patterns))
     return found
 
 

@@ -39,7 +39,7 @@ class SlowTests(unittest.TestCase):
         self.assertNotEqual(slow_tests.hash_of([here]), slow_tests.hash_of([here, other]))
 
     def test_what_a_test_of_its_own_sources_looks_at_is_there(self):
-        for name, patterns in slow_tests.OWN_SOURCES.items():
+        for name, patterns in (slow_tests.OWN_SOURCES | slow_tests.CLIENT_SOURCES).items():
             for pattern in patterns:
                 self.assertTrue(list(ROOT.glob(pattern)), f"{pattern} of {name}")
 
