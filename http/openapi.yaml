@@ -590,7 +590,8 @@ paths:
         Scope `keys:write`. An account has a rate limit and a quota that are shared by all keys that name it in
         `account`. It is stored as a key without a token, so use its ID with `/v1/keys/{id}` to read, update,
         charge or credit it, and to get its events and usage. Only `name`, `metadata`, `rateLimit` and `quota`
-        can be changed; any other change is rejected with 409 and the rule `is_account`.
+        can be changed; any other change is rejected with 409 and the rule `is_account`. The workspace `system`
+        has no accounts.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -5005,8 +5006,9 @@ components:
           description: |
             How long a key can be valid after its newest token was created, from `1s` to `3650d`. When a key is
             created, imported or updated, a later `expiresAt` is rejected with 400, and a missing or null one is
-            set to the latest time. Rotation moves an expiry that was at the latest time to the new latest time.
-            Existing keys are not changed. Not for `system`. Omitted if not set.
+            set to the latest time; removing an expiry is rejected if that time has passed. Rotation moves an
+            expiry that was at the latest time to the new latest time. Existing keys keep their expiry, or their
+            lack of one, until it is changed. Not for `system`. Omitted if not set.
           oneOf:
             - $ref: '#/components/schemas/Duration'
             - type: 'null'
@@ -5769,7 +5771,7 @@ components:
           description: Its newest event of any type.
           type: integer
         total:
-          description: Number of its checks.
+          description: Number of its checks and charges.
           type: integer
         position:
           type: integer
@@ -5943,7 +5945,9 @@ components:
             properties:
               rule:
                 type: string
-                description: Denial code of the rule.
+                description: |
+                  Denial code of the rule. `origin_not_allowed` is listed only if the key has or had
+                  `allowedOrigins`, or the request has `origin`.
               result:
                 type: string
                 enum: [passed, failed, not_reached, not_asked]
@@ -5956,6 +5960,13 @@ components:
                 description: |
                   What the rule requires: a time, the scopes of the key or those that are missing, its resource,
                   its address ranges or origins, the remaining quota according to the ledger, or `not_in_ledger`.
+              limit:
+                type: string
+                enum: [quota, account-quota]
+                description: Whose quota the rule `quota_exceeded` shows. Only if the key's account has a quota.
+              limit:
+                description: For `quota_exceeded`, if the key's account has a quota. Which quota `detail` is about.
+                $ref: '#/components/schemas/LimitName'
               event:
                 description: The event behind this result.
                 oneOf:
@@ -7112,7 +7123,7 @@ components:
           $ref: '#/components/schemas/KeyId'
         hint:
           type: [string, 'null']
-          description: Of the key's newest token; null for an imported one.
+          description: Of the key's newest token; null for an imported one, and for an account.
         environment:
           type: string
         expiresAt:
@@ -7605,7 +7616,7 @@ components:
                  idempotency_mismatch, too_many_items, too_many_keys, expiry_before_start, events_too_large,
                  node_not_found, last_voting_node, voters_missing, too_many_nodes, node_was_removed,
                  node_too_old, upgrade_unfinished, owner_has_keys, disk_low, webhook_not_found,
-                 too_many_webhooks, is_account, no_quota, too_many_credits, expiry_too_late]
+                 too_many_webhooks, unknown_account, is_account, no_quota, too_many_credits, expiry_too_late]
         requestId:
           type: string
         removedBy:

@@ -19,10 +19,23 @@ def pin_url(body):
         body["url"] = receiver.ljust(len(body["url"]), "x")
 
 
+def pin_limits(body):
+    """No schema can say which accounts and zones exist, or that a zone needs a calendar window."""
+    if body.get("account"):
+        body["account"] = os.environ["KEYLEDGER_ACCOUNT"]
+    quota = body.get("quota") or {}
+    if quota.get("timeZone"):
+        quota["timeZone"] = "Europe/Madrid"
+        if quota.get("window") not in ("day", "week"):
+            quota["window"] = "month"
+
+
 @schemathesis.hook
 def before_call(context, case, kwargs):
     if case.path.startswith("/v1/webhooks"):
         pin_url(case.body)
+    if case.meta.generation.mode.is_positive and isinstance(case.body, dict):
+        pin_limits(case.body)
     # No call is a repeat: the same key with another body would be refused for that alone.
     if (case.headers or {}).get("Idempotency-Key") == EXAMPLE:
         case.headers["Idempotency-Key"] = f"{EXAMPLE}-{next(numbers)}"

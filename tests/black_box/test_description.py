@@ -106,11 +106,14 @@ class Schemathesis(LedgerCase):
             body = {"url": receiver.url, "types": ["api_key.revoked"]}
             return case.expect(cls.root.post("/v1/webhooks", body), 201)["id"]
 
+        account = {"name": "shared", "environment": "live"}
+        account = case.expect(cls.root.post("/v1/workspaces/acme/accounts", account), 201)
         cls.variables = {
+            "KEYLEDGER_ACCOUNT": account["id"],
             "KEYLEDGER_RECEIVER": receiver.url,
             "KEYLEDGER_WEBHOOK": webhook(),
             "KEYLEDGER_WEBHOOK_TO_REMOVE": webhook(),
-            "KEYLEDGER_KEY": case.key("acme").id,
+            "KEYLEDGER_KEY": case.key("acme", quota={"limit": 1000}).id,
             "KEYLEDGER_KEY_TO_REVOKE": case.key("acme").id,
         }
 
