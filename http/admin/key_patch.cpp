@@ -3,6 +3,7 @@
 #include "http/requests/key_settings.hpp"
 #include "http/requests/read_only.hpp"
 #include "http/responses/documents.hpp"
+#include "ledger/rules/calendar.hpp"
 #include "projections/export/value_json.hpp"
 
 #include <algorithm>
@@ -191,6 +192,16 @@ private:
     const KeySettings& current_;
 };
 
+// A time zone that stays is not looked up: this node may lack it. True if it was replaced by UTC.
+bool hide_kept_zone(JsonValue& merged, const KeySettings& current) {
+    JsonValue* const quota = member_of(merged, "quota");
+    JsonValue* const zone = quota ? member_of(*quota, "timeZone") : nullptr;
+    const bool is_kept = zone && current.quota && current.quota->is_calendar() &&
+                         zone->text == current.quota->time_zone;
+    if (is_kept) zone->text = utc_zone;
+    return is_kept;
+}
+
 void read_name_change(const JsonValue& patch, const KeySettings& current, FaultNotes& notes,
                       KeySettings& settings) {
     const JsonValue* name = patch.find("name");
@@ -216,7 +227,8 @@ Parsed<ChangeKeyBody> parse_change_key(std::string_view body, const PastKey& cur
             JsonValue asked = json;
             into.revision = take_what_was_read(asked, current, now, {&scopes_member, 1}, notes);
             const KeyPatch patch(asked, settings);
-            const JsonValue merged = patch.merged(into.merged);
+            JsonValue merged = patch.merged(into.merged);
+            const bool keeps_zone = hide_kept_zone(merged, settings);
             const Members members(
                 merged, root, notes,
                 {"name", "owner", "metadata", "expiresAt", "rateLimit", "quota", "allowedIps",
@@ -224,6 +236,8 @@ Parsed<ChangeKeyBody> parse_change_key(std::string_view body, const PastKey& cur
             into.command.changed = patch.changed();
             read_name_change(merged, settings, notes, into.command.settings);
             read_settings(members, notes, now, into.command.settings);
+            auto& quota = into.command.settings.quota;
+            if (keeps_zone && quota) quota->time_zone = settings.quota->time_zone;
             read_remarks(members, notes, into.remarks);
         });
 }

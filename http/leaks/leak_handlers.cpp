@@ -66,6 +66,15 @@ bool is_public_token(const Tables& tables, const Digest& digest) {
     return key && key->record().has_allowed_origins();
 }
 
+// They are reported back as false positives, like text that only looks like a token.
+void spare_public_tokens(const Tables& tables, std::vector<GithubMatch>& matches) {
+    for (GithubMatch& match : matches) {
+        if (!match.known || !is_public_token(tables, *match.known)) continue;
+        match.known.reset();
+        match.has_good_checksum = false;
+    }
+}
+
 // As many as one command takes, from `next` on.
 RevokeDigests known_leaks(const std::vector<GithubMatch>& matches, std::size_t& next) {
     RevokeDigests command;
@@ -241,8 +250,7 @@ asio::awaitable<void> LeakHandlers::report_from_github(Exchange& exchange) {
         answer_problem(exchange, matches->faults());
         co_return;
     }
-    for (GithubMatch& match : **matches)
-        if (match.known && is_public_token(door_.tables(), *match.known)) match.known.reset();
+    spare_public_tokens(door_.tables(), **matches);
     for (std::size_t next = 0;;) {
         RevokeDigests leaks = known_leaks(**matches, next);
         if (leaks.digests.empty()) break;

@@ -28,10 +28,11 @@ struct LimitState {
     std::optional<Duration> window;  // if its length is fixed
     std::optional<Timestamp> end;    // without one it never refills
     std::uint64_t next = 0;          // what the next window will have
+    std::int64_t refilled = 0;       // of a quota: what the tables have left by now
 };
 
 LimitState rate_of(Limit name, const RateLimit& rate, std::uint32_t left, Timestamp now) {
-    return {name, rate.limit, left, rate.window, window_end(now, rate.window), rate.limit};
+    return {name, rate.limit, left, rate.window, window_end(now, rate.window), rate.limit, 0};
 }
 
 LimitState quota_of(Limit name, const QuotaLimit& quota, const KeyUse& use,
@@ -39,13 +40,15 @@ LimitState quota_of(Limit name, const QuotaLimit& quota, const KeyUse& use,
     const auto without_debt = [](std::int64_t units) {
         return static_cast<std::uint64_t>(std::max<std::int64_t>(units, 0));
     };
-    const std::uint64_t remaining = without_debt(left.value_or(quota_remaining(quota, use, now)));
+    const std::int64_t in_tables = quota_remaining(quota, use, now);
+    const std::uint64_t remaining = without_debt(left.value_or(in_tables));
     return {.name = name,
             .limit = std::min(quota.limit, header_integer_max),
             .remaining = std::min(remaining, header_integer_max),
             .window = quota.window,
             .end = quota_resets_at(quota, use.quota_window, now),
-            .next = quota.limit + without_debt(use.credits)};
+            .next = quota.limit + without_debt(use.credits),
+            .refilled = in_tables};
 }
 
 // The limits that apply to a check, in the order of Limit.
@@ -148,6 +151,8 @@ std::optional<std::uint64_t> retry_after_seconds(const Check& check) {
     if (!denied) return 1;
     const std::uint64_t needed = check.outcome == Outcome::quota_exceeded ? check.cost : 1;
     if (!denied->end || denied->next < needed) return {};
+    // The window may have ended while the leader decided: nobody should wait out the next one.
+    if (denied->refilled >= static_cast<std::int64_t>(std::max<std::uint64_t>(needed, 1))) return 1;
     return whole_seconds(*denied->end - check.now);
 }
 

@@ -250,6 +250,10 @@ Result<Decision> change_key(const Circumstances& given, const ChangeKey& command
         ChangeKey bounded = command;
         bounded.settings.expires_at =
             TRY(bounded_expiry(*workspace, token_created_at(*key), changed.after.expires_at));
+        // Clearing an expiry must not end the key at once.
+        const std::optional<Timestamp>& expiry = bounded.settings.expires_at;
+        if (!changed.after.expires_at && expiry && *expiry <= given.now)
+            return Rejection{Refusal::expiry_too_late, "/expiresAt", {to_rfc3339(*expiry)}};
         changed = difference(*key, bounded);
     }
     if (changed.changed == 0) return Decision{};

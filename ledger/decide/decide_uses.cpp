@@ -124,7 +124,6 @@ UseRow row_of(const Circumstances& given, const UseKey& command, const AskedKey&
     if (command.record_address && command.address) row.address = to_text(*command.address);
     row.count = 1;
     row.spent = 1;
-    row.total += 1;
     return row;
 }
 

@@ -55,7 +55,7 @@ UseRow spending_row(const Circumstances& given, const KeyState& key, std::uint64
     row.secret_version = key.secrets.back().version;
     row.cost = cost;
     row.first = row.last = given.now;
-    row.total = use.total;
+    row.total = use.total + 1;  // also without a check: proofs notice a missing row by the total
     row.prev_seq = use.last_seq;
     const auto& quota = key.settings.quota;
     // What costs nothing opens no window.

@@ -96,6 +96,8 @@ void append_text(std::string& out, const KeyId& id) {
     Halves rest{half(id.uuid, 0), half(id.uuid, 1)};
     std::array<char, key_id_prefix.size() + base32_characters> text;
     std::copy(key_id_prefix.begin(), key_id_prefix.end(), text.begin());
+    // Every answer to a check has an id, and the loop itself was half of the work.
+#pragma GCC unroll 16
     for (std::size_t end = text.size(); end > key_id_prefix.size(); end -= 2) {
         std::memcpy(text.data() + end - 2, base32_pairs.data() + 2 * (rest.low & 0x3ff), 2);
         rest.low = rest.low >> 10 | rest.high << 54;

@@ -302,6 +302,7 @@ struct UseRow {
   resource @12 :Text;
   address @13 :Data;  # erasable 9, followed by the row's number from 0
   # Since format 3, which also has rows with a count of 0: a charge, or an account's part in a check.
+  # Such a row adds 1 to `total`.
   window @14 :Int64;     # of a calendar quota: when the window ends
   remaining @15 :Int64;  # after a charge
   credits @16 :Int64;    # likewise

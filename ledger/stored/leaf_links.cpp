@@ -137,11 +137,12 @@ bool read_uses(const Message& message, const Struct& used, LeafLinks& links) {
     if (!rows) return true;
     return message.each(*rows, [&](const Struct& row) {
         links.commitments += row.pointer(row_address_pointer) ? 1U : 0U;
-        links.uses.push_back(
-            {.key = row.key(row_key_word),
-             .count = static_cast<std::uint32_t>(row.number(row_count_word) >> row_count_bit),
-             .total = row.number(row_total_word),
-             .prev_seq = row.number(row_prev_seq_word)});
+        const auto checks = static_cast<std::uint32_t>(row.number(row_count_word) >> row_count_bit);
+        // A row without checks adds 1 to the total, or a proof could leave it out unnoticed.
+        links.uses.push_back({.key = row.key(row_key_word),
+                              .count = std::max(checks, 1U),
+                              .total = row.number(row_total_word),
+                              .prev_seq = row.number(row_prev_seq_word)});
     });
 }
 

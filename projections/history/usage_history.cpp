@@ -140,6 +140,10 @@ std::vector<DayOfUse> History::unstated_days(const KeyId& key, Timestamp until, 
                                 .count = count,
                                 .cost = std::exchange(cost, 0)});
         }
+        // Charges, and the rows of an account, have a cost but no checks.
+        if (cost == 0) continue;
+        if (unstated.size() == limit) return unstated;
+        unstated.push_back({.day = day, .outcome = Outcome::valid, .count = 0, .cost = cost});
     }
     return unstated;
 }

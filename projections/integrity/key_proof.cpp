@@ -91,10 +91,9 @@ private:
     // does not follow after that was left out.
     void take_up(std::uint64_t total, std::uint64_t last_seq) {
         const auto until = std::exchange(removed_until_, {});
-        if (!until || total < tip.total) return;
+        if (!until || total <= tip.total) return;
         const bool is_removed_use = last_seq > tip.last_seq && last_seq < *until;
-        // Charges, and all rows of an account, leave the total as it is.
-        if (!is_removed_use && (last_seq != tip.last_seq || total == tip.total)) return;
+        if (!is_removed_use && last_seq != tip.last_seq) return;
         removed_checks = total - tip.total;
         whole_from = std::max(*until, last_seq);
         tip.total = total;
