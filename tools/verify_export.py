@@ -290,7 +290,9 @@ class Event:
             numbers, pointers = message.struct(pointers, 6)
         if self.kind == KEYS_USED:
             rows = message.rows(pointers, 0)
-            self.uses = [(row[0:2], row[2] >> 32, row[5], row[6]) for row, _ in rows]
+            # A row without checks (a charge, or an account's part in a check) counts as one use,
+            # so that a proof can't leave it out.
+            self.uses = [(row[0:2], max(row[2] >> 32, 1), row[5], row[6]) for row, _ in rows]
         if self.kind in QUOTA_LEASES:
             self.of_key = numbers[0:2]
         if self.kind == HEADS_SEALED:

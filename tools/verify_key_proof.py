@@ -167,7 +167,7 @@ BODY, ROW_ADDRESS = 6, 2
 KEY_CREATED, KEY_CHANGED, DETAILS_REMOVED = 2, 4, 23
 TYPES = dict(enumerate(
     ["KeyCreated", "KeyScoped", "KeyChanged", "KeyRotated", "KeySuspended", "KeyResumed", "KeyRevoked"], 2
-))
+)) | {30: "KeyCredited"}
 
 
 def commitment_to(entry: bytes, kind: int, name: str, row: int | None) -> bytes:
