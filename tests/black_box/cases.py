@@ -15,7 +15,8 @@ from harness import DevServer, Server, eventually
 ALPHABET = string.digits + string.ascii_uppercase + string.ascii_lowercase
 OUTCOMES = (
     "valid malformed unknown revoked suspended pending expired wrong_workspace wrong_environment "
-    "ip_not_allowed wrong_resource insufficient_scope rate_limited quota_exceeded other"
+    "ip_not_allowed origin_not_allowed wrong_resource insufficient_scope rate_limited "
+    "quota_exceeded other"
 ).split()
 
 Key = collections.namedtuple("Key", "id token document")

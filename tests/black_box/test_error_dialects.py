@@ -3,7 +3,9 @@
 from cases import LedgerCase, made_up_token
 
 CODES_401 = "missing malformed unknown revoked suspended pending expired wrong_workspace".split()
-CODES_403 = "wrong_environment ip_not_allowed wrong_resource insufficient_scope".split()
+CODES_403 = (
+    "wrong_environment ip_not_allowed origin_not_allowed wrong_resource insufficient_scope"
+).split()
 CODES_429 = "rate_limited quota_exceeded".split()
 
 FLAT = {

@@ -8,7 +8,8 @@ from harness import PATIENCE
 
 ORDER = (
     "malformed unknown revoked suspended pending expired wrong_workspace wrong_environment "
-    "ip_not_allowed wrong_resource insufficient_scope rate_limited quota_exceeded"
+    "ip_not_allowed origin_not_allowed wrong_resource insufficient_scope rate_limited "
+    "quota_exceeded"
 ).split()
 OF_THE_KEY = ORDER[2:]
 
@@ -30,6 +31,7 @@ class Precedence(LedgerCase):
             "workspace": self.other if "wrong_workspace" in reasons else self.home,
             "environment": "test" if "wrong_environment" in reasons else "live",
             "ip": "203.0.113.1" if "ip_not_allowed" in reasons else "192.0.2.1",
+            "origin": f"https://{'b' if 'origin_not_allowed' in reasons else 'a'}.example",
             "resource": {"kind": "agent", "id": "two" if "wrong_resource" in reasons else "one"},
             "scopes": ["a:write" if "insufficient_scope" in reasons else "a:read"],
             "cost": 5 if "quota_exceeded" in reasons else 1,
@@ -39,6 +41,7 @@ class Precedence(LedgerCase):
         """A key that meets those of the reasons which lie in it; `ends` is for an expired one."""
         fields = {
             "allowedIps": ["192.0.2.0/24"],
+            "allowedOrigins": ["https://a.example"],
             "resource": {"kind": "agent", "id": "one"},
             "scopes": ["a:read"],
         }
