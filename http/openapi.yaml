@@ -5964,9 +5964,6 @@ components:
                 type: string
                 enum: [quota, account-quota]
                 description: Whose quota the rule `quota_exceeded` shows. Only if the key's account has a quota.
-              limit:
-                description: For `quota_exceeded`, if the key's account has a quota. Which quota `detail` is about.
-                $ref: '#/components/schemas/LimitName'
               event:
                 description: The event behind this result.
                 oneOf:
