@@ -8,6 +8,7 @@ add_library(tools_core STATIC
     cli/client_commands.cpp
     cli/cluster_commands.cpp
     cli/erasure_commands.cpp
+    cli/limit_commands.cpp
     cli/retention_commands.cpp
     cli/webhook_commands.cpp
     cli/command_help.cpp
@@ -41,7 +42,7 @@ compile_alone(
     cli/audit_commands.cpp cli/backup_commands.cpp cli/client_commands.cpp datadir/directory_access.cpp cli/commands_table.cpp
     cli/erasure_commands.cpp cli/key_commands.cpp cli/retention_commands.cpp settings/log_line.cpp
     cli/completion_fish.cpp cli/completion_parts.cpp cli/completion_zsh.cpp cli/man_page.cpp
-    cli/webhook_commands.cpp)
+    cli/limit_commands.cpp cli/webhook_commands.cpp)
 target_link_libraries(tools_core
     PUBLIC ledger
     PRIVATE http_client spdlog::spdlog tomlplusplus::tomlplusplus CLI11::CLI11)
@@ -74,6 +75,7 @@ add_library(tools_terminal STATIC
     commands/doctor_certificates.cpp
     commands/doctor_checks.cpp
     commands/doctor_cluster.cpp
+    commands/doctor_zones.cpp
     commands/event_detail.cpp
     commands/events.cpp
     commands/health.cpp
@@ -93,6 +95,7 @@ add_library(tools_terminal STATIC
     commands/keys_like.cpp
     commands/leaked_text.cpp
     commands/leaked_tokens.cpp
+    commands/limits.cpp
     commands/link_advice.cpp
     commands/questions.cpp
     commands/request_body.cpp

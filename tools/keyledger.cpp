@@ -182,6 +182,10 @@ ExitCode run(const CommandLine& line) {
             return with_api(line, compare_keys);
         case Command::keys_events: return with_api(line, list_key_events);
         case Command::keys_usage: return with_api(line, show_key_usage);
+        case Command::keys_charge: return with_api(line, charge_key_quota);
+        case Command::keys_credit: return with_api(line, credit_key_quota);
+        case Command::accounts_create: return with_api(line, create_shared_account);
+        case Command::accounts_list: return with_api(line, list_shared_accounts);
         case Command::tokens_find: return with_api(line, find_tokens);
         case Command::tokens_revoke: return with_api(line, revoke_tokens);
         case Command::verify: return with_api(line, verify_token);

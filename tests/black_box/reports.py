@@ -8,8 +8,8 @@ from harness import run_program
 from stand_in import StandInCase
 from terminal import TerminalCase
 
-ALL = ["inventory", "dormant", "over-age", "no-expiry", "privileged", "revocations", "access-log",
-       "integrity"]
+ALL = ["inventory", "dormant", "over-age", "no-expiry", "over-lifetime", "privileged",
+       "revocations", "access-log", "integrity"]
 
 
 class ReportCase(TerminalCase):

@@ -263,7 +263,7 @@ class OtherAnswers(StandInCase):
         ready = (200, {"X-Ledger-Seq": "1"}, "ok")
         server = self.serve(ready, (403, {}, {}), (200, {}, ""), (status, {}, body))
         result = self.cli("doctor")
-        self.assertEqual(server.asked[-1][1], "/v1/webhooks")
+        self.assertEqual(server.asked[3][1], "/v1/webhooks")
         return webhook_lines(result)
 
     def test_doctor_names_webhooks_that_are_behind_or_blocked(self):

@@ -194,7 +194,7 @@ private:
             if (!going.writer->begin(report_head(api_, source_, going.kind))) {
                 return ExitCode::error;
             }
-            if (report <= Report::no_expiry) of_keys.push_back({going.kind, *going.writer});
+            if (report <= Report::over_lifetime) of_keys.push_back({going.kind, *going.writer});
         }
         ExitCode code = of_keys.empty() ? ExitCode::success : run_key_reports(run, of_keys);
         for (Going& going : going_) {
@@ -218,6 +218,7 @@ private:
             case Report::dormant:
             case Report::over_age:
             case Report::no_expiry:
+            case Report::over_lifetime:
             case Report::key_history:
                 break;
         }

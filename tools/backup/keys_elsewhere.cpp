@@ -36,10 +36,10 @@ void take_settings(KeyElsewhere& key, const JsonValue& after) {
         if (const auto limit = number_at(*rate, "limit"))
             key.rates[name] = {.limit = *limit, .window = text_at(*rate, "window")};
     }
-    for (const char* const name : {"allowedIps", "resource"}) {
+    for (const char* const name : {"allowedIps", "allowedOrigins", "resource", "account"}) {
         const JsonValue* const limit = after.find(name);
         if (!limit) continue;
-        if (limit->items.empty())
+        if (limit->items.empty() && limit->kind != JsonKind::string)
             key.limits.erase(name);
         else
             key.limits[name] = to_json(*limit);

@@ -28,8 +28,8 @@ struct KeyElsewhere {
     std::optional<std::vector<std::string>> scopes;
     std::optional<Timestamp> not_before, expires_at;
     std::map<std::string, RateElsewhere> rates;  // by name, where they were changed there
-    // "allowedIps" and "resource" where they were changed there, as JSON; not where they limit
-    // nothing.
+    // "allowedIps", "allowedOrigins", "resource" and "account" where they were changed there, as
+    // JSON; not where they limit nothing.
     std::map<std::string, std::string> limits;
     // Of the last of those events.
     std::uint64_t seq = 0;

@@ -172,19 +172,20 @@ constexpr CommandRow rows[] = {
      .summary = "Create audit reports, each tied to a signed checkpoint",
      .about =
          "REPORT is one of\n"
-         "  inventory    all keys: owner, purpose, status, created, used, rotated, expiry\n"
-         "  dormant      usable keys that were not used since --unused-since\n"
-         "  over-age     usable keys that were not rotated since --rotated-before\n"
-         "  no-expiry    usable keys that never expire\n"
-         "  privileged   who had wildcard scopes, scopes of `system`, or those of --scope\n"
-         "  revocations  who revoked keys, when and why; later checks of these keys, and whether\n"
-         "               any of them was allowed\n"
-         "  access-log   who read the history, from where, and which part\n"
-         "  integrity    signatures, cosignatures, and proof that an earlier checkpoint was "
+         "  inventory      all keys: owner, purpose, status, created, used, rotated, expiry\n"
+         "  dormant        usable keys that were not used since --unused-since\n"
+         "  over-age       usable keys that were not rotated since --rotated-before\n"
+         "  no-expiry      usable keys that never expire\n"
+         "  over-lifetime  usable keys that outlive the maxKeyLifetime of their workspace\n"
+         "  privileged     who had wildcard scopes, scopes of `system`, or those of --scope\n"
+         "  revocations    who revoked keys, when and why; later checks of these keys, and\n"
+         "                 whether any of them was allowed\n"
+         "  access-log     who read the history, from where, and which part\n"
+         "  integrity      signatures, cosignatures, and proof that an earlier checkpoint was "
          "extended\n"
-         "  all          all of the above, as files (--to)\n"
-         "  key KEY      the full history of one key, with each event verified against its proof;\n"
-         "               texts and addresses appear in the proof only as commitments\n\n"
+         "  all            all of the above, as files (--to)\n"
+         "  key KEY        the full history of one key, each event verified against its proof;\n"
+         "                 texts and addresses appear in the proof only as commitments\n\n"
          "Each report starts with the ledger's origin, the size and root of the checkpoint, the\n"
          "event and time it refers to, who asked and when, and the filters. An incomplete report\n"
          "ends with an error, and without the final count. Relative times such as -90d count from\n"
@@ -200,8 +201,8 @@ constexpr CommandRow rows[] = {
      .flags = report_flags,
      .argument = "REPORT [KEY]",
      .client = ClientUse::reaches,
-     .argument_words = "inventory dormant over-age no-expiry privileged revocations access-log "
-                       "integrity key all"},
+     .argument_words = "inventory dormant over-age no-expiry over-lifetime privileged revocations "
+                       "access-log integrity key all"},
     {.command = Command::audit_rotate_key,
      .words = "audit rotate-key",
      .summary = "Give a stopped ledger a new signing key",

@@ -15,6 +15,10 @@ constexpr CommandFlag scopes = {"scopes", "LIST", "Scopes that the request needs
 constexpr CommandFlag resource = {"resource", "KIND/ID",
                                   "Resource that the request is for, such as agent/a1"};
 constexpr CommandFlag address = {"ip", "ADDRESS", "Client address that the request comes from"};
+constexpr CommandFlag web_origin = {
+    "origin", "URL", "Web origin that the request comes from, such as https://shop.example.com"};
+constexpr CommandFlag max_key_lifetime = {
+    "max-key-lifetime", "DURATION", "Longest validity of new and changed keys, such as 90d"};
 
 constexpr CommandFlag create_flags[] = {
     document,
@@ -24,6 +28,7 @@ constexpr CommandFlag create_flags[] = {
     {"prefix", "PREFIX", "Prefix of all its tokens"},
     {"environment", "NAME[:TAG]", "An environment, and its tag in tokens; repeatable"},
     {"scopes", "LIST", "Scopes that its keys can have, comma-separated"},
+    max_key_lifetime,
 };
 constexpr CommandFlag get_flags[] = {
     {"counts", "", "Also count its keys by status, and those that expire soon or are unused"},
@@ -31,6 +36,7 @@ constexpr CommandFlag get_flags[] = {
 constexpr CommandFlag update_flags[] = {
     document,
     {"name", "TEXT", "Display name"},
+    max_key_lifetime,
     {"if-match", "REVISION", "Update only if the workspace is still at this revision"},
 };
 constexpr CommandFlag verify_flags[] = {
@@ -40,6 +46,7 @@ constexpr CommandFlag verify_flags[] = {
     scopes,
     resource,
     address,
+    web_origin,
     {"cost", "NUMBER", "Quota units to consume [1]"},
     {"durable", "", "Record the check in the ledger before answering"},
 };
@@ -71,6 +78,7 @@ constexpr CommandFlag explain_flags[] = {
     environment,
     workspace,
     address,
+    web_origin,
 };
 
 constexpr CommandFlag health_flags[] = {
@@ -98,9 +106,12 @@ constexpr CommandRow rows[] = {
      "keyledger workspaces get acme --counts\n",
      std::nullopt, get_flags, "WORKSPACE", ClientUse::reads},
     {Command::workspaces_update, "workspaces update", "Update a workspace",
-     "The file is a JSON merge patch (RFC 7396): fields that it leaves out stay as they are.\n",
-     "keyledger workspaces update acme --file patch.json --if-match 2\n", std::nullopt,
-     update_flags, "WORKSPACE", ClientUse::commands},
+     "The file is a JSON merge patch (RFC 7396): fields that it leaves out stay as they are.\n"
+     "--max-key-lifetime '' removes the maximum. Existing keys keep their expiry;\n"
+     "`audit report over-lifetime` lists those that outlive the maximum.\n",
+     "keyledger workspaces update acme --file patch.json --if-match 2\n"
+     "keyledger workspaces update acme --max-key-lifetime 90d\n",
+     std::nullopt, update_flags, "WORKSPACE", ClientUse::commands},
     {Command::verify, "verify", "Check a token, as your gateway or app would",
      "Exit code 0 if the token is valid for the request, 4 if it is not. This is a real check:\n"
      "it counts toward usage, rate limit and quota. On the server's own machine you need no\n"
@@ -141,9 +152,9 @@ constexpr CommandRow rows[] = {
      "Diagnose problems and suggest fixes",
      "Checks the data directory of --data (disk, free space, permissions, clock), the TLS\n"
      "certificate, and the server at --url or KEYLEDGER_URL. With a token it also checks the\n"
-     "cluster (scope cluster:read) and the webhooks (events:read). It changes nothing: its one\n"
-     "temporary file is deleted. Each line starts with ok, warn or fail; exit code 1 if any line\n"
-     "says fail.\n",
+     "cluster (scope cluster:read), the webhooks (events:read), and the time zones of the newest\n"
+     "keys' quotas (workspaces:read and keys:read). It changes nothing: its one temporary file is\n"
+     "deleted. Each line starts with ok, warn or fail; exit code 1 if any line says fail.\n",
      "keyledger doctor --data /var/lib/keyledger\n"
      "keyledger doctor --config /etc/keyledger.toml --url https://keys.example.com\n",
      SettingsUse::doctor,

@@ -10,6 +10,8 @@ namespace keyledger::inline tools {
 // Commands that ask a running server: what is about keys, and the others.
 std::span<const CommandRow> key_command_rows();
 std::span<const CommandRow> client_command_rows();
+// `keyledger accounts`, `keys charge` and `keys credit`.
+std::span<const CommandRow> limit_command_rows();
 // Those of `keyledger cluster`.
 std::span<const CommandRow> cluster_command_rows();
 // `keyledger retention` and `keyledger archive`.

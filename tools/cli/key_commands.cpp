@@ -18,7 +18,14 @@ constexpr CommandFlag rate_limit = {"rate-limit", "N/WINDOW",
                                     "Maximum checks per time window, such as 300/1m"};
 constexpr CommandFlag quota = {
     "quota", "N[/WINDOW]",
-    "Exact usage limit, such as 10000/30d; without a window, for the key's lifetime"};
+    "Exact usage limit: 10000/month, 10000/30d or 10000/never; an update keeps an omitted window"};
+constexpr CommandFlag time_zone = {
+    "time-zone", "ZONE",
+    "Time zone of a quota per day, week or month, such as Europe/Madrid [UTC]"};
+constexpr CommandFlag account = {"account", "ID", "Account whose limits the key shares"};
+constexpr CommandFlag allowed_origin = {
+    "allowed-origin", "URL",
+    "Web origin that may use the key, such as https://*.example.com; repeatable"};
 constexpr CommandFlag allowed_ips = {"allowed-ips", "LIST",
                                      "Allowed client addresses and ranges, comma-separated"};
 constexpr CommandFlag all_scopes = {
@@ -52,7 +59,10 @@ constexpr CommandFlag create_flags[] = {
     not_before,
     rate_limit,
     quota,
+    time_zone,
+    account,
     allowed_ips,
+    allowed_origin,
     document,
     quiet,
 };
@@ -62,6 +72,7 @@ constexpr CommandFlag list_flags[] = {
      "Only these statuses, comma-separated: active, suspended, expired, revoked, pending"},
     {"environment", "NAME", "Only this environment"},
     {"owner", "TEXT", "Only this owner"},
+    {"account", "ID", "Only keys of this account"},
     {"scope", "SCOPE", "Only keys that may use this scope"},
     {"unused-since", "TIME", "Only keys not used since this time, such as -90d"},
     {"expires-before", "TIME", "Only keys that expire by this time, such as +14d"},
@@ -72,9 +83,9 @@ constexpr CommandFlag list_flags[] = {
 };
 constexpr CommandFlag get_flags[] = {
     {"as-of", "SEQ|TIME", "As of this event or time, instead of now"}};
-constexpr CommandFlag update_flags[] = {name_flag,   owner_flag, resource,   metadata,
-                                        expires,     not_before, rate_limit, quota,
-                                        allowed_ips, document,   if_match,   force};
+constexpr CommandFlag update_flags[] = {
+    name_flag, owner_flag, resource,    metadata,       expires,  not_before, rate_limit, quota,
+    time_zone, account,    allowed_ips, allowed_origin, document, if_match,   force};
 constexpr CommandFlag scopes_flags[] = {
     {"scopes", "LIST", "The new list of scopes, replacing the old one; '' for none", true},
     all_scopes,
@@ -166,8 +177,12 @@ constexpr CommandRow rows[] = {
     {Command::keys_update, "keys update", "Update a key",
      "Fields that you leave out stay as they are. An empty value clears a field: --owner ''.\n"
      "Metadata is merged: set a member to null to remove it. The first change of --resource or\n"
-     "--not-before raises the ledger to format 3, which older versions can't open.\n",
+     "--not-before raises the ledger to format 3, which older versions can't open; so does the\n"
+     "first use of an account, a calendar quota or --allowed-origin. The origins that you give\n"
+     "replace the key's list. A new quota window or time zone doesn't refill the quota.\n",
      "keyledger keys update key_01J00000000000000000000000 --name second --rate-limit 600/1m\n"
+     "keyledger keys update key_01J00000000000000000000000 --quota 500/day --time-zone Asia/Tokyo\n"
+     "keyledger keys update key_01J00000000000000000000000 --account '' --allowed-origin ''\n"
      "keyledger keys update key_01J00000000000000000000000 --expires-at '' --if-match 3\n",
      std::nullopt, update_flags, "KEY", ClientUse::commands},
     {Command::keys_scopes, "keys scopes", "Replace the scopes of a key", "",
@@ -229,10 +244,10 @@ constexpr CommandRow rows[] = {
      "Find keys that another copy of the ledger has revoked, but this one accepts",
      "A ledger that was restored, or recovered on one node, lacks all changes made later. This\n"
      "command lists the keys that the other copy has revoked, suspended, rotated, or limited to\n"
-     "fewer scopes, a shorter validity, a lower rate limit or quota, or other addresses, if that\n"
-     "is not so here. The other copy is an old data directory, which is only read, or the output\n"
-     "of `audit export`. --revoke repeats the revocations, in batches; running it again is safe,\n"
-     "and lists what is left.\n",
+     "fewer scopes, a shorter validity, a lower rate limit or quota, other addresses or origins,\n"
+     "or an account, if that is not so here. The other copy is an old data directory, which is\n"
+     "only read, or the output of `audit export`. --revoke repeats the revocations, in batches;\n"
+     "running it again is safe, and lists what is left.\n",
      "keyledger keys compare --with /mnt/old/keyledger\n"
      "keyledger keys compare --with history.ndjson --revoke --yes\n",
      std::nullopt, compare_flags, "", ClientUse::reaches},

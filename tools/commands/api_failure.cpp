@@ -55,6 +55,9 @@ std::string flag_at(const CommandLine& line, std::string_view place) {
     const std::string_view name = bare.substr(0, bare.find('/'));
     std::string flag = name == "q" ? "search" : flag_name(name);
     if (name == "url") flag = line.has("to-file") ? "to-file" : "to";  // --url is the server
+    if (name == "allowedOrigins") flag = "allowed-origin";
+    if (place == "/quota/timeZone" && line.has("time-zone")) return "--time-zone";
+    if (name == "quota" && !line.has("quota")) flag = "time-zone";
     if (!line.has(flag)) return std::string(place);
     return "--" + flag + (name == bare ? "" : " (" + std::string(place) + ")");
 }

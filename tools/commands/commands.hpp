@@ -23,6 +23,11 @@ ExitCode resume_key(Api& api);
 ExitCode list_key_events(Api& api);
 ExitCode show_key_usage(Api& api);
 
+ExitCode charge_key_quota(Api& api);
+ExitCode credit_key_quota(Api& api);
+ExitCode create_shared_account(Api& api);
+ExitCode list_shared_accounts(Api& api);
+
 ExitCode revoke_keys(Api& api);
 ExitCode find_tokens(Api& api);
 ExitCode revoke_tokens(Api& api);

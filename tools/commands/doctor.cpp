@@ -9,6 +9,7 @@
 #include "tools/commands/doctor_cluster.hpp"
 #include "tools/commands/doctor_ledger.hpp"
 #include "tools/commands/doctor_log_files.hpp"
+#include "tools/commands/doctor_zones.hpp"
 #include "tools/commands/webhook_text.hpp"
 #include "tools/terminal/progress.hpp"
 #include "tools/terminal/terminal.hpp"
@@ -188,7 +189,9 @@ void look_at_server(const AskedServer& server, const std::string& token, const S
     else
         report.add(look_at_cluster(answer, cluster));
     // Only a leader can answer, and a server that is not ready may have none.
-    if (server.readiness.status == 200) report.add(look_at_webhooks(server.client, token));
+    if (server.readiness.status != 200) return;
+    report.add(look_at_webhooks(server.client, token));
+    report.add(look_at_time_zones(server.client, token));
 }
 
 }  // namespace

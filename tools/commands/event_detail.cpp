@@ -36,12 +36,25 @@ std::string times_of(const std::string& first, const std::string& last) {
     return first == last ? first : first + " to " + last;
 }
 
+// A row without checks: a charge, or what a key's check took from its account.
+std::string cost_detail(const JsonValue& row) {
+    const JsonValue* const remaining = row.find("remaining");
+    const bool has_remaining = remaining && remaining->kind == JsonKind::number;
+    const std::string cost = cell_text(row.find("cost")), id = text_of(row, "keyId");
+    if (!has_remaining) return "a check took " + cost + " from account " + id;
+    return "charged " + cost + " to " + id + ", " + remaining->text + " left";
+}
+
 // Rows are told apart by scope, address and more; here only outcomes are.
 std::string uses_detail(const JsonValue& rows) {
     std::map<std::string, std::uint64_t> counts;
-    std::string first, last;
+    std::string first, last, costs;
     for (const JsonValue& row : rows.items) {
-        counts[text_of(row, "outcome")] += number_of(row, "count");
+        if (const std::uint64_t count = number_of(row, "count"); count > 0) {
+            counts[text_of(row, "outcome")] += count;
+        } else {
+            append(costs, "; ", cost_detail(row));
+        }
         // RFC 3339 of one length each: as text they stand in the order of time.
         const std::string begin = text_of(row, "first");
         if (first.empty() || begin < first) first = begin;
@@ -51,6 +64,7 @@ std::string uses_detail(const JsonValue& rows) {
     for (const auto& [outcome, count] : counts) {
         append(out, ", ", outcome + " " + std::to_string(count));
     }
+    append(out, "; ", costs);
     append(out, "; ", times_of(first, last));
     return out;
 }
@@ -71,6 +85,11 @@ std::string change_detail(const JsonValue& before, const JsonValue& after) {
         append(
             out, "; ",
             member.name + ": " + cell_text(before.find(member.name)) + " -> " + cell_text(&member));
+    }
+    // Newer settings are left out when they are unset.
+    for (const JsonValue& member : before.items) {
+        if (!after.find(member.name))
+            append(out, "; ", member.name + ": " + cell_text(&member) + " -> -");
     }
     return out;
 }

@@ -16,7 +16,7 @@ namespace {
 using WordList = std::string_view;  // with a space on both sides of each
 
 // All words are as `plain` makes them.
-constexpr std::array<std::pair<std::string_view, WordList>, 8> member_columns{{
+constexpr std::array<std::pair<std::string_view, WordList>, 9> member_columns{{
     {"digest",
      " digest sha256 hash tokenhash tokendigest hashedtoken keyhash keydigest hashedkey apikeyhash "
      "secrethash hashedsecret token key apikey "},
@@ -42,6 +42,7 @@ constexpr std::array<std::pair<std::string_view, WordList>, 8> member_columns{{
      " notbefore validfrom gultigab gultigvon validodesde "
      "valableapartirdu validodal geldigvanaf "},
     {"metadata", " metadata "},
+    {"allowedOrigins", " allowedorigins allowedorigin "},
 }};
 
 // Column names and values alike.

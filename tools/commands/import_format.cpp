@@ -17,7 +17,7 @@ namespace keyledger::inline tools {
 namespace {
 
 // A list as JSON has it, as PostgreSQL does ({a,b}), or with commas, semicolons or blanks.
-JsonValue scopes_of(std::string_view cell) {
+JsonValue list_in_cell(std::string_view cell) {
     FaultList faults;
     if (cell.starts_with('[')) {
         if (auto list = parse_json(cell, faults); list && faults.empty()) return *std::move(list);
@@ -27,13 +27,13 @@ JsonValue scopes_of(std::string_view cell) {
         text, [](char c) { return std::string_view("{}\";\t").find(c) != std::string_view::npos; },
         ' ');
     std::ranges::replace(text, ' ', ',');
-    std::vector<std::string> scopes = listed(text);
-    std::erase(scopes, "");
-    return json_array(scopes);
+    std::vector<std::string> items = listed(text);
+    std::erase(items, "");
+    return json_array(items);
 }
 
 JsonValue value_of(std::string_view member, const std::string& cell) {
-    if (member == "scopes") return scopes_of(cell);
+    if (member == "scopes" || member == "allowedOrigins") return list_in_cell(cell);
     if (member != "metadata") return json_text(cell);
     FaultList faults;
     return parse_json(cell, faults).value_or(json_text(cell));

@@ -86,8 +86,10 @@ void add_settings(RequestBody& body) {
     body.json("metadata", "metadata");
     body.text("expires-at", "expiresAt");
     body.limit("rate-limit", "rateLimit");
-    body.limit("quota", "quota");
+    body.quota();
+    body.text("account", "account");
     body.words("allowed-ips", "allowedIps");
+    body.words("allowed-origin", "allowedOrigins");
     body.resource("resource", "resource");
     body.text("not-before", "notBefore");
 }
@@ -155,6 +157,7 @@ ExitCode list_keys(Api& api) {
                     parameters_of(api.line(), {{"status", "status"},
                                                {"environment", "environment"},
                                                {"owner", "owner"},
+                                               {"account", "account"},
                                                {"scope", "scope"},
                                                {"unused-since", "unusedSince"},
                                                {"expires-before", "expiresBefore"},

@@ -14,13 +14,14 @@ namespace keyledger::inline tools {
 namespace {
 
 // What a key's document has of what can be said of a new one.
-constexpr std::array<std::string_view, 11> copied_members{
-    "name",      "environment", "scopes",    "owner", "resource",  "metadata",
-    "notBefore", "expiresAt",   "rateLimit", "quota", "allowedIps"};
+constexpr std::array<std::string_view, 13> copied_members{
+    "name",      "environment", "scopes", "owner",      "resource", "metadata",      "notBefore",
+    "expiresAt", "rateLimit",   "quota",  "allowedIps", "account",  "allowedOrigins"};
 // What is so at the moment, and no setting.
-constexpr std::array<std::string_view, 2> quota_state{"remaining", "resetsAt"};
+constexpr std::array<std::string_view, 3> quota_state{"remaining", "resetsAt", "credits"};
 
 constexpr const char* end_has_passed = " got no new key: it has expired, so use --expires-at";
+constexpr const char* is_an_account = " got no new key: it is an account, so use --account";
 
 constexpr Column made_columns[] = {
     {"LIKE", "like"},       {"ID", "key.id"},     {"TOKEN", "token"},
@@ -48,6 +49,22 @@ bool has_passed_end(const CommandLine& line, const JsonValue& key) {
     return end && *end <= system_clock().now() && !line.has("expires-at");
 }
 
+// Why no key can be modeled on this one, or null.
+const char* obstacle_to_copy(const CommandLine& line, const JsonValue& key) {
+    if (text_at(key, "origin") == "account") return is_an_account;
+    return has_passed_end(line, key) ? end_has_passed : nullptr;
+}
+
+// Credits were paid for, so they must neither be duplicated nor be left behind unnoticed.
+void mention_credits(const Api& api, const JsonValue& key) {
+    const JsonValue* const quota = key.find("quota");
+    const std::uint64_t credits = quota ? number_at(*quota, "credits").value_or(0) : 0;
+    if (credits == 0) return;
+    api.fail(text_at(key, "id") + " has " + counted(credits, "credit", "credits") +
+                 " that the new key doesn't get; use `keyledger keys credit` to add them",
+             ExitCode::success);
+}
+
 HttpCall call_for(const Api& api, const JsonValue& key, std::string& problem) {
     RequestBody body(api.line());
     body.start_from(settings_of(key));
@@ -73,8 +90,8 @@ public:
     enum class State : bool { active, suspended };
     bool make(const JsonValue& old_key, State state = State::active) {
         const std::string id = text_at(old_key, "id");
-        if (has_passed_end(api_.line(), old_key))
-            return fail(id + end_has_passed, ExitCode::conflict);
+        if (const char* const obstacle = obstacle_to_copy(api_.line(), old_key))
+            return fail(id + obstacle, ExitCode::conflict);
         std::string problem;
         HttpCall call = call_for(api_, old_key, problem);
         if (!problem.empty()) return fail(problem, ExitCode::usage);
@@ -100,6 +117,7 @@ public:
         if (state == State::suspended) suspend(*answer.value);
         for (JsonValue& member : answer.value->items) made.items.push_back(std::move(member));
         ++made_;
+        mention_credits(api_, old_key);
         return show(made);
     }
 
@@ -244,11 +262,14 @@ ExitCode create_keys_like(Api& api) {
     if (line.has("like-owner")) return create_for_owner(api);
     const Understood old_key = read_key(api, *line.value("like"));
     if (!old_key.value) return old_key.exit_code;
-    if (has_passed_end(line, *old_key.value))
-        return api.fail(*line.value("like") + end_has_passed, ExitCode::conflict);
+    if (const char* const obstacle = obstacle_to_copy(line, *old_key.value))
+        return api.fail(*line.value("like") + obstacle, ExitCode::conflict);
     std::string problem;
     const HttpCall call = call_for(api, *old_key.value, problem);
-    return problem.empty() ? show_token(api, call) : api.fail(problem, ExitCode::usage);
+    if (!problem.empty()) return api.fail(problem, ExitCode::usage);
+    const ExitCode shown = show_token(api, call);
+    if (shown == ExitCode::success) mention_credits(api, *old_key.value);
+    return shown;
 }
 
 }  // namespace keyledger::inline tools

@@ -100,6 +100,7 @@ ExitCode verify_token(Api& api) {
     if (api.line().has("scopes")) body.words("scopes", "scopes");
     body.resource("resource", "resource");
     body.text("ip", "ip");
+    body.text("origin", "origin");
     body.number("cost", "cost");
     body.truth("durable", "durable");
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
@@ -136,7 +137,8 @@ ExitCode explain_key(Api& api) {
                                                              {"resource", "resource"},
                                                              {"environment", "environment"},
                                                              {"workspace", "workspace"},
-                                                             {"ip", "ip"}});
+                                                             {"ip", "ip"},
+                                                             {"origin", "origin"}});
     const std::string path =
         "/v1/keys/" + url_encoded(api.line().arguments.front()) + "/explanation";
     return api.show(api.call("GET", path + query_text(parameters)), {"keyId", "code", "rules"},

@@ -31,6 +31,11 @@ void add(JsonValue& object, std::string_view member, JsonValue value) {
     }
 }
 
+bool has_calendar_window(const JsonValue& quota) {
+    const std::string window = text_at(quota, "window");
+    return window == "day" || window == "week" || window == "month";
+}
+
 }  // namespace
 
 std::vector<std::string> listed(std::string_view text) {
@@ -120,12 +125,36 @@ void RequestBody::limit(const std::string& flag, std::string_view member) {
     if (!value) return;
     const std::size_t slash = value->find('/');
     if (!is_whole_number(value->substr(0, slash))) {
-        return refuse("--" + flag, "must be like 300/1m, not " + log_value(*value));
+        const std::string example = member == "quota" ? "10000/month" : "300/1m";
+        return refuse("--" + flag, "must be like " + example + ", not " + log_value(*value));
     }
     JsonValue limit = json_object();
     add(limit, "limit", json_number(value->substr(0, slash)));
-    if (slash != std::string::npos) add(limit, "window", json_text(value->substr(slash + 1)));
+    if (slash != std::string::npos) {
+        const std::string window = value->substr(slash + 1);
+        add(limit, "window", window == "never" ? JsonValue{} : json_text(window));
+    }
     set(member, std::move(limit));
+}
+
+void RequestBody::quota() {
+    const JsonValue* const earlier = value_.find("quota");
+    const std::string earlier_zone = earlier ? text_at(*earlier, "timeZone") : "";
+    limit("quota", "quota");
+    const JsonValue* const current = value_.find("quota");
+    JsonValue changed = current ? *current : json_object();
+    const std::optional<std::string> zone = line_.value("time-zone");
+    if (!zone) {
+        // A new limit keeps the zone from --like or --file, as a PATCH keeps the key's.
+        if (earlier_zone.empty() || !has_calendar_window(changed)) return;
+    } else if (!is_utf8(*zone)) {
+        return refuse("--time-zone", "is not UTF-8");
+    } else if (changed.kind != JsonKind::object) {
+        if (!zone->empty()) refuse("--time-zone", "needs a quota, such as --quota 10000/month");
+        return;
+    }
+    add(changed, "timeZone", json_text_or_null(zone.value_or(earlier_zone)));
+    set("quota", std::move(changed));
 }
 
 void RequestBody::resource(const std::string& flag, std::string_view member) {

@@ -36,6 +36,7 @@ public:
     void limit(const std::string& flag, std::string_view member);     // N[/WINDOW]
     void resource(const std::string& flag, std::string_view member);  // KIND/ID
     void truth(const std::string& flag, std::string_view member);     // of a switch
+    void quota();    // --quota and --time-zone
     void remarks();  // --reason and --force, where the command has them
 
     void set(std::string_view member, JsonValue value);

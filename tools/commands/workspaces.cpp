@@ -82,6 +82,7 @@ ExitCode create_workspace(Api& api) {
     body.text("slug", "slug");
     body.text("name", "name");
     body.text("prefix", "prefix");
+    body.text("max-key-lifetime", "maxKeyLifetime");
     add_environments(api.line(), body);
     add_catalogue(api.line(), body);
     if (body.is_empty() && body.problem().empty()) {
@@ -109,8 +110,10 @@ ExitCode update_workspace(Api& api) {
     RequestBody body(api.line());
     body.start_from_file();
     body.text("name", "name");
+    body.text("max-key-lifetime", "maxKeyLifetime");
     if (body.is_empty() && body.problem().empty()) {
-        return api.fail("nothing to change; use --file PATCH or --name", ExitCode::usage);
+        return api.fail("nothing to change; use --file PATCH, --name or --max-key-lifetime",
+                        ExitCode::usage);
     }
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);

@@ -87,6 +87,7 @@ bool RevocationFold::take(const JsonValue& uses) {
         const std::optional<Timestamp> last = time_at(row, "last");
         const std::optional<std::uint64_t> count = number_at(row, "count");
         if (!first || !last || !count) return false;
+        if (*count == 0) continue;  // a charge, which a revoked key can get too
         const std::string outcome = text_at(row, "outcome");
         if (outcome == "valid") take_row(accepted_, *first, *last, *count);
         if (outcome == "revoked") take_row(refused_, *first, *last, *count);

@@ -43,7 +43,8 @@ JsonValue inventory_item(const JsonValue& key, Timestamp at) {
     copy_members(item, key,
                  {"id", "workspace", "name", "owner", "environment", "hint", "status", "scopes",
                   "resource", "createdAt", "notBefore", "lastUsedAt", "rotatedAt", "expiresAt",
-                  "suspendedAt", "revokedAt", "rateLimit", "quota", "allowedIps"});
+                  "suspendedAt", "revokedAt", "rateLimit", "quota", "allowedIps",
+                  "allowedOrigins", "account"});
     add_member(item, "secrets", json_number(working_secrets(key, at)));
     copy_members(item, key, {"revision", "seq"});
     return item;
@@ -76,6 +77,18 @@ std::optional<JsonValue> unending_item(const JsonValue& key, Timestamp at) {
     const bool ends = expires && expires->kind != JsonKind::null;
     if (ends || !may_work(key)) return {};
     return inventory_item(key, at);
+}
+
+std::optional<JsonValue> over_lifetime_item(const JsonValue& key, Duration lifetime, Timestamp at) {
+    const std::optional<Timestamp> created = time_at(key, "createdAt");
+    if (!created || !may_work(key)) return {};
+    const Timestamp latest = time_at(key, "rotatedAt").value_or(*created) + lifetime;
+    const std::optional<Timestamp> expires = time_at(key, "expiresAt");
+    if (expires && *expires <= latest) return {};
+    JsonValue item = inventory_item(key, at);
+    add_member(item, "maxKeyLifetime", json_text(ledger::to_text(lifetime)));
+    add_member(item, "latestExpiry", json_time(latest));
+    return item;
 }
 
 }  // namespace keyledger::inline tools

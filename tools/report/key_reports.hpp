@@ -13,7 +13,7 @@ namespace keyledger::inline tools {
 // ended. `secrets` counts those that worked then.
 JsonValue inventory_item(const JsonValue& key, Timestamp at);
 
-// The three below speak of keys that work or may work again: neither revoked nor expired.
+// The four below speak of keys that work or may work again: neither revoked nor expired.
 
 // Made and last used before `cutoff`: with `idleSince`, its last good use or, where it never had
 // one, its making, and the whole days since.
@@ -24,5 +24,9 @@ std::optional<JsonValue> over_age_item(const JsonValue& key, Timestamp cutoff, T
 
 // That nothing ends by itself.
 std::optional<JsonValue> unending_item(const JsonValue& key, Timestamp at);
+
+// That stays valid for longer than `lifetime` after its newest secret was created: with
+// `maxKeyLifetime`, and the `latestExpiry` that it allows.
+std::optional<JsonValue> over_lifetime_item(const JsonValue& key, Duration lifetime, Timestamp at);
 
 }  // namespace keyledger::inline tools

@@ -10,7 +10,8 @@ namespace keyledger::inline tools {
 
 namespace {
 
-std::optional<JsonValue> item_of(Report report, const JsonValue& key, const ReportSource& source) {
+std::optional<JsonValue> item_of(Report report, const JsonValue& key, const ReportSource& source,
+                                 std::optional<Duration> max_lifetime) {
     switch (report) {
         case Report::inventory:
             return inventory_item(key, source.time);
@@ -20,6 +21,9 @@ std::optional<JsonValue> item_of(Report report, const JsonValue& key, const Repo
             return over_age_item(key, source.rotated_before, source.time);
         case Report::no_expiry:
             return unending_item(key, source.time);
+        case Report::over_lifetime:
+            if (max_lifetime) return over_lifetime_item(key, *max_lifetime, source.time);
+            break;
         case Report::privileged:
         case Report::revocations:
         case Report::access_log:
@@ -32,6 +36,34 @@ std::optional<JsonValue> item_of(Report report, const JsonValue& key, const Repo
 
 std::string path_of(const std::string& workspace) {
     return "/v1/workspaces/" + url_encoded(workspace) + "/keys";
+}
+
+// For callers without workspaces:read, which the reports of one workspace don't require.
+ExitCode max_lifetime_from_events(ReportRun& run, const std::string& slug,
+                                  std::optional<Duration>& lifetime) {
+    const Parameters parameters{{"type", "WorkspaceCreated,WorkspaceChanged"}, {"workspace", slug}};
+    return run.api.pages("/v1/events", parameters, [&](const auto& events) {
+        for (const JsonValue& event : events) {
+            if (number_at(event, "seq") > run.source.seq) return std::optional(ExitCode::success);
+            const JsonValue* value = member_at(event, "data.maxKeyLifetime");
+            if (!value) value = member_at(event, "data.after.maxKeyLifetime");
+            if (member_at(event, "data.before.maxKeyLifetime")) lifetime.reset();
+            if (value) lifetime = parse_duration(value->text);
+        }
+        return std::optional<ExitCode>();
+    });
+}
+
+// The workspace's maxKeyLifetime at the time of the report.
+ExitCode read_max_lifetime(ReportRun& run, const std::string& slug,
+                           std::optional<Duration>& lifetime) {
+    const Parameters as_of{{"asOf", run.source.as_of}};
+    const std::string path = "/v1/workspaces/" + url_encoded(slug) + query_text(as_of);
+    const HttpAnswer answer = run.api.ask_patiently(run.api.call("GET", path));
+    if (answer.status == 403) return max_lifetime_from_events(run, slug, lifetime);
+    const Understood workspace = run.api.understand(answer, {"slug"});
+    if (workspace.value) lifetime = parse_duration(text_at(*workspace.value, "maxKeyLifetime"));
+    return workspace.exit_code;
 }
 
 // Items of one question to GET /v1/access.
@@ -73,11 +105,15 @@ ExitCode run_key_reports(ReportRun& run, std::span<const BegunReport> reports) {
     std::vector<std::string> slugs;
     ExitCode code = report_workspaces(run, slugs);
     const Parameters as_of{{"asOf", run.source.as_of}};
+    const bool needs_lifetime = std::ranges::any_of(reports, [](const BegunReport& report) {
+        return report.kind.report == Report::over_lifetime;
+    });
+    std::optional<Duration> max_lifetime;  // of the workspace that is being read
     const auto take = [&](const std::vector<JsonValue>& keys) {
         std::optional<ExitCode> end;
         for (const JsonValue& key : keys) {
             for (const BegunReport& report : reports) {
-                const auto item = item_of(report.kind.report, key, run.source);
+                const auto item = item_of(report.kind.report, key, run.source, max_lifetime);
                 if (item && !report.writer.add(*item)) end = ExitCode::error;
             }
         }
@@ -86,6 +122,9 @@ ExitCode run_key_reports(ReportRun& run, std::span<const BegunReport> reports) {
         return end;
     };
     for (const std::string& slug : slugs) {
+        max_lifetime.reset();
+        if (code == ExitCode::success && needs_lifetime)
+            code = read_max_lifetime(run, slug, max_lifetime);
         if (code == ExitCode::success) code = run.api.pages(path_of(slug), as_of, take);
     }
     return code;

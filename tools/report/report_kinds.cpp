@@ -55,6 +55,18 @@ constexpr Column no_expiry_columns[] = {
     {"OWNER", "owner"},     {"CREATED", "createdAt"},    {"LAST USED", "lastUsedAt"},
     {"ROTATED", "rotatedAt"}, {"SCOPES", "scopes"},      {"NAME", "name"},
 };
+constexpr Column over_lifetime_columns[] = {
+    {"KEY", "id"},
+    {"WORKSPACE", "workspace"},
+    {"STATUS", "status"},
+    {"OWNER", "owner"},
+    {"CREATED", "createdAt"},
+    {"ROTATED", "rotatedAt"},
+    {"EXPIRES", "expiresAt"},
+    {"MAX LIFETIME", "maxKeyLifetime"},
+    {"LATEST EXPIRY", "latestExpiry"},
+    {"NAME", "name"},
+};
 constexpr Column privileged_columns[] = {
     {"KEY", "keyId"},          {"WORKSPACE", "workspace"},  {"SCOPE", "scope"},
     {"WHY", "why"},            {"SINCE SEQ", "sinceSeq"},   {"SINCE", "since"},
@@ -103,6 +115,8 @@ constexpr ReportKind kinds[] = {
     {Report::dormant, "dormant", "Usable keys that were not used", dormant_columns},
     {Report::over_age, "over-age", "Usable keys that were not rotated", over_age_columns},
     {Report::no_expiry, "no-expiry", "Usable keys that never expire", no_expiry_columns},
+    {Report::over_lifetime, "over-lifetime", "Usable keys that outlive the maximum key lifetime",
+     over_lifetime_columns},
     {Report::privileged, "privileged", "Who held privileged scopes", privileged_columns},
     {Report::revocations, "revocations", "Revocations, and later checks of the revoked keys",
      revocations_columns},

@@ -14,6 +14,7 @@ enum class Report : std::uint8_t {
     dormant,
     over_age,
     no_expiry,
+    over_lifetime,
     privileged,
     revocations,
     access_log,

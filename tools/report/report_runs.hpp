@@ -31,7 +31,7 @@ struct ReportRun {
     void show_progress(std::string_view things);
 };
 
-// inventory, dormant, over-age, no-expiry: any of them in one walk over all keys.
+// inventory, dormant, over-age, no-expiry, over-lifetime: any of them in one walk over all keys.
 ExitCode run_key_reports(ReportRun& run, std::span<const BegunReport> reports);
 ExitCode run_privileged_report(ReportRun& run, ReportWriter& writer);
 ExitCode run_revocations_report(ReportRun& run, ReportWriter& writer);

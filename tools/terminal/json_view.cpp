@@ -35,7 +35,14 @@ std::string object_text(const JsonValue& value) {
     if (limit && (window || left)) {
         std::string text = text_of(limit);
         if (window && window->kind == JsonKind::string) text += "/" + window->text;
+        if (const JsonValue* const zone = value.find("timeZone")) text += " " + text_of(zone);
         if (left) text += ", " + left->text + " left";
+        // Negative credits are a debt.
+        if (const JsonValue* const credits = value.find("credits")) {
+            const bool is_debt = credits->text.starts_with('-');
+            text += is_debt ? " (debt " + credits->text.substr(1) : " (credits " + credits->text;
+            text += ")";
+        }
         return text;
     }
     const JsonValue* const kind = value.find("kind");
