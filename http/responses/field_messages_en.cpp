@@ -101,14 +101,15 @@ std::string_view english(FieldProblem problem) {
         case FieldProblem::not_a_json_type:
             return "Must be a JSON media type, such as application/json.";
         case FieldProblem::not_a_time_zone:
-            return "This must be an IANA time zone that the server has, such as Europe/Madrid.";
+            return "This must be an IANA time zone that the server has, such as Europe/Madrid "
+                   "or UTC. Letter case matters.";
         case FieldProblem::time_zone_needs_calendar:
             return "A time zone needs the window day, week or month.";
         case FieldProblem::not_a_quota_window:
             return "This must be day, week, month, or a duration such as 24h or 30d.";
         case FieldProblem::not_a_page_origin:
-            return "This must be an origin without a path, such as https://shop.example.com or "
-                   "https://*.example.com.";
+            return "This must be an origin such as https://shop.example.com or "
+                   "https://*.example.com: a scheme, an ASCII host, an optional port, and no path.";
         case FieldProblem::not_a_webhook_url:
             return "Must be a URL such as https://example.com/hooks, in ASCII, without spaces, a "
                    "user name or a fragment.";

@@ -102,14 +102,15 @@ std::string_view spanish(FieldProblem problem) {
         case FieldProblem::not_a_json_type:
             return "Debe ser un tipo de contenido JSON, como application/json.";
         case FieldProblem::not_a_time_zone:
-            return "Debe ser una zona horaria IANA que el servidor tenga, como Europe/Madrid.";
+            return "Debe ser una zona horaria IANA que el servidor tenga, como "
+                   "Europe/Madrid o UTC. Se distinguen mayúsculas y minúsculas.";
         case FieldProblem::time_zone_needs_calendar:
             return "Una zona horaria necesita la ventana day, week o month.";
         case FieldProblem::not_a_quota_window:
             return "Debe ser day, week, month o una duración como 24h o 30d.";
         case FieldProblem::not_a_page_origin:
-            return "Debe ser un origen sin ruta, como https://shop.example.com o "
-                   "https://*.example.com.";
+            return "Debe ser un origen como https://shop.example.com o https://*.example.com: "
+                   "esquema, host en ASCII y puerto opcional, sin ruta.";
         case FieldProblem::not_a_webhook_url:
             return "Debe ser una URL como https://example.com/hooks, en ASCII, sin espacios, "
                    "nombre de usuario ni fragmento.";

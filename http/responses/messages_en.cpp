@@ -76,7 +76,8 @@ std::string_view english(Refusal refusal) {
             return "An account has no token. Only its name, metadata, rate limit and quota can "
                    "be changed.";
         case Refusal::no_quota:
-            return "Credits need a quota. For credits alone, set a quota with a limit of 0.";
+            return "This key has no quota of its own. Credit its account, or give it a quota; for "
+                   "credits alone, one with a limit of 0.";
         case Refusal::too_many_credits:
             return "A key can have at most {0} credits.";
         case Refusal::expiry_too_late:

@@ -79,8 +79,8 @@ std::string_view spanish(Refusal refusal) {
             return "Una cuenta no tiene token. Solo se pueden cambiar su nombre, sus metadatos, "
                    "su límite de solicitudes y su cuota.";
         case Refusal::no_quota:
-            return "Los créditos necesitan una cuota. Para usar solo créditos, defina una cuota "
-                   "con límite 0.";
+            return "Esta API key no tiene cuota propia. Abone los créditos a su cuenta, o defina "
+                   "una cuota; para usar solo créditos, una con límite 0.";
         case Refusal::too_many_credits:
             return "Una API key puede tener como máximo {0} créditos.";
         case Refusal::expiry_too_late:

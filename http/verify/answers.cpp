@@ -18,16 +18,6 @@ std::uint64_t epoch_seconds(Timestamp time) {
         std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count());
 }
 
-struct RateState {
-    std::uint32_t limit;
-    std::uint32_t remaining;
-    Timestamp reset;
-};
-
-RateState rate_state(const Check& check) {
-    return {check.rate->limit, check.rate_remaining, window_end(check.now, check.rate->window)};
-}
-
 // Of a number that is most often the same as before.
 class SameDigits {
 public:
@@ -44,48 +34,40 @@ private:
     Digits digits_{0};
 };
 
-void append_rate(std::string& out, const Check& check) {
-    if (!check.rate) {
+void append_rate(std::string& out, const RateLimit* rate, std::uint32_t left, Timestamp now) {
+    if (!rate) {
         out += "null";
         return;
     }
     thread_local SameDigits limit, reset;
-    const RateState rate = rate_state(check);
-    append_all(out, R"({"limit":)", limit.of(rate.limit), R"(,"remaining":)",
-               Digits(rate.remaining), R"(,"reset":)", reset.of(epoch_seconds(rate.reset)), "}");
+    append_all(out, R"({"limit":)", limit.of(rate->limit), R"(,"remaining":)", Digits(left),
+               R"(,"reset":)", reset.of(epoch_seconds(window_end(now, rate->window))), "}");
 }
 
 // `left` is what this check left, although others may have spent more since.
-void write_quota(JsonWriter& writer, const KeyState& key, const KeyUse& use,
-                 std::optional<std::int64_t> left, Timestamp now) {
+void append_quota(std::string& body, const KeyState& key, const KeyUse& use,
+                  std::optional<std::int64_t> left, Timestamp now) {
     const auto& quota = key.settings.quota;
-    writer.key("quota");
-    if (!quota) {
-        writer.value(nullptr);
-        return;
-    }
+    body += quota ? std::string_view(R"(,"quota":)") : std::string_view(R"(,"quota":null)");
+    if (!quota) return;
+    JsonWriter writer(body);
     QuotaBalance balance = quota_balance(*quota, use, now);
     balance.remaining = left.value_or(balance.remaining);
     write_quota_state(writer, *quota, balance, quota_resets_at(*quota, use.quota_window, now));
 }
 
-// The key's quota, and its account with that one's limits.
-void write_quota_and_account(JsonWriter& writer, const Check& check) {
-    write_quota(writer, *check.state, check.use, check.quota_remaining, check.now);
+// The key's quota, then its account and the account's limits.
+void append_quota_and_account(std::string& body, const Check& check) {
+    append_quota(body, *check.state, check.use, check.quota_remaining, check.now);
     if (!check.account) return;
     const CheckedAccount& account = *check.account;
-    writer.key("account").begin_object().field("id", to_text(account.state.id)).key("rateLimit");
-    if (const auto& rate = account.state.settings.rate_limit) {
-        writer.begin_object()
-            .field("limit", rate->limit)
-            .field("remaining", account.rate_remaining)
-            .field("reset", epoch_seconds(window_end(check.now, rate->window)))
-            .end_object();
-    } else {
-        writer.value(nullptr);
-    }
-    write_quota(writer, account.state, account.use, account.quota_remaining, check.now);
-    writer.end_object();
+    body += R"(,"account":{"id":")";
+    append_text(body, account.state.id);
+    body += R"(","rateLimit":)";
+    const auto& rate = account.state.settings.rate_limit;
+    append_rate(body, rate ? &*rate : nullptr, account.rate_remaining, check.now);
+    append_quota(body, account.state, account.use, account.quota_remaining, check.now);
+    body += '}';
 }
 
 // What nearly all checks are answered, many thousand times a second: so most of it is put in as it
@@ -106,13 +88,13 @@ void append_valid(std::string& body, const Check& check) {
     const std::string_view metadata = key.settings.metadata;
     body += key.scopes.empty() ? R"(,"scopes":[])" : R"("])";
     append_all(body, R"(,"metadata":)", metadata.empty() ? "null" : metadata, R"(,"rateLimit":)");
-    append_rate(body, check);
+    append_rate(body, check.rate, check.rate_remaining, check.now);
     if (!key.settings.quota && !check.account) {
         body += R"(,"quota":null})";
         return;
     }
-    write_quota_and_account(writer, check);
-    writer.end_object();
+    append_quota_and_account(body, check);
+    body += '}';
 }
 
 // The error code of RFC 6750, section 3.1. Empty where the request had no token, and where neither
@@ -154,10 +136,10 @@ void answer_verify(Exchange& exchange, const Check& check) {
         writer.end_array();
     }
     if (check.outcome == Outcome::rate_limited || check.outcome == Outcome::quota_exceeded) {
-        std::string rate;
-        append_rate(rate, check);
-        writer.field("exceeded", to_text(exceeded_limit(check))).key("rateLimit").raw(rate);
-        write_quota_and_account(writer, check);
+        append_all(response.body, R"(,"exceeded":")", to_text(exceeded_limit(check)),
+                   R"(","rateLimit":)");
+        append_rate(response.body, check.rate, check.rate_remaining, check.now);
+        append_quota_and_account(response.body, check);
     }
     writer.end_object();
 }

@@ -1,6 +1,8 @@
 #include "http/verify/known_questions.hpp"
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <cstdint>
 #include <cstring>
 
@@ -9,27 +11,29 @@ namespace {
 
 constexpr std::size_t bytes_max = 1024;  // of a body that is learnt
 
-// Whether eight characters mean themselves in a JSON string, and are ASCII.
-bool are_plain(const char* text) {
-    constexpr std::uint64_t each = 0x0101010101010101, high = each * 0x80;
-    std::uint64_t bytes = 0;
-    std::memcpy(&bytes, text, sizeof bytes);
-    // A byte's highest bit is set if any is less than `limit`; which one it is need not be right.
-    const auto less = [](std::uint64_t of, std::uint64_t limit) {
-        return (of - each * limit) & ~of & high;
-    };
-    return ((bytes & high) | less(bytes, ' ') | less(bytes ^ each * '"', 1) |
-            less(bytes ^ each * '\\', 1)) == 0;
+// Signed, so that bytes beyond ASCII are less than a space.
+using Characters = signed char __attribute__((vector_size(16)));
+constexpr std::size_t token_bytes_min = 8;
+
+// Marks those of sixteen characters that are not ASCII, or don't stand for themselves in JSON.
+Characters special_characters(const char* text) {
+    Characters block;
+    std::memcpy(&block, text, sizeof block);
+    return (block < ' ') | (block == '"') | (block == '\\');
 }
 
-// Shorter ones are no tokens of anybody's.
 bool is_plain(std::string_view text) {
-    constexpr std::size_t step = 8;
-    if (text.size() < step) return false;
-    for (std::size_t i = 0; i + step <= text.size(); i += step) {
-        if (!are_plain(text.data() + i)) return false;
+    constexpr std::size_t step = sizeof(Characters);
+    if (text.size() < step) {
+        return text.size() >= token_bytes_min && std::ranges::none_of(text, [](signed char c) {
+                   return c < ' ' || c == '"' || c == '\\';
+               });
     }
-    return are_plain(text.data() + text.size() - step);
+    Characters found = special_characters(text.data() + text.size() - step);
+    for (std::size_t i = 0; i + step < text.size(); i += step)
+        found |= special_characters(text.data() + i);
+    const auto halves = std::bit_cast<std::array<std::uint64_t, 2>>(found);
+    return (halves[0] | halves[1]) == 0;
 }
 
 }  // namespace

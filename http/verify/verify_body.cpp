@@ -110,7 +110,7 @@ bool read_cost(ondemand::value value, Check& out) {
     return cost && *cost <= cost_max;
 }
 
-// Any text, since it comes from the client: what is no origin matches none.
+// The client chose this text, so a malformed origin is not an error: it just never matches.
 bool read_asked_origin(ondemand::value value, Check& out) {
     thread_local std::string origin;
     std::string_view url;

@@ -71,7 +71,7 @@ Result<void> require_environments_of_keys(const Circumstances& given,
                                           const WorkspaceDocument& after) {
     std::string missing;
     given.state.each_key(after.slug, [&](const KeyState& key) {
-        // An account can't be revoked, so it would hold its environment for ever.
+        // An account can't be revoked, so it would block the removal permanently.
         if (key.revoked_at || key.is_account()) return;
         if (missing.empty() && !find_environment(after, key.environment)) missing = key.environment;
     });

@@ -108,6 +108,11 @@ void evolve(KeyUse& use, const KeyState& before, const Event& event) {
     if (const auto* credited = std::get_if<KeyCredited>(&event.body)) {
         // A debt that has ended with its window must not eat into the credit.
         if (is_over) reset_quota(use);
+        // Nor must one that the window's own units can cover, as after the limit was raised.
+        if (const std::int64_t debt = std::min<std::int64_t>(use.credits, 0); debt < 0) {
+            use.credits = 0;
+            take_units(use, *old_quota, static_cast<std::uint64_t>(-debt));
+        }
         use.credits += static_cast<std::int64_t>(credited->units);
         return;
     }

@@ -56,7 +56,9 @@ SplitUrl split_origin(std::string_view url) {
     std::string_view host = std::string_view(origin).substr(host_at);
     const bool has_wildcard = host.starts_with(origin_wildcard);
     if (has_wildcard) host.remove_prefix(origin_wildcard.size());
-    if (!port || !is_origin_host(host) || (has_wildcard && host.starts_with('['))) return {};
+    if (!port || !is_origin_host(host)) return {};
+    // "*.com" would allow nearly everyone.
+    if (has_wildcard && host.find('.') == host.npos && host != "localhost") return {};
     if (*port != default_port) origin.append(":").append(std::to_string(*port));
     return {std::move(origin), url.substr(end), has_wildcard};
 }

@@ -57,7 +57,7 @@ class Counting(unittest.TextTestResult):
 # Those that take longest come first, so that none of them is left alone at the end.
 LONGEST = ("crash_test", "test_cluster_faults", "test_cluster", "test_cluster_life",
            "test_rolling_upgrade", "test_generated_clients", "test_real_witnesses",
-           "test_client_typescript", "test_client_python")
+           "test_client_typescript", "test_client_python", "test_limits_cluster")
 
 
 def named(files, names):

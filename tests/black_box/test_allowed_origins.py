@@ -67,6 +67,7 @@ class Setting(OriginCase):
         for bad in (
             *("", "*", "null", "shop.example.com", "https://", "https://*", "https://*."),
             *("https://a.*.org", "https://*a.example.org", "https://*.*.org", "https://a..org"),
+            *("https://*.com", "https://*.[::1]"),
             *(f"{SHOP}/cart", f"{SHOP}?a", f"{SHOP}#a", f"{SHOP}:*", f"{SHOP}:65536", f"{SHOP}:x"),
             *("https://ada@example.com", "https://a b.org", f"{SHOP}\r\nX-A: b", f"{SHOP}\0"),
             *("https://españa.example", "https://" + "a." * 200 + "org", 7, None, [SHOP]),

@@ -192,9 +192,13 @@ class UnderLoad(ClusterCase):
         (key,) = self.keys(rateLimit={"limit": 100, "window": "1s"}, quota=quota(300, "month"))
         load = Load(self.nodes, [key])
         load.run(lambda: any(v["code"] == "quota_exceeded" for v in load.denied[-THREADS:]))
-        seconds = collections.Counter(v["rateLimit"]["reset"] for v in load.allowed)
-        self.note("rate limit and quota", "100/s and 300", f"{load}; {list(seconds.values())}")
         self.assertEqual((len(load.allowed), self.remaining(key)), (300, 0))
+        # The leader decides each check of a key with a quota, so its rate limit is exact too.
+        rows = [row for event in self.events(key, "KeysUsed") for row in event["data"]["rows"]]
+        seconds = collections.Counter(row["last"][:19] for row in rows if row["outcome"] == "valid")
+        self.note("rate limit and quota", "100/s and 300", f"{load}; {list(seconds.values())}")
+        self.assertEqual(sum(seconds.values()), 300)
+        self.assertLessEqual(max(seconds.values()), 100)
 
     def test_a_rate_limit_is_exceeded_at_most_once_per_node(self):
         for what, keys in (

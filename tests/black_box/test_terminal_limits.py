@@ -150,6 +150,18 @@ class Balances(LimitCase):
         history = self.items("key", key)
         self.assertEqual([event["proved"] for event in history], [True] * 3)
 
+    def test_credits_are_not_lost_to_a_debt_that_a_higher_limit_covers(self):
+        key = self.create(*MADRID)["id"]
+        self.cli("keys", "charge", key, "--cost", "110")
+        self.cli("keys", "update", key, "--quota", "1000")
+        credited = self.table("keys", "credit", key, "--units", "50")
+        self.assertIn("1000/month Europe/Madrid, 940 left (credits 50)", credited)
+
+    def test_a_quota_can_lose_its_window(self):
+        key = self.create(*MADRID)["id"]
+        quota = self.one("keys", "update", key, "--quota", "0/never")["quota"]
+        self.assertEqual(quota, {"limit": 0, "window": None, "remaining": 0, "resetsAt": None})
+
     def test_amounts_are_checked(self):
         key = self.create()["id"]
         self.assertIn("--cost", self.cli("keys", "charge", key, status=USAGE).stderr)

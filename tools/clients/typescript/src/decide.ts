@@ -68,14 +68,14 @@ export function decider<R>(client: Keyledger, options: GuardOptions<R>) {
     verify(request, incoming).catch((error: unknown) => {
       report(error, request).catch(console.error);
       // Only an outage may fail open. A rejected credential of the application never does.
-      if (!(error instanceof UnavailableError)) return failure(500, "Internal Server Error");
+      if (!(error instanceof UnavailableError)) return failure(500, "internal");
       if (onUnavailable === "allow") return WITHOUT_KEY;
-      return failure(503, "Service Unavailable", { "Retry-After": "1" });
+      return failure(503, "unavailable", { "Retry-After": "1" });
     });
 }
 
-function failure(status: number, title: string, more: Record<string, string> = {}): Decision {
-  const body = JSON.stringify({ title, status, detail: "The API key could not be checked." });
+function failure(status: number, code: string, more: Record<string, string> = {}): Decision {
+  const body = JSON.stringify({ status, code, title: "The API key could not be checked" });
   const headers = { "Content-Type": "application/problem+json", "Cache-Control": "no-store" };
   return { allowed: false, status, headers: { ...headers, ...more }, body };
 }
