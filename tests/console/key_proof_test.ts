@@ -32,19 +32,26 @@ const copy = (): typeof example => structuredClone(example);
 
 const halves = (key: bigint): bigint[] => [key >> 64n, BigInt.asUintN(64, key)];
 
+interface Removal {
+  until: number;
+  shown: number[];
+  details?: number;
+  count?: number;
+}
+
 /**
  * A key is created, checked with events 1 to `checks`, and then those before `until` are removed.
- * `shown` are the events that the proof has.
+ * `shown` are the events that the proof has. Each has `count` checks; 0 makes it a charge.
  */
 async function proofAfterRemoval(
   checks: number,
-  { until, shown, details = 0 }: { until: number; shown: number[]; details?: number },
+  { until, shown, details = 0, count = 2 }: Removal,
 ): Promise<{ proof: ProofDocument; verifierKey: string }> {
   const ledger = await TestLedger.create();
   const key = parseKeyId(KEY);
   await ledger.add(2, 1, key, [undefined, ...NOTHING], { words: [0n], pointers: [] });
   for (let seq = 1; seq <= checks; seq++) {
-    const numbers = [BigInt(2) << 32n, 0n, 0n, BigInt(2 * seq), BigInt(seq - 1)];
+    const numbers = [BigInt(count) << 32n, 0n, 0n, BigInt(count * seq), BigInt(seq - 1)];
     const rows = [{ words: [...halves(key), ...numbers] }];
     await ledger.add(9, seq, undefined, [undefined, ...NOTHING], {
       words: [0n],
@@ -53,7 +60,7 @@ async function proofAfterRemoval(
   }
   const body = { words: [BigInt(details), BigInt(until), 1_800_000_000_000n] };
   const removal = await ledger.add(23, 1, undefined, [undefined, ...NOTHING], body);
-  const seal = await ledger.seal([{ key, revision: 1, lastSeq: checks, total: 2 * checks }]);
+  const seal = await ledger.seal([{ key, revision: 1, lastSeq: checks, total: count * checks }]);
   const proof = {
     keyId: KEY,
     checkpoint: await ledger.checkpoint(),
@@ -205,6 +212,20 @@ export default run({
     isEqual(await faultWith(2, { until: 3, shown: [0] }, { removal: undefined }), 'incomplete');
     // Nothing was removed of a key whose checks are all shown.
     isEqual(await faultWith(5, { until: 1, shown: [0, 1, 2, 3, 4, 5] }), 'none');
+  },
+
+  'charges are links of the chain, though they count no checks': async () => {
+    const faultWith = async (until: number, shown: number[]): Promise<Fault | 'none'> => {
+      const { proof, verifierKey } = await proofAfterRemoval(3, { until, shown, count: 0 });
+      return faultOf(proof, verifierKey);
+    };
+    isEqual(await faultWith(1, [0, 1, 2, 3]), 'none');
+    isEqual(await faultWith(3, [0, 3]), 'none');
+    isEqual(await faultWith(4, [0]), 'none');
+    isEqual(await faultWith(1, [0, 1, 3]), 'broken');
+    isEqual(await faultWith(2, [0, 3]), 'broken');
+    isEqual(await faultWith(1, [0, 1, 2]), 'incomplete');
+    isEqual(await faultWith(3, [0]), 'incomplete');
   },
 
   'a key is absent only if its neighbors have no room between them': async () => {

@@ -101,7 +101,7 @@ export function may(scope: string): boolean {
 // Keys are shown as they were at the moment that the page shows.
 function atMoment(path: string): string {
   const at = pastMoment();
-  if (!at || !/^(workspaces\/[^/?]+\/keys|keys\/[^/?:]+)(\?|$)/.test(path)) return path;
+  if (!at || !/^(workspaces\/[^/?]+\/(keys|accounts)|keys\/[^/?:]+)(\?|$)/.test(path)) return path;
   return `${path}${path.includes('?') ? '&' : '?'}asOf=${encodeURIComponent(at)}`;
 }
 

@@ -8,6 +8,10 @@ export interface Window {
 export interface Quota extends Window {
   remaining: number;
   resetsAt: string | null;
+  // Only with a calendar window.
+  timeZone?: string;
+  // Part of `remaining`; negative for a debt.
+  credits?: number;
 }
 
 export interface Secret {
@@ -41,6 +45,10 @@ export interface Key {
   rateLimit: Window | null;
   quota: Quota | null;
   allowedIps: string[];
+  allowedOrigins?: string[];
+  account?: string;
+  // An account is a key without secrets.
+  origin?: 'account';
   secrets: Secret[];
   revision: number;
   seq: number;
@@ -109,6 +117,7 @@ export interface Workspace {
   onStale: 'deny' | 'serve';
   locale: 'en' | 'es';
   errors: { contentType?: string | null; body: unknown } | null;
+  maxKeyLifetime?: string | null;
   portal?: { origins?: string[] } | null;
   revision: number;
   changedAt: string;

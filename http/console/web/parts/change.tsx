@@ -46,7 +46,8 @@ function scopes(before: string[], after: string[]): ReactNode {
 }
 
 function settings(before: Fields, after: Fields, plain: string): ReactNode {
-  const names = Object.keys(after);
+  // Newer settings are left out where they are unset.
+  const names = Object.keys({ ...before, ...after });
   if (names.length === 1 && names[0] === 'name' && before.name && after.name) {
     const [old, now] = [before.name, after.name].map((name) => <strong>{String(name)}</strong>);
     return fill(text.changeRenamed, { before: old, after: now });
@@ -62,6 +63,15 @@ function session(event: LedgerEvent): string | null {
   if (event.workspace !== 'system') return null;
   if (resource.kind === 'session') return text.changeSignedIn;
   return resource.kind === 'link' ? text.changeLinkCreated : null;
+}
+
+// A charge has rows without checks: the key's, and the same cost again for its account.
+function uses(rows: Fields[]): string {
+  const checks = rows.reduce((sum, row) => sum + Number(row.count), 0);
+  if (!checks) return `${text.changeCharged}: ${number(Number(rows[0]?.cost ?? 0))}`;
+  const refusals = rows.flatMap(({ outcome }) => text.keyOutcomes[String(outcome)] ?? []);
+  const checked = text.changeChecked(checks);
+  return refusals.length ? `${checked} (${list([...new Set(refusals)])})` : checked;
 }
 
 function webhookSet({ data, seq }: LedgerEvent): string {
@@ -92,6 +102,7 @@ export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
   const after = isRecord(data.after) ? data.after : {};
   switch (type) {
     case 'KeyCreated': {
+      if (data.origin === 'account') return text.eventTypes.KeyCreated;
       const held = strings(data.scopes);
       if (!held.length) return text.changeCreatedWithout;
       return session(event) ?? fill(text.changeCreatedWith, { scopes: <Codes of={held} /> });
@@ -107,10 +118,10 @@ export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
       if (!ends || Date.parse(String(ends)) <= Date.parse(time)) return text.changeRotatedNow;
       return text.changeRotatedUntil(until(ends, time));
     }
-    case 'KeysUsed': {
-      const rows = Array.isArray(data.rows) ? data.rows.filter(isRecord) : [];
-      return text.changeChecked(rows.reduce((sum, row) => sum + Number(row.count), 0));
-    }
+    case 'KeyCredited':
+      return `${text.changeCredited}: ${number(Number(data.units))}`;
+    case 'KeysUsed':
+      return uses(Array.isArray(data.rows) ? data.rows.filter(isRecord) : []);
     case 'WebhookSet':
       return webhookSet(event);
     case 'NoticeRaised':

@@ -7,6 +7,7 @@ import { Table, type Column } from '../parts/table';
 import { Hint, When } from '../parts/when';
 import type { Key } from '../types';
 import type { Doing } from './keys';
+import { QuotaFacts } from './quota';
 import type { Session } from './session';
 import { exact, nameOf, relative, text } from './text';
 import { UsageChart } from './usage';
@@ -162,8 +163,10 @@ function Details({ of, session }: { of: Key; session: Session }): ReactElement {
           [text.details.created, <When at={of.createdAt} />],
           of.rotatedAt !== null && [text.details.renewed, <When at={of.rotatedAt} />],
           [text.details.expires, <When at={of.expiresAt} />],
+          of.allowedOrigins && [text.quota.origins, of.allowedOrigins.join(', ')],
         ]}
       />
+      {of.quota && <QuotaFacts of={of.quota} />}
       {of.scopes.length > 0 && (
         <ul className="held" aria-label={text.labels.scopes}>
           {of.scopes.map((scope) => (

@@ -105,6 +105,7 @@ export const TYPES = {
   19: 'QuotaLeased',
   20: 'QuotaReturned',
   23: 'DetailsRemoved',
+  30: 'KeyCredited',
 } as const;
 export type EventType = (typeof TYPES)[keyof typeof TYPES];
 

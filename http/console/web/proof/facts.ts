@@ -16,6 +16,8 @@ const settings = [
   'allowedIps',
   'resource',
   'notBefore',
+  'account',
+  'allowedOrigins',
 ];
 
 const toTime = (milliseconds: bigint): string => new Date(Number(milliseconds)).toISOString();
@@ -45,6 +47,7 @@ function dataOf(event: ProvedEvent): Record<string, unknown> {
       return {
         name: disclosed.get('name') ?? null,
         owner: disclosed.get('owner') ?? null,
+        origin: ['mint', 'import', 'account'][body.number(0)],
         environment: body.text(1),
         hint: body.text(3),
         scopes: body.texts(4),
@@ -54,6 +57,8 @@ function dataOf(event: ProvedEvent): Record<string, unknown> {
       return { before: { scopes: body.texts(0) }, after: { scopes: body.texts(1) } };
     case 'KeyChanged':
       return changesIn(event);
+    case 'KeyCredited':
+      return { units: body.number(0) };
     case 'KeyRotated':
       return {
         secretVersion: body.number(0),

@@ -112,6 +112,9 @@ async function verifyItem(item: ProofItem, { size, root }: Checkpoint): Promise<
 
 type State = Pick<SealedHead, 'revision' | 'lastSeq' | 'total'>;
 
+/** What a row adds to the total. A charge counts no check, and adds 1. */
+const countOf = (row: Struct): number => Math.max(row.bits(2, 32, 32), 1);
+
 /** Step 4: each event continues where the one before it ended. */
 class History implements State {
   revision = 0;
@@ -157,7 +160,7 @@ class History implements State {
       const own = rows.filter((row) => row.key(0) === this.key);
       ensure(own.length > 0, 'broken', seq);
       if (this.removedUntil !== undefined && seq >= this.removedUntil) {
-        this.takeUp(own[0].number(5) - own[0].bits(2, 32, 32), own[0].number(6));
+        this.takeUp(own[0].number(5) - countOf(own[0]), own[0].number(6));
       }
       own.forEach((row) => this.addChecks(row, seq));
     }
@@ -165,7 +168,7 @@ class History implements State {
   }
 
   private addChecks(row: Struct, seq: number): void {
-    this.total += row.bits(2, 32, 32);
+    this.total += countOf(row);
     ensure(row.number(5) === this.total && row.number(6) === this.lastSeq, 'broken', seq);
   }
 }

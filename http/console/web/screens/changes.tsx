@@ -19,9 +19,9 @@ const kinds = {
   all:
     'WorkspaceCreated,WorkspaceChanged,KeyCreated,KeyScoped,KeyChanged,KeyRotated,KeySuspended,' +
     'KeyResumed,KeyRevoked,LogKeyRotated,NodeAdded,NodeRemoved,RetentionSet,ValuesErased,' +
-    'WebhookSet',
+    'WebhookSet,KeyCredited',
   created: 'KeyCreated',
-  granted: 'KeyScoped,KeyChanged',
+  granted: 'KeyScoped,KeyChanged,KeyCredited',
   rotated: 'KeyRotated',
   ended: 'KeyRevoked,KeySuspended,KeyResumed',
   workspaces: 'WorkspaceCreated,WorkspaceChanged',

@@ -2,13 +2,15 @@
 // was read.
 
 import { useState, type ReactElement } from 'react';
+import type { Problem } from '../api';
 import { Ask, Reason } from '../parts/ask';
 import { TextField } from '../parts/fields';
 import { useWriting } from '../reading';
 import { announce } from '../store';
 import * as text from '../text';
 import type { Key, Workspace } from '../types';
-import { words } from './key_form';
+import { LimitFields } from './limit_fields';
+import { changedLimits, limitsOf, words } from './limit_form';
 import { ScopeChoice } from './scope_choice';
 
 interface Properties {
@@ -19,6 +21,7 @@ interface Properties {
 
 function formOf(key: Key, emptyIsAll: boolean) {
   return {
+    ...limitsOf(key),
     name: key.name ?? '',
     owner: key.owner ?? '',
     full: key.scopes.includes('*') || (key.scopes.length === 0 && emptyIsAll),
@@ -31,7 +34,7 @@ function formOf(key: Key, emptyIsAll: boolean) {
 type EditForm = ReturnType<typeof formOf>;
 
 function patchOf(form: EditForm, old: EditForm): Record<string, unknown> {
-  const patch: Record<string, unknown> = {};
+  const patch = changedLimits(form, old);
   if (form.name !== old.name) patch.name = form.name.trim();
   if (form.owner !== old.owner) patch.owner = form.owner.trim() || null;
   if (form.expires !== old.expires) {
@@ -80,6 +83,7 @@ export function EditKey({ item, workspace, onClose }: Properties): ReactElement 
     return onClose();
   };
   const field = { form, change, problem };
+  const isKey = item.origin !== 'account';
   return (
     <Ask
       title={text.keyEditTitle(item.name ?? item.id)}
@@ -90,25 +94,41 @@ export function EditKey({ item, workspace, onClose }: Properties): ReactElement 
     >
       <div className="fields">
         <TextField {...field} name="name" label={text.keysName} required />
-        <TextField {...field} name="owner" label={text.keysOwner} optional />
-        <TextField
-          {...field}
-          name="expires"
-          pointer="/expiresAt"
-          label={text.newKeyDate}
-          type="date"
-          optional
-        />
-        <TextField
-          {...field}
-          name="addresses"
-          pointer="/allowedIps"
-          label={text.newKeyAddresses}
-          optional
-        />
+        {isKey && <KeyFields {...field} />}
+        <LimitFields {...field} workspace={isKey ? item.workspace : undefined} />
       </div>
-      {workspace && <ScopeChoice {...{ workspace, form, change, lacksScope }} />}
+      {isKey && workspace && <ScopeChoice {...{ workspace, form, change, lacksScope }} />}
       <Reason {...field} />
     </Ask>
+  );
+}
+
+interface FieldProperties {
+  form: EditForm;
+  change: (part: Partial<EditForm>) => void;
+  problem: Problem | null;
+}
+
+// The settings that an account doesn't have.
+function KeyFields(field: FieldProperties): ReactElement {
+  return (
+    <>
+      <TextField {...field} name="owner" label={text.keysOwner} optional />
+      <TextField
+        {...field}
+        name="expires"
+        pointer="/expiresAt"
+        label={text.newKeyDate}
+        type="date"
+        optional
+      />
+      <TextField
+        {...field}
+        name="addresses"
+        pointer="/allowedIps"
+        label={text.newKeyAddresses}
+        optional
+      />
+    </>
   );
 }

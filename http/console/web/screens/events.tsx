@@ -20,7 +20,7 @@ import type { LedgerEvent } from '../types';
 const kinds = {
   changes:
     'WorkspaceCreated,WorkspaceChanged,KeyCreated,KeyScoped,KeyChanged,KeyRotated,' +
-    'KeySuspended,KeyResumed,KeyRevoked',
+    'KeySuspended,KeyResumed,KeyRevoked,KeyCredited',
   readings: 'HistoryRead',
   uses: 'KeysUsed',
   webhooks: 'WebhookSet,NoticeRaised,DeliveriesStated',
@@ -31,6 +31,11 @@ const kinds = {
 type Kind = keyof typeof kinds;
 const allKinds = Object.keys(kinds) as Kind[];
 const most = 500;
+
+// Checks have none; a charge has.
+function hasActor(event: LedgerEvent): boolean {
+  return event.type !== 'KeysUsed' || event.actor.id !== null;
+}
 
 function time(event: LedgerEvent): ReactElement {
   const isToday = date(event.time) === date(Date.now());
@@ -152,7 +157,7 @@ export function Events(): ReactElement {
             [text.keyTime, 'c3 fit', time],
             [text.eventsTo, 'c2 wide', (event) => <Subject event={event} />],
             [text.eventsChange, 'c2 wide', (event) => changeOf(event)],
-            [text.eventsBy, 'c3 wide', (event) => event.type !== 'KeysUsed' && <Who {...event} />],
+            [text.eventsBy, 'c3 wide', (event) => hasActor(event) && <Who {...event} />],
             [text.formReason, 'c2 wide muted', ({ reason }) => reason && <q>{reason}</q>],
           ]}
         />

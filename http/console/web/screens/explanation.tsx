@@ -16,7 +16,7 @@ import { useReading } from '../reading';
 import * as text from '../text';
 import { capital, fill } from '../text/formats';
 import type { GroupedUsage, Key, LedgerEvent, UsageGroup } from '../types';
-import { words as wordsIn } from './key_form';
+import { words as wordsIn } from './limit_form';
 
 type Cause = Pick<LedgerEvent, 'seq' | 'type' | 'time' | 'actor' | 'reason'>;
 
@@ -48,7 +48,8 @@ interface Properties {
 
 export function Why({ item, since, onClose }: Properties): ReactElement {
   const secrets = [...item.secrets].reverse();
-  const [form, setForm] = useState({ secret: String(secrets[0]?.version), scopes: '', ip: '' });
+  const blank = { secret: String(secrets[0]?.version), scopes: '', ip: '', origin: '' };
+  const [form, setForm] = useState(blank);
   const [asked, setAsked] = useState(form);
   const change = (part: Partial<typeof form>): void => setForm({ ...form, ...part });
   const usage = `keys/${item.id}/usage?since=${since}`;
@@ -56,14 +57,15 @@ export function Why({ item, since, onClose }: Properties): ReactElement {
   const refusedScopes = useMostRefused(usage, 'scope')?.scope;
   useEffect(() => {
     if (refusedSecret === undefined || refusedScopes === undefined) return;
-    const refused = { secret: String(refusedSecret), scopes: refusedScopes ?? '', ip: '' };
+    const refused = { ...blank, secret: String(refusedSecret), scopes: refusedScopes ?? '' };
     // Unless somebody has begun to type.
-    setForm((old) => (old.scopes || old.ip ? old : refused));
-    setAsked((old) => (old.scopes || old.ip ? old : refused));
+    const fillIn = (old: typeof form) => (old.scopes || old.ip || old.origin ? old : refused);
+    setForm(fillIn);
+    setAsked(fillIn);
   }, [refusedSecret, refusedScopes]);
-  const { secret, ip } = asked;
+  const { secret, ip, origin } = asked;
   const scopes = wordsIn(asked.scopes).join();
-  const path = `keys/${item.id}/explanation${query({ secret, scopes, ip: ip.trim() })}`;
+  const path = `keys/${item.id}/explanation${query({ secret, scopes, ip: ip.trim(), origin })}`;
   const { body, problem, busy } = useReading<Explanation>(path);
   const outcomeOf = (rule: string): string => text.keyOutcomes[rule] ?? rule;
   const field = { form, change };
@@ -72,6 +74,7 @@ export function Why({ item, since, onClose }: Properties): ReactElement {
       <div className="fields asking">
         <TextField {...field} name="scopes" label={text.whyScopes} />
         <TextField {...field} name="ip" label={text.whyAddress} />
+        {item.allowedOrigins && <TextField {...field} name="origin" label={text.whyOrigin} />}
         {secrets.length > 1 && (
           <SelectField
             label={text.whySecret}

@@ -3,7 +3,10 @@
 
 import { useState, type ReactElement, type ReactNode } from 'react';
 import { query } from '../api';
+import { usePages } from '../pages';
 import { changeOf, Who } from '../parts/change';
+import { Opener } from '../parts/icons';
+import { More } from '../parts/more';
 import { ProofBadge } from '../parts/proof_badge';
 import { Trouble } from '../parts/trouble';
 import { When } from '../parts/words';
@@ -81,6 +84,7 @@ export function History({ id, seq }: { id: string; seq: number }): ReactElement 
   );
   const proof = useKeyProof(id, seq);
   const [shown, setShown] = useState(step);
+  const [isOpen, setOpen] = useState(false);
   const until = Date.parse(pastMoment() ?? '') || Infinity;
   const rows = rowsOf(proof.verdict, events.body?.items ?? []).filter(
     ({ event }) => Date.parse(event.time) <= until,
@@ -108,6 +112,28 @@ export function History({ id, seq }: { id: string; seq: number }): ReactElement 
           </button>
         </div>
       )}
+      {!pastMoment() && (
+        <details onToggle={(event) => setOpen(event.currentTarget.open)}>
+          <Opener>{text.historyUses}</Opener>
+          {isOpen && <RecentUses id={id} />}
+        </details>
+      )}
     </section>
+  );
+}
+
+// Read only on request: a busy key has an event of this kind every second.
+function RecentUses({ id }: { id: string }): ReactElement {
+  const found = usePages<LedgerEvent>(`events?order=newest&type=KeysUsed&key=${id}`, step);
+  return (
+    <>
+      <Trouble problem={found.problem} again={found.again} />
+      <ol className="history unverified" reversed>
+        {found.items.map((event) => (
+          <HistoryItem key={event.seq} event={event} isSealed />
+        ))}
+      </ol>
+      <More of={found} />
+    </>
   );
 }

@@ -1,4 +1,4 @@
-// One key: what it may do, its secrets, how it was used, and its history.
+// One key or account: what it may do, its secrets, how it was used, and its history.
 
 import { useState, type ReactElement } from 'react';
 import { Icon } from '../parts/icons';
@@ -18,10 +18,11 @@ import { Why } from './explanation';
 import { History } from './history';
 import { RevokeDialog, RotateDialog, SuspendDialog } from './key_dialogs';
 import { KeyFacts } from './key_facts';
+import { CreditDialog } from './quota';
 import { RetireDialog, Secrets } from './secrets';
 import { UsageChart } from './usage';
 
-type Open = 'rotate' | 'retire' | 'suspend' | 'revoke' | 'edit' | null;
+type Open = 'rotate' | 'retire' | 'suspend' | 'revoke' | 'edit' | 'credit' | null;
 
 export function KeyScreen({ id }: { id: string }): ReactElement {
   const { body: key, problem, again } = useReading<Key>(`keys/${encodeURIComponent(id)}`);
@@ -34,7 +35,8 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
   useRefresh(again, open === null && !problem && !pastMoment());
 
   const isAdmin = key?.workspace === systemWorkspace;
-  const back = isAdmin ? address('admins') : address('keys', '', { workspace: key?.workspace });
+  const isAccount = key?.origin === 'account';
+  const list = address('keys', isAccount ? 'accounts' : '', { workspace: key?.workspace });
   const name = key?.name ?? text.keysErased;
   const close = (): void => {
     setOpen(null);
@@ -48,14 +50,22 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
   const isOver = key?.status === 'revoked';
   return (
     <main aria-busy={!key && !problem}>
-      <a className="back" href={back}>
+      <a className="back" href={isAdmin ? address('admins') : list}>
         <Icon name="left" />
-        {isAdmin ? text.screens.admins : text.keysTitle}
+        {isAdmin ? text.screens.admins : isAccount ? text.accountsTitle : text.keysTitle}
       </a>
       <header className="head">
         <Title>{key ? name : text.keysKey}</Title>
-        {key && <Status of={key} />}
-        {key && may('keys:write') && !isOver && (
+        {key && !isAccount && <Status of={key} />}
+        {isAccount && (
+          <a
+            className="button end"
+            href={address('keys', '', { workspace: key.workspace, account: id })}
+          >
+            {text.accountsKeys}
+          </a>
+        )}
+        {key && !isAccount && may('keys:write') && !isOver && (
           <div className="row end">
             <button type="button" className="primary" onClick={() => setOpen('rotate')}>
               {text.keyRotate}
@@ -81,12 +91,14 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
           <Trouble problem={resuming.problem} change again={() => void resume()} />
           <div className="columns">
             <div className="sections">
-              <Secrets
-                secrets={key.secrets}
-                isOver={isOver}
-                onRetire={may('keys:write') && !isOver ? () => setOpen('retire') : undefined}
-              />
-              {!pastMoment() && (
+              {!isAccount && (
+                <Secrets
+                  secrets={key.secrets}
+                  isOver={isOver}
+                  onRetire={may('keys:write') && !isOver ? () => setOpen('retire') : undefined}
+                />
+              )}
+              {!isAccount && !pastMoment() && (
                 <UsageChart
                   of={`keys/${key.id}`}
                   secrets={key.secrets}
@@ -98,7 +110,7 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
             <KeyFacts
               item={key}
               workspace={workspace}
-              onEdit={may('keys:write') && !isOver ? () => setOpen('edit') : undefined}
+              onOpen={may('keys:write') && !isOver ? setOpen : undefined}
             />
           </div>
           {open === 'rotate' && (
@@ -118,6 +130,7 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
             <RevokeDialog item={key} onClose={close} onSuspend={() => setOpen('suspend')} />
           )}
           {open === 'edit' && <EditKey item={key} workspace={workspace} onClose={close} />}
+          {open === 'credit' && <CreditDialog item={key} onClose={close} />}
           {made && <Reveal made={made} onDone={() => setMade(null)} />}
         </>
       )}

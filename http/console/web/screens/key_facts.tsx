@@ -3,10 +3,12 @@
 import type { ReactElement } from 'react';
 import { Facts } from '../parts/facts';
 import { When } from '../parts/words';
+import { useReading } from '../reading';
 import { address } from '../routes';
 import * as text from '../text';
 import { number } from '../text/formats';
-import type { Key, Quota, Window, Workspace } from '../types';
+import type { Key, Window, Workspace } from '../types';
+import { QuotaUsed } from './quota';
 
 function rate(window: Window | null | undefined): string {
   if (!window) return text.newKeyNoLimit;
@@ -16,12 +18,14 @@ function rate(window: Window | null | undefined): string {
 interface Properties {
   item: Key;
   workspace: Workspace | null;
-  onEdit?: () => void;
+  // Missing if it can't be changed.
+  onOpen?: (dialog: 'edit' | 'credit') => void;
 }
 
-export function KeyFacts({ item, workspace, onEdit }: Properties): ReactElement {
+export function KeyFacts({ item, workspace, onOpen }: Properties): ReactElement {
   const environment = workspace?.environments.find((one) => one.name === item.environment);
-  const { quota, owner } = item;
+  const { quota, owner, account } = item;
+  const isKey = item.origin !== 'account';
   const hasAll = item.scopes.length === 0 && workspace?.emptyScopes === 'all';
   return (
     <aside aria-label={text.historyDetails}>
@@ -32,25 +36,34 @@ export function KeyFacts({ item, workspace, onEdit }: Properties): ReactElement 
             <a href={address('keys', '', { workspace: item.workspace, owner })}>{owner}</a>,
           ],
           [text.keysEnvironment, item.environment],
-          [text.keysScopes, <HeldScopes of={item.scopes} hasAll={hasAll} />],
-          [text.newKeyExpires, <When at={item.expiresAt} />],
+          isKey && [text.keysScopes, <HeldScopes of={item.scopes} hasAll={hasAll} />],
+          isKey && [text.newKeyExpires, <When at={item.expiresAt} />],
           quota && [text.keyQuota, <QuotaUsed of={quota} />],
-          [text.keyRateLimit, rate(item.rateLimit ?? environment?.rateLimit)],
-          [text.newKeyAddresses, item.allowedIps.join(', ') || text.keyAnywhere],
+          [text.keyRateLimit, rate(item.rateLimit ?? (isKey ? environment?.rateLimit : null))],
+          !!account && [text.barAccount, <Account key={account} id={account} />],
+          isKey && [text.newKeyAddresses, item.allowedIps.join(', ') || text.keyAnywhere],
+          item.allowedOrigins && [text.keyOrigins, item.allowedOrigins.join(', ')],
           item.resource && [text.keyResource, `${item.resource.kind}/${item.resource.id}`],
           Object.keys(item.metadata ?? {}).length > 0 && [
             text.keyMetadata,
             <pre className="code">{JSON.stringify(item.metadata, null, 2)}</pre>,
           ],
-          [text.keysLastUsed, <When at={item.lastUsedAt} />],
+          isKey && [text.keysLastUsed, <When at={item.lastUsedAt} />],
           [text.keyCreated, <When at={item.createdAt} />],
           [text.keyId, <span className="mono">{item.id}</span>],
         ]}
       />
-      {onEdit && (
-        <button type="button" onClick={onEdit}>
-          {text.actionsEdit}
-        </button>
+      {onOpen && (
+        <div className="row">
+          <button type="button" onClick={() => onOpen('edit')}>
+            {text.actionsEdit}
+          </button>
+          {quota && (
+            <button type="button" onClick={() => onOpen('credit')}>
+              {text.quotaAdd}…
+            </button>
+          )}
+        </div>
       )}
     </aside>
   );
@@ -70,18 +83,15 @@ function HeldScopes({ of, hasAll }: { of: string[]; hasAll: boolean }): ReactEle
   );
 }
 
-function QuotaUsed({ of: { limit, remaining } }: { of: Quota }): ReactElement {
-  const used = limit - remaining;
+// The account's quota applies to the key too, so it may be the one that runs out.
+function Account({ id }: { id: string }): ReactElement {
+  const { body } = useReading<Key>(`keys/${id}`);
   return (
     <>
-      <meter
-        aria-label={text.keyQuotaLeft}
-        max={limit}
-        high={0.8 * limit}
-        optimum={0}
-        value={used}
-      />
-      {text.keyUsed(number(used), number(limit))}
+      <p>
+        <a href={address('keys', id)}>{body?.name ?? id}</a>
+      </p>
+      {body?.quota && <QuotaUsed of={body.quota} />}
     </>
   );
 }

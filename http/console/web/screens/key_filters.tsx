@@ -1,6 +1,7 @@
 // The search field and the filters above a list of keys. What is chosen stands in the address.
 
 import { useEffect, useRef, useState, type ReactElement } from 'react';
+import { useKeyNames } from '../names';
 import { Icon } from '../parts/icons';
 import { Select } from '../parts/select';
 import * as text from '../text';
@@ -13,9 +14,17 @@ export interface Filter {
   status: string;
   environment: string;
   owner: string;
+  account: string;
   only: string;
 }
-export const noFilters: Filter = { q: '', status: '', environment: '', owner: '', only: '' };
+export const noFilters: Filter = {
+  q: '',
+  status: '',
+  environment: '',
+  owner: '',
+  account: '',
+  only: '',
+};
 
 // The same rule as on the server: such a long run is a secret, not a name, and must not be logged.
 export function isToken(entered: string): boolean {
@@ -37,6 +46,7 @@ interface Properties {
 export function Filters(properties: Properties): ReactElement {
   const { filter, workspace, counts, busy, change, search } = properties;
   const chosen = filter.status.split(',').filter(Boolean);
+  const nameOf = useKeyNames(filter.account ? [filter.account] : []);
   const toggle = (status: string): void => {
     const next = statuses.filter((one) => chosen.includes(one) !== (one === status));
     change({ status: next.join() });
@@ -63,11 +73,13 @@ export function Filters(properties: Properties): ReactElement {
       </form>
       <div className="chips" role="group" aria-label={text.auditShow}>
         {filter.owner && (
-          <button type="button" className="chip" onClick={() => change({ owner: '' })}>
-            {text.keysOfOwner(filter.owner)}
-            <Icon name="close" />
-            <span className="unseen">{text.keysRemove}</span>
-          </button>
+          <Removable label={text.keysOfOwner(filter.owner)} onClick={() => change({ owner: '' })} />
+        )}
+        {filter.account && (
+          <Removable
+            label={`${text.barAccount}: ${nameOf(filter.account)}`}
+            onClick={() => change({ account: '' })}
+          />
         )}
         {statuses
           .filter((one) => one !== 'pending' || counts?.pending || chosen.includes(one))
@@ -105,6 +117,16 @@ function Toggle({ label, count, isOn, onClick }: ToggleProperties): ReactElement
   return (
     <button type="button" className="chip" aria-pressed={isOn} onClick={onClick}>
       {label} {count !== undefined && <span className="muted">{number(count)}</span>}
+    </button>
+  );
+}
+
+function Removable({ label, onClick }: Omit<ToggleProperties, 'isOn'>): ReactElement {
+  return (
+    <button type="button" className="chip" onClick={onClick}>
+      {label}
+      <Icon name="close" />
+      <span className="unseen">{text.keysRemove}</span>
     </button>
   );
 }

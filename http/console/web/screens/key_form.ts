@@ -1,8 +1,9 @@
 // What somebody has entered for a new key, and the request that it becomes.
 
 import type { Workspace } from '../types';
+import { changedLimits, limitsOf, words, type LimitForm } from './limit_form';
 
-export interface KeyForm {
+export interface KeyForm extends LimitForm {
   name: string;
   owner: string;
   environment: string;
@@ -10,8 +11,6 @@ export interface KeyForm {
   scopes: string[];
   expires: string;
   date: string;
-  rate: string;
-  quota: string;
   addresses: string;
   resource: string;
   reason: string;
@@ -19,34 +18,31 @@ export interface KeyForm {
 
 export const resourcePattern = '[A-Za-z0-9._\\-]+/.+';
 
-export function emptyForm(workspace: Workspace): KeyForm {
+export function emptyForm(workspace: Workspace, account: string): KeyForm {
   return {
+    ...limitsOf({ account }),
     name: '',
     owner: '',
     environment: workspace.environments[0]?.name ?? '',
     full: false,
     scopes: [],
-    expires: '90d',
+    expires: workspace.maxKeyLifetime ? 'never' : '90d',
     date: '',
-    rate: '',
-    quota: '',
     addresses: '',
     resource: '',
     reason: '',
   };
 }
 
-const day = 24 * 3600e3;
+const units: Record<string, number> = { s: 1e3, m: 60e3, h: 3600e3, d: 24 * 3600e3 };
 
-// The end of the chosen day where the reader is, or the chosen number of days from now.
-export function endOf(form: KeyForm): Date | null {
-  if (form.expires === 'never') return null;
-  if (form.expires !== 'date') return new Date(Date.now() + parseInt(form.expires) * day);
+// The end of the chosen day where the reader is, or the chosen number of days from now. A key
+// without an expiry gets the workspace's maximum lifetime.
+export function endOf(form: KeyForm, workspace: Workspace): Date | null {
+  const span = form.expires === 'never' ? workspace.maxKeyLifetime : form.expires;
+  if (!span) return null;
+  if (span !== 'date') return new Date(Date.now() + parseInt(span) * units[span.slice(-1)]);
   return form.date ? new Date(`${form.date}T23:59:59.999`) : null;
-}
-
-export function words(entered: string): string[] {
-  return entered.split(/[\s,]+/).filter(Boolean);
 }
 
 export function bodyOf(form: KeyForm, workspace: Workspace): Record<string, unknown> {
@@ -54,13 +50,12 @@ export function bodyOf(form: KeyForm, workspace: Workspace): Record<string, unkn
     name: form.name.trim(),
     environment: form.environment,
     scopes: form.full ? (workspace.emptyScopes === 'all' ? [] : ['*']) : form.scopes,
+    ...changedLimits(form),
   };
   // Relative, so that the same request, sent again, is the same to the server.
-  if (form.expires === 'date') body.expiresAt = endOf(form)?.toISOString();
+  if (form.expires === 'date') body.expiresAt = endOf(form, workspace)?.toISOString();
   else if (form.expires !== 'never') body.expiresAt = form.expires;
   if (form.owner.trim()) body.owner = form.owner.trim();
-  if (form.rate) body.rateLimit = { limit: Number(form.rate), window: '1m' };
-  if (form.quota) body.quota = { limit: Number(form.quota), window: '30d' };
   if (form.addresses.trim()) body.allowedIps = words(form.addresses);
   const [kind, ...id] = form.resource.trim().split('/');
   if (kind) body.resource = { kind, id: id.join('/') };

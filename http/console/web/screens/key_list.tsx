@@ -40,6 +40,7 @@ export function KeyList({ workspace, all, query }: Properties): ReactElement {
     status: filter.status || (filter.only && 'active'),
     environment: filter.environment,
     owner: filter.owner,
+    account: filter.account,
     expiresBefore: filter.only === 'expiring' ? '+7d' : '',
     unusedSince: filter.only === 'unused' ? '-90d' : '',
     rotatedBefore: filter.only === 'stale' ? '-180d' : '',
@@ -76,8 +77,14 @@ export function KeyList({ workspace, all, query }: Properties): ReactElement {
         ) : (
           <span className="switch">{workspace.name}</span>
         )}
+        <a className="button end" href={address('keys', 'accounts', { workspace: slug })}>
+          {text.accountsTitle}
+        </a>
         {may('keys:write') && (
-          <a className="button primary end" href={address('keys', 'new', { workspace: slug })}>
+          <a
+            className="button primary"
+            href={address('keys', 'new', { workspace: slug, account: filter.account })}
+          >
             <Icon name="plus" />
             {text.keysCreate}
           </a>

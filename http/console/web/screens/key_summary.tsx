@@ -14,8 +14,13 @@ function access(form: KeyForm): string {
   return form.scopes.length === 1 ? text.newKeyUseOne(one) : text.newKeyUse(list(form.scopes));
 }
 
-export function Summary({ form }: { form: KeyForm; workspace: Workspace }): ReactElement {
-  const end = endOf(form);
+interface Properties {
+  form: KeyForm;
+  workspace: Workspace;
+}
+
+export function Summary({ form, workspace }: Properties): ReactElement {
+  const end = endOf(form, workspace);
   return (
     <>
       <Cut hint={null} large />

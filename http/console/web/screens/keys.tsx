@@ -1,4 +1,4 @@
-// The screens for keys: the list, a new key, one key.
+// The screens for keys: the list, a new key, one key, and the accounts.
 
 import { useEffect, useState, type ReactElement } from 'react';
 import { asProblem, type Problem } from '../api';
@@ -9,6 +9,7 @@ import { may } from '../session';
 import { useShared } from '../store';
 import * as text from '../text';
 import { chosen, readWorkspaces, workspaces } from '../workspaces';
+import { Accounts } from './accounts';
 import type { ScreenProperties } from './index';
 import { KeyScreen } from './key';
 import { KeyList } from './key_list';
@@ -25,11 +26,12 @@ export function Keys({ id, query }: ScreenProperties): ReactElement {
   };
   useEffect(load, []);
 
-  if (id && id !== 'new') return <KeyScreen id={id} />;
+  if (id && id !== 'new' && id !== 'accounts') return <KeyScreen id={id} />;
   const workspace = all && chosen(all, query.get('workspace'));
   if (workspace) {
+    if (id === 'accounts') return <Accounts key={workspace.slug} workspace={workspace} />;
     return id === 'new' ? (
-      <NewKey key={workspace.slug} workspace={workspace} />
+      <NewKey key={workspace.slug} workspace={workspace} account={query.get('account') ?? ''} />
     ) : (
       <KeyList key={workspace.slug} workspace={workspace} all={all} query={query} />
     );

@@ -13,11 +13,18 @@ import { address, go } from '../routes';
 import * as text from '../text';
 import type { KeyAndToken, Workspace } from '../types';
 import { bodyOf, emptyForm, resourcePattern, type KeyForm } from './key_form';
+import { LimitFields } from './limit_fields';
 import { ScopeChoice } from './scope_choice';
 import { Summary } from './key_summary';
 
-export function NewKey({ workspace }: { workspace: Workspace }): ReactElement {
-  const [form, setForm] = useState<KeyForm>(() => emptyForm(workspace));
+interface Properties {
+  workspace: Workspace;
+  // Preselected; may be empty.
+  account: string;
+}
+
+export function NewKey({ workspace, account }: Properties): ReactElement {
+  const [form, setForm] = useState<KeyForm>(() => emptyForm(workspace, account));
   const [made, setMade] = useState<KeyAndToken | null>(null);
   const [lacksScope, setLacksScope] = useState(false);
   const { busy, problem, write } = useWriting();
@@ -25,6 +32,7 @@ export function NewKey({ workspace }: { workspace: Workspace }): ReactElement {
     setForm((old) => ({ ...old, ...part }));
     setLacksScope(false);
   };
+  const longest = workspace.maxKeyLifetime;
   const path = `workspaces/${workspace.slug}/keys`;
   const body = bodyOf(form, workspace);
   const list = address('keys', '', { workspace: workspace.slug });
@@ -78,7 +86,7 @@ export function NewKey({ workspace }: { workspace: Workspace }): ReactElement {
               { value: '90d', label: text.keyQuarter },
               { value: '365d', label: text.newKeyYear },
               { value: 'date', label: text.newKeyOnDate },
-              { value: 'never', label: text.newKeyNever },
+              { value: 'never', label: longest ? text.newKeyMax(longest) : text.newKeyNever },
             ]}
             onChange={(expires) => change({ expires })}
           >
@@ -94,29 +102,13 @@ export function NewKey({ workspace }: { workspace: Workspace }): ReactElement {
               />
             )}
           </Segments>
-          <details>
+          <details open={account !== ''}>
             <summary>
               {text.newKeyMore}
               <Icon name="down" />
             </summary>
             <div className="fields">
-              <TextField
-                {...field}
-                name="rate"
-                pointer="/rateLimit"
-                label={text.newKeyRate}
-                placeholder={text.newKeyRateDefault}
-                inputMode="numeric"
-                {...expecting('[0-9]+', text.wholeNumber)}
-              />
-              <TextField
-                {...field}
-                name="quota"
-                label={text.newKeyQuota}
-                placeholder={text.newKeyNoLimit}
-                inputMode="numeric"
-                {...expecting('[0-9]+', text.wholeNumber)}
-              />
+              <LimitFields {...field} workspace={workspace.slug} />
               <TextField
                 {...field}
                 name="addresses"

@@ -6,7 +6,8 @@ import { Catalogue } from '../parts/catalogue';
 import { Segments } from '../parts/fields';
 import * as text from '../text';
 import type { Workspace } from '../types';
-import { words, type KeyForm } from './key_form';
+import type { KeyForm } from './key_form';
+import { words } from './limit_form';
 
 interface Properties {
   workspace: Workspace;

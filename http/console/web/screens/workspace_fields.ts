@@ -1,7 +1,7 @@
 // The fields of a workspace as people edit them, and the merge patch that they become.
 
 import type { Environment, Scope, Workspace } from '../types';
-import { words } from './key_form';
+import { words } from './limit_form';
 
 export interface EnvironmentFields {
   name: string;
@@ -21,6 +21,7 @@ export interface WorkspaceFields {
   shape: 'standard' | 'own';
   body: string;
   origins: string;
+  maxKeyLifetime: string;
 }
 
 const firstBody = { status: '{status}', message: '{message}' };
@@ -40,6 +41,7 @@ export function formOf(of: Workspace): WorkspaceFields {
     shape: of.errors ? 'own' : 'standard',
     body: JSON.stringify(of.errors?.body ?? firstBody, null, 2),
     origins: of.portal?.origins?.join(', ') ?? '',
+    maxKeyLifetime: of.maxKeyLifetime ?? '',
   };
 }
 
@@ -86,6 +88,9 @@ export function patchOf(
     patch.environments = environmentsOf(form, item);
   }
   if (form.origins !== old.origins) patch.portal = { origins: words(form.origins) };
+  if (form.maxKeyLifetime !== old.maxKeyLifetime) {
+    patch.maxKeyLifetime = form.maxKeyLifetime.trim() || null;
+  }
   const isOwn = form.shape === 'own';
   if (form.shape !== old.shape || (isOwn && form.body !== old.body)) {
     patch.errors = isOwn && isJson(form.body) ? { body: JSON.parse(form.body) } : null;

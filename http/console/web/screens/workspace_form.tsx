@@ -120,6 +120,13 @@ export function WorkspaceForm({ item, mayChange, onSaved }: Properties): ReactEl
         />
         <TextField
           {...field}
+          name="maxKeyLifetime"
+          label={text.workspacesLifetime}
+          placeholder="90d"
+          optional
+        />
+        <TextField
+          {...field}
           name="origins"
           pointer="/portal"
           label={text.workspacesOrigins}

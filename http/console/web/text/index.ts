@@ -6,5 +6,6 @@ export * from './cluster';
 export * from './common';
 export * from './key';
 export * from './keys';
+export * from './limits';
 export * from './record';
 export * from './webhooks';

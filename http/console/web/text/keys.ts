@@ -115,9 +115,11 @@ export const newKeyOnDate = say('Date…', 'Fecha…');
 export const newKeyNever = say('Never', 'Nunca');
 export const newKeyDate = say('Expiry date', 'Fecha de caducidad');
 export const newKeyMore = say('Limits, addresses and resource', 'Límites, direcciones y recurso');
-export const newKeyRate = say('Requests per minute', 'Solicitudes por minuto');
+export const newKeyRate = say(
+  (window: string) => `Requests per ${window}`,
+  (window: string) => `Solicitudes por ${window}`,
+);
 export const newKeyRateDefault = say('Limit of the environment', 'Límite del entorno');
-export const newKeyQuota = say('Requests per 30 days', 'Solicitudes en 30 días');
 export const newKeyNoLimit = say('No limit', 'Sin límite');
 export const newKeyAddresses = say('Allowed addresses', 'Direcciones permitidas');
 export const newKeyAddressesHelp = say(

@@ -1,0 +1,23 @@
+// Searching the accounts of a workspace.
+
+import type { ReactElement } from 'react';
+import { query } from '../api';
+import { TextField } from '../parts/fields';
+import * as text from '../text';
+import { isToken } from './key_filters';
+
+// A pasted token is not sent: proxies log queries.
+export function accountsPath(workspace: string, entered: string): string {
+  const q = isToken(entered) ? '' : entered.trim();
+  return `workspaces/${workspace}/accounts${query({ order: 'newest', q })}`;
+}
+
+interface Properties {
+  q: string;
+  onChange: (q: string) => void;
+}
+
+export function AccountSearch({ q, onChange }: Properties): ReactElement {
+  const change = (part: { q?: string }): void => onChange(part.q ?? '');
+  return <TextField form={{ q }} change={change} name="q" label={text.accountsFind} />;
+}

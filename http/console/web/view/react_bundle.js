@@ -1,0 +1,3 @@
+// React, bundled on its own for both pages. With `require`, esbuild adds no code for ES modules.
+
+window.React = { ...require('react'), ...require('react-dom/client') };

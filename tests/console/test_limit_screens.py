@@ -1,0 +1,107 @@
+"""Accounts, calendar quotas, credits and allowed origins, in the console and in the portal."""
+
+import unittest
+
+from browser_case import BrowserCase
+from playwright.sync_api import expect
+
+MADRID = {"limit": 100, "window": "month", "timeZone": "Europe/Madrid"}
+SHOP = "https://shop.example.com"
+
+
+def set_madrid_quota(form, limit):
+    form.get_by_label("Quota", exact=True).fill(limit)
+    form.get_by_label("Period").select_option(label="per calendar month")
+    form.get_by_label("Time zone").fill("Europe/Madrid")
+
+
+class Limits(BrowserCase):
+    def post(self, key, action, **body):
+        answer = self.root.post(f"/v1/keys/{key['id']}:{action}", body)
+        self.assertEqual(answer.status, 200, answer.body)
+
+    def test_support_sets_up_an_account_and_a_key_and_adds_credits(self):
+        key, token = self.key(name="Widget")
+        self.key(name="Unrelated")
+        page = self.signed_in()
+        dialog, facts = page.get_by_role("dialog"), page.get_by_role("complementary")
+        history = page.get_by_role("region", name="History")
+        page.get_by_role("link", name="Accounts").click()
+        page.get_by_role("button", name="Create account").click()
+        dialog.get_by_label("Name").fill("Globex")
+        set_madrid_quota(dialog, "1000")
+        dialog.get_by_role("button", name="Create account").click()
+        expect(facts).to_contain_text("1,000 per calendar month (Europe/Madrid)")
+        expect(history).to_contain_text("Complete and unchanged")
+        expect(history).not_to_contain_text("without scopes")
+        expect(page.get_by_role("button", name="Revoke…")).to_have_count(0)
+
+        page.goto(f"{self.url}#/keys/{key['id']}")
+        expect(page.get_by_role("heading", name="Widget")).to_be_visible()
+        page.get_by_role("button", name="Edit").click()
+        set_madrid_quota(dialog, "100")
+        dialog.get_by_label("Time zone").fill("Europe/Atlantis")
+        dialog.get_by_label("Account", exact=True).select_option(label="Globex")
+        dialog.get_by_label("Allowed origins").fill(SHOP)
+        dialog.get_by_role("button", name="Save changes").click()
+        expect(dialog.get_by_label("Time zone")).to_have_attribute("aria-invalid", "true")
+        self.assert_accessible(page)
+        dialog.get_by_label("Time zone").fill("Europe/Madrid")
+        dialog.get_by_role("button", name="Save changes").click()
+        expect(facts).to_contain_text(SHOP)
+        expect(history).to_contain_text("Changed: quota, account and allowed origins")
+
+        refused = self.anonymous.post("/v1/verify", {"token": token, "durable": True})
+        self.assertEqual(refused.json["code"], "origin_not_allowed")
+        self.post(key, "charge", cost=130, reason="job 7")
+        page.reload()
+        expect(facts).to_contain_text("Debt: 30")
+        expect(facts).to_contain_text("Remaining: 870")
+        page.get_by_role("button", name="Add credits…").click()
+        dialog.get_by_label("Credits").fill("5000")
+        dialog.get_by_role("button", name="Add credits").click()
+        expect(facts).to_contain_text("100 of 100 usedCredits: 4,970Remaining: 4,970")
+        expect(history).to_contain_text("3 changes verified in this browser")
+        expect(history).to_contain_text("Credits added: 5,000 by Ana")
+        history.get_by_text("Checks and charges").click()
+        expect(history).to_contain_text("Charged: 130")
+        expect(history).to_contain_text("Checked once (origin not allowed)")
+        self.assert_accessible(page)
+
+        facts.get_by_role("link", name="Globex").click()
+        page.get_by_role("link", name="Show its keys").click()
+        expect(page.get_by_role("rowheader")).to_have_text(["Widget"])
+        page.get_by_role("link", name="Accounts").click()
+        expect(page.get_by_role("row", name="Globex")).to_contain_text("870")
+        self.assert_accessible(page)
+        self.assert_quiet("400")
+
+    def test_a_new_key_gets_the_maximum_lifetime_of_its_workspace(self):
+        self.addCleanup(self.root.patch, "/v1/workspaces/hostreach", {"maxKeyLifetime": None})
+        page = self.signed_in("#/workspaces/hostreach")
+        page.get_by_label("Maximum key lifetime").fill("7d")
+        page.get_by_role("button", name="Save changes").click()
+        expect(page.get_by_role("button", name="Save changes")).to_have_count(0)
+        page.goto(f"{self.url}#/keys/new")
+        expect(page.get_by_label("Maximum (7d)")).to_be_checked()
+        self.assert_quiet()
+
+    def test_the_portal_shows_the_window_and_the_credits_in_both_languages(self):
+        key, _ = self.key(name="Prepaid", owner="globex", quota=MADRID)
+        self.post(key, "credit", units=500)
+        for locale, shown in (
+            ("en", "100 per calendar month (Europe/Madrid)Remaining600Credits500Resets"),
+            ("es", "100 por mes natural (Europe/Madrid)Disponible600Créditos500Se reinicia"),
+        ):
+            body = {"owner": "globex", "locale": locale}
+            token = self.root.post("/v1/workspaces/hostreach/portal-sessions", body).json["token"]
+            page = self.page()
+            page.goto(self.url.replace("console/", f"portal/hostreach/#session={token}"))
+            page.get_by_role("button", name="Prepaid", exact=True).click()
+            expect(page.get_by_role("table")).to_contain_text(shown)
+        self.assert_accessible(page)
+        self.assert_quiet()
+
+
+if __name__ == "__main__":
+    unittest.main()
