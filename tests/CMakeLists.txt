@@ -104,6 +104,17 @@ if(KEYLEDGER_TESTS)
     target_link_libraries(ledger_tests PRIVATE project_root test_support Boost::json Catch2::Catch2WithMain)
     add_test_files(ledger_tests)
 
+    add_executable(limit_tests
+        ledger/calendar_test.cpp
+        ledger/key_lifetime_test.cpp
+        ledger/limit_model_test.cpp
+        ledger/limit_rules_test.cpp
+        ledger/web_origin_test.cpp
+        projections/limit_replay_test.cpp
+        projections/origin_index_test.cpp)
+    target_link_libraries(limit_tests PRIVATE test_support Catch2::Catch2WithMain)
+    add_test_files(limit_tests)
+
     add_executable(proof_tests
         ledger/checkpoint_file_test.cpp
         ledger/checkpoint_test.cpp
@@ -452,7 +463,7 @@ if(KEYLEDGER_TESTS)
 
     # By the one with the fewest definitions: who uses it may have more, and no other ones.
     precompile(test_events ${standard_headers} <catch2/catch.hpp> <projections/tables/tables.hpp> <tests/support/given.hpp>)
-    precompile_as(test_events test_support ledger_tests proof_tests stored_tests
+    precompile_as(test_events test_support ledger_tests limit_tests proof_tests stored_tests
         http_transport_tests http_tests http_cluster_tests projections_tests threads_tests replication_tests
         lease_tests raft_tests replica_tests simulation_tests ledger_simulation_tests)
     # Where the ledger's names mean other things: a command is what somebody types.

@@ -32,7 +32,7 @@ const std::vector<std::string> headers_of_codec{
     "ledger/stored/limits_reader.hpp",    "ledger/stored/notice_reader.hpp",
     "ledger/stored/notice_writer.hpp",    "ledger/stored/retention_reader.hpp",
     "ledger/stored/retention_writer.hpp", "ledger/stored/spelling.hpp",
-    "ledger/stored/value_writer.hpp"};
+    "ledger/stored/spending_reader.hpp",  "ledger/stored/value_writer.hpp"};
 const std::string its_folder = "ledger/stored/";
 const std::string generated_by_capnp = ".capnp.h";
 
@@ -185,8 +185,9 @@ TEST_CASE("the project's sources keep the habits of the house") {
     }
 }
 
-TEST_CASE("the web console's sources keep them too") {
-    for (const char* const folder : {"http/console/web", "tests/console"}) {
+TEST_CASE("the sources in TypeScript and CSS keep them too") {
+    for (const char* const folder :
+         {"http/console/web", "tests/console", "tools/clients/typescript/src"}) {
         for (const auto& entry : std::filesystem::recursive_directory_iterator(root / folder)) {
             const std::string extension = entry.path().extension().string();
             if (extension != ".ts" && extension != ".tsx" && extension != ".css") continue;

@@ -9,6 +9,7 @@
 #include "http/notices/webhook_url.hpp"
 #include "http/requests/bodies.hpp"
 #include "http/requests/json_document.hpp"
+#include "http/requests/limit_bodies.hpp"
 #include "http/requests/query.hpp"
 #include "http/responses/documents.hpp"
 #include "http/responses/error_dialect.hpp"
@@ -17,6 +18,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/characters.hpp"
 #include "ledger/rules/scope.hpp"
+#include "ledger/rules/web_origin.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -146,7 +148,21 @@ PastKey some_key() {
     return key;
 }
 
+void check_limit_bodies(std::string_view text) {
+    if (const auto body = parse_create_account(text); is_read(body))
+        check_settings(body->command.settings);
+    if (const auto body = parse_charge(text); is_read(body)) require(body->units <= cost_max);
+    if (const auto body = parse_credit(text); is_read(body))
+        require(body->units >= 1 && body->units <= quota_limit_max);
+    if (const auto pattern = parse_origin_pattern(text))
+        require(parse_origin_pattern(*pattern) == pattern);
+    const std::string origin = page_origin(text);
+    require(page_origin(origin) == origin);
+    require(std::ranges::all_of(origin, [](char c) { return c > ' '; }));
+}
+
 void check_bodies(std::string_view text) {
+    check_limit_bodies(text);
     const Timestamp now = std::chrono::sys_days(std::chrono::year(2026) / 12 / 22);
     OwnNames names(some_workspace());
     if (const auto body = parse_create_key(text, names, now); is_read(body))

@@ -16,7 +16,7 @@ struct Case {
     std::optional<RateLimit> rate{};
     std::uint32_t rate_left = 0;
     std::optional<QuotaLimit> quota{};
-    std::uint64_t quota_left = 0;
+    std::int64_t quota_left = 0;
     Outcome outcome = Outcome::valid;
 
     Check check(KeyState& state) const {
@@ -95,6 +95,13 @@ TEST_CASE("nobody is asked to wait for a quota that never refills") {
     const Case nothing{.quota = QuotaLimit{.limit = 0, .window = 1h},
                        .outcome = Outcome::quota_exceeded};
     CHECK_FALSE(nothing.retry_after());
+}
+
+TEST_CASE("a calendar window has no length, and a debt shows as 0") {
+    const Case in_debt{.quota = QuotaLimit{5, {}, false, CalendarUnit::day, "UTC"},
+                       .quota_left = -3};
+    CHECK(in_debt.headers() ==
+          "RateLimit-Policy: \"quota\";q=5\r\nRateLimit: \"quota\";r=0;t=57600\r\n");
 }
 
 TEST_CASE("numbers fit into structured fields") {

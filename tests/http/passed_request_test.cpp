@@ -40,6 +40,7 @@ UseKey a_use() {
     use.address = parse_address("2001:db8::1");
     use.record_address = true;
     use.cost = 1'000'000'000'000;
+    use.origin = "https://example.com";
     use.idempotency = Idempotency{.slot = use.digest, .request = {}};
     return use;
 }
@@ -52,6 +53,7 @@ void check_equal(const UseKey& left, const UseKey& right) {
     CHECK(left.resource == right.resource);
     CHECK(left.address == right.address);
     CHECK(left.record_address == right.record_address);
+    CHECK(left.origin == right.origin);
     CHECK(left.cost == right.cost);
     CHECK(left.idempotency == right.idempotency);
 }
@@ -161,6 +163,8 @@ TEST_CASE("an answer comes back as it was given") {
     verdict.seq = 42;
     verdict.use.outcome = Outcome::quota_exceeded;
     verdict.use.quota_remaining = 3;
+    verdict.use.account_remaining = -5;
+    verdict.use.exceeded = Limit::account_quota;
     verdict.replayed = true;
     const std::optional<PassedAnswer> said = decode_answer(encode_answer(verdict));
     REQUIRE(said);

@@ -128,6 +128,11 @@ TEST_CASE("each refusal has the status that is published, and a name of its own"
                                                          {Refusal::owner_has_keys, 409},
                                                          {Refusal::webhook_not_found, 404},
                                                          {Refusal::too_many_webhooks, 409},
+                                                         {Refusal::unknown_account, 400},
+                                                         {Refusal::is_account, 409},
+                                                         {Refusal::no_quota, 409},
+                                                         {Refusal::too_many_credits, 409},
+                                                         {Refusal::expiry_too_late, 400},
                                                          {Refusal::disk_low, 507}};
     REQUIRE(published.size() == static_cast<std::size_t>(Refusal::disk_low) + 1);
     std::set<std::string_view> names;

@@ -27,8 +27,9 @@ std::string denied(const CompiledDialect& dialect, Outcome outcome) {
 constexpr std::array<Outcome, 8> without_valid_key{
     Outcome::malformed, Outcome::unknown, Outcome::revoked,         Outcome::suspended,
     Outcome::pending,   Outcome::expired, Outcome::wrong_workspace, Outcome::missing};
-constexpr std::array<Outcome, 4> forbidden{Outcome::wrong_environment, Outcome::ip_not_allowed,
-                                           Outcome::wrong_resource, Outcome::insufficient_scope};
+constexpr std::array<Outcome, 5> forbidden{Outcome::wrong_environment, Outcome::ip_not_allowed,
+                                           Outcome::origin_not_allowed, Outcome::wrong_resource,
+                                           Outcome::insufficient_scope};
 constexpr std::array<Outcome, 2> too_many{Outcome::rate_limited, Outcome::quota_exceeded};
 
 TEST_CASE("the profile of Hostreach gives the scopes, prefixes and errors that its page promises") {

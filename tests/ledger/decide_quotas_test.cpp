@@ -62,7 +62,7 @@ Given ledger_with(const CreateKey& key) {
 }
 
 // What a check of the key could still spend from the ledger.
-std::uint64_t remaining(Given& ledger, Timestamp now = noon) {
+std::int64_t remaining(Given& ledger, Timestamp now = noon) {
     UseKey use;
     use.digest = digest_of(1);
     use.cost = 0;
@@ -278,7 +278,7 @@ TEST_CASE("however leases are asked for, given back and told of again, no quota 
             }
         }
         REQUIRE(spent <= 1000);
-        REQUIRE(spent + remaining(ledger) <= 1000);
+        REQUIRE(static_cast<std::int64_t>(spent) + remaining(ledger) <= 1000);
     }
 }
 

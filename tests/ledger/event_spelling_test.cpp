@@ -101,7 +101,7 @@ TEST_CASE("numbers beyond what they count or name are refused") {
     const auto settings = [](stored::Event::Builder event) {
         return event.getBody().getKeyCreated().getSettings();
     };
-    CHECK(refused(created, [](auto event) { event.getBody().getKeyCreated().setOrigin(2); }));
+    CHECK(refused(created, [](auto event) { event.getBody().getKeyCreated().setOrigin(3); }));
     CHECK(refused(created,
                   [&](auto event) { settings(event).getAllowedRanges()[0].setPrefixBits(129); }));
     CHECK(
@@ -109,7 +109,7 @@ TEST_CASE("numbers beyond what they count or name are refused") {
     Event used = ledger_event(KeysUsed{.flush = {}, .rows = {UseRow{}}});
     used.envelope.stream.kind = StreamKind::uses;
     CHECK(refused(used,
-                  [](auto event) { event.getBody().getKeysUsed().getRows()[0].setOutcome(15); }));
+                  [](auto event) { event.getBody().getKeysUsed().getRows()[0].setOutcome(16); }));
     const Event workspace = ledger_event(WorkspaceCreated{});
     const auto document = [](stored::Event::Builder event) {
         return event.getBody().getWorkspaceCreated().getDocument();

@@ -27,6 +27,7 @@ TEST_CASE("an event's type is written as its name") {
     CHECK(type_name(WebhookSet{}) == "WebhookSet");
     CHECK(type_name(NoticeRaised{}) == "NoticeRaised");
     CHECK(type_name(DeliveriesStated{}) == "DeliveriesStated");
+    CHECK(type_name(KeyCredited{}) == "KeyCredited");
     CHECK(type_name(EventRemoved{}) == "EventRemoved");
 }
 

@@ -109,7 +109,9 @@ TEST_CASE("a change of one setting leaves the others as they are") {
                         .quota = QuotaLimit{.limit = 9, .window = 24h},
                         .allowed_ranges = {*parse_range("192.0.2.0/24")},
                         .resource = Resource{"agent", "agent_1"},
-                        .not_before = dawn};
+                        .not_before = dawn,
+                        .account = key_id(2),
+                        .allowed_origins = {"https://example.com"}};
     for (std::uint32_t setting = 0; setting < settings_count; ++setting) {
         Given ledger = given(made(document("acme")), made(command));
         KeyChanged cleared{.key = key_id(1), .changed = 1U << setting, .before = {}, .after = {}};
@@ -142,6 +144,12 @@ TEST_CASE("a change of one setting leaves the others as they are") {
                 break;
             case Setting::not_before:
                 left.not_before.reset();
+                break;
+            case Setting::account:
+                left.account.reset();
+                break;
+            case Setting::allowed_origins:
+                left.allowed_origins.clear();
                 break;
         }
         INFO("setting " << setting);

@@ -56,6 +56,8 @@ const std::vector<Fault> faults{
     {Outcome::wrong_environment, [](Check& check) { check.question.environment = "test"; }},
     {Outcome::ip_not_allowed,
      [](Check& check) { check.key.settings.allowed_ranges = {*parse_range("192.0.2.0/24")}; }},
+    {Outcome::origin_not_allowed,
+     [](Check& check) { check.key.settings.allowed_origins = {"https://example.com"}; }},
     {Outcome::wrong_resource,
      [](Check& check) {
          check.key.settings.resource = Resource{"agent", "agent_1"};

@@ -1,5 +1,6 @@
 #include "ledger/rules/key_state.hpp"
 
+#include "ledger/rules/quota.hpp"
 #include "tests/support/given.hpp"
 
 #include <catch2/catch.hpp>

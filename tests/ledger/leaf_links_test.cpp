@@ -25,7 +25,7 @@ void check_same(const LeafLinks& links, const Event& event) {
     REQUIRE(links.uses.size() == (used ? used->rows.size() : 0));
     for (std::size_t i = 0; i < links.uses.size(); ++i) {
         CHECK(links.uses[i].key == used->rows[i].key);
-        CHECK(links.uses[i].count == used->rows[i].count);
+        CHECK(links.uses[i].count == std::max(used->rows[i].count, 1U));
         CHECK(links.uses[i].total == used->rows[i].total);
         CHECK(links.uses[i].prev_seq == used->rows[i].prev_seq);
     }

@@ -32,6 +32,7 @@ const Published published[] = {
     {Outcome::rate_limited, 12, "rate_limited", 429},
     {Outcome::quota_exceeded, 13, "quota_exceeded", 429},
     {Outcome::missing, 14, "missing", 401},
+    {Outcome::origin_not_allowed, 15, "origin_not_allowed", 403},
 };
 
 }  // namespace

@@ -84,6 +84,19 @@ TEST_CASE("many uses take a quarter of their leaf, and less with numbers for the
     CHECK(unpack_uses(*packed, &numbers) == leaf);
 }
 
+TEST_CASE("window ends and balances are packed too, and a shared end is stored once") {
+    std::mt19937_64 engine(1);
+    Event event = uses_of(engine, draw_keys(engine, many_keys), 1'000'000);
+    const std::size_t plain = pack_uses(leaf_of(event)).value().size();
+    std::vector<UseRow>& rows = std::get<KeysUsed>(event.body).rows;
+    for (UseRow& row : rows) row.window = 1'800'057'600'000;
+    const std::string windowed = pack_uses(leaf_of(event)).value();
+    CHECK(windowed.size() < plain + 16);
+    CHECK(unpack_uses(windowed) == leaf_of(event));
+    rows.front().balance = {.remaining = -3, .credits = -5};
+    CHECK(unpack_uses(pack_uses(leaf_of(event)).value()) == leaf_of(event));
+}
+
 TEST_CASE("uses of a key whose number nobody knows are not made up") {
     std::mt19937_64 engine(1);
     const std::vector<KeyId> keys = draw_keys(engine, 10);

@@ -154,7 +154,9 @@ TEST_CASE("each setting that changed is shown under its own name") {
         {Setting::quota, R"({"quota":{"limit":1000,"window":null}})"},
         {Setting::allowed_ranges, R"({"allowedIps":["192.0.2.0/24"]})"},
         {Setting::resource, R"({"resource":{"kind":"agent","id":"1"}})"},
-        {Setting::not_before, R"({"notBefore":"2026-12-01T00:00:00.000Z"})"}};
+        {Setting::not_before, R"({"notBefore":"2026-12-01T00:00:00.000Z"})"},
+        {Setting::account, R"({"account":null})"},
+        {Setting::allowed_origins, R"({"allowedOrigins":[]})"}};
     REQUIRE(members.size() == settings_count);
     for (const auto& [setting, after] : members) {
         const KeyChanged changed{.key = key,

@@ -39,6 +39,20 @@ TEST_CASE("a window gives as many places as its limit, and says how many are lef
     CHECK(cell.remaining(limit, edge) == 0);
 }
 
+TEST_CASE("a place that is given back can be taken again, but only in its own window") {
+    const RateLimit limit{.limit = 2, .window = 1s};
+    RateCell cell;
+    cell.give_back(limit, edge);
+    CHECK(take_all(cell, limit, edge) == 2);
+    cell.give_back(limit, edge);
+    CHECK(take_all(cell, limit, edge) == 1);
+    for (int i = 0; i < 3; ++i) cell.give_back(limit, edge);
+    CHECK(take_all(cell, limit, edge) == 2);
+    CHECK(take_all(cell, limit, edge + 1s) == 2);
+    cell.give_back(limit, edge);
+    CHECK_FALSE(cell.open(limit, edge + 1s));
+}
+
 TEST_CASE("the next window begins on its edge, with all its places") {
     const RateLimit limit{.limit = 2, .window = 1min};
     RateCell cell;

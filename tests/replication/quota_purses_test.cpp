@@ -37,7 +37,7 @@ struct World {
     }
     std::uint64_t remaining() const {
         const KeyEntry& key = *ledger.tables.find_key(key_id(1));
-        return quota_remaining(*key.state().settings.quota, key.use(), ledger.clock.now());
+        return quota_leasable(*key.state().settings.quota, key.use(), ledger.clock.now());
     }
     void change(std::optional<QuotaLimit> quota) {
         ChangeKey command{.key = key_id(1),

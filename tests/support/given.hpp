@@ -2,6 +2,7 @@
 // The rules as sentences: given what has happened, when this is asked for, then that follows.
 
 #include "ledger/decide/decide.hpp"
+#include "ledger/rules/calendar.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "tests/support/randomness.hpp"
 
@@ -9,6 +10,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <utility>
@@ -42,6 +44,10 @@ public:
     const QuotaLeases& quota_leases(const KeyId& id) const override;
     bool rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const override;
     bool take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) override;
+    std::optional<Timestamp> end_in_calendar(const QuotaLimit& quota,
+                                             Timestamp now) const override {
+        return calendar(quota.unit, quota.time_zone, now);
+    }
 
     struct Run {
         std::uint64_t boot = 0, last_flush = 0;
@@ -63,6 +69,8 @@ public:
     std::uint64_t seq = 0;
     // By key: the window that was taken from last, and how many places.
     std::map<KeyId, std::pair<std::int64_t, std::uint32_t>> taken;
+    // Tests replace it to stand in for other time zone data.
+    std::function<decltype(calendar_end)> calendar = calendar_end;
 };
 
 // Decides commands and makes their events as the sequencer does, a batch for each.

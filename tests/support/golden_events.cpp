@@ -180,6 +180,51 @@ UsageSummarized summarized() {
             {.node = 3, .boot = 2, .last_flush = 81, .last_counted = at("2026-11-21T20:53:03Z")}}};
 }
 
+std::int64_t window_end_at(const char* time) {
+    return at(time).time_since_epoch().count();
+}
+
+QuotaLimit monthly_quota() {
+    return {
+        .limit = 10'000, .window = {}, .unit = CalendarUnit::month, .time_zone = "Europe/Madrid"};
+}
+
+KeyCreated created_account() {
+    KeyCreated fact;
+    fact.key = key;
+    fact.environment = "live";
+    fact.settings.name = "Initech";
+    fact.settings.quota = monthly_quota();
+    fact.origin = Origin::account;
+    fact.digest = digest(0xa0);
+    return fact;
+}
+
+KeyChanged joined_account() {
+    KeyChanged fact;
+    fact.key = key;
+    for (const Setting setting : {Setting::quota, Setting::account, Setting::allowed_origins})
+        fact.changed |= 1U << static_cast<unsigned>(setting);
+    fact.after.quota = monthly_quota();
+    fact.after.account = KeyId{uuid(0x12)};
+    fact.after.allowed_origins = {"https://shop.example.com", "https://*.example.org"};
+    fact.window = window_end_at("2026-11-30T23:00:00Z");
+    return fact;
+}
+
+KeysUsed charged() {
+    UseRow row;
+    row.key = key;
+    row.secret_version = 2;
+    row.cost = 15;
+    row.first = row.last = at("2026-11-21T20:53:04.123Z");
+    row.total = 901;
+    row.prev_seq = 77;
+    row.window = window_end_at("2026-11-30T23:00:00Z");
+    row.balance = {.remaining = -3, .credits = -5};
+    return {.flush = {.node = 1, .boot = 2, .number = 0}, .rows = {row}};
+}
+
 }  // namespace
 
 std::vector<Event> golden_events() {
@@ -188,6 +233,10 @@ std::vector<Event> golden_events() {
     renamed.errors.reset();
     KeyChanged leased = changed();
     leased.after.quota = QuotaLimit{.limit = 5'000, .window = std::nullopt, .lease = true};
+    WorkspaceDocument bounded = document();
+    bounded.max_key_lifetime = std::chrono::days(90);
+    UsageSummarized in_debt = summarized();
+    in_debt.rows.front().use.credits = -5;
     return {
         full(WorkspaceCreated{document()}),
         full(WorkspaceChanged{.before = document(), .after = renamed}),
@@ -257,6 +306,12 @@ std::vector<Event> golden_events() {
         bare(StreamKind::ledger, WebhookSet{}),
         full(NoticeRaised{NoticeType::quota_reached, key, {at("2026-12-01T00:00:00Z"), 80, 5'000}}),
         full(DeliveriesStated{{uuid(0x55)}, 118'400, 118'500, {118'410, 118'420}, {118'405}}),
+        full(created_account()),
+        full(joined_account()),
+        full(charged()),
+        full(KeyCredited{key, 5'000}),
+        full(WorkspaceCreated{bounded}),
+        full(in_debt),
     };
 }
 

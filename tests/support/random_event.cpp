@@ -33,6 +33,7 @@ public:
     }
 
     std::uint64_t u64() { return number<std::uint64_t>(); }
+    std::int64_t i64() { return number<std::int64_t>(); }
     std::uint64_t seq() { return u64() / 2; }
 
     template <class Enum>
@@ -51,7 +52,7 @@ public:
         return drawn;
     }
 
-    Timestamp time() { return Timestamp(Duration(number<std::int64_t>())); }
+    Timestamp time() { return Timestamp(Duration(i64())); }
     Duration window() { return Duration(draw<std::int64_t>(engine_, 1, 1'000'000'000)); }
     KeyId key() { return {bytes<16>()}; }
 
@@ -74,6 +75,13 @@ public:
 
     RateLimit rate_limit() { return {.limit = number<std::uint32_t>(), .window = window()}; }
 
+    QuotaLimit quota() {
+        QuotaLimit drawn{u64(), maybe([&] { return window(); }), coin()};
+        if (!drawn.window) drawn.unit = one_of(CalendarUnit::month);
+        if (drawn.is_calendar()) drawn.time_zone = "Z" + text();
+        return drawn;
+    }
+
     StatedSettings settings() {
         StatedSettings drawn;
         drawn.name = text();
@@ -81,10 +89,9 @@ public:
         drawn.metadata = text();
         drawn.expires_at = maybe([&] { return time(); });
         drawn.rate_limit = maybe([&] { return rate_limit(); });
-        drawn.quota = maybe([&] {
-            return QuotaLimit{
-                .limit = u64(), .window = maybe([&] { return window(); }), .lease = coin()};
-        });
+        drawn.quota = maybe([&] { return quota(); });
+        drawn.account = maybe([&] { return key(); });
+        drawn.allowed_origins = texts();
         drawn.allowed_ranges = several([&] {
             return AddressRange{.base = {bytes<16>()},
                                 .prefix_bits = draw<std::uint8_t>(engine_, 0, 128)};
@@ -105,6 +112,7 @@ public:
         drawn.empty_scopes = one_of(EmptyScopes::all);
         drawn.on_stale = one_of(OnStale::serve);
         drawn.locale = one_of(Locale::es);
+        drawn.max_key_lifetime = maybe([&] { return window(); });
         drawn.errors = maybe([&] {
             return ErrorDialect{.content_type = text(),
                                 .body = text(),
@@ -118,7 +126,7 @@ public:
         UseRow drawn;
         drawn.key = key();
         drawn.secret_version = number<std::uint32_t>();
-        drawn.outcome = one_of(Outcome::missing);
+        drawn.outcome = one_of(last_outcome);
         drawn.scope = text();
         drawn.resource = text();
         drawn.address = text();
@@ -129,6 +137,8 @@ public:
         drawn.last = time();
         drawn.total = u64();
         drawn.prev_seq = u64();
+        if (coin()) drawn.window = i64();
+        if (coin()) drawn.balance = {.remaining = i64(), .credits = i64()};
         return drawn;
     }
 
@@ -144,7 +154,7 @@ public:
         fact.scopes = texts();
         fact.settings.resource = maybe([&] { return Resource{.kind = text(), .id = text()}; });
         fact.settings.not_before = maybe([&] { return time(); });
-        fact.origin = one_of(Origin::imported);
+        fact.origin = one_of(Origin::account);
         fact.digest = bytes<32>();
         fact.hint = text();
     }
@@ -154,6 +164,7 @@ public:
         fact.changed = draw<std::uint32_t>(engine_, 0, (1U << settings_count) - 1);
         fact.before = settings();
         fact.after = settings();
+        fact.window = i64();
         for (StatedSettings* said : {&fact.before, &fact.after}) {
             said->resource = maybe([&] { return Resource{.kind = text(), .id = text()}; });
             said->not_before = maybe([&] { return time(); });
@@ -169,6 +180,7 @@ public:
     void fill(KeySuspended& fact) { fact.key = key(); }
     void fill(KeyResumed& fact) { fact.key = key(); }
     void fill(KeyRevoked& fact) { fact.key = key(); }
+    void fill(KeyCredited& fact) { fact = {key(), u64()}; }
     void fill(KeysUsed& fact) {
         fact.flush = {.node = u64(), .boot = u64(), .number = u64()};
         fact.rows = several([&] { return row(); });
@@ -211,16 +223,14 @@ public:
         fact.holder = lease_tag();
         fact.units = u64();
         fact.until = time();
-        fact.window = number<std::int64_t>();
+        fact.window = i64();
         fact.key_revision = u64();
     }
 
     void fill(QuotaReturned& fact) { fact = {key(), lease_tag(), u64(), u64()}; }
 
     void fill(RetentionSet& fact) {
-        fact.uses = Duration(number<std::int64_t>());
-        fact.reads = Duration(number<std::int64_t>());
-        fact.needs_archive = coin();
+        fact = {.uses = Duration(i64()), .reads = Duration(i64()), .needs_archive = coin()};
     }
 
     StatedUse stated_use() {
@@ -230,18 +240,19 @@ public:
                    .last_used_at = maybe([&] { return time(); }),
                    .last_seq = u64(),
                    .quota_spent = u64(),
-                   .quota_window = number<std::int64_t>()};
+                   .quota_window = i64(),
+                   .credits = i64()};
         row.leases = several([&] {
             return QuotaLease{.holder = lease_tag(),
                               .units = u64(),
-                              .window = number<std::int64_t>(),
+                              .window = i64(),
                               .key_revision = u64(),
-                              .lasts = Duration(number<std::int64_t>())};
+                              .lasts = Duration(i64())};
         });
         row.secrets = several([&] { return StatedSecret{number<std::uint32_t>(), time(), u64()}; });
         row.days = several([&] {
             return DayOfUse{.day = Timestamp(std::chrono::days(number<std::uint16_t>())),
-                            .outcome = one_of(Outcome::missing),
+                            .outcome = one_of(last_outcome),
                             .count = u64(),
                             .cost = u64()};
         });

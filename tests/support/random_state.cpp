@@ -43,6 +43,7 @@ KeyUse random_key_use(std::mt19937_64& engine) {
                .quota_spent = used.envelope.seq,
                .quota_window = gap.until.time_since_epoch().count()};
     if (draw(engine, 0, 1) == 0) use.last_used_at = gap.from;
+    if (draw(engine, 0, 1) == 0) use.credits = draw<std::int64_t>(engine, -1'000, 1'000);
     return use;
 }
 

@@ -13,6 +13,10 @@ namespace {
 constexpr Millis no_answer_after{2'000};
 constexpr std::uint64_t quota = 12, leased_quota = 200;
 
+KeyId account_id(std::uint32_t number) {
+    return key_id(1'000'000 + number);
+}
+
 }  // namespace
 
 void LedgerClients::start() {
@@ -84,9 +88,24 @@ Submission LedgerClients::command() {
     return submission;
 }
 
+Command LedgerClients::on_account() {
+    const auto units = static_cast<std::uint64_t>(1 + pick(3));
+    if (accounts_ > 0 && pick(8) > 0) {
+        if (pick(2) == 0) return CreditKey{account_id(accounts_), units};
+        return ChargeKey{key_id(keys_), units};
+    }
+    CreateKey create = new_key(1);
+    create.key = account_id(++accounts_);
+    create.digest = sha256("account " + std::to_string(accounts_));
+    create.origin = Origin::account;
+    create.scopes.clear();
+    create.settings.quota = QuotaLimit{.limit = quota, .window = {}};
+    return create;
+}
+
 Command LedgerClients::any_command() {
     const auto any = static_cast<std::uint32_t>(1 + pick(static_cast<int>(keys_)));
-    switch (pick(9)) {
+    switch (pick(10)) {
         case 0:
         case 1: {
             CreateKey create = new_key(++keys_);
@@ -95,8 +114,11 @@ Command LedgerClients::any_command() {
             if (kind == 2)
                 create.settings.quota =
                     QuotaLimit{.limit = leased_quota, .window = {}, .lease = true};
+            if (accounts_ > 0 && pick(2) == 0) create.settings.account = account_id(accounts_);
             return create;
         }
+        case 9:
+            return on_account();
         case 2:
             return SuspendKey{key_id(any)};
         case 3:

@@ -36,11 +36,12 @@ private:
     void answer(std::size_t number, std::uint64_t tried, const Submitted& submitted);
     Submission command();
     Command any_command();
+    Command on_account();
 
     LedgerCluster& cluster_;
     std::vector<Client> clients_;
     bool stopping_ = false;
-    std::uint32_t commands_ = 0, keys_ = 1;
+    std::uint32_t commands_ = 0, keys_ = 1, accounts_ = 0;
     std::uint64_t answered_ = 0, unknown_ = 0, replayed_ = 0;
 };
 

@@ -79,8 +79,12 @@ void LedgerHistory::check_rules() {
             if (created->settings.quota) limits[created->key] = created->settings.quota->limit;
         } else if (const auto* gone = std::get_if<KeyRevoked>(&event->body)) {
             revoked.insert(gone->key);
+        } else if (const auto* credited = std::get_if<KeyCredited>(&event->body)) {
+            limits[credited->key] += credited->units;
         } else if (const auto* used = std::get_if<KeysUsed>(&event->body)) {
+            if (used->is_charge()) continue;  // it may overshoot, and be of a revoked key
             for (const UseRow& row : used->rows) {
+                if (row.count == 0) ++shared_checks_;
                 if (revoked.contains(row.key)) violated("a revoked key was used");
                 spent[row.key] += row.cost;
             }

@@ -35,6 +35,8 @@ public:
 
     // Of the whole: each command once, no quota overshot, nothing valid after a revocation.
     void check_rules();
+    // Those that check_rules found to have taken from an account's quota.
+    std::uint64_t shared_checks() const { return shared_checks_; }
     // The rows that are derived: of every log the same, and those that a rebuild makes.
     void check_rows(const std::vector<const EventLog*>& logs);
 
@@ -51,7 +53,7 @@ public:
 private:
     std::vector<StoredEvent> events_;
     std::map<std::uint64_t, std::string> digests_;  // of the tables, by next seq
-    std::uint64_t told_ = 0;
+    std::uint64_t told_ = 0, shared_checks_ = 0;
     std::string violation_;
 };
 

@@ -37,6 +37,7 @@ public:
                 .answered = clients_.answered(),
                 .unknown = clients_.unknown(),
                 .replayed = clients_.replayed(),
+                .shared_checks = cluster_.history().shared_checks(),
                 .snapshots = cluster_.snapshots_taken(),
                 .recoveries_tried = operators_.tried(),
                 .recoveries_refused = operators_.refused(),

@@ -18,7 +18,8 @@ struct LedgerLifeSettings {
 
 struct LedgerLife {
     std::string violation;  // empty if there was none
-    std::uint64_t events = 0, answered = 0, unknown = 0, replayed = 0, snapshots = 0;
+    std::uint64_t events = 0, answered = 0, unknown = 0, replayed = 0, shared_checks = 0;
+    std::uint64_t snapshots = 0;
     // On stopped nodes while a member that they know ran.
     std::uint64_t recoveries_tried = 0, recoveries_refused = 0;
     std::uint64_t trace = 0;

@@ -36,6 +36,7 @@ TEST_CASE("no fault breaks what a cluster of ledgers promises") {
         all.answered += life.answered;
         all.unknown += life.unknown;
         all.replayed += life.replayed;
+        all.shared_checks += life.shared_checks;
         all.snapshots += life.snapshots;
         CHECK(life.recoveries_refused == life.recoveries_tried);
         all.recoveries_refused += life.recoveries_refused;
@@ -50,6 +51,7 @@ TEST_CASE("no fault breaks what a cluster of ledgers promises") {
     CHECK(all.answered > 50 * lives);
     CHECK(all.unknown > 0);
     CHECK(all.replayed > 0);
+    CHECK(all.shared_checks > 0);
     CHECK(all.snapshots > 0);
     CHECK(all.recoveries_refused > 0);
 }
