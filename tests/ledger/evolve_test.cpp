@@ -227,6 +227,7 @@ TEST_CASE("a key whose values were erased has the head of one whose were not") {
 TEST_CASE("a use counts, and was the last use only if it was valid and newest") {
     KeyUse use;
     UseRow row;
+    row.count = 1;
     row.outcome = Outcome::expired;
     row.total = 5;
     row.last = noon;
