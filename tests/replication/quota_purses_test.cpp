@@ -116,7 +116,7 @@ private:
     std::deque<Command> words_;
 };
 
-constexpr QuotaLimit thousand{.limit = 1000, .window = {}, .lease = true};
+const QuotaLimit thousand{.limit = 1000, .window = {}, .lease = true};
 
 }  // namespace
 
