@@ -11,7 +11,8 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline projections::record_flags {
+namespace keyledger::inline projections {
+namespace record_flags {
 
 inline constexpr std::uint64_t prefix_bits_max = 128;
 
@@ -76,7 +77,7 @@ inline void append_flagged(std::string& out, const KeyState& key) {
         append_number(out, settings.quota->limit);
         if (settings.quota->window) append_signed(out, settings.quota->window->count());
         if (settings.quota->is_calendar()) {
-            append_number(out, static_cast<std::uint64_t>(settings.quota->unit));
+            append_number(out, static_cast<std::uint64_t>(settings.quota->unit) - 1);
             append_text(out, settings.quota->time_zone);
         }
     }
@@ -109,7 +110,7 @@ inline void read_quota(RecordReader& in, std::uint64_t flags, std::optional<Quot
     if (flags & quota_window) into->window = Duration(in.signed_number());
     into->lease = (flags & quota_lease) != 0;
     if (!(flags & quota_calendar)) return;
-    const auto unit = in.number(static_cast<std::uint64_t>(CalendarUnit::month));
+    const auto unit = 1 + in.number(static_cast<std::uint64_t>(CalendarUnit::month) - 1);
     into->unit = static_cast<CalendarUnit>(unit);
     in.text(into->time_zone);
 }
@@ -163,4 +164,5 @@ inline void read_flagged(RecordReader& in, std::uint64_t flags, KeyState& key) {
     if (flags & (in_account | with_origins | of_account)) read_sharing(in, flags, key);
 }
 
-}  // namespace keyledger::inline projections::record_flags
+}  // namespace record_flags
+}  // namespace keyledger::inline projections

@@ -21,8 +21,8 @@ struct LimitedLedger : Given {
         : Given({started_newest(), made(document("acme"))}) {
         for (const CreateKey& key : keys) and_given(dawn, made(key));
     }
-    void apply(Command command, Timestamp now = noon) {
-        REQUIRE(when(std::move(command), now).result());
+    void apply(const Command& command, Timestamp now = noon) {
+        REQUIRE(when(command, now).result());
     }
     Counts counts(std::uint32_t number, Timestamp now = noon) {
         const QuotaBalance balance = balance_of(ledger().view, number, now);
