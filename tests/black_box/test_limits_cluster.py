@@ -155,6 +155,11 @@ class UnderLoad(ClusterCase):
         node.start()
         eventually(lambda: self.cluster.has(3) and node.is_ready(), 20, "a whole cluster")
 
+    def assert_spent(self, load, units, key):
+        """A check without an answer may have taken its unit."""
+        self.assertIn(units - len(load.allowed), range(len(load.lost) + 1))
+        self.assertEqual(self.remaining(key), 0)
+
     def note(self, what, limit, load):
         print(f"\n{what}: limit {limit}: {load}", end=" ", flush=True)
 
@@ -192,7 +197,7 @@ class UnderLoad(ClusterCase):
         (key,) = self.keys(rateLimit={"limit": 100, "window": "1s"}, quota=quota(300, "month"))
         load = Load(self.nodes, [key])
         load.run(lambda: any(v["code"] == "quota_exceeded" for v in load.denied[-THREADS:]))
-        self.assertEqual((len(load.allowed), self.remaining(key)), (300, 0))
+        self.assert_spent(load, 300, key)
         # The leader decides each check of a key with a quota, so its rate limit is exact too.
         rows = [row for event in self.events(key, "KeysUsed") for row in event["data"]["rows"]]
         seconds = collections.Counter(row["last"][:19] for row in rows if row["outcome"] == "valid")
@@ -276,7 +281,7 @@ class UnderLoad(ClusterCase):
             self.expect(node.root().post(path, {"units": 200}, headers=once("invoice")))
         load = Load(self.nodes, [key]).until_denied()
         self.note("quota and credits", "100 + 200", load)
-        self.assertEqual((len(load.allowed), self.remaining(key)), (300, 0))
+        self.assert_spent(load, 300, key)
 
     def test_charges_repeated_through_all_nodes_count_once_while_the_leader_is_killed(self):
         account = self.account(quota=quota(1000, "month"))

@@ -197,7 +197,7 @@ TEST_CASE("who waits to send its body is told to go on, behind the answers befor
     CHECK(talk.heard() == ok("POST /2 abc"));
 }
 
-TEST_CASE("a body that needs a slot holds it until its answer, and each request asks anew") {
+TEST_CASE("a body that needs a slot holds it until its answer, and each request asks again") {
     const std::string head = "POST /room HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\n";
     Talk talk;
     for (int i = 0; i < 3; ++i) {

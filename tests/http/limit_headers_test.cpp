@@ -18,6 +18,7 @@ struct Case {
     std::optional<QuotaLimit> quota{};
     std::int64_t quota_left = 0;
     Outcome outcome = Outcome::valid;
+    bool is_refilled = false;  // between the verdict and the answer
 
     Check check(KeyState& state) const {
         state.settings.quota = quota;
@@ -27,7 +28,11 @@ struct Case {
         made.now = noon;
         if (rate) made.rate = &*rate;
         made.rate_remaining = rate_left;
-        if (quota) made.quota_remaining = quota_left;
+        if (!quota) return made;
+        made.quota_remaining = quota_left;
+        if (is_refilled) return made;
+        made.use.quota_spent = quota->limit;
+        if (quota->window) made.use.quota_window = window_index(noon, *quota->window);
         return made;
     }
     std::string headers() const {
@@ -83,6 +88,13 @@ TEST_CASE("the single headers describe the limit that denied the check") {
                Catch::StartsWith("X-RateLimit-Limit: 5\r\nX-RateLimit-Remaining: 0\r\n"
                                  "X-RateLimit-Reset: 1800003600\r\n"));
     CHECK(used_up.retry_after() == 3'600);
+}
+
+TEST_CASE("a denial from a window that has just ended doesn't cost the whole next one") {
+    const Case late{.quota = QuotaLimit{.limit = 5, .window = 1h},
+                    .outcome = Outcome::quota_exceeded,
+                    .is_refilled = true};
+    CHECK(late.retry_after() == 1);
 }
 
 TEST_CASE("nobody is asked to wait for a quota that never refills") {

@@ -50,6 +50,7 @@ TEST_CASE("links read straight from the bytes are those of the whole event") {
     for (int i = 0; i < 2000; ++i) {
         Event event = any_event(engine);
         const StoredEvent stored = encode(event, salts);
+        INFO(type_name(event.body));
         REQUIRE(read_links(stored.leaf, links));
         check_same(links, event);
         CHECK(stream_kind_of(stored.leaf) == event.envelope.stream.kind);

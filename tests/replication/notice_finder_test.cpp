@@ -105,7 +105,7 @@ TEST_CASE("a use after the end says which end it was") {
     CHECK(cause(1, Outcome::revoked) == "revoked");
 }
 
-TEST_CASE("an expiry is announced 7 days and 1 day before, and anew when it is moved") {
+TEST_CASE("an expiry is announced 7 days and 1 day before, and again when it is moved") {
     SearchedLedger ledger;
     ledger.add(new_webhook(1));
     ledger.add_expiring(1, 8 * a_day);

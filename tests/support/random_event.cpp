@@ -238,7 +238,7 @@ public:
         row.key = key();
         row.use = {.total = u64(),
                    .last_used_at = maybe([&] { return time(); }),
-                   .last_seq = u64(),
+                   .last_seq = u64() | 1,  // a list of empty structs is never written
                    .quota_spent = u64(),
                    .quota_window = i64(),
                    .credits = i64()};
@@ -278,7 +278,7 @@ public:
         fact.keys = several([&] {
             return ErasedKey{.key = key(),
                              .from = u64(),
-                             .until = u64(),
+                             .until = u64() | 1,  // a list of empty structs is never written
                              .lost = number<std::uint32_t>() % (1U << settings_count)};
         });
     }
