@@ -50,8 +50,9 @@ async function proofAfterRemoval(
   const ledger = await TestLedger.create();
   const key = parseKeyId(KEY);
   await ledger.add(2, 1, key, [undefined, ...NOTHING], { words: [0n], pointers: [] });
+  const step = Math.max(count, 1);
   for (let seq = 1; seq <= checks; seq++) {
-    const numbers = [BigInt(count) << 32n, 0n, 0n, BigInt(count * seq), BigInt(seq - 1)];
+    const numbers = [BigInt(count) << 32n, 0n, 0n, BigInt(step * seq), BigInt(seq - 1)];
     const rows = [{ words: [...halves(key), ...numbers] }];
     await ledger.add(9, seq, undefined, [undefined, ...NOTHING], {
       words: [0n],
@@ -60,7 +61,7 @@ async function proofAfterRemoval(
   }
   const body = { words: [BigInt(details), BigInt(until), 1_800_000_000_000n] };
   const removal = await ledger.add(23, 1, undefined, [undefined, ...NOTHING], body);
-  const seal = await ledger.seal([{ key, revision: 1, lastSeq: checks, total: count * checks }]);
+  const seal = await ledger.seal([{ key, revision: 1, lastSeq: checks, total: step * checks }]);
   const proof = {
     keyId: KEY,
     checkpoint: await ledger.checkpoint(),
