@@ -27,6 +27,7 @@ add_library(ledger STATIC
     base/log_value.cpp
     base/random.cpp
     base/sha256.cpp
+    base/sha256_many.cpp
     base/shell_word.cpp
     base/text_decoder.cpp
     base/thread_pace.cpp
@@ -121,6 +122,7 @@ add_library(ledger STATIC
     stored/spelling.cpp
     stored/value_writer.cpp)
 compile_alone(base/sha256.cpp)  # wants OpenSSL without its warnings
+compile_alone(base/sha256_many.cpp)  # keeps the macros of <cpuid.h> from other files
 target_link_libraries(ledger
     PUBLIC project_options Boost::headers
     PRIVATE event_schema RocksDB::rocksdb-shared OpenSSL::Crypto ZLIB::ZLIB

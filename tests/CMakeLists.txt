@@ -312,6 +312,7 @@ if(KEYLEDGER_TESTS)
     add_executable(threads_tests
         ledger/backup_copy_test.cpp
         ledger/event_log_threads_test.cpp
+        ledger/sha256_many_test.cpp
         ledger/sha256_test.cpp
         projections/growing_array_test.cpp
         projections/number_index_test.cpp
