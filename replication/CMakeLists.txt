@@ -106,6 +106,7 @@ add_library(replication STATIC
     raft/raft_types.cpp
     raft/read_rounds.cpp
     raft/replica.cpp
+    raft/replica_entries.cpp
     raft/replica_events.cpp)
 # GCC 12 takes the answer that a coroutine is resumed with for uninitialized.
 compile_alone(sequencer/sequencer.cpp)

@@ -429,6 +429,7 @@ if(KEYLEDGER_TESTS)
         replication/raft_commit_log_test.cpp
         replication/raft_tail_test.cpp
         replication/replica_of_two_test.cpp
+        replication/replica_alone_test.cpp
         replication/replica_test.cpp
         replication/simulation/crashing_log.cpp)
     target_link_libraries(replica_tests PRIVATE test_support Catch2::Catch2WithMain)

@@ -142,6 +142,19 @@ RaftWrite RaftDisk::store(const RaftReady& ready) {
     return write;
 }
 
+RaftWrite RaftDisk::store_compacted(const RaftReady& ready) {
+    assert(!ready.snapshot && ready.entries.size() == 1);
+    const RaftEntry& entry = ready.entries.front();
+    assert(entry.index == bounds_.last_index + 1);
+    RaftWrite write{.changes = {}, .durability = Durability::synced};
+    if (bounds_.base_index < bounds_.last_index)
+        write.changes.erased.push_back(entries_range(bounds_.base_index + 1, entry.index));
+    bounds_ = {.base_index = entry.index, .base_term = entry.term, .last_index = entry.index};
+    if (ready.hard_state) hard_state_ = *ready.hard_state;
+    write.changes.written = {hard_state_row(hard_state_), row_of(bounds_)};
+    return write;
+}
+
 void RaftDisk::put_entries(const std::vector<RaftEntry>& entries, RowChanges& changes) {
     const std::uint64_t first = entries.front().index, last = entries.back().index;
     assert(first > bounds_.base_index && first <= bounds_.last_index + 1);

@@ -45,6 +45,9 @@ public:
 
     // Step 2 of a ready (raft_engine.hpp).
     RaftWrite store(const RaftReady& ready);
+    // The same for a ready whose only entry is applied in the same change: the log is left empty,
+    // with that entry as its base.
+    RaftWrite store_compacted(const RaftReady& ready);
     // To be written with the state as of `index`, in the same change: the members as of it.
     Row store_members(const Members& members, std::uint64_t index);
     // To be written with the state as of `index`, in the same change.

@@ -85,6 +85,11 @@ bool Replica::is_voter() const {
     return std::ranges::binary_search(disk_.members().voters, settings_.raft.node);
 }
 
+bool Replica::is_alone() const {
+    const Members& members = disk_.members();
+    return members.voters.size() + members.learners.size() <= 1;
+}
+
 bool Replica::may_decide() const {
     if (in_flight_ || !is_voter()) return false;
     const RaftStatus status = engine_.status();
@@ -108,9 +113,10 @@ void Replica::propose(GrowingBatch& batch, std::function<void(CommitOutcome)> en
         const EntryHeader header{.term = in_flight_->term,
                                  .first_seq = batch.batch().first_seq,
                                  .proposer = in_flight_->proposer};
-        const bool all_unpack = batch.view().formats().agreed >= packed_uses_format;
-        answer = engine_.propose(encode_entry(
-            header, batch.batch().events, all_unpack ? EntryLeaves::packed : EntryLeaves::plain));
+        // Packing only pays for an entry that is stored or sent.
+        const bool packs = !is_alone() && batch.view().formats().agreed >= packed_uses_format;
+        answer = engine_.propose(encode_entry(header, batch.batch().events,
+                                              packs ? EntryLeaves::packed : EntryLeaves::plain));
     }
     if (answer != RaftAnswer::done) in_flight_->outcome = CommitOutcome::dropped;
 }
@@ -193,10 +199,13 @@ std::optional<ReplicaStep> Replica::begin() {
     ReplicaStep step;
     for (RaftMessage& message : ready_->messages)
         (message.after_sync ? step.after_write : step.at_once).push_back(std::move(message));
-    step.change = disk_.store(*ready_);
+    const bool is_along = commits_in_flight();
+    const bool needs_no_entry = is_along && is_alone() && ready_->entries.size() == 1 &&
+                                ready_->entries.front().index == applied() + 1;
+    step.change = needs_no_entry ? disk_.store_compacted(*ready_) : disk_.store(*ready_);
     if (ready_->snapshot)
         take_place(step);
-    else if (step.syncs())
+    else if (is_along)
         take_along(step);
     return step;
 }
@@ -260,69 +269,6 @@ std::optional<LogFault> Replica::apply_change(const MemberChange& change, std::u
     changes.written = {disk_.store_members(changed(disk_.members(), change), index),
                        disk_.store_applied(index, log_.next_seq())};
     return log_.change(changes, Durability::deferred);
-}
-
-void Replica::keep(const RaftEntry& entry) {
-    kept_.push_back({entry.index, entry.term, entry.data.size(), std::nullopt});
-    kept_bytes_ += entry.data.size();
-}
-
-std::size_t Replica::bytes_kept_max() const {
-    const Members& members = disk_.members();
-    if (members.voters.size() + members.learners.size() > 1) return settings_.bytes_kept_max;
-    return std::min(settings_.bytes_kept_max, settings_.bytes_kept_alone_max);
-}
-
-// Entries go only after the state that they made was written.
-std::optional<LogFault> Replica::compact_if_long() {
-    const std::size_t bytes_max = bytes_kept_max();
-    if (kept_.size() <= settings_.entries_kept_max && kept_bytes_ <= bytes_max) return {};
-    std::uint64_t through = disk_.base_index();
-    while (kept_.size() > 1 && kept_[1].index <= disk_.applied_index() &&
-           (kept_.size() > settings_.entries_kept_max / 2 || kept_bytes_ > bytes_max / 2)) {
-        drop_oldest();
-        through = kept_.front().index;
-    }
-    return compact(through);
-}
-
-void Replica::drop_oldest() {
-    kept_.pop_front();
-    kept_bytes_ -= kept_.front().bytes;
-    kept_.front().bytes = 0;  // the base: its entry goes
-}
-
-std::optional<LogFault> Replica::compact(std::uint64_t through) {
-    if (through == disk_.base_index()) return {};
-    if (engine_.compact(through) != RaftAnswer::done)
-        return LogFault{"the Raft engine: " + engine_.failure()};
-    auto compacted = disk_.compact(through);
-    if (auto* fault = std::get_if<LogFault>(&compacted)) return std::move(*fault);
-    const auto& write = std::get<RaftWrite>(compacted);
-    return log_.change(write.changes, write.durability);
-}
-
-std::variant<bool, LogFault> Replica::forget_events(std::uint64_t seq) {
-    assert(!ready_);
-    const auto last = std::ranges::find_if(
-        kept_, [seq](const Kept& kept) { return kept.next_seq.value_or(0) >= seq; });
-    if (!repeats_until_) find_end_of_repeats();
-    if (!repeats_until_ || last == kept_.end()) return false;
-    const std::uint64_t through = std::max(last->index, *repeats_until_);
-    if (through > disk_.applied_index())
-        if (auto fault = sync_applied()) return std::move(*fault);
-    while (kept_.front().index < through) drop_oldest();
-    if (auto fault = compact(through)) return std::move(*fault);
-    return true;
-}
-
-// The next new event would show it, but in an idle cluster none may come. The events that this node
-// has now were committed, so their entries are applied once a majority has confirmed a read.
-void Replica::find_end_of_repeats() {
-    const auto confirmed = [this, events = log_.next_seq()](std::optional<std::uint64_t> index) {
-        if (index && !repeats_until_ && log_.next_seq() == events) repeats_until_ = applied();
-    };
-    confirm(settings_.raft.election_ticks, confirmed);
 }
 
 RaftSnapshot Replica::place() const {

@@ -7,7 +7,8 @@
 // counts; and, when it is committed, as events, rows and the "applied" row in one write, which is
 // synced with the next that is. After a crash the entries after "applied" are applied again.
 // An only voter has both in one write: nothing but a fault of that can keep its entry from being
-// committed.
+// committed. If it has no learners either, that write leaves the entry out: the events are all that
+// a restart needs, and a node that joins later starts from them.
 //
 // A node that is too far behind for entries is handed the events themselves, piece by piece, from
 // whoever has applied them. So its ledger may be ahead of its Raft log, and is known to hold what
@@ -50,8 +51,7 @@ struct ReplicaSettings {
     // half goes: who needs that is sent the events instead.
     std::size_t entries_kept_max = 10'000;
     std::size_t bytes_kept_max = std::size_t{64} * 1024 * 1024;
-    // Where there is no other node: less than a write buffer holds, so that most entries are gone
-    // again before they would be written out to a file.
+    // Where there is no other node, entries are only in memory, and hardly ever needed.
     std::size_t bytes_kept_alone_max = std::size_t{4} * 1024 * 1024;
 };
 
@@ -133,7 +133,8 @@ public:
 
     const Members& members() const { return disk_.members(); }
     std::uint64_t applied() const { return kept_.back().index; }
-    std::uint64_t entries_from() const { return disk_.base_index() + 1; }
+    // The oldest entry that can be sent to another node.
+    std::uint64_t entries_from() const { return kept_.front().index + 1; }
 
 private:
     struct InFlight {
@@ -154,12 +155,14 @@ private:
             RaftEngine engine, const ReplicaSettings& settings, const RaftStored& stored);
 
     bool is_voter() const;
+    bool is_alone() const;
     void hand_over_if_removed();
     std::string context_of(const Proposer& proposer) const;
     void begin_reads();
     void complete_commit();
     std::optional<CommitOutcome> outcome_of(const InFlight& proposed) const;
     void take_place(ReplicaStep& step);
+    bool commits_in_flight() const;
     void take_along(ReplicaStep& step);
     std::optional<ReplicaStep> begin_events();
     void finish_events();
@@ -173,7 +176,7 @@ private:
     std::optional<LogFault> compact_if_long();
     void drop_oldest();
     void find_end_of_repeats();
-    std::optional<LogFault> compact(std::uint64_t through);
+    std::optional<LogFault> compact(std::uint64_t old_base);
 
     EventLog& log_;
     Applier& applier_;

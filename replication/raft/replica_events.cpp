@@ -26,14 +26,19 @@ std::optional<LogFault> receive(GrowingBatch& batch, StoredEvent event, std::uin
 
 }  // namespace
 
-// Where the step commits the batch in flight and nothing else, and would wait for the disk anyway.
-void Replica::take_along(ReplicaStep& step) {
-    if (!in_flight_ || ready_->committed.size() != 1) return;
+// Whether the step commits the batch in flight and nothing else, and syncs anyway.
+bool Replica::commits_in_flight() const {
+    if (!in_flight_ || !ready_->must_sync || ready_->snapshot) return false;
+    if (ready_->committed.size() != 1) return false;
     const RaftEntry& entry = ready_->committed.front().entry;
-    if (entry.kind != EntryKind::normal || entry.data.empty()) return;
+    if (entry.kind != EntryKind::normal || entry.data.empty()) return false;
     const auto header = decode_entry_header(entry.data);
     const bool is_own = header && header->proposer == in_flight_->proposer;
-    if (!is_own || header->term != entry.term || header->first_seq != log_.next_seq()) return;
+    return is_own && header->term == entry.term && header->first_seq == log_.next_seq();
+}
+
+void Replica::take_along(ReplicaStep& step) {
+    const RaftEntry& entry = ready_->committed.front().entry;
     LogBatch& batch = in_flight_->batch->batch();
     batch.erased = std::move(step.change.changes.erased);
     std::ranges::move(step.change.changes.written, std::back_inserter(batch.rows));
