@@ -17,4 +17,8 @@ std::uint64_t keyed_hash(std::string_view bytes);
 // Kaser 2014, 2.1). An import brings digests that may be hashes of nothing.
 std::uint64_t keyed_hash(const Digest& digest);
 
+struct KeyedDigestHash {
+    std::size_t operator()(const Digest& digest) const noexcept { return keyed_hash(digest); }
+};
+
 }  // namespace keyledger::inline ledger

@@ -10,15 +10,19 @@ namespace keyledger::inline ledger {
 
 namespace {
 
-// Drawn in one call to the kernel, which costs as much for 16 bytes as for a thousand: an event
-// needs salts, an id and more. What was given away is wiped. No process here forks and goes on.
+// Each refill is a fresh 256-bit seed from the kernel, expanded by libsodium's ChaCha20: an event
+// needs over 100 random bytes, and the kernel's own generator is ten times slower. What was given
+// away is wiped. No process here forks and goes on.
 class Reserve {
 public:
     ~Reserve() { sodium_memzero(bytes_.data(), bytes_.size()); }
 
     void take(std::span<std::uint8_t> out) {
         if (out.size() > bytes_.size() - used_) {
-            randombytes_buf(bytes_.data(), bytes_.size());
+            std::array<std::uint8_t, randombytes_SEEDBYTES> seed;
+            randombytes_buf(seed.data(), seed.size());
+            randombytes_buf_deterministic(bytes_.data(), bytes_.size(), seed.data());
+            sodium_memzero(seed.data(), seed.size());
             used_ = 0;
         }
         std::copy_n(bytes_.begin() + used_, out.size(), out.begin());
@@ -26,7 +30,7 @@ public:
         used_ += out.size();
     }
 
-    static constexpr std::size_t size = 2048;
+    static constexpr std::size_t size = 4096;
 
 private:
     std::array<std::uint8_t, size> bytes_{};

@@ -6,6 +6,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <chrono>
+
 namespace keyledger::inline ledger {
 namespace {
 
@@ -48,6 +51,19 @@ void begin_thread(const char* name, Pace pace) {
     if (pace == Pace::prompt) wish_for_short_slices();
     if (pace == Pace::busy) be_nicer_by(busy_niceness);
     if (pace == Pace::patient) be_nicer_by(patient_niceness);
+}
+
+// The longer it had to wait, the longer it runs before it yields again: a busy machine can't reduce
+// it to less than a fifth of the time, which is about its fair share.
+void give_way() {
+    using Clock = std::chrono::steady_clock;
+    constexpr Clock::duration turn_min = std::chrono::microseconds(200);
+    thread_local Clock::time_point turn_ends;
+    const Clock::time_point before = Clock::now();
+    if (before < turn_ends) return;
+    sched_yield();
+    const Clock::time_point after = Clock::now();
+    turn_ends = after + std::max(turn_min, (after - before) / 4);
 }
 
 }  // namespace keyledger::inline ledger

@@ -18,4 +18,8 @@ enum class Pace : std::uint8_t {
 // On the thread itself. `name` has at most 15 characters.
 void begin_thread(const char* name, Pace pace = Pace::usual);
 
+// Call it often during long work. Lets a waiting thread have the core, at most every 0.2 ms: the
+// kernel would only notice that thread at its next tick, up to 4 ms later.
+void give_way();
+
 }  // namespace keyledger::inline ledger
