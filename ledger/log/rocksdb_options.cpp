@@ -116,6 +116,14 @@ private:
     }
 };
 
+// New keys have ascending ids, so their rows are found quickly from the last one that was written.
+class KeyRow final : public rocksdb::SliceTransform {
+public:
+    const char* Name() const override { return "keyledger.KeyRow"; }
+    bool InDomain(const rocksdb::Slice& key) const override { return key.size() == key_row_bytes; }
+    rocksdb::Slice Transform(const rocksdb::Slice& key) const override { return {key.data(), 0}; }
+};
+
 class NamedRow final : public rocksdb::SliceTransform {
 public:
     const char* Name() const override { return "keyledger.NamedRow"; }
@@ -172,6 +180,8 @@ rocksdb::ColumnFamilyOptions family_options(Column column, const OpenOptions& op
 
     auto& searched_from = family.memtable_insert_with_hint_prefix_extractor;
     if (column == Column::access) searched_from = std::make_shared<ScopeOfAccessRow>();
+    if (column == Column::streams || column == Column::history)
+        searched_from = std::make_shared<KeyRow>();
     if (column == Column::meta || column == Column::raft || column == Column::tree)
         searched_from = std::make_shared<NamedRow>();
 

@@ -46,6 +46,9 @@ std::string_view name_of(Family family);
 // place of its own, from where the next place is searched. No range may be erased that begins with
 // one: RocksDB 7.8 then takes that place for one among its erased ranges, and aborts.
 bool is_named_row(std::string_view key);
+// Rows of `streams` and `history` with keys of this length, a key's id and a number, share such a
+// place.
+inline constexpr std::size_t key_row_bytes = 24;
 
 // What compactions take the time from that rows expire by.
 class LedgerTime {

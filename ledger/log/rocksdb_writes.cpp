@@ -1,5 +1,6 @@
 #include "ledger/log/rocksdb_writes.hpp"
 
+#include "ledger/base/thread_pace.hpp"
 #include "ledger/log/format_row.hpp"
 #include "ledger/log/rocksdb_check.hpp"
 
@@ -11,6 +12,11 @@
 #include <string_view>
 
 namespace keyledger::inline ledger {
+namespace {
+
+constexpr std::size_t long_leaf_bytes = 8192;
+
+}  // namespace
 
 RocksdbWrites::RocksdbWrites(const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
                              std::size_t bytes)
@@ -24,6 +30,7 @@ void RocksdbWrites::add(std::uint64_t first_seq, const std::vector<StoredEvent>&
                         RocksdbLeaves& leaves) {
     std::uint64_t seq = first_seq;
     for (const StoredEvent& event : events) {
+        if (event.leaf.size() > long_leaf_bytes) give_way();  // uses, which take long to pack
         const std::string key = key_of_seq(seq++);
         rocksdb::Status status =
             writes_->Put(column(Column::events), key, leaves.to_store(event.leaf));
@@ -69,7 +76,8 @@ void RocksdbWrites::erase(const RowRange& range) {
     rocksdb::ColumnFamilyHandle* const family = column(column_of(range.family));
     std::string from = range.from;
     rocksdb::Status status;
-    if (is_named_row(from)) {
+    while (status.ok() && from < range.until &&
+           (is_named_row(from) || from.size() == key_row_bytes)) {
         status = writes_->Delete(family, from);
         from += '\0';
     }

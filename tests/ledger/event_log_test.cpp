@@ -206,6 +206,17 @@ TEST_CASE("erased rows are gone, the others stay") {
     CHECK(log.rows(Family::history) == Pairs{{"b", "4"}});
 }
 
+TEST_CASE("a range may begin with a row that RocksDB keeps an insert hint for") {
+    Subject log(each_kind());
+    const Family family = GENERATE(Family::streams, Family::history, Family::meta);
+    const std::size_t length = GENERATE(23U, 24U);
+    const auto key = [length](char letter) { return std::string(length, letter); };
+    REQUIRE_FALSE(log->put({{family, key('x'), "1"}, {family, key('y'), "2"}}));
+    REQUIRE_FALSE(log->erase(family, key('x'), key('y')));
+    REQUIRE_FALSE(log->put({{family, key('z'), "3"}}));
+    CHECK(log.rows(family, "x") == Pairs{{key('y'), "2"}, {key('z'), "3"}});
+}
+
 TEST_CASE("a change takes ranges away first, and then writes") {
     Subject log(each_kind());
     REQUIRE_FALSE(log->put({{Family::raft, "a", "1"},
