@@ -112,6 +112,7 @@ add_library(ledger STATIC
     stored/event_codec.cpp
     stored/event_fields.cpp
     stored/event_reader.cpp
+    stored/batch_encoder.cpp
     stored/event_writer.cpp
     stored/leaf_links.cpp
     stored/notice_writer.cpp

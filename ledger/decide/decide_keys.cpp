@@ -1,14 +1,16 @@
 #include "ledger/decide/decide_keys.hpp"
 
+#include "ledger/base/keyed_hash.hpp"
 #include "ledger/decide/key_lifetime.hpp"
 #include "ledger/decide/owner_bounds.hpp"
 #include "ledger/decide/spending.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/scope.hpp"
 
+#include <boost/unordered/unordered_flat_set.hpp>
+
 #include <algorithm>
 #include <cstring>
-#include <set>
 #include <utility>
 
 namespace keyledger::inline ledger {
@@ -206,7 +208,7 @@ Result<Decision> import_keys(const Circumstances& given, const ImportKeys& comma
     const WorkspaceDocument* workspace = TRY(workspace_of(given, command.workspace));
     if (command.keys.size() > items_per_command_max)
         return Rejection{Refusal::too_many_items, "/items"};
-    std::set<Digest> seen;
+    boost::unordered_flat_set<Digest, KeyedDigestHash> seen(command.keys.size());
     Decision decision;
     decision.events.reserve(command.keys.size());
     for (std::size_t i = 0; i < command.keys.size(); ++i) {

@@ -21,10 +21,16 @@ constexpr std::size_t leaf_bytes_usual = 640;
 StoredEvent encode(Event& event, Random& salts) {
     StoredEvent stored;
     stored.personal = commit(event, salts);
-    stored.leaf.reserve(leaf_bytes_usual);
-    stored.leaf = frame;
-    append_message(event, stored.leaf);
+    stored.leaf = encode_leaf(event);
     return stored;
+}
+
+std::string encode_leaf(const Event& event) {
+    std::string leaf;
+    leaf.reserve(leaf_bytes_usual);
+    leaf = frame;
+    append_message(event, leaf);
+    return leaf;
 }
 
 bool has_leaf_frame(std::string_view leaf) {

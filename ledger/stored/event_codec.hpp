@@ -33,6 +33,8 @@ struct StoredEvent {
 // Writes `event`, drawing salts, and sets the commitments in it. The leaf may come out longer than
 // leaf_bytes_max: the caller refuses it. Any thread.
 StoredEvent encode(Event& event, Random& salts);
+// The leaf alone, of an event whose commitments are set.
+std::string encode_leaf(const Event& event);
 
 // True if `leaf` has the outer shape of one: its frame, whole words, not too long. Much faster than
 // to decode it.

@@ -2,6 +2,7 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/sha256.hpp"
+#include "ledger/base/sha256_many.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -122,9 +123,9 @@ std::optional<Entry> take_entry(std::string_view& from) {
     return entry;
 }
 
-}  // namespace
-
-std::string commit(Event& event, Random& salts) {
+// Draws a salt for each value, and calls `hash` with it: a view into the result.
+template <class Hash>
+std::string salt_values(Event& event, Random& salts, Hash hash) {
     std::size_t count = 0, bytes = 0;
     each_erasable(event, [&](Place, const Erasable& erasable) {
         if (erasable.value.empty()) return;
@@ -147,9 +148,36 @@ std::string commit(Event& event, Random& salts) {
         }
         assert(!erasable.erased);
         const std::string_view salt = *take(unused, salt_bytes);
-        erasable.commitment = sha256({salt, erasable.value});
         append(personal, {.place = place, .salt = salt, .value = erasable.value});
+        const std::size_t salt_at = personal.size() - erasable.value.size() - 4 - salt_bytes;
+        hash(std::string_view(personal).substr(salt_at, salt_bytes), erasable);
     });
+    return personal;
+}
+
+}  // namespace
+
+std::string commit(Event& event, Random& salts) {
+    return salt_values(event, salts, [](std::string_view salt, Erasable& erasable) {
+        erasable.commitment = sha256({salt, erasable.value});
+    });
+}
+
+std::vector<std::string> commit_many(std::span<Event> events, Random& salts) {
+    std::vector<std::string> personal;
+    personal.reserve(events.size());
+    std::vector<Sha256Message> messages;
+    std::vector<Erasable*> values;
+    // The salts stay where they are: a string that holds one is too long to be stored inline.
+    for (Event& event : events) {
+        personal.push_back(salt_values(event, salts, [&](std::string_view salt, Erasable& value) {
+            messages.push_back({salt, value.value});
+            values.push_back(&value);
+        }));
+    }
+    std::vector<Digest> commitments(messages.size());
+    sha256_many(messages, commitments);
+    for (std::size_t i = 0; i < values.size(); ++i) values[i]->commitment = commitments[i];
     return personal;
 }
 

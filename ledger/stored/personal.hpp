@@ -7,8 +7,10 @@
 
 #include <cstdint>
 #include <functional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace keyledger::inline ledger {
 
@@ -17,6 +19,8 @@ namespace keyledger::inline ledger {
 // none. One that was erased keeps the commitment that it has, asserted, and is not among them. Any
 // thread.
 std::string commit(Event& event, Random& salts);
+// The same for each of `events`, with all hashes computed at once.
+std::vector<std::string> commit_many(std::span<Event> events, Random& salts);
 
 // The reverse: `event` has the commitments, and gets the values that `personal` still holds; one
 // with a commitment and no value is marked erased. False if `personal` is anything else than such

@@ -15,8 +15,14 @@ constexpr std::string_view workspace_mark = "=";
 using Scopes = std::vector<std::string>;
 
 // Its scopes as the rows name them.
-Scopes held(const Scopes& scopes) {
-    return scopes.empty() ? Scopes{std::string(without_scopes)} : scopes;
+const Scopes& held(const Scopes& scopes) {
+    static const Scopes none{std::string(without_scopes)};
+    return scopes.empty() ? none : scopes;
+}
+
+void append_prefix(std::string& out, std::string_view slug, std::string_view scope,
+                   std::string_view resource) {
+    for (const std::string_view part : {slug, scope, resource}) out.append(part) += separator;
 }
 
 class RowMaker {
@@ -29,7 +35,10 @@ public:
     void add(const Scopes& scopes, const Scopes& others, std::string_view sign) const {
         for (const std::string& scope : scopes) {
             if (std::ranges::find(others, scope) != others.end()) continue;
-            std::string row_key = access_prefix(envelope_.workspace, scope, resource_);
+            std::string row_key;
+            row_key.reserve(envelope_.workspace.size() + scope.size() + resource_.size() + 3 +
+                            key_.uuid.size() + u64_bytes);
+            append_prefix(row_key, envelope_.workspace, scope, resource_);
             row_key.append(reinterpret_cast<const char*>(key_.uuid.data()), key_.uuid.size());
             append_u64(row_key, envelope_.seq);
             rows_.push_back({Family::access, std::move(row_key), std::string(sign)});
@@ -67,7 +76,9 @@ std::string access_prefix(std::string_view slug, std::string_view scope) {
 
 std::string access_prefix(std::string_view slug, std::string_view scope,
                           std::string_view resource) {
-    return access_prefix(slug, scope).append(resource) + separator;
+    std::string prefix;
+    append_prefix(prefix, slug, scope, resource);
+    return prefix;
 }
 
 std::string workspace_prefix(std::string_view slug) {
@@ -100,7 +111,7 @@ void append_access_rows(std::vector<Row>& rows, const Event& event, const KeySta
             },
             [&](const KeyChanged& e) {
                 if (!before || !e.has(Setting::resource)) return;
-                const Scopes scopes = held(before->scopes);
+                const Scopes& scopes = held(before->scopes);
                 RowMaker(rows, envelope, e.key, e.before.resource).add(scopes, {}, "-");
                 RowMaker(rows, envelope, e.key, e.after.resource).add(scopes, {}, "+");
             },

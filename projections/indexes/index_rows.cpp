@@ -19,7 +19,9 @@ std::string_view bytes_of(const KeyId& key) {
 }
 
 std::string with_number(const KeyId& key, std::uint64_t number) {
-    std::string row_key(bytes_of(key));
+    std::string row_key;
+    row_key.reserve(key.uuid.size() + u64_bytes);
+    row_key = bytes_of(key);
     append_u64(row_key, number);
     return row_key;
 }

@@ -1,5 +1,6 @@
 #include "replication/commit/batch_builder.hpp"
 
+#include "ledger/base/thread_pace.hpp"
 #include "ledger/decide/decide_uses.hpp"
 #include "ledger/log/idempotency_row.hpp"
 #include "ledger/stored/event_codec.hpp"
@@ -69,12 +70,12 @@ std::optional<Result<Receipt>> BatchBuilder::answered_before(const Idempotency& 
     return receipt;
 }
 
-void BatchBuilder::seal(const Submission& submission, Draft draft, std::size_t position,
-                        std::size_t count, Timestamp now) {
-    Event event;
+// All but the seq. `draft` is number `position` of the `count` events of its command.
+void BatchBuilder::fill(Event& event, const Submission& submission, Draft&& draft,
+                        std::size_t position, std::size_t count, Timestamp now) {
     Envelope& envelope = event.envelope;
-    const StreamHead head = growing_.view().head(draft.stream);
-    envelope.seq = growing_.view().next_seq();
+    const bool is_new_key = std::holds_alternative<KeyCreated>(draft.body);
+    const StreamHead head = is_new_key ? StreamHead{} : growing_.view().head(draft.stream);
     envelope.id = mint_uuid7(now, random_);
     envelope.time = now;
     envelope.workspace = std::move(draft.workspace);
@@ -92,10 +93,33 @@ void BatchBuilder::seal(const Submission& submission, Draft draft, std::size_t p
         used->flush.node = tables_.own_run().node;
         used->flush.boot = tables_.own_run().boot;
     }
+}
 
+void BatchBuilder::seal(const Submission& submission, Draft&& draft, std::size_t position,
+                        std::size_t count, Timestamp now) {
+    Event event;
+    fill(event, submission, std::move(draft), position, count, now);
+    event.envelope.seq = growing_.view().next_seq();
     StoredEvent stored = encode(event, random_);
     assert(stored.leaf.size() <= leaf_bytes_max && "decide keeps documents and rows small enough");
     growing_.append(std::move(event), std::move(stored));
+}
+
+// Each key begins a stream of its own, so no event needs the hash of another one.
+void BatchBuilder::seal_imported(const Submission& submission, std::vector<Draft>& drafts,
+                                 Timestamp now) {
+    constexpr std::size_t at_once = 64;  // fills the hash lanes, and stays in the cache
+    std::vector<Event> events(std::min(at_once, drafts.size()));
+    for (std::size_t first = 0; first < drafts.size(); first += at_once) {
+        const std::size_t count = std::min(at_once, drafts.size() - first);
+        for (std::size_t i = 0; i < count; ++i) {
+            events[i].envelope = {};
+            fill(events[i], submission, std::move(drafts[first + i]), first + i, drafts.size(),
+                 now);
+            events[i].envelope.seq = growing_.view().next_seq() + i;
+        }
+        growing_.append_independent(std::span(events).first(count), random_);
+    }
 }
 
 Result<Receipt> BatchBuilder::add_use(const Submission& submission) {
@@ -157,8 +181,13 @@ Result<Receipt> BatchBuilder::add(const Submission& submission) {
     receipt.use = decision.use;
     receipt.digests = std::move(decision.digests);
     const std::size_t count = decision.events.size();
-    for (std::size_t i = 0; i < count; ++i) {
-        seal(submission, std::move(decision.events[i]), i, count, decided_at);
+    if (std::holds_alternative<ImportKeys>(submission.command)) {
+        seal_imported(submission, decision.events, decided_at);
+    } else {
+        for (std::size_t i = 0; i < count; ++i) {
+            if (std::holds_alternative<RecordUses>(submission.command)) give_way();
+            seal(submission, std::move(decision.events[i]), i, count, decided_at);
+        }
     }
     receipt.seq = newest_seq();
     if (submission.idempotency && count > 0)

@@ -66,8 +66,11 @@ private:
     std::uint64_t newest_seq() const;
     void join(Draft event, Timestamp decided_at);
     std::optional<Result<Receipt>> answered_before(const Idempotency& asked) const;
-    void seal(const Submission& submission, Draft draft, std::size_t position, std::size_t count,
+    void fill(Event& event, const Submission& submission, Draft&& draft, std::size_t position,
+              std::size_t count, Timestamp now);
+    void seal(const Submission& submission, Draft&& draft, std::size_t position, std::size_t count,
               Timestamp now);
+    void seal_imported(const Submission& submission, std::vector<Draft>& drafts, Timestamp now);
 
     const EventLog& log_;
     const Tables& tables_;

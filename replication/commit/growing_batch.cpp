@@ -1,5 +1,6 @@
 #include "replication/commit/growing_batch.hpp"
 
+#include "ledger/stored/batch_encoder.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "ledger/stored/removed_event.hpp"
 #include "projections/indexes/index_rows.hpp"
@@ -38,16 +39,30 @@ const TreeWriter* GrowingBatch::tree_of_log() const {
     return tree_ && tree_->size() == log_.next_seq() ? &*tree_ : nullptr;
 }
 
-void GrowingBatch::append(Event event, StoredEvent stored) {
-    SealedEvent& sealed = events_.emplace_back(SealedEvent{std::move(event), {}});
-    sealed.leaf = stored_leaf_hash(stored.leaf);
+void GrowingBatch::add(Event&& event, StoredEvent&& stored, const Digest& leaf) {
     bytes_ += stored.leaf.size() + stored.personal.size();
-    const KeyId* changed = key_of(sealed.event.body);
-    append_index_rows(batch_.rows, sealed.event, changed ? view_.key(*changed) : nullptr);
+    const bool creates = std::holds_alternative<KeyCreated>(event.body);
+    const KeyId* changed = creates ? nullptr : key_of(event.body);
+    append_index_rows(batch_.rows, event, changed ? view_.key(*changed) : nullptr);
     batch_.events.push_back(std::move(stored));
-    tree_->append(sealed.leaf, batch_.rows);
+    tree_->append(leaf, batch_.rows);
+    events_.emplace_back(std::move(event), leaf);
+    view_.apply_last(events_);
+}
+
+void GrowingBatch::append(Event&& event, StoredEvent&& stored) {
+    const Digest leaf = stored_leaf_hash(stored.leaf);
+    add(std::move(event), std::move(stored), leaf);
     batch_.rows.front() = tree_->range_row();
-    view_.apply(sealed.event, sealed.leaf);
+}
+
+void GrowingBatch::append_independent(std::span<Event> events, Random& salts) {
+    std::vector<EncodedEvent> encoded = encode_many(events, salts);
+    for (std::size_t i = 0; i < events.size(); ++i) {
+        assert(encoded[i].stored.leaf.size() <= leaf_bytes_max && "decide keeps keys small enough");
+        add(std::move(events[i]), std::move(encoded[i].stored), encoded[i].leaf);
+    }
+    batch_.rows.front() = tree_->range_row();
 }
 
 std::optional<std::string> GrowingBatch::append_received(StoredEvent stored) {

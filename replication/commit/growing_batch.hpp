@@ -8,21 +8,19 @@
 
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 namespace keyledger::inline replication {
 
-// An event with the leaf hash that it has in the batch.
-struct SealedEvent {
-    Event event;
-    Digest leaf{};
-};
-
 // Lives on the ledger thread. All outlive it.
 class GrowingBatch {
 public:
     GrowingBatch(const EventLog& log, const Tables& tables) : log_(log), view_(tables) {}
+    // The view points to the events.
+    GrowingBatch(const GrowingBatch&) = delete;
+    GrowingBatch& operator=(const GrowingBatch&) = delete;
 
     // Begins where the tables stand now. What was in it before is in the log by now. `tree` is that
     // of the log, from whoever has it at hand: to read it takes tens of milliseconds.
@@ -31,7 +29,10 @@ public:
     void drop();
 
     // The next event, which `stored` holds; the view shows it.
-    void append(Event event, StoredEvent stored);
+    void append(Event&& event, StoredEvent&& stored);
+    // The same for several, which are encoded here, and moved from. None of them may follow another
+    // one of them in its stream.
+    void append_independent(std::span<Event> events, Random& salts);
     // The same with an event that another node has decided: it has only its bytes. Else what does
     // not hold of it, and it is not added.
     [[nodiscard]] std::optional<std::string> append_received(StoredEvent stored);
@@ -51,6 +52,8 @@ public:
     std::size_t bytes() const { return bytes_; }  // of the events
 
 private:
+    void add(Event&& event, StoredEvent&& stored, const Digest& leaf);
+
     const EventLog& log_;
     PendingView view_;
     std::optional<TreeWriter> tree_;

@@ -13,10 +13,25 @@
 
 namespace keyledger::inline replication {
 
+namespace {
+
+// Clearing walks all buckets, so a table that one large batch has grown would slow small ones down.
+template <class Map>
+void clear_and_shrink(Map& map) {
+    constexpr std::size_t buckets_kept = 256, sparse = 16;
+    if (map.bucket_count() > buckets_kept && map.size() * sparse < map.bucket_count())
+        map = Map();
+    else
+        map.clear();
+}
+
+}  // namespace
+
 void PendingView::clear() {
-    keys_.clear();
-    uses_.clear();
-    digests_.clear();
+    clear_and_shrink(keys_);
+    clear_and_shrink(uses_);
+    clear_and_shrink(digests_);
+    clear_and_shrink(unbuilt_);
     created_.clear();
     moved_.clear();
     workspaces_.clear();
@@ -109,10 +124,8 @@ void PendingView::on_uses(const KeysUsed& used, std::uint64_t seq) {
     if (used.flush.number != 0) flushes_[{used.flush.node, used.flush.boot}] = used.flush.number;
 }
 
-void PendingView::on_created(const Envelope& envelope, const KeyCreated& created,
-                             const Digest& leaf) {
+void PendingView::on_created(const Envelope& envelope, const KeyCreated& created) {
     raise_format(created);
-    keys_.emplace(created.key, born(envelope, created, leaf));
     uses_.emplace(created.key, KeyUse{}).first->second.last_seq = envelope.seq;
     digests_[created.digest] = created.key;
     created_.push_back(created.key);
@@ -147,7 +160,10 @@ void PendingView::apply(const Event& event, const Digest& leaf) {
                 raise_format(e);
                 on_workspace(e.after.slug);
             },
-            [&](const KeyCreated& e) { on_created(envelope, e, leaf); },
+            [&](const KeyCreated& e) {
+                keys_.emplace(e.key, born(envelope, e, leaf));
+                on_created(envelope, e);
+            },
             [&](const KeysUsed& e) { on_uses(e, envelope.seq); },
             [&](const LedgerStarted& e) {
                 on_run(event);
@@ -179,6 +195,20 @@ void PendingView::apply(const Event& event, const Digest& leaf) {
             [](const auto&) {},  // changes no key and no workspace
         },
         event.body);
+    advance(envelope, leaf);
+}
+
+void PendingView::apply_last(const std::vector<SealedEvent>& events) {
+    const auto& [event, leaf] = events.back();
+    const auto* created = std::get_if<KeyCreated>(&event.body);
+    if (!created) return apply(event, leaf);
+    sealed_ = &events;
+    unbuilt_.emplace(created->key, events.size() - 1);
+    on_created(event.envelope, *created);
+    advance(event.envelope, leaf);
+}
+
+void PendingView::advance(const Envelope& envelope, const Digest& leaf) {
     heads_[static_cast<std::size_t>(envelope.stream.kind)] = {envelope.stream_revision, leaf};
     next_seq_ += 1;
     ledger_time_ = envelope.time;
@@ -200,6 +230,11 @@ const WorkspaceState* PendingView::workspace(std::string_view slug) const {
 const KeyState* PendingView::key(const KeyId& id) const {
     const auto found = keys_.find(id);
     if (found != keys_.end()) return &found->second;
+    if (const auto unbuilt = unbuilt_.find(id); unbuilt != unbuilt_.end()) {
+        const auto& [event, leaf] = (*sealed_)[unbuilt->second];
+        const auto& created = std::get<KeyCreated>(event.body);
+        return &keys_.emplace(id, born(event.envelope, created, leaf)).first->second;
+    }
     const KeyEntry* entry = tables_.find_key(id);
     return entry ? &keys_.emplace(id, entry->state()).first->second : nullptr;
 }
@@ -234,7 +269,7 @@ void PendingView::each_key(std::string_view workspace,
         for (std::size_t i = 0; i < entry->keys.size(); ++i) visit(latest(*entry->keys[i], room));
     }
     for (const KeyId& id : created_) {
-        const KeyState& state = keys_.at(id);
+        const KeyState& state = *key(id);
         if (state.workspace == workspace) visit(state);
     }
 }
@@ -255,7 +290,7 @@ void PendingView::each_key_of_owner(std::string_view workspace, std::string_view
         if (!moved_.contains(committed.id)) visit_owned(latest(committed, room));
     }
     for (const KeyId& id : created_)
-        if (!moved_.contains(id)) visit_owned(keys_.at(id));
+        if (!moved_.contains(id)) visit_owned(*key(id));
     for (const KeyId& id : moved_) visit_owned(keys_.at(id));
 }
 

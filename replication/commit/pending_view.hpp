@@ -2,6 +2,7 @@
 // The tables plus what the batch in the making has decided: what the next command is decided
 // against.
 
+#include "ledger/base/keyed_hash.hpp"
 #include "ledger/decide/decide.hpp"
 #include "projections/tables/tables.hpp"
 
@@ -21,6 +22,14 @@
 
 namespace keyledger::inline replication {
 
+// An event with the leaf hash that it has in the batch.
+struct SealedEvent {
+    SealedEvent(Event&& sealed, const Digest& hash) : event(std::move(sealed)), leaf(hash) {}
+
+    Event event;
+    Digest leaf{};
+};
+
 // Lives on the ledger thread. `tables` outlives it and does not change while anything is pending.
 class PendingView final : public LedgerView {
 public:
@@ -30,6 +39,9 @@ public:
     void clear();
     // One more event of the batch, as it will be stored.
     void apply(const Event& event, const Digest& leaf);
+    // The same for the last of `events`, which stay as they are until `clear`, but may grow. A key
+    // that it creates is only built if a later command asks for it.
+    void apply_last(const std::vector<SealedEvent>& events);
     // A use that the next event of the batch will tell of, as one that was committed before its
     // answer. It counts from now on.
     void count(const UseRow& row);
@@ -73,7 +85,8 @@ private:
     void on_member(const auto& fact);
     void on_formats(const auto& fact);
     void raise_format(const auto& fact);
-    void on_created(const Envelope& envelope, const KeyCreated& created, const Digest& leaf);
+    void on_created(const Envelope& envelope, const KeyCreated& created);
+    void advance(const Envelope& envelope, const Digest& leaf);
     void on_erasure(const ValuesErased& erased);
     void on_webhook(const Envelope& envelope, const WebhookSet& set);
     void on_run(const Event& event);
@@ -85,8 +98,11 @@ private:
     // Likewise; one for each use of a flush.
     mutable boost::unordered_flat_map<KeyId, KeyUse, KeyIdHash> uses_;
     std::map<KeyId, QuotaLeases> leases_;
-    std::map<Digest, KeyId> digests_;
+    boost::unordered_flat_map<Digest, KeyId, KeyedDigestHash> digests_;
     std::vector<KeyId> created_;
+    // Created keys that may not be in `keys_` yet, with the places of their events in `sealed_`.
+    boost::unordered_flat_map<KeyId, std::size_t, KeyIdHash> unbuilt_;
+    const std::vector<SealedEvent>* sealed_ = nullptr;
     std::set<KeyId> moved_;  // they got another owner, and may have been created here
     std::map<std::string, WorkspaceState, std::less<>> workspaces_;
     std::array<StreamHead, 4> heads_{};

@@ -27,6 +27,7 @@ namespace asio = boost::asio;
 constexpr std::uint64_t events_worth_a_snapshot = 65'536;
 constexpr std::chrono::minutes snapshot_every{5};
 constexpr std::chrono::seconds room_looked_for_every{1};
+constexpr std::size_t events_freed_early = 1000;
 
 // Refused while a disk is nearly full, to leave the room to changes of keys. Other nodes send their
 // uses again, and clients repeat a check that must be committed before its response.
@@ -91,7 +92,8 @@ asio::awaitable<void> Sequencer::run_turn() {
     counts_.commands += turn.size();
     for (std::size_t i = 0; i < turn.size(); ++i) turn[i].answer(std::move(answers[i]));
     answers_.send();
-    // Answered.
+    // Answered. Freeing a large batch takes a while: better now than when the next one waits.
+    if (builder_.events().size() >= events_freed_early) builder_.clear(commit_log_.tree());
 }
 
 // Makes one batch, and leaves in the turn what it holds.
@@ -206,6 +208,10 @@ std::optional<Unavailable> Sequencer::enqueue(Waiting& waiting) {
 }
 
 asio::awaitable<Submitted> Sequencer::submit(Submission submission) {
+    return submit(std::make_unique<const Submission>(std::move(submission)));
+}
+
+asio::awaitable<Submitted> Sequencer::submit(std::unique_ptr<const Submission> submission) {
     auto initiate = [this](auto handler, std::unique_ptr<const Submission> asked) {
         auto executor = asio::get_associated_executor(handler);
         // Shared because std::function wants to copy; there is one call.
@@ -220,11 +226,8 @@ asio::awaitable<Submitted> Sequencer::submit(Submission submission) {
         if (const auto refused = enqueue(waiting))
             asio::post(executor, [resume, why = *refused] { resume(why); });
     };
-    auto asked = std::make_unique<const Submission>(std::move(submission));
-    // GCC 12 destroys an owning temporary twice inside a co_await expression, so it has a name.
-    auto waiting = asio::async_initiate<const asio::use_awaitable_t<>, void(Submitted)>(
-        std::move(initiate), asio::use_awaitable, std::move(asked));
-    co_return co_await std::move(waiting);
+    return asio::async_initiate<const asio::use_awaitable_t<>, void(Submitted)>(
+        std::move(initiate), asio::use_awaitable, std::move(submission));
 }
 
 void Sequencer::submit_own(Command command, std::function<void(Submitted)> answer) {

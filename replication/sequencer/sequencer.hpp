@@ -87,6 +87,7 @@ public:
     // it. The caller's io_context outlives the ledger thread, which may still be handing it the
     // answer when it resumes.
     boost::asio::awaitable<Submitted> submit(Submission submission);
+    boost::asio::awaitable<Submitted> submit(std::unique_ptr<const Submission> submission);
 
     // Who read the history: stated with the next flush of uses. Any thread.
     ReadBatcher& reads() { return reads_; }

@@ -144,6 +144,32 @@ TEST_CASE("commands are decided on those before them in the batch") {
     CHECK(given.tables.find_key(key_id(1))->use().quota_spent == 5);
 }
 
+TEST_CASE("imported keys are sealed like single ones, and later commands of the batch see them") {
+    Fixture given;
+    const std::uint32_t count = GENERATE(1U, 64U, 65U, 200U);
+    Submission import = asked(import_of(1, count));
+    import.reason = "moved";
+    import.idempotency = Idempotency{.slot = digest_of(1), .request = digest_of(2)};
+    REQUIRE(given.builder.add(import).has_value());
+    CHECK_FALSE(given.builder.add(asked(new_key(count))).has_value());  // its digest is taken
+    REQUIRE(given.builder.add(asked(SuspendKey{key_id(count)})).has_value());
+    const std::vector<SealedEvent>& events = given.builder.events();
+    REQUIRE(events.size() == count + 1);
+    for (std::uint32_t i = 0; i < count; ++i) {
+        const StoredEvent& stored = given.builder.batch().events[i];
+        const Envelope& envelope = events[i].event.envelope;
+        REQUIRE(decode(stored.leaf, stored.personal) == events[i].event);
+        REQUIRE(events[i].leaf == leaf_hash(stored.leaf));
+        REQUIRE(envelope.seq == 1 + i);
+        REQUIRE(envelope.reason.value == "moved");
+        REQUIRE(envelope.idempotency.has_value() == (i == 0));
+        REQUIRE(envelope.command_events == (i == 0 ? count : 0));
+    }
+    CHECK(events.back().event.envelope.previous == events[count - 1].leaf);
+    given.commit();
+    CHECK(TreeWriter::open(given.log).has_value());
+}
+
 TEST_CASE("uses that follow each other are one event, which each of their answers names") {
     Fixture given;
     for (std::uint32_t i = 1; i <= 2; ++i) {
