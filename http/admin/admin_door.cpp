@@ -134,26 +134,32 @@ std::optional<std::uint64_t> AdminDoor::revision_in_path(const Exchange& exchang
     return workspace ? std::optional(workspace->state.load()->revision) : std::nullopt;
 }
 
-std::optional<Submission> AdminDoor::submission(Exchange& exchange, const Caller& caller,
-                                                Command command, Remarks remarks,
-                                                std::optional<std::uint64_t> revision) const {
-    const Request& request = exchange.request;
-    Submission submission;
-    submission.command = std::move(command);
-    submission.authority = caller.authority;
-    submission.actor = actor_of(exchange, caller);
-    submission.request_id = request_id_in_history(exchange, caller);
-    submission.reason = reason_of(caller, std::move(remarks.reason));
-    submission.force = remarks.force;
-    submission.if_match = revision;
-    if (!read_if_match(exchange, submission.if_match)) return {};
+std::unique_ptr<Submission> AdminDoor::submission(Exchange& exchange, const Caller& caller,
+                                                  Command&& command, Remarks remarks,
+                                                  std::optional<std::uint64_t> revision) const {
+    auto submission = std::make_unique<Submission>();
+    submission->command = std::move(command);
+    submission->authority = caller.authority;
+    submission->actor = actor_of(exchange, caller);
+    submission->request_id = request_id_in_history(exchange, caller);
+    submission->reason = reason_of(caller, std::move(remarks.reason));
+    submission->force = remarks.force;
+    submission->if_match = revision;
+    if (!read_if_match(exchange, submission->if_match)) return {};
+    if (!header(exchange.request, "Idempotency-Key")) return submission;
+    submission->idempotency =
+        exchange.idempotency ? exchange.idempotency : idempotency_of(exchange.request, caller);
+    if (submission->idempotency) return submission;
+    answer_bad_header(exchange, "Idempotency-Key", FieldProblem::malformed_header);
+    return {};
+}
+
+std::optional<Idempotency> AdminDoor::idempotency_of(const Request& request,
+                                                     const Caller& caller) const {
     const auto field = header(request, "Idempotency-Key");
-    if (!field) return submission;
+    if (!field || header_count(request, "Idempotency-Key") > 1) return {};
     const std::optional<std::string> key = parse_idempotency_key(*field);
-    if (header_count(request, "Idempotency-Key") > 1 || !key) {
-        answer_bad_header(exchange, "Idempotency-Key", FieldProblem::malformed_header);
-        return {};
-    }
+    if (!key) return {};
     Digest slot = idempotency_slot(request, caller, *key);
     if (*key != *field) {
         // Older programs took the quotes for a part of the key: what they answered is known again.
@@ -161,20 +167,19 @@ std::optional<Submission> AdminDoor::submission(Exchange& exchange, const Caller
         if (history_.log().row(Family::idempotency, ledger::view_of(with_quotes)))
             slot = with_quotes;
     }
-    submission.idempotency =
-        Idempotency{.slot = slot, .request = hash_of_body(request, *key, slot)};
-    return submission;
+    return Idempotency{.slot = slot, .request = hash_of_body(request, *key, slot)};
 }
 
 // A short body, with somebody's address perhaps, can be guessed from its hash alone. The key is
 // stored nowhere. Programs that can't read erasures know a repeat by the body's own hash.
 Digest AdminDoor::hash_of_body(const Request& request, std::string_view key,
                                const Digest& slot) const {
-    const Digest plain = sha256(request.body);
-    if (read_by_all(*tables_.formats(), *tables_.nodes()) < retention_format) return plain;
+    if (read_by_all(*tables_.formats(), *tables_.nodes()) < retention_format)
+        return sha256(request.body);
     const auto value = history_.log().row(Family::idempotency, ledger::view_of(slot));
     const auto row = value ? decode_idempotency_row(*value) : std::nullopt;
-    return row && row->request == plain ? plain : sha256({key, "\n", request.body});
+    if (row && row->request == sha256(request.body)) return row->request;
+    return sha256({key, "\n", request.body});
 }
 
 // The change is committed by now, whatever comes of the wait; what came of it is said.
@@ -196,25 +201,22 @@ asio::awaitable<void> AdminDoor::wait_until_everywhere(Exchange& exchange,
 }
 
 asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::try_submit(
-    Exchange& exchange, const Caller& caller, Command command, Remarks remarks,
+    Exchange& exchange, const Caller& caller, Command&& command, Remarks remarks,
     std::optional<std::uint64_t> revision) {
-    std::optional<Submission> asked =
-        submission(exchange, caller, std::move(command), std::move(remarks), revision);
-    if (!asked) co_return std::monostate{};
-    Submission whole = std::move(*asked);
-    auto outcome = co_await commit(exchange, std::move(whole));
-    co_return outcome;
+    return commit(exchange,
+                  submission(exchange, caller, std::move(command), std::move(remarks), revision));
 }
 
 asio::awaitable<bool> AdminDoor::submit_own(Exchange& exchange, const Caller& caller,
                                             Command command,
                                             std::optional<std::uint64_t> revision) {
-    Submission asked;
-    asked.command = std::move(command);
-    asked.actor = actor_of(exchange, caller);
-    asked.request_id = exchange.request_id;
-    asked.if_match = revision;
-    const auto outcome = co_await commit(exchange, std::move(asked));
+    auto asked = std::make_unique<Submission>();
+    asked->command = std::move(command);
+    asked->actor = actor_of(exchange, caller);
+    asked->request_id = exchange.request_id;
+    asked->if_match = revision;
+    auto committing = commit(exchange, std::move(asked));
+    const auto outcome = co_await std::move(committing);
     if (const auto* rejection = std::get_if<Rejection>(&outcome))
         answer_problem(exchange, *rejection);
     co_return std::holds_alternative<Receipt>(outcome);
@@ -224,20 +226,23 @@ asio::awaitable<bool> AdminDoor::submit_own(Exchange& exchange, const Caller& ca
 asio::awaitable<std::optional<Receipt>> AdminDoor::submit_for_stranger(Exchange& exchange,
                                                                        Command command,
                                                                        Awaited awaited) {
-    Submission asked;
-    asked.command = std::move(command);
-    asked.request_id = exchange.request_id;
-    auto outcome = co_await commit(exchange, std::move(asked), awaited);
+    auto asked = std::make_unique<Submission>();
+    asked->command = std::move(command);
+    asked->request_id = exchange.request_id;
+    auto committing = commit(exchange, std::move(asked), awaited);
+    auto outcome = co_await std::move(committing);
     if (auto* receipt = std::get_if<Receipt>(&outcome)) co_return std::move(*receipt);
     if (const auto* refused = std::get_if<Rejection>(&outcome)) answer_problem(exchange, *refused);
     co_return std::nullopt;
 }
 
 asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::commit(
-    Exchange& exchange, Submission asked, Awaited awaited) {
-    const bool takes_away = awaited == Awaited::every_node && may_take_away(asked.command);
-    const bool stale_answers = takes_away && concerns_stale_answers(tables_, asked.command);
-    Submitted submitted = co_await sequencer_.submit(std::move(asked));
+    Exchange& exchange, std::unique_ptr<const Submission> asked, Awaited awaited) {
+    if (!asked) co_return std::monostate{};
+    const bool takes_away = awaited == Awaited::every_node && may_take_away(asked->command);
+    const bool stale_answers = takes_away && concerns_stale_answers(tables_, asked->command);
+    auto submitting = sequencer_.submit(std::move(asked));
+    Submitted submitted = co_await std::move(submitting);
     if (auto* receipt = std::get_if<Receipt>(&submitted)) {
         if (takes_away && exchange.cluster) co_await wait_until_everywhere(exchange, stale_answers);
         exchange.seq = std::max(exchange.seq, receipt->seq);

@@ -17,6 +17,7 @@
 #include <boost/asio/awaitable.hpp>
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -78,8 +79,12 @@ public:
         std::optional<std::uint64_t> revision = {});
     // The same, with the refusal handed back (for a patch that merges again).
     boost::asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> try_submit(
-        Exchange& exchange, const Caller& caller, Command command, Remarks remarks,
+        Exchange& exchange, const Caller& caller, Command&& command, Remarks remarks,
         std::optional<std::uint64_t> revision = {});
+
+    // What makes the request's Idempotency-Key known again; nothing without a well-formed one. It
+    // hashes the body, so do it ahead for a long one: see Exchange::idempotency. Any thread.
+    std::optional<Idempotency> idempotency_of(const Request& request, const Caller& caller) const;
 
     // What the server does for the caller, whatever its rights. False if a refusal was answered.
     boost::asio::awaitable<bool> submit_own(Exchange& exchange, const Caller& caller,
@@ -129,6 +134,7 @@ public:
     const History& history() const { return history_; }
     // Where to read more of the history than a request's own event.
     HistoryThread& history_thread() const { return history_thread_; }
+    static constexpr std::size_t long_body = 16'384;  // some 50 keys, and a tenth of a millisecond
     // Calls `work`, which takes the longer the longer the request's body is: here where that is
     // short, else on the history thread, since a body of thousands of keys takes as long as
     // thousands of checks. `work` lasts until this resumes.
@@ -145,16 +151,16 @@ public:
 
 private:
     boost::asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> commit(
-        Exchange& exchange, Submission asked, Awaited awaited = Awaited::every_node);
-
-    static constexpr std::size_t long_body = 16'384;  // some 50 keys, and a tenth of a millisecond
+        Exchange& exchange, std::unique_ptr<const Submission> asked,
+        Awaited awaited = Awaited::every_node);
 
     // `stale_answers`: nodes that are not reached may go on giving some.
     boost::asio::awaitable<void> wait_until_everywhere(Exchange& exchange,
                                                        bool stale_answers) const;
-    std::optional<Submission> submission(Exchange& exchange, const Caller& caller, Command command,
-                                         Remarks remarks,
-                                         std::optional<std::uint64_t> revision) const;
+    // Null if a refusal was answered.
+    std::unique_ptr<Submission> submission(Exchange& exchange, const Caller& caller,
+                                           Command&& command, Remarks remarks,
+                                           std::optional<std::uint64_t> revision) const;
     // By which a repeat is known, and another request with the same key.
     Digest hash_of_body(const Request& request, std::string_view key, const Digest& slot) const;
 

@@ -5,6 +5,7 @@
 
 #include <boost/asio/use_awaitable.hpp>
 
+#include <future>
 #include <optional>
 #include <string>
 #include <utility>
@@ -21,13 +22,21 @@ asio::awaitable<void> KeyHandlers::import(Exchange& exchange) {
     std::optional<Parsed<ImportBody>> body;
     ImportKeys import{.workspace = exchange.captures.front(), .keys = {}};
     std::vector<ImportedKey> made;
+    std::optional<Idempotency> idempotency;
     const auto read = [&] {
+        // Hashing a long body takes about as long as parsing it, so both run at once.
+        const bool is_long = exchange.request.body.size() >= AdminDoor::long_body;
+        auto hashed =
+            std::async(is_long ? std::launch::async | std::launch::deferred : std::launch::deferred,
+                       [&] { return door_.idempotency_of(exchange.request, *caller); });
         body = parse_import(exchange.request.body, door_.now());
         if (!*body) return;
         import.keys = std::move((*body)->items);
         made = name_keys(import, door_.now(), door_.random());
+        idempotency = hashed.get();
     };
     co_await door_.work_on_body(exchange, read);
+    exchange.idempotency = idempotency;
     if (!*body) {
         answer_problem(exchange, body->faults());
         co_return;

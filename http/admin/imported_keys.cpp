@@ -34,7 +34,9 @@ std::vector<ImportedKey> keys_created(const History& history, const Receipt& rec
 }
 
 std::string document_of(const std::vector<ImportedKey>& keys, EmptyScopes empty_scopes) {
+    constexpr std::size_t item_bytes = 128;
     std::string document;
+    document.reserve(keys.size() * item_bytes);
     JsonWriter writer(document);
     writer.begin_object().key("items").begin_array();
     for (const auto& [key, digest, is_without_scopes] : keys) {

@@ -24,6 +24,8 @@ namespace asio = boost::asio;
 
 namespace {
 
+constexpr std::size_t key_answer_bytes_usual = 1024;
+
 KeyReader reader_of(const Exchange& exchange) {
     return exchange.portal.empty() ? KeyReader::administrator : KeyReader::customer;
 }
@@ -76,11 +78,12 @@ void KeyHandlers::answer_key(Exchange& exchange, int status, const PastKey& key,
 void KeyHandlers::answer_key_and_token(Exchange& exchange, int status, const PastKey& key,
                                        const SecretTimes& secrets, const std::string_view* token,
                                        Access access) {
-    std::string document;
-    append_key(document, key.state, key.use, door_.now(), secrets, reader_of(exchange));
     std::string body;
+    body.reserve(key_answer_bytes_usual);
     JsonWriter writer(body);
-    writer.begin_object().key("key").raw(document).key("token");
+    writer.begin_object().key("key").begin_object();
+    write_key_members(writer, key.state, key.use, door_.now(), secrets, reader_of(exchange));
+    writer.end_object().key("token");
     token ? writer.value(*token) : writer.value(nullptr);
     if (access == Access::full) writer.field("fullAccess", true);
     writer.end_object();

@@ -52,10 +52,10 @@ Parsed<CreateKeyBody> parse_create_key(std::string_view body, OwnNames& names, T
     auto parsed = read_body<CreateKeyBody>(
         body, [&](const JsonValue& json, FaultNotes& notes, CreateKeyBody& into) {
             const Place root;
-            JsonValue asked = json;
-            names.to_ours(asked);
+            std::optional<JsonValue> renamed;
+            if (!names.empty()) names.to_ours(renamed.emplace(json));
             const Members members(
-                asked, root, notes,
+                renamed ? *renamed : json, root, notes,
                 {"name", "environment", "scopes", "resource", "owner", "metadata", "expiresAt",
                  "notBefore", "rateLimit", "quota", "allowedIps", "account", "allowedOrigins",
                  "reason", "force"});

@@ -29,6 +29,8 @@ public:
     OwnNames() = default;
     explicit OwnNames(const WorkspaceDocument& workspace);
 
+    bool empty() const { return names_.empty(); }
+
     // Gives the members of `body` the names that they have here. One that is there by both names
     // stays as it is.
     void to_ours(JsonValue& body);

@@ -4,11 +4,13 @@
 #include "http/requests/field_fault.hpp"
 #include "http/responses/problem.hpp"
 #include "http/wire/message.hpp"
+#include "ledger/rules/event.hpp"
 #include "ledger/rules/rejection.hpp"
 #include "replication/commit/unavailable.hpp"
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -39,6 +41,8 @@ struct Exchange {
     std::string stale_nodes{};
     // The workspace whose portal was asked, by a customer of its company; empty: the API itself.
     std::string portal{};
+    // Set by a handler that has hashed the body already.
+    std::optional<Idempotency> idempotency{};
 
     Locale locale() const;
 };

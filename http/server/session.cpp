@@ -7,6 +7,7 @@
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/co_spawn.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <openssl/ssl.h>
 #include <spdlog/spdlog.h>
@@ -102,6 +103,9 @@ HttpTask<void> Connection<Stream>::run(std::unique_ptr<Connection> self, Peer pe
         }
         switch (step_) {
             case Step::read: {
+                // Asio reads before it waits, and right after a response that finds nothing. After
+                // the other connections' turns the next request may be there: a system call less.
+                if (talk_->idle()) co_await asio::post(pool_.executor, as_result);
                 if (is_over() && talk_->idle()) co_return;
                 const std::span<char> space = talk_->space();
                 wait_for_bytes();
