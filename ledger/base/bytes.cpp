@@ -43,6 +43,18 @@ std::optional<std::string> decode(std::string_view text, int variant) {
     return bytes;
 }
 
+constexpr std::string_view lower_hex_digits = "0123456789abcdef";
+constexpr std::uint8_t not_hex = 0xff;
+constexpr std::array<std::uint8_t, 256> hex_values = [] {
+    std::array<std::uint8_t, 256> values{};
+    values.fill(not_hex);
+    for (std::uint8_t value = 0; value < 16; ++value) {
+        values[static_cast<unsigned char>(lower_hex_digits[value])] = value;
+        values[static_cast<unsigned char>("0123456789ABCDEF"[value])] = value;
+    }
+    return values;
+}();
+
 template <class Integer>
 void append_big_endian(std::string& out, Integer value) {
     std::array<char, sizeof(Integer)> bytes;
@@ -71,18 +83,27 @@ std::optional<Digest> digest_from_bytes(std::string_view bytes) {
     return digest;
 }
 
+// Hex is for digests and ids. Keys and secrets are Base64, which stays constant-time.
 std::string to_hex(std::string_view bytes) {
-    std::string text(bytes.size() * 2 + 1, '\0');
-    sodium_bin2hex(text.data(), text.size(), data_of(bytes), bytes.size());
-    text.pop_back();
+    std::string text(bytes.size() * 2, '\0');
+    char* out = text.data();
+    for (const char byte : bytes) {
+        *out++ = lower_hex_digits[static_cast<unsigned char>(byte) >> 4];
+        *out++ = lower_hex_digits[static_cast<unsigned char>(byte) & 0xf];
+    }
     return text;
 }
 
 std::optional<std::string> from_hex(std::string_view text) {
+    if (text.size() % 2 != 0) return std::nullopt;
     std::string bytes(text.size() / 2, '\0');
-    if (sodium_hex2bin(data_of(bytes), bytes.size(), text.data(), text.size(), nullptr, nullptr,
-                       nullptr) != 0)
-        return std::nullopt;
+    const unsigned char* digits = data_of(text);
+    for (char& byte : bytes) {
+        const std::uint8_t high = hex_values[*digits++];
+        const std::uint8_t low = hex_values[*digits++];
+        if ((high | low) == not_hex) return std::nullopt;
+        byte = static_cast<char>(high << 4 | low);
+    }
     return bytes;
 }
 

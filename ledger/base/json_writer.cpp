@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 
 namespace keyledger::inline ledger {
 
@@ -42,11 +43,38 @@ void append_escaped(std::string& out, char character) {
     out.push_back(digits[code & 0xf]);
 }
 
+// Tests eight bytes at once: subtracting n from a byte below 0x80 sets its top bit only if the byte
+// is less than n, and XOR turns the byte that is looked for into 0.
+bool word_needs_escape(const char* bytes) {
+    constexpr std::uint64_t ones = 0x0101'0101'0101'0101;
+    std::uint64_t word = 0;
+    std::memcpy(&word, bytes, sizeof word);
+    const std::uint64_t control = word - ones * 0x20;
+    const std::uint64_t quote = (word ^ (ones * '"')) - ones;
+    const std::uint64_t backslash = (word ^ (ones * '\\')) - ones;
+    return ((control | quote | backslash) & ~word & (ones * 0x80)) != 0;
+}
+
+bool needs_escape(std::string_view text) {
+    constexpr std::size_t word = sizeof(std::uint64_t);
+    if (text.size() < word)
+        return std::ranges::any_of(text, [](char c) { return escape_of(c) != as_it_is; });
+    const std::size_t last = text.size() - word;
+    for (std::size_t at = 0; at < last; at += word) {
+        if (word_needs_escape(text.data() + at)) return true;
+    }
+    return word_needs_escape(text.data() + last);
+}
+
 // Copies what needs no escape a run at a time: most text is one run.
 void append_string(std::string& out, std::string_view text) {
     const auto stays = [](char character) { return escape_of(character) == as_it_is; };
-    if (std::ranges::all_of(text, stays)) return append_all(out, "\"", text, "\"");
     out.push_back('"');
+    if (!needs_escape(text)) {
+        out.append(text);
+        out.push_back('"');
+        return;
+    }
     std::size_t run = 0;
     for (std::size_t i = 0; i < text.size(); ++i) {
         if (stays(text[i])) continue;
@@ -86,7 +114,8 @@ JsonWriter& JsonWriter::end_array() {
     return *this;
 }
 
-JsonWriter& JsonWriter::key(std::string_view name) {
+// The hottest functions are flattened: GCC would otherwise make a call for each push_back.
+[[gnu::flatten]] JsonWriter& JsonWriter::key(std::string_view name) {
     separate();
     append_string(out_, name);
     out_.push_back(':');
@@ -94,14 +123,17 @@ JsonWriter& JsonWriter::key(std::string_view name) {
     return *this;
 }
 
-JsonWriter& JsonWriter::plain_key(std::string_view name) {
-    constexpr std::string_view begin = ",\"";
-    append_all(out_, begin.substr(comma_ ? 0 : 1), name, "\":");
+[[gnu::flatten]] JsonWriter& JsonWriter::plain_key(std::string_view name) {
+    separate();
+    out_.push_back('"');
+    out_.append(name);
+    out_.push_back('"');
+    out_.push_back(':');
     comma_ = false;
     return *this;
 }
 
-JsonWriter& JsonWriter::value(std::string_view text) {
+[[gnu::flatten]] JsonWriter& JsonWriter::value(std::string_view text) {
     separate();
     append_string(out_, text);
     return *this;
@@ -119,7 +151,7 @@ JsonWriter& JsonWriter::value(std::nullptr_t) {
     return raw("null");
 }
 
-JsonWriter& JsonWriter::raw(std::string_view json) {
+[[gnu::flatten]] JsonWriter& JsonWriter::raw(std::string_view json) {
     separate();
     out_.append(json);
     return *this;

@@ -14,6 +14,16 @@ struct Written {
     std::string bytes, text;
 };
 
+TEST_CASE("only the 22 hexadecimal digits are digits, in either half of a byte") {
+    const std::string digits = "0123456789abcdefABCDEF";
+    for (int byte = 0; byte < 256; ++byte) {
+        const char c = static_cast<char>(byte);
+        const bool is_hex = digits.find(c) != digits.npos;
+        CHECK(from_hex(std::string{c, 'f'}).has_value() == is_hex);
+        CHECK(from_hex(std::string{'f', c}).has_value() == is_hex);
+    }
+}
+
 }  // namespace
 
 TEST_CASE("hexadecimal is written as RFC 4648 section 10 shows, in lower case") {

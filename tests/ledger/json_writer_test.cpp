@@ -63,6 +63,19 @@ std::string draw_text(std::mt19937_64& engine) {
     return text;
 }
 
+TEST_CASE("a character that needs an escape is found at every position of a text") {
+    for (const std::string special : {"\"", "\\", "\x1f", "\n"}) {
+        const std::string escaped = written(special).substr(1, written(special).size() - 2);
+        for (std::size_t before = 0; before < 20; ++before) {
+            for (std::size_t after = 0; after < 20; ++after) {
+                const std::string left(before, ' '), right = std::string(after, '#') + "é";
+                CHECK(written(left + special + right) == '"' + left + escaped + right + '"');
+                CHECK(written(right + left + special) == '"' + right + left + escaped + '"');
+            }
+        }
+    }
+}
+
 }  // namespace
 
 TEST_CASE("values are written as RFC 8259 writes them") {
