@@ -63,6 +63,7 @@ add_library(http_documents STATIC
     verify/verify_body.cpp
     requests/if_match.cpp
     requests/json_document.cpp
+    requests/merge_patch.cpp
     requests/query.cpp
     router.cpp
     responses/error_dialect.cpp

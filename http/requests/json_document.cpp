@@ -6,8 +6,9 @@
 #include <boost/json/basic_parser_impl.hpp>
 
 #include <algorithm>
+#include <array>
+#include <cassert>
 #include <cstdint>
-#include <unordered_map>
 
 namespace keyledger::inline http {
 namespace {
@@ -18,9 +19,17 @@ using json::error_code;
 struct Limits {
     std::size_t depth = json_depth_max;
     std::size_t values = json_values_max;
+    bool finds_duplicates = true;
 };
 // As deep as a body that is taken, with as much around it.
-constexpr Limits answer_limits{.depth = 2 * json_depth_max, .values = SIZE_MAX};
+constexpr Limits answer_limits{
+    .depth = 2 * json_depth_max, .values = SIZE_MAX, .finds_duplicates = false};
+
+// Names of one length mostly differ in their first byte, which saves the call of memcmp.
+inline bool is_named(const JsonValue& member, std::string_view name) {
+    return member.name.size() == name.size() &&
+           (name.empty() || (member.name.front() == name.front() && member.name == name));
+}
 
 // Builds the tree from the parser's calls. The stack holds the containers that are open, outermost
 // first; each is the last item of the one before it, so that no pointer moves while it stands here.
@@ -31,10 +40,10 @@ public:
     static constexpr std::size_t max_key_size = max_object_size;
     static constexpr std::size_t max_string_size = max_object_size;
 
-    TreeBuilder(JsonValue* root, FaultList* faults, std::size_t values_max)
-        : root_(root), faults_(faults), values_max_(values_max) {}
+    TreeBuilder(JsonValue* root, FaultList* faults, const Limits& limits)
+        : root_(root), faults_(faults), limits_(limits) {}
 
-    bool too_many() const { return count_ > values_max_; }
+    bool too_many() const { return count_ > limits_.values; }
 
     bool on_document_begin(error_code&) { return true; }
     bool on_document_end(error_code&) { return true; }
@@ -42,29 +51,19 @@ public:
     bool on_array_begin(error_code& error) { return open(JsonKind::array, error); }
     bool on_array_end(std::size_t, error_code&) { return close(); }
     bool on_object_end(std::size_t, error_code&) {
-        find_duplicates(*open_.back());
+        if (limits_.finds_duplicates) find_duplicates(*open_[depth_ - 1]);
         return close();
     }
-    bool on_key_part(std::string_view part, std::size_t, error_code&) {
-        name_.append(part);
-        return true;
-    }
+    bool on_key_part(std::string_view part, std::size_t, error_code&) { return keep(part); }
     bool on_key(std::string_view part, std::size_t, error_code&) {
-        name_.append(part);
+        finish_text(add_item().name, part);
         return true;
     }
-    bool on_string_part(std::string_view part, std::size_t, error_code&) {
-        text_.append(part);
-        return true;
-    }
+    bool on_string_part(std::string_view part, std::size_t, error_code&) { return keep(part); }
     bool on_string(std::string_view part, std::size_t, error_code& error) {
-        text_.append(part);
-        return scalar(JsonKind::string, error);
+        return scalar(JsonKind::string, part, error);
     }
-    bool on_number_part(std::string_view part, error_code&) {
-        text_.append(part);
-        return true;
-    }
+    bool on_number_part(std::string_view part, error_code&) { return keep(part); }
     bool on_int64(std::int64_t, std::string_view part, error_code& error) {
         return number(part, error);
     }
@@ -83,43 +82,76 @@ public:
     bool on_comment(std::string_view, error_code&) { return true; }
 
 private:
+    bool keep(std::string_view part) {
+        parts_.append(part);
+        return true;
+    }
+
+    // `text` is empty. Most texts come in one part, which is then copied only once.
+    void finish_text(std::string& text, std::string_view last_part) {
+        if (!parts_.empty()) text.swap(parts_);
+        text.append(last_part);
+    }
+
+    // The items of a list are alike, so a container is sized like the last one at its depth.
+    JsonValue& add_item() {
+        std::vector<JsonValue>& items = open_[depth_ - 1]->items;
+        if (items.empty()) items.reserve(last_sizes_[depth_ - 1]);
+        return items.emplace_back();
+    }
+
     JsonValue* add(JsonKind kind, error_code& error) {
-        if (++count_ > values_max_) {
+        if (++count_ > limits_.values) {
             error = json::error::array_too_large;
             return nullptr;
         }
         JsonValue* value = root_;
-        if (!open_.empty()) value = &open_.back()->items.emplace_back();
+        if (depth_ > 0) {
+            // A member was added with its key.
+            JsonValue& parent = *open_[depth_ - 1];
+            value = parent.kind == JsonKind::object ? &parent.items.back() : &add_item();
+        }
         value->kind = kind;
-        value->name.swap(name_);
         return value;
     }
 
-    bool scalar(JsonKind kind, error_code& error) {
+    bool scalar(JsonKind kind, std::string_view last_part, error_code& error) {
         JsonValue* value = add(kind, error);
         if (!value) return false;
-        value->text.swap(text_);
+        finish_text(value->text, last_part);
         return true;
     }
 
     bool number(std::string_view part, error_code& error) {
-        text_.append(part);
-        return scalar(JsonKind::number, error);
+        return scalar(JsonKind::number, part, error);
     }
 
     bool open(JsonKind kind, error_code& error) {
         JsonValue* value = add(kind, error);
         if (!value) return false;
-        open_.push_back(value);
+        assert(depth_ < open_.size());
+        open_[depth_++] = value;
         return true;
     }
 
     bool close() {
-        open_.pop_back();
+        const std::size_t size = open_[--depth_]->items.size();
+        if (size > 0) last_sizes_[depth_] = static_cast<std::uint8_t>(std::min(size, reserved_max));
+        return true;
+    }
+
+    static bool has_unique_names(const std::vector<JsonValue>& members) {
+        for (std::size_t i = 1; i < members.size(); ++i) {
+            for (std::size_t before = 0; before < i; ++before) {
+                if (is_named(members[before], members[i].name)) return false;
+            }
+        }
         return true;
     }
 
     void find_duplicates(const JsonValue& object) {
+        constexpr std::size_t pairwise_max = 16;  // sorting is faster for more
+        if (object.items.size() <= pairwise_max && has_unique_names(object.items)) return;
         std::vector<std::string_view> names;
         names.reserve(object.items.size());
         for (const JsonValue& member : object.items) names.push_back(member.name);
@@ -135,7 +167,7 @@ private:
 
     std::string pointer_of_open() const {
         std::string pointer;
-        for (std::size_t i = 1; i < open_.size(); ++i) {
+        for (std::size_t i = 1; i < depth_; ++i) {
             const JsonValue& parent = *open_[i - 1];
             if (parent.kind == JsonKind::object)
                 append_pointer(pointer, open_[i]->name);
@@ -145,11 +177,16 @@ private:
         return pointer;
     }
 
+    static constexpr std::size_t reserved_max = 64;
+
     JsonValue* root_;
     FaultList* faults_;
-    std::vector<JsonValue*> open_;
-    std::string name_, text_;  // what the next value will be called and hold
-    std::size_t values_max_, count_ = 0;
+    Limits limits_;
+    // The parser enforces the depth; the spare entry is for the container that exceeds it.
+    std::array<JsonValue*, answer_limits.depth + 1> open_{};
+    std::array<std::uint8_t, answer_limits.depth + 1> last_sizes_{};
+    std::string parts_;  // of an unfinished key, string or number
+    std::size_t depth_ = 0, count_ = 0;
 };
 
 using TreeParser = json::basic_parser<TreeBuilder>;
@@ -157,7 +194,7 @@ using TreeParser = json::basic_parser<TreeBuilder>;
 TreeParser make_parser(JsonValue& root, FaultList& faults, const Limits& limits = {}) {
     json::parse_options options;
     options.max_depth = limits.depth;
-    return TreeParser(options, &root, &faults, limits.values);
+    return TreeParser(options, &root, &faults, limits);
 }
 
 // The parser does not say where it stopped, so the text is read again, the piece with the fault
@@ -212,8 +249,10 @@ void write(JsonWriter& writer, const JsonValue& value) {
 }  // namespace
 
 const JsonValue* JsonValue::find(std::string_view member) const {
-    const auto found = std::ranges::find(items, member, &JsonValue::name);
-    return found == items.end() ? nullptr : &*found;
+    for (const JsonValue& item : items) {
+        if (is_named(item, member)) return &item;
+    }
+    return nullptr;
 }
 
 std::optional<JsonValue> parse_json(std::string_view text, FaultList& faults) {
@@ -263,43 +302,6 @@ std::string to_json(const JsonValue& value) {
     std::string out;
     append_json(out, value);
     return out;
-}
-
-void merge_patch(JsonValue& target, const JsonValue& patch) {
-    if (patch.kind != JsonKind::object) {
-        std::string name = std::move(target.name);
-        target = patch;
-        target.name = std::move(name);
-        return;
-    }
-    if (target.kind != JsonKind::object) {
-        target = JsonValue{.kind = JsonKind::object,
-                           .truth = false,
-                           .text = {},
-                           .name = std::move(target.name),
-                           .items = {}};
-    }
-    std::unordered_map<std::string_view, const JsonValue*> changes;
-    for (const JsonValue& member : patch.items) changes.emplace(member.name, &member);
-    std::vector<JsonValue> kept;
-    kept.reserve(target.items.size());
-    for (JsonValue& member : target.items) {
-        const auto change = changes.find(member.name);
-        if (change != changes.end()) {
-            const JsonValue& value = *change->second;
-            changes.erase(change);
-            if (value.kind == JsonKind::null) continue;
-            merge_patch(member, value);
-        }
-        kept.push_back(std::move(member));
-    }
-    target.items = std::move(kept);
-    for (const JsonValue& member : patch.items) {
-        if (member.kind == JsonKind::null || !changes.contains(member.name)) continue;
-        JsonValue& added = target.items.emplace_back();
-        added.name = member.name;
-        merge_patch(added, member);
-    }
 }
 
 void append_pointer(std::string& pointer, std::string_view name) {

@@ -183,5 +183,16 @@ TEST_CASE("a pointer escapes what RFC 6901 escapes") {
     CHECK(pointer == "/a/m~0n~1o/");
 }
 
+TEST_CASE("a duplicate member is found in objects of any size") {
+    std::string members = R"("m0":0)";
+    for (int count = 1; count < 40; ++count) {
+        CHECK(faults_of("{" + members + "}").empty());
+        const std::vector<FieldFault> faults = faults_of("[0,{" + members + R"(,"m0":1}])");
+        REQUIRE(faults.size() == 1);
+        CHECK(faults[0].pointer == "/1/m0");
+        members += ",\"m" + std::to_string(count) + "\":0";
+    }
+}
+
 }  // namespace
 }  // namespace keyledger
