@@ -34,7 +34,8 @@ std::string request_text(const ServerUrl& url, const HttpCall& call, std::string
     }
     const bool has_body = !call.body.empty() || call.method != "GET";
     if (has_body) out += "Content-Length: " + std::to_string(call.body.size()) + "\r\n";
-    return out + "\r\n" + call.body;
+    out.append("\r\n").append(call.body);
+    return out;
 }
 
 struct AnswerReader::Parser {
