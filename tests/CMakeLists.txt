@@ -189,6 +189,7 @@ if(KEYLEDGER_TESTS)
         tools/curl_test.cpp
         tools/heads_file_test.cpp
         tools/http_client_test.cpp
+        tools/import_batches_test.cpp
         tools/import_format_test.cpp
         tools/import_table_test.cpp
         tools/import_test.cpp

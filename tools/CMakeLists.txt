@@ -79,6 +79,7 @@ add_library(tools_terminal STATIC
     commands/event_detail.cpp
     commands/events.cpp
     commands/health.cpp
+    commands/import_batches.cpp
     commands/import_cells.cpp
     commands/import_columns.cpp
     commands/import_cutter.cpp
@@ -86,6 +87,7 @@ add_library(tools_terminal STATIC
     commands/import_existing.cpp
     commands/import_first_reading.cpp
     commands/import_format.cpp
+    commands/import_item.cpp
     commands/import_state.cpp
     commands/import_time.cpp
     commands/console_link.cpp

@@ -1,21 +1,11 @@
 #include "tools/commands/import_cutter.hpp"
 
-#include "http/requests/json_document.hpp"
+#include "tools/commands/import_cells.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace keyledger::inline tools {
-
-namespace {
-
-std::size_t values_in(const JsonValue& value) {
-    std::size_t count = 1;
-    for (const JsonValue& item : value.items) count += values_in(item);
-    return count;
-}
-
-}  // namespace
 
 std::string_view ImportPart::item(std::size_t index) const {
     const bool is_final = index + 1 == begins.size();
@@ -45,11 +35,8 @@ bool ImportCutter::take_record(ImportPart& part) {
     std::string_view record(buffer_.data() + begin_, end_ - begin_);
     const bool has_newline = end_ < buffer_.size() && buffer_[end_] == '\n';
     const std::string_view all(record.data(), record.size() + (has_newline ? 1 : 0));
-    const auto newlines = [](std::string_view text) {
-        return static_cast<std::uint64_t>(std::count(text.begin(), text.end(), '\n'));
-    };
     const std::size_t begin = format_.begin_of_record(record);
-    const std::uint64_t line = lines_ + newlines(record.substr(0, begin)) + 1;
+    const std::uint64_t line = lines_ + newlines_in(record.substr(0, begin)) + 1;
     record.remove_prefix(begin);
     if (record.ends_with('\r')) record.remove_suffix(1);
     if (record.size() > import_bytes_max) {
@@ -62,15 +49,13 @@ bool ImportCutter::take_record(ImportPart& part) {
         return false;
     }
     if (!row.item.empty()) {
-        FaultList faults;
-        const std::size_t values = values_in(parse_json(row.item, faults).value_or(JsonValue{}));
         const bool fits = part.items.size() + row.item.size() + 1 <= import_bytes_max &&
-                          values_ + values <= import_values_max;
+                          values_ + row.values <= import_values_max;
         if (!fits && !part.lines.empty()) return false;
-        if (!part.items.empty()) part.items += ",";
+        if (!part.items.empty()) part.items += ',';
         part.begins.push_back(part.items.size());
         part.items += row.item;
-        values_ += values;
+        values_ += row.values;
         part.lines.push_back(line);
         if (row.lacks_scopes && part.lacks_scopes == 0) part.lacks_scopes = line;
     }
@@ -79,15 +64,20 @@ bool ImportCutter::take_record(ImportPart& part) {
     begin_ += all.size();
     offset_ += all.size();
     const bool is_last_line = at_end_ && begin_ == buffer_.size() && !all.ends_with('\n');
-    lines_ += newlines(all) + (is_last_line ? 1 : 0);
+    lines_ += newlines_in(all) + (is_last_line ? 1 : 0);
     return true;
 }
 
 ImportPart ImportCutter::next() {
     ImportPart part;
     values_ = 0;
+    // Parts are alike, and growing megabytes step by step copies them twice.
+    part.items.reserve(items_capacity_);
+    part.read.reserve(read_capacity_);
     while (part.lines.size() < import_items_max && fill() && take_record(part)) {
     }
+    items_capacity_ = part.items.size() + part.items.size() / 8;
+    read_capacity_ = part.read.size() + part.read.size() / 8;
     part.offset = offset_;
     part.lines_end = lines_;
     part.is_last = part.problem.empty() && !fill();

@@ -34,7 +34,7 @@ struct ImportPart {
     std::string_view item(std::size_t index) const;
 };
 
-// Lives on one thread. The source and the format outlive it.
+// For one thread at a time. The source and the format outlive it.
 class ImportCutter {
 public:
     // Appends some bytes to its argument; returns false at the end, and when it can't be read.
@@ -58,6 +58,7 @@ private:
     bool at_end_ = false;
     std::uint64_t offset_, lines_;
     std::size_t values_ = 0;  // of the part that is being made
+    std::size_t items_capacity_ = 0, read_capacity_ = 0;  // for the next part
 };
 
 }  // namespace keyledger::inline tools

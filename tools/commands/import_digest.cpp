@@ -1,6 +1,8 @@
 #include "tools/commands/import_digest.hpp"
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/base/characters.hpp"
+#include "ledger/base/text.hpp"
 #include "ledger/rules/secret.hpp"
 
 #include <algorithm>
@@ -43,8 +45,24 @@ bool starts_with_any_case(std::string_view text, std::string_view lower) {
            });
 }
 
+bool is_lower_hex_digest(std::string_view text) {
+    static constexpr CharacterSet digits = [] {
+        CharacterSet set{};
+        for (const char c : std::string_view("0123456789abcdef"))
+            set[static_cast<unsigned char>(c)] = true;
+        return set;
+    }();
+    return text.size() == 2 * sizeof(Digest) && are_all_in(digits, text);
+}
+
+std::string prefixed(std::string_view hex) {
+    std::string text;
+    append_all(text, written_prefix, hex);
+    return text;
+}
+
 std::string written(const Digest& digest) {
-    return std::string(written_prefix) + to_hex(view_of(digest));
+    return prefixed(to_hex(view_of(digest)));
 }
 
 std::optional<Digest> decoded(std::string_view text) {
@@ -67,7 +85,14 @@ std::string what_else(std::string_view text) {
 
 }  // namespace
 
+bool is_api_digest(std::string_view text) {
+    return text.starts_with(written_prefix) &&
+           is_lower_hex_digest(text.substr(written_prefix.size()));
+}
+
 ForeignDigest read_foreign_digest(std::string_view text) {
+    if (is_api_digest(text)) return {std::string(text), {}};
+    if (is_lower_hex_digest(text)) return {prefixed(text), {}};
     for (const std::string_view mark :
          {"sha256:", "sha-256:", "sha256=", "sha256-", "{sha256}", "\\x", "0x"}) {
         if (!starts_with_any_case(text, mark)) continue;

@@ -1,9 +1,11 @@
 #include "tools/commands/import_first_reading.hpp"
 
 #include "ledger/base/bytes.hpp"
-#include "ledger/base/characters.hpp"
 #include "ledger/base/log_value.hpp"
+#include "tools/commands/import_cells.hpp"
 #include "tools/commands/import_cutter.hpp"
+
+#include <cstring>
 
 namespace keyledger::inline tools {
 
@@ -19,6 +21,16 @@ bool is_json(std::string_view text) {
     return first != text.npos && (text[first] == '{' || text[first] == '[');
 }
 
+bool is_all_ascii(std::string_view text) {
+    std::uint64_t all = 0, word = 0;
+    for (; text.size() >= sizeof word; text.remove_prefix(sizeof word)) {
+        std::memcpy(&word, text.data(), sizeof word);
+        all |= word;
+    }
+    for (const char c : text) all |= static_cast<unsigned char>(c);
+    return (all & 0x8080'8080'8080'8080) == 0;
+}
+
 struct OtherEncoding {
     std::uint64_t line = 0;  // the first that is not UTF-8; 0: none
     bool is_mixed = false;   // others are, with letters that are not ASCII
@@ -32,7 +44,7 @@ OtherEncoding find_other_encoding(TextFile& text) {
     const auto look_at = [&](std::string_view bytes) {
         ++line;
         if (is_utf8(bytes)) {
-            found.is_mixed |= characters_in(bytes) != bytes.size();
+            found.is_mixed |= !is_all_ascii(bytes);
             return;
         }
         found.guess.add(bytes);
@@ -40,6 +52,13 @@ OtherEncoding find_other_encoding(TextFile& text) {
     };
     while (text.read(buffer, SIZE_MAX)) {
         std::size_t begin = 0;
+        // Most files are UTF-8 throughout, which is faster to check for many lines at once.
+        const std::string_view lines(buffer.data(), buffer.rfind('\n') + 1);
+        if (is_utf8(lines)) {
+            found.is_mixed |= !is_all_ascii(lines);
+            line += newlines_in(lines);
+            begin = lines.size();
+        }
         for (std::size_t end = 0; (end = buffer.find('\n', begin)) != buffer.npos; begin = end + 1)
             look_at(std::string_view(buffer).substr(begin, end - begin));
         buffer.erase(0, begin);

@@ -16,29 +16,6 @@ namespace keyledger::inline tools {
 
 namespace {
 
-// A list as JSON has it, as PostgreSQL does ({a,b}), or with commas, semicolons or blanks.
-JsonValue list_in_cell(std::string_view cell) {
-    FaultList faults;
-    if (cell.starts_with('[')) {
-        if (auto list = parse_json(cell, faults); list && faults.empty()) return *std::move(list);
-    }
-    std::string text(cell);
-    std::ranges::replace_if(
-        text, [](char c) { return std::string_view("{}\";\t").find(c) != std::string_view::npos; },
-        ' ');
-    std::ranges::replace(text, ' ', ',');
-    std::vector<std::string> items = listed(text);
-    std::erase(items, "");
-    return json_array(items);
-}
-
-JsonValue value_of(std::string_view member, const std::string& cell) {
-    if (member == "scopes" || member == "allowedOrigins") return list_in_cell(cell);
-    if (member != "metadata") return json_text(cell);
-    FaultList faults;
-    return parse_json(cell, faults).value_or(json_text(cell));
-}
-
 // Behind the brace that closes the first object.
 std::size_t end_of_object(std::string_view text) {
     std::size_t depth = 0;
@@ -126,8 +103,8 @@ ImportRow ImportFormat::read(std::string_view record, std::uint64_t line) {
         if (!problem.empty() || kind_ == Kind::table) return {.problem = problem};
     }
     if (kind_ == Kind::json_lines || kind_ == Kind::json_values) return read_json(record, line);
-    if (kind_ == Kind::table) return read_cells(cells_of(record, separator_), line);
-    return read_cells(cells_of(record, '\n'), line);
+    split_cells(record, kind_ == Kind::table ? separator_ : '\n', cells_);
+    return read_cells(line);
 }
 
 // The separator is what makes most cells. A first line without names of columns is a key already.
@@ -214,15 +191,18 @@ ImportRow ImportFormat::read_json(std::string_view record, std::uint64_t line) c
     const bool is_ours = read.digest == digest->text || !read.problem.empty();
     const bool is_as_wanted =
         digest->text.starts_with("sha256:") && is_ours && defaults_.items.empty();
-    if (is_as_wanted) return {.item = std::string(record)};
+    if (is_as_wanted) return {.item = std::string(record), .values = values_in(*key)};
     if (!read.problem.empty()) return {.problem = read.problem};
     digest->text = read.digest;
     const bool says_scopes = key->find("scopes") != nullptr;
     add_defaults(*key, defaults_);
-    return {.item = to_json(*key), .lacks_scopes = !says_scopes && has_empty_scopes(*key)};
+    return {.item = to_json(*key),
+            .lacks_scopes = !says_scopes && has_empty_scopes(*key),
+            .values = values_in(*key)};
 }
 
-ImportRow ImportFormat::read_cells(std::vector<std::string> cells, std::uint64_t line) {
+ImportRow ImportFormat::read_cells(std::uint64_t line) {
+    std::vector<std::string>& cells = cells_;
     const auto is_empty = [](const std::string& cell) { return cell.empty(); };
     if (std::ranges::all_of(cells, is_empty)) return {};  // as spreadsheets save empty rows
     while (cells.size() > columns_.size() && cells.back().empty()) cells.pop_back();
@@ -243,29 +223,53 @@ ImportRow ImportFormat::read_cells(std::vector<std::string> cells, std::uint64_t
     }
     if (is_ended) return {.is_ended = true};
     if (!doubt.empty()) return {.problem = doubt};
-    JsonValue key = json_object();
-    for (std::size_t i = 0; i < cells.size(); ++i) {
-        if (columns_[i].use.member.empty() || cells[i].empty()) continue;
-        const std::string problem = add_cell(key, columns_[i], cells[i], line);
-        if (!problem.empty()) return {.problem = problem};
+    return item_of_cells(line);
+}
+
+// Of a row that has a cell for each column.
+ImportRow ImportFormat::item_of_cells(std::uint64_t line) {
+    ImportItem key(is_first_reading_);
+    for (std::size_t i = 0; i < cells_.size(); ++i) {
+        if (columns_[i].use.member.empty() || cells_[i].empty()) continue;
+        std::string problem = add_cell(key, columns_[i], cells_[i], line);
+        if (!problem.empty()) return {.problem = std::move(problem)};
     }
-    if (!key.find("digest")) return {.problem = "has no digest"};
-    if (!key.find("name")) add_member(key, "name", json_text("imported " + std::to_string(line)));
-    add_defaults(key, defaults_);
-    return {.item = to_json(key), .lacks_scopes = has_empty_scopes(key)};
+    const auto has = [this](std::string_view member) {
+        for (std::size_t i = 0; i < cells_.size(); ++i) {
+            if (columns_[i].use.member == member) return !cells_[i].empty();
+        }
+        return false;
+    };
+    if (!has("digest")) return {.problem = "has no digest"};
+    if (!has("name")) key.add_text("name", "imported " + std::to_string(line));
+    for (const JsonValue& member : defaults_.items) {
+        if (!has(member.name)) key.add_value(member.name, member);
+    }
+    return {.item = key.finish(), .lacks_scopes = key.has_empty_scopes(), .values = key.values()};
 }
 
 // Returns what is wrong with the cell.
-std::string ImportFormat::add_cell(JsonValue& key, ImportColumn& column, const std::string& cell,
+std::string ImportFormat::add_cell(ImportItem& key, ImportColumn& column, std::string_view cell,
                                    std::uint64_t line) const {
+    using namespace std::string_view_literals;
     const std::string_view member = column.use.member;
-    if (member == "digest") {
+    if (member == "digest"sv) {
+        if (is_api_digest(cell)) {
+            key.add_text(member, cell);
+            return {};
+        }
         const ForeignDigest digest = read_foreign_digest(cell);
-        if (digest.problem.empty()) add_member(key, member, json_text(digest.digest));
+        if (digest.problem.empty()) key.add_text(member, digest.digest);
         return digest.problem;
     }
-    if (member != "expiresAt" && member != "notBefore") {
-        add_member(key, member, value_of(member, cell));
+    if (member != "expiresAt"sv && member != "notBefore"sv) {
+        if (member == "scopes"sv || member == "allowedOrigins"sv) {
+            key.add_list(member, cell);
+        } else if (member == "metadata"sv) {
+            key.add_json(member, cell);
+        } else {
+            key.add_text(member, cell);
+        }
         return {};
     }
     if (is_no_time(cell)) return {};
@@ -278,7 +282,7 @@ std::string ImportFormat::add_cell(JsonValue& key, ImportColumn& column, const s
     } else if (!time.or_else.empty()) {
         return unsettled_date(column, cell, time);
     }
-    add_member(key, member, json_text(time.text));
+    key.add_text(member, time.text);
     return {};
 }
 

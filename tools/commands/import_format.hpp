@@ -2,6 +2,7 @@
 // What a file of keys says: JSON objects, a table that a database exported, or digests alone.
 
 #include "tools/commands/import_columns.hpp"
+#include "tools/commands/import_item.hpp"
 #include "tools/commands/import_time.hpp"
 #include "tools/commands/request_body.hpp"
 
@@ -20,6 +21,7 @@ struct ImportRow {
     bool is_ended = false;     // a key that was revoked or suspended where it was made
     // Its list of scopes is empty, and the file does not say so in the API's own words.
     bool lacks_scopes = false;
+    std::size_t values = 0;  // JSON values in `item`
 };
 
 struct ImportColumn {
@@ -45,6 +47,7 @@ public:
     ImportRow read(std::string_view record, std::uint64_t line);
 
     // What follows is read to learn from it; then `settle` is called, and all is read again.
+    // Until then, a table's rows are only validated, and their items are empty objects.
     void begin_first_reading() { is_first_reading_ = true; }
     // "LINE: problem" of the first date that no row settles; empty if there is none.
     std::string settle();
@@ -59,14 +62,16 @@ private:
     std::string recognise(std::string_view record);
     bool is_title(std::string_view record, std::uint64_t line);
     ImportRow read_json(std::string_view record, std::uint64_t line) const;
-    ImportRow read_cells(std::vector<std::string> cells, std::uint64_t line);
-    std::string add_cell(JsonValue& key, ImportColumn& column, const std::string& cell,
+    ImportRow read_cells(std::uint64_t line);
+    ImportRow item_of_cells(std::uint64_t line);
+    std::string add_cell(ImportItem& key, ImportColumn& column, std::string_view cell,
                          std::uint64_t line) const;
 
     JsonValue defaults_;
     Kind kind_ = Kind::unknown;
     char separator_ = ',';
     std::vector<ImportColumn> columns_;
+    std::vector<std::string> cells_;  // of the current row
     bool is_first_reading_ = false;
     std::uint64_t header_ = 0;  // its line, once a first reading has found it
     std::string no_header_;     // "LINE: problem" of the first row, which may be a title above it

@@ -1,12 +1,12 @@
 // `keyledger keys import`: a file of any size, in calls that are made whole or not at all.
 
 #include "http/requests/json_document.hpp"
+#include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/log_value.hpp"
-#include "ledger/base/sha256.hpp"
 #include "tools/commands/commands.hpp"
 #include "tools/commands/curl.hpp"
-#include "tools/commands/import_cutter.hpp"
+#include "tools/commands/import_batches.hpp"
 #include "tools/commands/import_existing.hpp"
 #include "tools/commands/import_first_reading.hpp"
 #include "tools/commands/import_state.hpp"
@@ -19,7 +19,6 @@
 #include <unistd.h>
 
 #include <charconv>
-#include <numeric>
 
 namespace keyledger::inline tools {
 
@@ -32,6 +31,7 @@ class Import {
 public:
     explicit Import(Api& api)
         : api_(api),
+          options_(options_of(api.line())),
           name_(api.line().arguments.front()),
           file_(name_),
           text_(file_),
@@ -47,13 +47,13 @@ public:
             const std::string problem = resume();
             if (!problem.empty()) return api_.fail(problem, ExitCode::error);
         }
-        ImportCutter cutter([this](std::string& out) { return text_.read(out, SIZE_MAX); }, format_,
-                            state_.offset, state_.lines);
+        ImportBatches batches(options_, file_, text_, format_, digest_, state_);
         for (bool more = true; more;) {
-            const ImportPart part = cutter.next();
-            if (!file_.problem().empty()) return fail("can't be read: " + file_.problem());
+            ImportBatch batch = batches.next();
+            const ImportPart& part = batch.part;
+            if (!batch.read_problem.empty()) return fail("can't be read: " + batch.read_problem);
             if (!part.problem.empty()) return fail_line(part.problem);
-            if (const auto failed = send(part)) return *failed;
+            if (const auto failed = send(batch)) return *failed;
             ended_ += part.ended;
             more = !part.is_last;
         }
@@ -62,6 +62,14 @@ public:
     }
 
 private:
+    static ImportOptions options_of(const CommandLine& line) {
+        return {.workspace = *line.value("workspace"),
+                .reason = line.value("reason"),
+                .force = line.has("force"),
+                .skips_existing = line.has("skip-existing"),
+                .idempotency_prefix = line.value("idempotency-key").value_or("import")};
+    }
+
     // What keys are to be of which the file does not say it.
     static JsonValue defaults_of(const CommandLine& line) {
         JsonValue defaults = json_object();
@@ -147,67 +155,38 @@ private:
         return {};
     }
 
-    // Of the part's items that are left.
-    HttpCall call_of(const ImportPart& part, const std::vector<std::size_t>& left) const {
-        std::string body = "{\"items\":[";
-        for (const std::size_t item : left) {
-            if (!body.ends_with('[')) body += ',';
-            body += part.item(item);
-        }
-        body += "]";
-        if (const auto reason = api_.line().value("reason")) {
-            body += ",\"reason\":" + to_json(json_text(*reason));
-        }
-        if (api_.line().has("force")) body += ",\"force\":true";
-        body += "}";
-        HttpCall call;
-        call.method = "POST";
-        call.target = "/v1/workspaces/" + url_encoded(state_.workspace) + "/keys:import";
-        // From what is sent and where in the file it stands: the same in each run.
-        const std::string place = std::to_string(state_.offset);
-        const Digest digest = sha256({state_.workspace, "\n", place, "\n", body});
-        const std::string own = api_.line().value("idempotency-key").value_or("import");
-        call.headers = {{"Content-Type", "application/json"},
-                        {"Idempotency-Key", own + "-" + to_hex(view_of(digest))}};
-        call.body = std::move(body);
-        return call;
-    }
-
-    std::optional<ExitCode> send(const ImportPart& part) {
+    std::optional<ExitCode> send(ImportBatch& batch) {
+        const ImportPart& part = batch.part;
         if (const auto refused = refused_as_all(part.lacks_scopes)) return say_how_far(*refused);
-        std::vector<std::size_t> left(part.lines.size());
-        std::iota(left.begin(), left.end(), std::size_t{0});
-        if (const auto failed = make(part, left)) return failed;
-        digest_.add(part.read);
+        if (const auto failed = make(batch)) return failed;
         state_.offset = part.offset;
         state_.lines = part.lines_end;
-        state_.keys += left.size();
-        state_.skipped += part.lines.size() - left.size();
+        state_.keys += batch.left.size();
+        state_.skipped += part.lines.size() - batch.left.size();
         progress_.show({.doing = "imported",
                         .done = state_.keys + state_.skipped,
                         .things = "keys",
                         .bytes_done = state_.offset,
                         .bytes_all = file_.bytes()});
         if (state_file_.empty() || part.is_last) return std::nullopt;
-        state_.sha256 = digest_.hex();
+        state_.sha256 = batch.sha256;
         const std::string problem = write_import_state(state_file_, state_);
         return problem.empty() ? std::nullopt : std::optional(api_.fail(problem, ExitCode::error));
     }
 
     // Makes the keys of the items in `left`, all or none. What --skip-existing skips leaves it.
-    std::optional<ExitCode> make(const ImportPart& part, std::vector<std::size_t>& left) {
-        const bool skips = api_.line().has("skip-existing");
-        // The server would name one of these an answer.
-        if (skips) erase_at(left, repeated_in(digests(part, left)));
+    std::optional<ExitCode> make(ImportBatch& batch) {
+        std::vector<std::size_t>& left = batch.left;
         for (bool is_first = true; !left.empty(); is_first = false) {
-            const HttpAnswer answer = api_.ask_patiently(call_of(part, left));
+            if (!is_first) batch.call = import_call(options_, batch);
+            const HttpAnswer answer = api_.ask_patiently(batch.call);
             if (answer.status / 100 == 2) return judge(answer, left.size());
             const std::vector<std::size_t> existing = existing_in(answer);
             const bool may_skip = !existing.empty() && existing.back() < left.size();
-            if (!may_skip || !skips) return refuse(answer, part, left);
+            if (!may_skip || !options_.skips_existing) return refuse(answer, batch.part, left);
             erase_at(left, existing);
             // The answer may name one of many; a question names all at once.
-            if (is_first && !left.empty()) erase_at(left, existing_of(api_, digests(part, left)));
+            if (is_first && !left.empty()) erase_at(left, existing_of(api_, digests_left(batch)));
         }
         return std::nullopt;
     }
@@ -229,18 +208,6 @@ private:
         progress_.clear();
         return say_how_far(api_.fail(
             answer, [&](std::string_view pointer) { return place_in_file(part, left, pointer); }));
-    }
-
-    static std::vector<std::string> digests(const ImportPart& part,
-                                            const std::vector<std::size_t>& left) {
-        std::vector<std::string> found;
-        for (const std::size_t item : left) {
-            FaultList faults;
-            const std::optional<JsonValue> value = parse_json(part.item(item), faults);
-            const JsonValue* const digest = value ? value->find("digest") : nullptr;
-            found.push_back(digest ? digest->text : std::string());
-        }
-        return found;
     }
 
     // An answer of 2xx alone may be anybody's.
@@ -307,6 +274,7 @@ private:
     }
 
     Api& api_;
+    ImportOptions options_;
     std::string name_;
     InputFile file_;
     TextFile text_;

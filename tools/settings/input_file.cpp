@@ -1,6 +1,7 @@
 #include "tools/settings/input_file.hpp"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -82,7 +83,11 @@ void InputFile::rewind() {
 
 bool InputFile::fill(std::string& out, std::size_t bytes_max) {
     std::array<char, 256 * 1024> buffer;
-    while (true) {
+    constexpr int cancel_check_ms = 100;
+    while (!is_cancelled_) {
+        pollfd input{descriptor_, POLLIN, 0};
+        const int ready = descriptor_ < 0 ? 1 : ::poll(&input, 1, cancel_check_ms);
+        if (ready == 0 || (ready < 0 && errno == EINTR)) continue;
         const ssize_t count =
             ::read(descriptor_, buffer.data(), std::min(bytes_max, buffer.size()));
         if (count < 0 && errno == EINTR) continue;
@@ -91,6 +96,7 @@ bool InputFile::fill(std::string& out, std::size_t bytes_max) {
         out.append(buffer.data(), static_cast<std::size_t>(count));
         return true;
     }
+    return false;
 }
 
 bool TextFile::read(std::string& out, std::size_t bytes_max) {

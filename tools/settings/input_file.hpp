@@ -4,6 +4,7 @@
 #include "ledger/base/text_decoder.hpp"
 #include "tools/settings/single_byte_text.hpp"
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -33,6 +34,8 @@ public:
     bool keep();
     // Back to where it began.
     void rewind();
+    // Makes a read that waits for a pipe, and all later ones, return false. Any thread.
+    void cancel() { is_cancelled_ = true; }
 
 private:
     bool fill(std::string& out, std::size_t bytes_max);
@@ -43,6 +46,7 @@ private:
     std::int64_t begin_ = -1;  // -1: it can't be read twice
     std::string ahead_;        // was read from the descriptor, and is still to be given
     std::string problem_;
+    std::atomic<bool> is_cancelled_ = false;
 };
 
 // The text of a file, whatever encoding of Unicode it is in, or in one that `read_as` names. The
