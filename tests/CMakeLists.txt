@@ -194,6 +194,7 @@ if(KEYLEDGER_TESTS)
         tools/import_table_test.cpp
         tools/import_test.cpp
         tools/leaked_text_test.cpp
+        tools/page_fetcher_test.cpp
         tools/reading_pace_test.cpp
         tools/report_folds_test.cpp
         tools/report_form_test.cpp

@@ -99,6 +99,7 @@ add_library(tools_terminal STATIC
     commands/leaked_tokens.cpp
     commands/limits.cpp
     commands/link_advice.cpp
+    commands/page_fetcher.cpp
     commands/questions.cpp
     commands/request_body.cpp
     commands/erasures.cpp

@@ -130,5 +130,26 @@ TEST_CASE("every report is found by its name, and has columns") {
     CHECK(row_of(Command::audit_report).argument_words == words + "all");
 }
 
+TEST_CASE("references to members are written like the object that has them") {
+    static constexpr Column plain_columns[] = {{"KEY", "id"}, {"SCOPES", "scopes"}, {"X", "none"}};
+    const JsonValue item = json(R"({"id":"=k, \"1\"","actor":{"id":"a"},"scopes":["a","b"]})");
+    std::vector<MemberRef> members;
+    for (const JsonValue& member : item.items) members.push_back({member.name, &member});
+    CHECK(json_object(members) == item);
+    const auto form = GENERATE(ReportForm::table, ReportForm::json, ReportForm::ndjson,
+                               ReportForm::csv, ReportForm::excel);
+    const auto twice = [form](std::span<const Column> columns, const auto& what) {
+        std::string out;
+        ReportWriter writer(form, columns, 0, [&out](std::string_view text) {
+            out += text;
+            return true;
+        });
+        CHECK((writer.add(what) && writer.add(what) && writer.end()));
+        return out;
+    };
+    CHECK(twice(plain_columns, members) == twice(plain_columns, item));
+    CHECK(twice(two_columns, members) == twice(two_columns, item));
+}
+
 }  // namespace
 }  // namespace keyledger

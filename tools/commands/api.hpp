@@ -90,7 +90,11 @@ public:
     // end with. One that comes again is an error: it would never end. Each page is asked for
     // patiently.
     using TakePage = std::function<std::optional<ExitCode>(const std::vector<JsonValue>& items)>;
-    ExitCode pages(const std::string& path, const Parameters& parameters, const TakePage& take);
+    // With `Prefetch::yes` the next page is requested while `take` runs. Then `take` must not make
+    // calls, and may stop the list only to end the command.
+    enum class Prefetch : std::uint8_t { no, yes };
+    ExitCode pages(const std::string& path, const Parameters& parameters, const TakePage& take,
+                   Prefetch prefetch = Prefetch::no);
     // Before which event the last list lacks details that the retention rule has removed; 0: none.
     std::uint64_t details_from() const { return details_from_; }
 

@@ -1,6 +1,7 @@
 // Lists of any length, page by page (Api::list).
 
 #include "tools/commands/api.hpp"
+#include "tools/commands/page_fetcher.hpp"
 #include "tools/terminal/terminal.hpp"
 
 #include <unistd.h>
@@ -26,7 +27,7 @@ public:
     // Prints a page's items; a table waits for all of them, since its columns are as wide as the
     // widest. False if they could not be written.
     bool add(const std::vector<JsonValue>& items) {
-        std::string out;
+        out_.clear();
         for (const JsonValue& item : items) {
             ++count_;
             switch (format_) {
@@ -34,14 +35,16 @@ public:
                     table_.rows.push_back(row_of(item, columns_));
                     break;
                 case OutputFormat::ndjson:
-                    out += to_json(item) + "\n";
+                    append_json(out_, item);
+                    out_ += '\n';
                     break;
                 case OutputFormat::json:
-                    out += (count_ == 1 ? "[\n" : ",\n") + to_json(item);
+                    out_ += count_ == 1 ? "[\n" : ",\n";
+                    append_json(out_, item);
                     break;
             }
         }
-        return print_all(out);
+        return print_all(out_);
     }
 
     bool end() {
@@ -58,6 +61,7 @@ private:
     OutputFormat format_;
     std::span<const Column> columns_;
     Table table_;
+    std::string out_;  // reused for each page
     std::uint64_t count_ = 0;
 };
 
@@ -76,6 +80,13 @@ std::optional<std::uint64_t> limit_of(const CommandLine& line) {
 class Cursors {
 public:
     bool is_new(const std::string& cursor) { return seen_.insert(cursor).second; }
+
+    // The cursor that will probably be followed after this response.
+    std::optional<std::string> expected_after(const HttpAnswer& answer) const {
+        if (answer.status != 200) return std::nullopt;
+        const std::optional<std::string> cursor = peek_next_cursor(answer.body);
+        return cursor && !seen_.contains(*cursor) ? cursor : std::nullopt;
+    }
 
 private:
     std::set<std::string> seen_;
@@ -103,14 +114,20 @@ void Api::note_removed_details(const HttpAnswer& answer) {
     if (said_.insert(warning).second) fail(warning, ExitCode::success);
 }
 
-ExitCode Api::pages(const std::string& path, const Parameters& parameters, const TakePage& take) {
+ExitCode Api::pages(const std::string& path, const Parameters& parameters, const TakePage& take,
+                    Prefetch prefetch) {
+    const auto page_at = [&](const std::string& cursor) {
+        return call("GET", path + query_text(with_page(parameters, page_items_max, cursor)));
+    };
+    PageFetcher fetcher([this](const HttpCall& page) { return ask_patiently(page); },
+                        [this] { client_.interrupt(); });
     Cursors cursors;
     details_from_ = 0;
     for (std::optional<std::string> cursor = ""; cursor;) {
         if (!cursors.is_new(*cursor)) return fail(without_end, ExitCode::error);
-        const Parameters page = with_page(parameters, page_items_max, *cursor);
-        const HttpCall asked = call("GET", path + query_text(page));
-        const HttpAnswer said = ask_patiently(asked);
+        const HttpAnswer said = fetcher.fetch(page_at(*cursor));
+        const std::optional<std::string> expected = cursors.expected_after(said);
+        if (expected && prefetch == Prefetch::yes) fetcher.prefetch(page_at(*expected));
         const Understood answer = understand(said, {"items", "nextCursor"});
         if (!answer.value) return answer.exit_code;
         note_removed_details(said);
@@ -128,14 +145,22 @@ ExitCode Api::list(const std::string& path, const Parameters& parameters,
     const std::optional<std::uint64_t> limit = limit_of(line_);
     if (!limit) return fail("--limit: must be a whole number, at least 1", ExitCode::usage);
     ListPrinter printer(list_format(), columns);
+    const auto page_at = [&](const std::string& cursor, std::uint64_t wanted) {
+        return call("GET", path + query_text(with_page(parameters, wanted, cursor)));
+    };
+    PageFetcher fetcher([this](const HttpCall& page) { return ask(page); },
+                        [this] { client_.interrupt(); });
     Cursors cursors;
     for (std::optional<std::string> cursor = ""; cursor;) {
         if (!cursors.is_new(*cursor)) return fail(without_end, ExitCode::error);
-        const std::uint64_t wanted = std::min(*limit - printer.count(), page_items_max);
-        const Parameters page = with_page(parameters, wanted, *cursor);
-        const HttpCall asked = call("GET", path + query_text(page));
+        const std::uint64_t left = *limit - printer.count();
+        const HttpCall asked = page_at(*cursor, std::min(left, page_items_max));
         if (prints_curl()) return print_curl(asked);
-        const HttpAnswer said = ask(asked);
+        const HttpAnswer said = fetcher.fetch(asked);
+        // Near the limit, the size of the next page depends on the number of items in this one.
+        const std::optional<std::string> expected = cursors.expected_after(said);
+        if (expected && left >= 2 * page_items_max)
+            fetcher.prefetch(page_at(*expected, page_items_max));
         const Understood answer = understand(said, {"items", "nextCursor"});
         if (!answer.value) return answer.exit_code;
         note_removed_details(said);

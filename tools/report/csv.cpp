@@ -1,5 +1,7 @@
 #include "tools/report/csv.hpp"
 
+#include "ledger/base/characters.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cstdint>
@@ -22,8 +24,28 @@ std::string text_of(const JsonValue& value) {
         case JsonKind::array: break;
     }
     std::string text;
-    for (const JsonValue& item : value.items) text += (text.empty() ? "" : ", ") + text_of(item);
+    for (const JsonValue& item : value.items) {
+        if (!text.empty()) text += ", ";
+        text += text_of(item);
+    }
     return text;
+}
+
+// Most cells begin with a letter or a digit, which no formula does.
+bool begins_harmless(std::string_view text) {
+    static constexpr CharacterSet alphanumeric = letters_digits_and("");
+    return text.empty() || is_in(alphanumeric, text.front());
+}
+
+bool needs_csv_quotes(std::string_view cell) {
+    static constexpr CharacterSet unquoted = [] {
+        CharacterSet set{};
+        set.fill(true);
+        for (const char c : std::string_view("\",;\t\r\n"))
+            set[static_cast<unsigned char>(c)] = false;
+        return set;
+    }();
+    return cell.starts_with(' ') || !are_all_in(unquoted, cell);
 }
 
 constexpr std::array<std::string_view, 12> months{"january",   "february", "march",    "april",
@@ -57,6 +79,7 @@ std::string excel_cell(std::string_view text) {
 }
 
 std::string harmless_cell(std::string_view text) {
+    if (begins_harmless(text)) return std::string(text);
     const std::size_t begin = std::min(text.find_first_not_of(" \t\r\n"), text.size());
     const std::string_view rest = text.substr(begin);
     const bool is_formula =
@@ -67,16 +90,21 @@ std::string harmless_cell(std::string_view text) {
 }
 
 std::string csv_cell(const JsonValue* value) {
-    if (!value) return {};
+    if (!value || value->kind == JsonKind::null) return {};
     const bool is_plain = value->kind == JsonKind::number || value->kind == JsonKind::boolean;
-    return is_plain ? text_of(*value) : harmless_cell(text_of(*value));
+    std::string text = text_of(*value);
+    if (!is_plain && !begins_harmless(text)) text = harmless_cell(text);
+    return text;
 }
 
 std::string csv_record(const std::vector<std::string>& cells, char separator) {
+    std::size_t bytes = 2;
+    for (const std::string& cell : cells) bytes += cell.size() + 3;  // quotes and a separator
     std::string record;
+    record.reserve(bytes);
     for (const std::string& cell : cells) {
         if (&cell != &cells.front()) record += separator;
-        if (cell.find_first_of("\",;\t\r\n") == std::string::npos && !cell.starts_with(' ')) {
+        if (!needs_csv_quotes(cell)) {
             record += cell;
             continue;
         }
@@ -87,7 +115,8 @@ std::string csv_record(const std::vector<std::string>& cells, char separator) {
         }
         record += '"';
     }
-    return record + "\r\n";
+    record += "\r\n";
+    return record;
 }
 
 std::string utf16_of(std::string_view utf8) {

@@ -38,16 +38,23 @@ void add_age(JsonValue& item, std::string_view since_name, std::string_view days
 
 }  // namespace
 
+InventoryView::InventoryView(const JsonValue& key, Timestamp at)
+    : secrets_(json_number(working_secrets(key, at))) {
+    const auto of_key = [&](std::string_view name) {
+        const JsonValue* const value = key.find(name);
+        return MemberRef{name, value ? value : &null_};
+    };
+    members_ = std::to_array<MemberRef>(
+        {of_key("id"), of_key("workspace"), of_key("name"), of_key("owner"), of_key("environment"),
+         of_key("hint"), of_key("status"), of_key("scopes"), of_key("resource"),
+         of_key("createdAt"), of_key("notBefore"), of_key("lastUsedAt"), of_key("rotatedAt"),
+         of_key("expiresAt"), of_key("suspendedAt"), of_key("revokedAt"), of_key("rateLimit"),
+         of_key("quota"), of_key("allowedIps"), of_key("allowedOrigins"), of_key("account"),
+         {"secrets", &secrets_}, of_key("revision"), of_key("seq")});
+}
+
 JsonValue inventory_item(const JsonValue& key, Timestamp at) {
-    JsonValue item = json_object();
-    copy_members(item, key,
-                 {"id", "workspace", "name", "owner", "environment", "hint", "status", "scopes",
-                  "resource", "createdAt", "notBefore", "lastUsedAt", "rotatedAt", "expiresAt",
-                  "suspendedAt", "revokedAt", "rateLimit", "quota", "allowedIps",
-                  "allowedOrigins", "account"});
-    add_member(item, "secrets", json_number(working_secrets(key, at)));
-    copy_members(item, key, {"revision", "seq"});
-    return item;
+    return json_object(InventoryView(key, at).members());
 }
 
 std::optional<JsonValue> dormant_item(const JsonValue& key, Timestamp cutoff, Timestamp at) {

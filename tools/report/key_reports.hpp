@@ -4,14 +4,31 @@
 
 #include "http/requests/json_document.hpp"
 #include "ledger/base/time.hpp"
+#include "tools/terminal/json_build.hpp"
 
+#include <array>
 #include <optional>
+#include <span>
 
 namespace keyledger::inline tools {
 
 // Every key: whose it is, what it may do, its status then, and when it was made, used, rotated and
 // ended. `secrets` counts those that worked then.
 JsonValue inventory_item(const JsonValue& key, Timestamp at);
+
+// The members of `inventory_item` without a copy of their values. `key` outlives it.
+class InventoryView {
+public:
+    InventoryView(const JsonValue& key, Timestamp at);
+    InventoryView(const InventoryView&) = delete;
+    InventoryView& operator=(const InventoryView&) = delete;
+
+    std::span<const MemberRef> members() const { return members_; }
+
+private:
+    JsonValue secrets_, null_;
+    std::array<MemberRef, 24> members_;
+};
 
 // The four below speak of keys that work or may work again: neither revoked nor expired.
 

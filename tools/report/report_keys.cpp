@@ -13,8 +13,6 @@ namespace {
 std::optional<JsonValue> item_of(Report report, const JsonValue& key, const ReportSource& source,
                                  std::optional<Duration> max_lifetime) {
     switch (report) {
-        case Report::inventory:
-            return inventory_item(key, source.time);
         case Report::dormant:
             return dormant_item(key, source.unused_since, source.time);
         case Report::over_age:
@@ -24,6 +22,7 @@ std::optional<JsonValue> item_of(Report report, const JsonValue& key, const Repo
         case Report::over_lifetime:
             if (max_lifetime) return over_lifetime_item(key, *max_lifetime, source.time);
             break;
+        case Report::inventory:
         case Report::privileged:
         case Report::revocations:
         case Report::access_log:
@@ -32,6 +31,15 @@ std::optional<JsonValue> item_of(Report report, const JsonValue& key, const Repo
             break;
     }
     return std::nullopt;
+}
+
+// False if it could not be written.
+bool add_key(const BegunReport& report, const JsonValue& key, const ReportSource& source,
+             std::optional<Duration> max_lifetime) {
+    if (report.kind.report == Report::inventory)
+        return report.writer.add(InventoryView(key, source.time).members());
+    const auto item = item_of(report.kind.report, key, source, max_lifetime);
+    return !item || report.writer.add(*item);
 }
 
 std::string path_of(const std::string& workspace) {
@@ -113,8 +121,7 @@ ExitCode run_key_reports(ReportRun& run, std::span<const BegunReport> reports) {
         std::optional<ExitCode> end;
         for (const JsonValue& key : keys) {
             for (const BegunReport& report : reports) {
-                const auto item = item_of(report.kind.report, key, run.source, max_lifetime);
-                if (item && !report.writer.add(*item)) end = ExitCode::error;
+                if (!add_key(report, key, run.source, max_lifetime)) end = ExitCode::error;
             }
         }
         run.done += keys.size();
@@ -125,7 +132,8 @@ ExitCode run_key_reports(ReportRun& run, std::span<const BegunReport> reports) {
         max_lifetime.reset();
         if (code == ExitCode::success && needs_lifetime)
             code = read_max_lifetime(run, slug, max_lifetime);
-        if (code == ExitCode::success) code = run.api.pages(path_of(slug), as_of, take);
+        if (code == ExitCode::success)
+            code = run.api.pages(path_of(slug), as_of, take, Api::Prefetch::yes);
     }
     return code;
 }

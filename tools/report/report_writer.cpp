@@ -1,5 +1,6 @@
 #include "tools/report/report_writer.hpp"
 
+#include "ledger/base/json_writer.hpp"
 #include "tools/report/csv.hpp"
 #include "tools/terminal/progress.hpp"
 
@@ -23,6 +24,28 @@ void append_leaves(std::vector<std::pair<std::string, const JsonValue*>>& out,
             out.emplace_back(name, &member);
         }
     }
+}
+
+void append_members(std::string& out, std::span<const MemberRef> members) {
+    out += '{';
+    for (const MemberRef& member : members) {
+        if (&member != members.data()) out += ',';
+        JsonWriter(out).key(member.name);
+        append_json(out, *member.value);
+    }
+    out += '}';
+}
+
+const JsonValue* value_in(std::span<const MemberRef> members, std::string_view name) {
+    for (const MemberRef& member : members) {
+        if (member.name.size() == name.size() && member.name == name) return member.value;
+    }
+    return nullptr;
+}
+
+// Whether it shows a member of the item itself, as it is.
+bool is_plain_column(const Column& column) {
+    return !column.text && column.member.find('.') == column.member.npos;
 }
 
 }  // namespace
@@ -55,7 +78,11 @@ std::vector<std::pair<std::string, const JsonValue*>> leaves_of(const JsonValue&
 
 ReportWriter::ReportWriter(ReportForm form, std::span<const Column> columns, std::size_t width,
                            Sink sink)
-    : form_(form), columns_(columns), width_(width), sink_(std::move(sink)) {}
+    : form_(form),
+      columns_(columns),
+      has_plain_columns_(std::ranges::all_of(columns, is_plain_column)),
+      width_(width),
+      sink_(std::move(sink)) {}
 
 // Excel separates CSV by what the system's settings name, a comma or a semicolon, and ignores a
 // byte-order mark behind which "sep=," stands. UTF-16 with tabs it reads the same everywhere.
@@ -103,6 +130,7 @@ std::string ReportWriter::csv_line(std::vector<std::string> cells) const {
 
 std::vector<std::string> ReportWriter::csv_row(const JsonValue& item) const {
     std::vector<std::string> cells;
+    cells.reserve(columns_.size());
     for (const Column& column : columns_) {
         const std::string text = column.text ? column.text(item) : std::string();
         const std::string shown = text == "-" ? std::string() : harmless_cell(text);
@@ -111,11 +139,32 @@ std::vector<std::string> ReportWriter::csv_row(const JsonValue& item) const {
     return cells;
 }
 
+bool ReportWriter::add_json(const std::function<void()>& append_item) {
+    line_.clear();
+    if (form_ == ReportForm::json) line_ += count_ == 1 ? "\n" : ",\n";
+    append_item();
+    if (form_ == ReportForm::ndjson) line_ += '\n';
+    return sink_(line_);
+}
+
+bool ReportWriter::add(std::span<const MemberRef> item) {
+    const bool is_json = form_ == ReportForm::json || form_ == ReportForm::ndjson;
+    if (!is_json && (form_ == ReportForm::table || !has_plain_columns_))
+        return add(json_object(item));
+    ++count_;
+    if (is_json) return add_json([&] { append_members(line_, item); });
+    std::vector<std::string> cells;
+    cells.reserve(columns_.size());
+    for (const Column& column : columns_) cells.push_back(csv_cell(value_in(item, column.member)));
+    return write(csv_line(std::move(cells)));
+}
+
 bool ReportWriter::add(const JsonValue& item) {
     ++count_;
     switch (form_) {
-        case ReportForm::json: return sink_((count_ == 1 ? "\n" : ",\n") + to_json(item));
-        case ReportForm::ndjson: return sink_(to_json(item) + "\n");
+        case ReportForm::json:
+        case ReportForm::ndjson:
+            return add_json([&] { append_json(line_, item); });
         case ReportForm::csv:
         case ReportForm::excel:
             return write(csv_line(csv_row(item)));

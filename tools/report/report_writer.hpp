@@ -10,6 +10,7 @@
 //           change kept (excel_cell)
 //   table   a line for each value of the head, a line for each item in columns, "N items"
 
+#include "tools/terminal/json_build.hpp"
 #include "tools/terminal/json_view.hpp"
 
 #include <cstdint>
@@ -43,20 +44,24 @@ public:
 
     bool begin(const JsonValue& head);
     bool add(const JsonValue& item);
+    bool add(std::span<const MemberRef> item);
     bool end();
     std::uint64_t count() const { return count_; }
 
 private:
     bool write(std::string_view text);
+    bool add_json(const std::function<void()>& append_item);
     std::string head_text(const JsonValue& head) const;
     std::string csv_line(std::vector<std::string> cells) const;
     std::vector<std::string> csv_row(const JsonValue& item) const;
 
     ReportForm form_;
     std::span<const Column> columns_;
+    bool has_plain_columns_;
     std::size_t width_;
     Sink sink_;
     Table table_;  // waits for all items, since a column is as wide as its widest cell
+    std::string line_;  // reused for each JSON item
     std::uint64_t count_ = 0;
 };
 

@@ -51,6 +51,16 @@ JsonValue json_object() {
     return value;
 }
 
+JsonValue json_object(std::span<const MemberRef> members) {
+    JsonValue object = json_object();
+    object.items.reserve(members.size());
+    for (const MemberRef& member : members) {
+        object.items.push_back(*member.value);
+        object.items.back().name = member.name;
+    }
+    return object;
+}
+
 void add_member(JsonValue& object, std::string_view name, JsonValue value) {
     value.name = name;
     object.items.push_back(std::move(value));

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,6 +28,13 @@ void add_member(JsonValue& object, std::string_view name, JsonValue value);
 // The members of these names as they stand in `from`, null where it has none.
 void copy_members(JsonValue& to, const JsonValue& from,
                   std::initializer_list<std::string_view> names);
+
+// A member of an object that is only written out: its value stays in the tree that has it.
+struct MemberRef {
+    std::string_view name;
+    const JsonValue* value;  // never null
+};
+JsonValue json_object(std::span<const MemberRef> members);
 
 // What a member says, or nothing where it is not there or of another kind.
 std::string text_at(const JsonValue& value, std::string_view name);  // nothing is empty
