@@ -17,6 +17,7 @@ class ImportItem {
 public:
     // A dry run only finds out `has_empty_scopes`, and its JSON is an empty object.
     explicit ImportItem(bool is_dry_run);
+    ~ImportItem() = default;
     ImportItem(const ImportItem&) = delete;
     ImportItem& operator=(const ImportItem&) = delete;
 
