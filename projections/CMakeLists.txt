@@ -18,6 +18,7 @@ add_library(projections STATIC
     export/value_json.cpp
     tables/grants.cpp
     history/history.cpp
+    history/pinned_uses.cpp
     history/owner_times.cpp
     history/past_erasures.cpp
     indexes/index_rows.cpp

@@ -10,9 +10,11 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
 #include <atomic>
+#include <chrono>
 #include <functional>
 #include <thread>
 #include <utility>
@@ -25,6 +27,8 @@ struct HistoryThread::Reading {
     asio::io_context io{1};
     asio::executor_work_guard<asio::io_context::executor_type> guard = asio::make_work_guard(io);
     std::atomic<bool> stopping{false};
+    std::shared_ptr<PinnedUses> pinned;
+    asio::steady_timer unpin{io};
     std::thread thread;
 };
 
@@ -86,6 +90,18 @@ asio::awaitable<void> HistoryThread::take(Turns turns) {
     co_await std::move(waiting);
 }
 
+const std::shared_ptr<PinnedUses>& HistoryThread::pinned() const {
+    return reading_->pinned;
+}
+
+void HistoryThread::pin(std::shared_ptr<PinnedUses> uses) {
+    reading_->pinned = std::move(uses);
+    reading_->unpin.expires_after(std::chrono::seconds(10));
+    reading_->unpin.async_wait([this](const boost::system::error_code& cancelled) {
+        if (!cancelled) reading_->pinned.reset();
+    });
+}
+
 void HistoryThread::destroy_there(std::shared_ptr<void> held) {
     if (reading_->stopping.load()) return;
     asio::post(reading_->io, [held = std::move(held)] {});
@@ -94,6 +110,7 @@ void HistoryThread::destroy_there(std::shared_ptr<void> held) {
 void HistoryThread::stop() {
     if (!reading_->thread.joinable()) return;
     reading_->stopping.store(true);
+    asio::post(reading_->io, [this] { reading_->unpin.cancel(); });
     reading_->guard.reset();
     reading_->thread.join();
 }

@@ -6,6 +6,10 @@
 
 #include <memory>
 
+namespace keyledger::inline projections {
+class PinnedUses;
+}  // namespace keyledger::inline projections
+
 namespace keyledger::inline http {
 
 // `run` and `once` on any HTTP thread. They take what they call by name, since GCC 12 destroys an
@@ -33,6 +37,11 @@ public:
                          return false;
                      }});
     }
+
+    // On the history thread: the uses that are pinned for a long list, if any. There is one such
+    // set at a time, and it is dropped 10 seconds after the last call of `pin`.
+    const std::shared_ptr<PinnedUses>& pinned() const;
+    void pin(std::shared_ptr<PinnedUses> uses);
 
     // Lets go of `held` there, since that may wait for the disk; any thread. Here, where it has
     // stopped.

@@ -8,12 +8,14 @@
 #include "ledger/base/unicode.hpp"
 #include "ledger/rules/scope.hpp"
 #include "ledger/rules/secret.hpp"
+#include "projections/history/pinned_uses.hpp"
 #include "projections/history/secret_use_search.hpp"
 #include "projections/indexes/index_rows.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
 #include <algorithm>
+#include <memory>
 #include <numeric>
 #include <span>
 #include <utility>
@@ -128,6 +130,7 @@ struct Listing {
     std::size_t left;
     KeyReader reader = KeyReader::administrator;
     std::size_t past_keys = 0;  // read from the history for this page
+    std::shared_ptr<PinnedUses> pinned{};
 };
 
 // The next `count` places in WorkspaceEntry::keys where a key of the list may stand.
@@ -199,6 +202,9 @@ bool list_slice(const AdminDoor& door, std::string_view slug, Listing& listing,
         const std::uint64_t last_seq = listing.in_the_past ? use.last_seq : state.seq;
         if (!is_later && last_seq <= listing.seq) {
             list_key(door, state, use, no_end, listing, writer);
+        } else if (const KeyUse* pinned = listing.pinned ? listing.pinned->find(place) : nullptr;
+                   pinned && state.seq <= listing.seq) {
+            list_key(door, state, *pinned, listing.seq, listing, writer);
         } else if (!is_later) {
             if (past_keys++ == past_keys_per_slice) return true;
             ++listing.past_keys;
@@ -208,6 +214,26 @@ bool list_slice(const AdminDoor& door, std::string_view slug, Listing& listing,
         listing.position = newest_first ? place : place + 1;
     }
     return places.size() > keys_per_slice;
+}
+
+// For a client that reads all keys as of an event, which shows at its second page. While another
+// list has pinned its uses, this one does without.
+asio::awaitable<void> pin_uses(const AdminDoor& door, const std::string& slug, Listing& listing) {
+    constexpr std::size_t long_page = 500;
+    if (!listing.in_the_past || listing.order != KeyOrder::oldest || listing.filter.owner ||
+        listing.position == 0 || listing.left < long_page)
+        co_return;
+    HistoryThread& thread = door.history_thread();
+    const auto pin = [&] {
+        std::shared_ptr<PinnedUses> uses = thread.pinned();
+        if (uses && !uses->is_for(slug, listing.seq)) return false;
+        if (!uses || listing.position > uses->end())
+            uses = std::make_shared<PinnedUses>(slug, listing.seq, listing.position);
+        thread.pin(uses);
+        listing.pinned = uses;
+        return uses->copy_more(door.tables(), keys_per_slice);
+    };
+    co_await thread.run(pin);
 }
 
 std::optional<WorkspaceState> workspace_then(const AdminDoor& door, std::string_view slug,
@@ -279,9 +305,11 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, Listed list
     if (is_customer && page.position != 0)
         listing.position = place_behind(own_places(door, listing), page.position);
     bool more = workspace.has_value();
+    if (more) co_await pin_uses(door, exchange.captures.front(), listing);
     // A page may be short, or empty, and still say where the next one begins.
     const auto list_more = [&] {
         more = more && list_slice(door, exchange.captures.front(), listing, writer);
+        if (!more && listing.pinned) door.history_thread().pin(nullptr);
         return more && listing.left > 0 && listing.past_keys < past_keys_per_page_max;
     };
     co_await door.history_thread().run(list_more);

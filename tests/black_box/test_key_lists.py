@@ -222,6 +222,39 @@ class KeyLists(LedgerCase):
         self.assertEqual(self.list(workspace, asOf=first["seq"] - 1), set())
         self.problem(self.root.get(f"/v1/keys/{key.id}?asOf={first['seq'] - 1}"), 404, "not_found")
 
+    def test_a_long_list_as_of_an_event_ignores_what_happens_between_its_pages(self):
+        workspace = self.workspace()
+        path = f"/v1/workspaces/{workspace}/keys"
+        items = [
+            {"digest": f"sha256:f{n:063x}", "name": f"n{n}", "environment": "live", "scopes": []}
+            for n in range(1000)
+        ]
+        self.expect(self.root.post(f"{path}:import", {"items": items}), 201)
+        unused, used, early, revoked = (self.key(workspace) for _ in range(4))
+        for key in (used, early):
+            self.verify(key.token)
+            self.used(key.id, {"valid": 1})
+        seq = self.key(workspace).document["seq"]
+
+        def page(cursor=None):
+            query = {"limit": 500, "asOf": seq} | ({"cursor": cursor} if cursor else {})
+            return self.expect(self.root.get(f"{path}?{urllib.parse.urlencode(query)}"))
+
+        last = page(page()["nextCursor"])["nextCursor"]
+        then = page(last)["items"]
+        self.assertEqual(
+            [item["lastUsedAt"] is not None for item in then], [False, True, True, False, False]
+        )
+        self.verify(early.token)
+        self.used(early.id, {"valid": 2})
+        page(page()["nextCursor"])  # the server pins the uses of the keys that follow
+        for key, count in ((unused, 1), (used, 2)):
+            self.verify(key.token)
+            self.used(key.id, {"valid": count})
+        self.act(revoked.id, "revoke")
+        self.key(workspace)
+        self.assertEqual(page(last)["items"], then)
+
     def test_a_key_in_a_list_has_the_uses_up_to_that_event(self):
         workspace = self.workspace()
         used, other = self.key(workspace), self.key(workspace)

@@ -44,4 +44,6 @@ def timed_command(server: Keyledger, words: list[str], output: IO[bytes]) -> flo
 
 def import_file(server: Keyledger, path: pathlib.Path) -> float:
     with (server.directory / "import.json").open("wb") as output:
-        return timed_command(server, ["keys", "import", str(path), "--workspace", WORKSPACE], output)
+        return timed_command(
+            server, ["keys", "import", str(path), "--workspace", WORKSPACE], output
+        )
