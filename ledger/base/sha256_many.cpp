@@ -19,7 +19,7 @@ namespace keyledger::inline ledger {
 namespace {
 
 // With fewer messages most lanes idle, and OpenSSL is faster.
-constexpr std::size_t vector_batch_min = 6;
+constexpr std::size_t vector_batch_min = 4;
 
 #if defined(__x86_64__)
 
@@ -33,8 +33,11 @@ using sha256_lanes::States;
     sha256_lanes::compress<Vector>(states, blocks);
 }
 
-[[gnu::target("avx512f")]] void compress_avx512(States<16>& states, const Blocks<16>& blocks) {
-    using Vector [[gnu::vector_size(64)]] = std::uint32_t;
+// AVX-512 for its rotations, ternary logic and 32 registers, but at 256 bits: 512-bit instructions
+// lower a Skylake core's clock by a quarter, also for the code between two batches.
+[[gnu::target("avx512f,avx512vl")]] void compress_avx512(States<8>& states,
+                                                         const Blocks<8>& blocks) {
+    using Vector [[gnu::vector_size(32)]] = std::uint32_t;
     sha256_lanes::compress<Vector>(states, blocks);
 }
 
@@ -145,7 +148,7 @@ Sha256Engine fastest_engine() {
 bool is_supported(Sha256Engine engine) {
 #if defined(__x86_64__)
     if (engine == Sha256Engine::avx2) return __builtin_cpu_supports("avx2");
-    if (engine == Sha256Engine::avx512) return __builtin_cpu_supports("avx512f");
+    if (engine == Sha256Engine::avx512) return __builtin_cpu_supports("avx512vl");
 #endif
     return engine == Sha256Engine::openssl;
 }
@@ -161,8 +164,7 @@ void sha256_many(std::span<const Sha256Message> messages, std::span<Digest> dige
     assert(messages.size() == digests.size() && is_supported(engine));
 #if defined(__x86_64__)
     if (engine == Sha256Engine::avx2) return hash_in_lanes<8>(messages, digests, compress_avx2);
-    if (engine == Sha256Engine::avx512)
-        return hash_in_lanes<16>(messages, digests, compress_avx512);
+    if (engine == Sha256Engine::avx512) return hash_in_lanes<8>(messages, digests, compress_avx512);
 #endif
     for (std::size_t i = 0; i < messages.size(); ++i)
         digests[i] = sha256({messages[i].head, messages[i].tail});
