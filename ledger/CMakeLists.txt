@@ -121,7 +121,11 @@ add_library(ledger STATIC
     stored/removed_event.cpp
     stored/retention_writer.cpp
     stored/spelling.cpp
-    stored/value_writer.cpp)
+    stored/value_writer.cpp
+    stored/batch_decoder.cpp
+    stored/frequent_events.cpp
+    log/leaf_hashes.cpp
+    proof/merkle_batch.cpp)
 compile_alone(base/sha256.cpp)  # wants OpenSSL without its warnings
 compile_alone(base/sha256_many.cpp)  # keeps the macros of <cpuid.h> from other files
 target_link_libraries(ledger

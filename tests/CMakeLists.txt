@@ -118,6 +118,7 @@ if(KEYLEDGER_TESTS)
     add_executable(proof_tests
         ledger/checkpoint_file_test.cpp
         ledger/checkpoint_test.cpp
+        ledger/merkle_batch_test.cpp
         ledger/merkle_proof_test.cpp
         ledger/merkle_tree_test.cpp
         ledger/note_key_test.cpp
@@ -140,12 +141,15 @@ if(KEYLEDGER_TESTS)
 
     add_executable(stored_tests
         ledger/backup_archive_test.cpp
+        ledger/batch_decoder_test.cpp
         ledger/event_codec_test.cpp
         ledger/event_log_test.cpp
         ledger/event_schema_test.cpp
         ledger/event_spelling_test.cpp
         ledger/event_test.cpp
+        ledger/frequent_events_test.cpp
         ledger/golden_events_test.cpp
+        ledger/leaf_hashes_test.cpp
         ledger/leaf_links_test.cpp
         ledger/log_rows_test.cpp
         ledger/packed_log_test.cpp

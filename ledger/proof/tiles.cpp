@@ -147,6 +147,8 @@ std::optional<Digest> hash_in_tile(Subtree subtree, std::string_view tile_bytes)
     const std::size_t count = std::size_t{1} << height;
     const std::size_t first = (subtree.index << height) % tile_width_max;
     if (tile_bytes.size() < (first + count) * sizeof(Digest)) return std::nullopt;
+    if (height == 0)
+        return digest_from_bytes(tile_bytes.substr(first * sizeof(Digest), sizeof(Digest)));
     CompactRange range;
     for (std::size_t i = first; i < first + count; ++i) {
         range.append(*digest_from_bytes(tile_bytes.substr(i * sizeof(Digest), sizeof(Digest))));

@@ -10,18 +10,18 @@
 namespace keyledger::inline ledger {
 namespace {
 
-KeySettings settings_of(const StatedSettings& stated) {
-    return {.name = stated.name.value,
-            .owner = stated.owner.value,
-            .metadata = stated.metadata.value,
-            .expires_at = stated.expires_at,
-            .rate_limit = stated.rate_limit,
-            .quota = stated.quota,
-            .allowed_ranges = stated.allowed_ranges,
-            .resource = stated.resource,
-            .not_before = stated.not_before,
-            .account = stated.account,
-            .allowed_origins = stated.allowed_origins};
+void assign_settings(KeySettings& settings, const StatedSettings& stated) {
+    settings.name = stated.name.value;
+    settings.owner = stated.owner.value;
+    settings.metadata = stated.metadata.value;
+    settings.expires_at = stated.expires_at;
+    settings.rate_limit = stated.rate_limit;
+    settings.quota = stated.quota;
+    settings.allowed_ranges = stated.allowed_ranges;
+    settings.resource = stated.resource;
+    settings.not_before = stated.not_before;
+    settings.account = stated.account;
+    settings.allowed_origins = stated.allowed_origins;
 }
 
 void rotate(KeyState& key, const KeyRotated& rotated, Timestamp time) {
@@ -41,7 +41,8 @@ void rotate(KeyState& key, const KeyRotated& rotated, Timestamp time) {
 }  // namespace
 
 KeySettings changed_settings(KeySettings now, const KeyChanged& changed) {
-    const KeySettings after = settings_of(changed.after);
+    KeySettings after;
+    assign_settings(after, changed.after);
     if (changed.has(Setting::name)) now.name = after.name;
     if (changed.has(Setting::owner)) now.owner = after.owner;
     if (changed.has(Setting::metadata)) now.metadata = after.metadata;
@@ -57,27 +58,30 @@ KeySettings changed_settings(KeySettings now, const KeyChanged& changed) {
 }
 
 KeyState born(const Envelope& envelope, const KeyCreated& created, const Digest& leaf) {
-    KeyState key{.id = created.key,
-                 .workspace = envelope.workspace,
-                 .environment = created.environment,
-                 .settings = settings_of(created.settings),
-                 .scopes = created.scopes,
-                 .created_at = envelope.time,
-                 .rotated_at = {},
-                 .suspended_at = {},
-                 .revoked_at = {},
-                 .origin = created.origin,
-                 .secrets = {},
-                 .revision = envelope.stream_revision,
-                 .created_seq = envelope.seq,
-                 .seq = envelope.seq,
-                 .head = leaf};
+    KeyState key;
+    assign_born(key, envelope, created, leaf);
+    return key;
+}
+
+void assign_born(KeyState& key, const Envelope& envelope, const KeyCreated& created,
+                 const Digest& leaf) {
+    key.id = created.key;
+    key.workspace = envelope.workspace;
+    key.environment = created.environment;
+    assign_settings(key.settings, created.settings);
+    key.scopes = created.scopes;
+    key.created_at = envelope.time;
+    key.rotated_at = key.suspended_at = key.revoked_at = std::nullopt;
+    key.origin = created.origin;
+    key.secrets.clear();
     key.secrets.push_back({.version = 1,
                            .digest = created.digest,
                            .hint = created.hint,
                            .created_at = envelope.time,
                            .valid_until = {}});
-    return key;
+    key.revision = envelope.stream_revision;
+    key.created_seq = key.seq = envelope.seq;
+    key.head = leaf;
 }
 
 void evolve(KeyState& key, const Event& event, const Digest& leaf) {

@@ -9,6 +9,9 @@ namespace keyledger::inline ledger {
 
 // The key that `created` makes. `leaf` is the event's leaf hash.
 KeyState born(const Envelope& envelope, const KeyCreated& created, const Digest& leaf);
+// The same into `key`, whose memory is reused.
+void assign_born(KeyState& key, const Envelope& envelope, const KeyCreated& created,
+                 const Digest& leaf);
 
 KeySettings changed_settings(KeySettings now, const KeyChanged& changed);
 

@@ -13,6 +13,7 @@ using namespace std::string_view_literals;
 
 // "KL", the format's version, then the schema's, which is 1.
 constexpr std::string_view frame = "KL\0\1\0\0\0\1"sv;
+static_assert(frame.size() == leaf_frame_bytes);
 
 constexpr std::size_t leaf_bytes_usual = 640;
 

@@ -1,5 +1,6 @@
 #include "ledger/stored/event_reader.hpp"
 
+#include "ledger/stored/frequent_events.hpp"
 #include "ledger/stored/spelling.hpp"
 
 #include <capnp/any.h>
@@ -36,6 +37,17 @@ std::optional<Event> read_words(kj::ArrayPtr<const capnp::word> words) {
 }  // namespace
 
 std::optional<Event> read_message(std::string_view message) {
+    std::optional<Event> event;
+    read_message(message, event);
+    return event;
+}
+
+void read_message(std::string_view message, std::optional<Event>& event) {
+    if (!event) event.emplace();
+    if (!read_frequent_event(message, *event)) event = read_message_generic(message);
+}
+
+std::optional<Event> read_message_generic(std::string_view message) {
     const std::size_t size = message.size() / sizeof(capnp::word);
     if (size == 0 || size > words_max || message.size() % sizeof(capnp::word) != 0) return {};
 

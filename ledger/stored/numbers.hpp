@@ -25,6 +25,7 @@ inline Halves halves(const SixteenBytes& bytes) {
 
 inline SixteenBytes joined(const Halves& halves) {
     SixteenBytes bytes;
+#pragma GCC unroll 8  // the compiler then merges the bytes into two swapped words
     for (std::size_t i = 0; i < 8; ++i) {
         bytes[i] = static_cast<std::uint8_t>(halves.high >> (56 - 8 * i));
         bytes[8 + i] = static_cast<std::uint8_t>(halves.low >> (56 - 8 * i));

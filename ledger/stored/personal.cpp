@@ -5,6 +5,8 @@
 #include "ledger/base/sha256_many.hpp"
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <cassert>
 #include <cstddef>
 #include <cstdint>
@@ -102,25 +104,43 @@ std::optional<std::string_view> take(std::string_view& bytes, std::size_t size) 
 
 // Takes an entry off the front; nothing, and nothing is taken, if there is no whole one.
 std::optional<Entry> take_entry(std::string_view& from) {
-    std::string_view bytes = from;
-    Entry entry{};
-    const auto ordinal = take(bytes, 1);
-    if (!ordinal) return std::nullopt;
-    entry.place.ordinal = Ordinal{static_cast<std::uint8_t>(ordinal->front())};
-    if (entry.place.ordinal == Ordinal::row_address) {
-        const auto row = take(bytes, 4);
-        if (!row) return std::nullopt;
-        entry.place.row = load_u32(*row);
-    }
-    const auto salt = take(bytes, salt_bytes);
-    const auto length = take(bytes, 4);
-    if (!salt || !length) return std::nullopt;
-    const auto value = take(bytes, load_u32(*length));
-    if (!value || value->empty()) return std::nullopt;
-    entry.salt = *salt;
-    entry.value = *value;
-    from = bytes;
-    return entry;
+    if (from.empty()) return std::nullopt;
+    const Ordinal ordinal{static_cast<std::uint8_t>(from.front())};
+    const bool has_row = ordinal == Ordinal::row_address;
+    const std::size_t salt_at = has_row ? 1 + 4 : 1, value_at = salt_at + salt_bytes + 4;
+    if (from.size() < value_at) return std::nullopt;
+    const std::size_t length = load_u32(from.substr(value_at - 4, 4));
+    if (length == 0 || length > from.size() - value_at) return std::nullopt;
+    const std::string_view bytes = from;
+    from.remove_prefix(value_at + length);
+    return Entry{.place = {ordinal, has_row ? load_u32(bytes.substr(1, 4)) : 0},
+                 .salt = bytes.substr(salt_at, salt_bytes),
+                 .value = bytes.substr(value_at, length)};
+}
+
+// Comparing with Digest{} would call memcmp.
+bool has_commitment(const Erasable& erasable) {
+    const auto words = std::bit_cast<std::array<std::uint64_t, 4>>(erasable.commitment);
+    return (words[0] | words[1] | words[2] | words[3]) != 0;
+}
+
+template <class Verify>
+bool restore_values(Event& event, std::string_view personal, Verify verify) {
+    bool fits = true;
+    std::optional<Entry> entry = take_entry(personal);
+    each_erasable(event, [&](Place place, Erasable& erasable) {
+        if (!has_commitment(erasable)) return;
+        if (!entry || entry->place != place) {
+            erasable.erased = true;
+            return;
+        }
+        fits = fits && verify(CommitmentOpening{entry->salt, entry->value, erasable.commitment});
+        erasable.value.clear();
+        erasable.value += entry->value;  // cheaper than assign, which allows for overlap
+        entry = take_entry(personal);
+    });
+    // What is left is malformed, out of order, there twice or without a commitment.
+    return fits && !entry && personal.empty();
 }
 
 // Draws a salt for each value, and calls `hash` with it: a view into the result.
@@ -182,20 +202,17 @@ std::vector<std::string> commit_many(std::span<Event> events, Random& salts) {
 }
 
 bool restore(Event& event, std::string_view personal) {
-    bool fits = true;
-    std::optional<Entry> entry = take_entry(personal);
-    each_erasable(event, [&](Place place, Erasable& erasable) {
-        if (erasable.commitment == Digest{}) return;
-        if (!entry || entry->place != place) {
-            erasable.erased = true;
-            return;
-        }
-        fits = fits && sha256({entry->salt, entry->value}) == erasable.commitment;
-        erasable.value = entry->value;
-        entry = take_entry(personal);
+    return restore_values(event, personal, [](const CommitmentOpening& opening) {
+        return sha256({opening.salt, opening.value}) == opening.commitment;
     });
-    // What is left is malformed, out of order, there twice or without a commitment.
-    return fits && !entry && personal.empty();
+}
+
+bool restore_unverified(Event& event, std::string_view personal,
+                        std::vector<CommitmentOpening>& openings) {
+    return restore_values(event, personal, [&](const CommitmentOpening& opening) {
+        openings.push_back(opening);
+        return true;
+    });
 }
 
 void each_erased(const Event& event,

@@ -27,6 +27,17 @@ std::vector<std::string> commit_many(std::span<Event> events, Random& salts);
 // values in order, or one does not fit its commitment; `event` is then of no use. Any thread.
 bool restore(Event& event, std::string_view personal);
 
+// A value with its salt, and what SHA-256(salt || value) must be.
+struct CommitmentOpening {
+    std::string_view salt, value;
+    Digest commitment{};
+};
+
+// Like restore(), but leaves the hashing to the caller, who must verify each opening that this
+// appends before using `event`. The openings point into `personal`.
+bool restore_unverified(Event& event, std::string_view personal,
+                        std::vector<CommitmentOpening>& openings);
+
 // Visits the values that a decoded event has lost, by the names and rows of PersonalValue.
 void each_erased(const Event& event,
                  const std::function<void(std::string_view name, std::uint32_t row)>& visit);
