@@ -1,18 +1,24 @@
 #include "projections/replay/read_ahead.hpp"
 
-#include "ledger/proof/merkle_tree.hpp"
-#include "ledger/stored/event_codec.hpp"
-#include "ledger/stored/removed_event.hpp"
+#include <sched.h>
 
 #include <algorithm>
-#include <memory>
+#include <span>
+#include <thread>
 #include <utility>
 
 namespace keyledger::inline projections {
 namespace {
 
-// A cursor costs some microseconds, an event in memory about two kilobytes.
-constexpr std::uint64_t piece_events = 4096;
+// Enough to fill the lanes of sha256_many, and little enough for the second-level cache.
+constexpr std::size_t batch_events = 128;
+constexpr std::size_t decoded_bytes_max = std::size_t{1024} * 1024;
+// Each piece of a helper needs a new cursor, which decompresses a block of every sorted run.
+constexpr std::uint64_t piece_events = 2048;
+// A cursor pins the files and write buffers that it sees, so it must not live too long.
+constexpr std::uint64_t cursor_events = 512 * batch_events;
+// Further than callers peek.
+constexpr std::size_t slots_ahead = 8;
 
 std::uint64_t pieces_of(std::uint64_t events) {
     return (events + piece_events - 1) / piece_events;
@@ -20,35 +26,78 @@ std::uint64_t pieces_of(std::uint64_t events) {
 
 }  // namespace
 
-ReadAhead::ReadAhead(const EventLog& log, std::uint64_t from, std::uint64_t until)
-    : pieces_(pieces_of(from < until ? until - from : 0),
-              [&log, from, until](std::uint64_t number) {
-                  const std::uint64_t first = from + number * piece_events;
-                  const std::uint64_t end = std::min(first + piece_events, until);
-                  Piece piece;
-                  piece.events.reserve(end - first);
-                  const std::unique_ptr<EventCursor> cursor = log.scan(first);
-                  while (first + piece.events.size() < end) {
-                      const auto item = cursor->next();
-                      if (!item) {
-                          piece.fault = cursor->fault();
-                          break;
-                      }
-                      piece.events.push_back({item->seq, decode(item->leaf, item->personal),
-                                              stored_leaf_hash(item->leaf)});
-                  }
-                  return piece;
-              }) {}
+std::size_t allowed_cores() {
+    cpu_set_t cores;
+    if (sched_getaffinity(0, sizeof cores, &cores) != 0) return std::thread::hardware_concurrency();
+    return static_cast<std::size_t>(CPU_COUNT(&cores));
+}
+
+ReadAhead::ReadAhead(const EventLog& log, std::uint64_t from, std::uint64_t until,
+                     std::size_t cores)
+    : log_(log), from_(from), until_(std::max(from, until)) {
+    if (cores <= 1) return;
+    pieces_.emplace(pieces_of(until_ - from_),
+                    [this](std::uint64_t number) { return read_on_helper(number); });
+}
 
 const ReadEvent* ReadAhead::next() {
-    while (given_ == taken_.events.size()) {
-        if (taken_.fault) return nullptr;
-        std::optional<Piece> piece = pieces_.next();
-        if (!piece) return nullptr;
-        taken_ = std::move(*piece);
+    while (given_ == taken_.size) {
+        if (taken_.is_cut_short || !(pieces_ ? take_from_helpers() : read_here())) return nullptr;
         given_ = 0;
     }
+    if (pieces_ && given_ + slots_ahead < taken_.size)
+        prefetch(taken_.events[given_ + slots_ahead]);
     return &taken_.events[given_++];
+}
+
+void ReadAhead::fill(Piece& piece, EventCursor& cursor, std::size_t count, BatchDecoder& decoder) {
+    if (piece.events.size() < count) piece.events.resize(count);
+    piece.size = 0;
+    while (piece.size < count && !piece.is_cut_short) {
+        const std::size_t wanted = std::min(batch_events, count - piece.size);
+        while (decoder.size() < wanted && decoder.bytes() < decoded_bytes_max) {
+            const auto item = cursor.next();
+            if (!item) {
+                piece.is_cut_short = true;
+                piece.fault = cursor.fault();
+                break;
+            }
+            decoder.add(item->seq, item->leaf, item->personal);
+        }
+        const auto batch = std::span(piece.events).subspan(piece.size, decoder.size());
+        decoder.decode_into(batch);
+        piece.size += batch.size();
+    }
+}
+
+ReadAhead::Piece ReadAhead::read_on_helper(std::uint64_t number) {
+    Piece piece;
+    if (const std::scoped_lock lock(spare_mutex_); !spare_.empty()) {
+        piece.events = std::move(spare_.back());
+        spare_.pop_back();
+    }
+    const std::uint64_t first = from_ + number * piece_events;
+    thread_local BatchDecoder decoder;
+    fill(piece, *log_.scan(first), std::min(piece_events, until_ - first), decoder);
+    return piece;
+}
+
+bool ReadAhead::take_from_helpers() {
+    if (const std::scoped_lock lock(spare_mutex_); !taken_.events.empty())
+        spare_.push_back(std::exchange(taken_.events, {}));
+    given_ = taken_.size = 0;
+    std::optional<Piece> piece = pieces_->next();
+    if (piece) taken_ = std::move(*piece);
+    return piece.has_value();
+}
+
+bool ReadAhead::read_here() {
+    const std::uint64_t first = from_ + read_;
+    if (first == until_) return false;
+    if (read_ % cursor_events == 0) cursor_ = log_.scan(first);
+    fill(taken_, *cursor_, std::min<std::uint64_t>(batch_events, until_ - first), decoder_);
+    read_ += taken_.size;
+    return true;
 }
 
 }  // namespace keyledger::inline projections

@@ -22,6 +22,7 @@ constexpr std::string_view rebuilding_row = "rebuilding";
 constexpr std::uint64_t progress_every = 65'536;
 constexpr std::uint64_t publish_every = 4096;  // what was replaced is freed then
 constexpr std::size_t rows_per_put = 4096;
+constexpr std::size_t prefetch_distance = 4;  // in events
 
 // What the stream's last event was, as far as the tables know it; nothing where a snapshot's record
 // is newer than the event, so that there is nothing to compare.
@@ -147,7 +148,9 @@ bool replay_next(ReadAhead& events, Tables& tables, RestoreResult& result, HeldT
         if (!result.fault) result.damage = Damage{seq, "is missing"};
         return false;
     }
-    const auto& [_, event, leaf] = *read;
+    if (const ReadEvent* later = events.peek(prefetch_distance); later && later->event)
+        tables.expect(*later->event);
+    const auto& [_, leaf, event] = *read;
     std::optional<std::string> wrong = event ? wrong_with(tables, *event) : "is damaged";
     if (!wrong && tree) wrong = tree->wrong(seq, leaf);
     if (wrong) {

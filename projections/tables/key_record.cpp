@@ -1,5 +1,6 @@
 #include "projections/tables/key_record.hpp"
 
+#include "projections/tables/record_buffer.hpp"
 #include "projections/tables/record_codec.hpp"
 #include "projections/tables/record_flags.hpp"
 
@@ -34,14 +35,15 @@ Timestamp minted_at(const KeyId& id) {
     return Timestamp(std::chrono::milliseconds(half(id.uuid, 0) >> 16));
 }
 
-void append_secrets(std::string& out, const std::vector<Secret>& secrets, Timestamp key_made) {
-    append_number(out, secrets.size());
+void append_secrets(RecordBuffer& out, const std::vector<Secret>& secrets, Timestamp key_made) {
+    out.number(secrets.size());
     for (const Secret& secret : secrets) {
-        append_number(out, secret.version);
-        append_text(out, secret.hint);
-        append_signed(out, distance(key_made, secret.created_at));
-        append_time(out, secret.valid_until);
-        if (&secret != &secrets.back()) out += view_of(secret.digest);
+        out.number(secret.version);
+        out.text(secret.hint);
+        out.signed_number(distance(key_made, secret.created_at));
+        out.number(secret.valid_until ? 1 : 0);
+        if (secret.valid_until) out.signed_number(secret.valid_until->time_since_epoch().count());
+        if (&secret != &secrets.back()) out.bytes(view_of(secret.digest));
     }
 }
 
@@ -60,10 +62,10 @@ void read_secrets(RecordReader& in, std::vector<Secret>& secrets, std::string_vi
     }
 }
 
-void append_grant(std::string& out, const KeyState& key) {
-    append_text(out, key.environment);
-    append_number(out, key.scopes.size());
-    for (const std::string& scope : key.scopes) append_text(out, scope);
+void append_grant(RecordBuffer& out, const KeyState& key) {
+    out.text(key.environment);
+    out.number(key.scopes.size());
+    for (const std::string& scope : key.scopes) out.text(scope);
 }
 
 void read_grant(RecordReader& in, KeyState& key) {
@@ -134,26 +136,32 @@ const KeyRecord* KeyRecord::copy(std::string_view bytes) {
 
 const KeyRecord* KeyRecord::make(const KeyState& key, Grants& grants) {
     assert(!key.secrets.empty());
-    thread_local std::string bytes, grant;
+    thread_local RecordBuffer record, grant;
     grant.clear();
     append_grant(grant, key);
-    bytes.clear();
-    bytes += view_of(key.secrets.back().digest);
-    bytes += view_of(key.head);
-    append_number(bytes, key.revision);
-    append_number(bytes, key.seq);
-    append_number(bytes, flags_of(key));
-    append_signed(bytes, distance(minted_at(key.id), key.created_at));
-    append_number(bytes, key.seq - key.created_seq);
-    const std::size_t kept = grants.keep(grant);
-    append_number(bytes, kept);
-    if (kept == 0) bytes += grant;
-    append_text(bytes, key.settings.name);
-    append_text(bytes, key.settings.owner);
-    append_text(bytes, key.settings.metadata);
-    append_flagged(bytes, key);
-    append_secrets(bytes, key.secrets, key.created_at);
-    return copy(bytes);
+    // Consecutive keys mostly have the same grant, and comparing is cheaper than hashing.
+    thread_local std::size_t kept = 0;
+    if (kept == 0 || kept > grants.size() || grants[kept] != grant.view())
+        kept = grants.keep(grant.view());
+    record.clear();
+    record.bytes(view_of(key.secrets.back().digest));
+    record.bytes(view_of(key.head));
+    record.number(key.revision);
+    record.number(key.seq);
+    record.number(flags_of(key));
+    record.signed_number(distance(minted_at(key.id), key.created_at));
+    record.number(key.seq - key.created_seq);
+    record.number(kept);
+    if (kept == 0) record.bytes(grant.view());
+    record.text(key.settings.name);
+    record.text(key.settings.owner);
+    record.text(key.settings.metadata);
+    thread_local std::string flagged;
+    flagged.clear();
+    append_flagged(flagged, key);
+    record.bytes(flagged);
+    append_secrets(record, key.secrets, key.created_at);
+    return copy(record.view());
 }
 
 const KeyRecord* KeyRecord::from_bytes(std::string_view bytes, Contents& contents) {

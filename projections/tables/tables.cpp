@@ -97,7 +97,8 @@ KeyEntry& Tables::add_key(const KeyId& id, WorkspaceEntry& workspace, const KeyR
 
 void Tables::apply_created(const Event& event, const KeyCreated& created, const Digest& leaf) {
     assert(!find_key(created.key));
-    const KeyState state = born(event.envelope, created, leaf);
+    thread_local KeyState state;
+    assign_born(state, event.envelope, created, leaf);
     add_key(created.key, workspace_entry(state.workspace), KeyRecord::make(state, grants_));
     by_digest_.insert(hash_of(created.digest), keys_.size() - 1);
 }

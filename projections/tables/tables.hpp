@@ -178,6 +178,8 @@ public:
     // Asks for the memory where the uses of the first uses_expected_at_once keys are: the processor
     // waits for all of them as long as for one.
     void expect_uses(std::span<const UseRow> rows) const;
+    // Prefetches the index slots for an event that will be applied a few events from now.
+    void expect(const Event& event) const;
 
     // Of the committed state of all keys and workspaces, without erasable values, uses not yet
     // committed or rate windows: equal on every node, and after every replay. As 32 hexadecimal

@@ -43,6 +43,14 @@ const KeyEntry* Tables::find_digest(const Digest& digest) const {
 }
 
 const WorkspaceEntry* Tables::find_workspace(std::string_view slug) const {
+    // Comparing a few slugs is cheaper than hashing one.
+    constexpr std::size_t compared_max = 4;
+    if (const std::size_t count = workspaces_.size(); count <= compared_max) {
+        for (std::size_t number = 0; number < count; ++number) {
+            if (workspaces_[number].slug == slug) return &workspaces_[number];
+        }
+        return nullptr;
+    }
     return by_slug_.find(hash_of(slug), [&](std::uint32_t number) {
         const WorkspaceEntry& entry = workspaces_[number];
         return entry.slug == slug ? &entry : nullptr;
@@ -62,6 +70,14 @@ std::size_t Tables::number_of(const KeyEntry& entry) const {
 std::uint64_t Tables::loaded_seq(const KeyEntry& entry) const {
     const std::size_t number = number_of(entry);
     return number < loaded_seqs_.size() ? loaded_seqs_[number] : 0;
+}
+
+void Tables::expect(const Event& event) const {
+    if (event.envelope.stream.kind != StreamKind::key) return;
+    by_id_.fetch_ahead(hash_of(event.envelope.stream.key));
+    if (const auto* created = std::get_if<KeyCreated>(&event.body)) {
+        by_digest_.fetch_ahead(hash_of(created->digest));
+    }
 }
 
 // In steps, since each needs what the one before it asked for.

@@ -24,11 +24,12 @@ void fill(MemoryLog& log, std::uint64_t events) {
 }  // namespace
 
 TEST_CASE("events that are read ahead come in order, from and to where they are wanted") {
-    constexpr std::uint64_t events = 50'000;
+    constexpr std::uint64_t events = 70'000;
+    const std::size_t cores = GENERATE(1U, 2U);
     MemoryLog log;
     fill(log, events);
     for (const std::uint64_t from : {std::uint64_t{0}, std::uint64_t{4095}, events - 1, events}) {
-        ReadAhead ahead(log, from, events);
+        ReadAhead ahead(log, from, events, cores);
         for (std::uint64_t seq = from; seq < events; ++seq) {
             const ReadEvent* read = ahead.next();
             REQUIRE(read);
@@ -40,6 +41,21 @@ TEST_CASE("events that are read ahead come in order, from and to where they are 
         CHECK_FALSE(ahead.next());
         CHECK_FALSE(ahead.fault());
     }
+}
+
+TEST_CASE("reading ahead stops at the first event that the log does not have") {
+    const std::size_t cores = GENERATE(1U, 2U);
+    const std::uint64_t events = GENERATE(0U, 1U, 128U, 2048U, 5000U);
+    MemoryLog log;
+    if (events > 0) fill(log, events);
+    ReadAhead ahead(log, 0, 20'000, cores);
+    for (std::uint64_t seq = 0; seq < events; ++seq) {
+        REQUIRE(ahead.next());
+        if (const ReadEvent* later = ahead.peek(3)) REQUIRE(later->seq == seq + 3);
+    }
+    CHECK_FALSE(ahead.peek(1));
+    CHECK_FALSE(ahead.next());
+    CHECK_FALSE(ahead.next());
 }
 
 TEST_CASE("pieces come in their order, whichever is ready first") {
@@ -65,7 +81,7 @@ TEST_CASE("whoever has seen enough may leave, while others are still read") {
     MemoryLog log;
     fill(log, 50'000);
     for (int taken = 0; taken < 20; ++taken) {
-        ReadAhead ahead(log, 0, 50'000);
+        ReadAhead ahead(log, 0, 50'000, 2);
         for (int i = 0; i < taken; ++i) REQUIRE(ahead.next());
     }
 }
