@@ -1,18 +1,29 @@
 #include "projections/integrity/stream_heads.hpp"
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/proof/merkle_batch.hpp"
 
 #include <algorithm>
 #include <array>
 #include <utility>
 
 namespace keyledger::inline projections {
+namespace {
+
+constexpr std::size_t head_entry_bytes = sizeof(Uuid) + 3 * u64_bytes;
+
+void append_head_entry(std::string& out, const StreamTip& tip) {
+    out.append(reinterpret_cast<const char*>(tip.key.uuid.data()), tip.key.uuid.size());
+    append_u64(out, tip.revision);
+    append_u64(out, tip.last_seq);
+    append_u64(out, tip.total);
+}
+
+}  // namespace
 
 std::string entry_of(const StreamTip& tip) {
-    std::string entry(reinterpret_cast<const char*>(tip.key.uuid.data()), tip.key.uuid.size());
-    append_u64(entry, tip.revision);
-    append_u64(entry, tip.last_seq);
-    append_u64(entry, tip.total);
+    std::string entry;
+    append_head_entry(entry, tip);
     return entry;
 }
 
@@ -116,14 +127,18 @@ private:
     }
 
     void hash_groups() {
-        for (std::size_t group = 0; group < tips_.size() / group_width; ++group) {
-            if (group < groups_.size() && !changed_[group]) continue;
-            CompactRange range;
+        const std::size_t known = groups_.size(), whole = tips_.size() / group_width;
+        const auto is_stale = [&](std::size_t group) { return group >= known || changed_[group]; };
+        std::string entries;
+        for (std::size_t group = 0; group < whole; ++group) {
+            if (!is_stale(group)) continue;
             for (std::size_t i = 0; i < group_width; ++i)
-                range.append(leaf_hash(entry_of(tips_[group * group_width + i])));
-            groups_.resize(std::max(groups_.size(), group + 1));
-            groups_[group] = range.root();
+                append_head_entry(entries, tips_[group * group_width + i]);
         }
+        const std::vector<Digest> roots = subtree_roots(entries, head_entry_bytes, group_level);
+        groups_.resize(std::max(known, whole));
+        for (std::size_t group = 0, next = 0; group < whole; ++group)
+            if (is_stale(group)) groups_[group] = roots[next++];
     }
 
     // The perfect subtrees that the full block is part of.
@@ -174,8 +189,10 @@ void StreamHeads::change(std::span<const StreamTip> changed) {
 }
 
 StreamTip& StreamHeadsKeeper::changed_tip(const KeyId& key) {
-    const auto [found, is_new] = changed_.try_emplace(key, StreamTip{.key = key});
-    if (!is_new) return found->second;
+    // Ids grow with time, so a new key mostly belongs at the end.
+    const std::size_t before = changed_.size();
+    const auto found = changed_.try_emplace(changed_.end(), key, StreamTip{.key = key});
+    if (changed_.size() == before) return found->second;
     const std::uint64_t position = heads_->position_of(key);
     if (position < heads_->keys() && heads_->tip(position).key == key)
         found->second = heads_->tip(position);
