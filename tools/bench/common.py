@@ -82,10 +82,11 @@ def need_programs(*names):
 
 
 def pinned(core, command):
-    """The command held to one core; to none if `core` is None or the machine lacks it."""
-    if core is None or core not in os.sched_getaffinity(0):
+    """The command held to a core or a tuple of cores; to none if that is None or one is missing."""
+    cores = core if isinstance(core, tuple) else (core,)
+    if not os.sched_getaffinity(0).issuperset(cores):
         return command
-    return ["taskset", "--cpu-list", str(core), *command]
+    return ["taskset", "--cpu-list", ",".join(map(str, cores)), *command]
 
 
 def clean_environment():

@@ -64,7 +64,7 @@ class FilledLedger:
     """
 
     def __init__(self, directory, keys, arguments=(), revoked_every=REVOKED_EVERY):
-        self.directory, self.keys = directory, keys
+        self.directory, self.keys, self.arguments = directory, keys, arguments
         began = time.monotonic()
         with Keyledger(directory, arguments=arguments) as server:
             self.root_token = server.root_token
@@ -90,10 +90,10 @@ class FilledLedger:
                 time.sleep(0.1)
             server.stop()
 
-    def start(self):
-        """Starts it on one core; returns the seconds until it is ready, and its resident bytes."""
+    def start(self, cores: tuple[int, ...] = (SERVER_CORE,)) -> tuple[float, int]:
+        """Starts it; returns the seconds until it is ready, and its resident bytes."""
         began = time.monotonic()
-        with Keyledger(self.directory, SERVER_CORE, root_token=self.root_token) as server:
+        with Keyledger(self.directory, cores, self.arguments, root_token=self.root_token) as server:
             seconds = time.monotonic() - began
             there = int(metrics(server.port)["keyledger_keys"])
             if there != self.keys + 1:  # and the root key
@@ -146,7 +146,7 @@ class FilledRedis:
             return seconds, resident_bytes(self.redis.process)
 
 
-def compare(benchmark, arguments, starts, what, figure):
+def compare(benchmark, arguments, starts, what, figure, cores="one core"):
     """Starts each in turn, `rounds` times, and prints `figure(seconds, memory)` of them.
 
     `starts` has keyledger first; the last column is how it does against each.
@@ -164,7 +164,7 @@ def compare(benchmark, arguments, starts, what, figure):
     own = next(iter(values.values()))
     ratios = {name: [a / b for a, b in zip(own, theirs)] for name, theirs in values.items()}
     print(
-        f"{arguments.keys:,} keys, one core; median (least..greatest) of {arguments.rounds} "
+        f"{arguments.keys:,} keys, {cores}; median (least..greatest) of {arguments.rounds} "
         "alternating rounds\n"
     )
     rows = [[name, spread(values[name]), spread(ratios[name])] for name in values]
