@@ -125,7 +125,8 @@ add_library(ledger STATIC
     stored/batch_decoder.cpp
     stored/frequent_events.cpp
     log/leaf_hashes.cpp
-    proof/merkle_batch.cpp)
+    proof/merkle_batch.cpp
+    stored/wire_writer.cpp)
 compile_alone(base/sha256.cpp)  # wants OpenSSL without its warnings
 compile_alone(base/sha256_many.cpp)  # keeps the macros of <cpuid.h> from other files
 target_link_libraries(ledger

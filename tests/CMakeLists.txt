@@ -164,6 +164,7 @@ if(KEYLEDGER_TESTS)
         ledger/rocksdb_purge_test.cpp
         ledger/tree_reader_test.cpp
         ledger/tree_rows_test.cpp
+        ledger/wire_writer_test.cpp
         support/database_edit.cpp)
     target_link_libraries(stored_tests PRIVATE
         project_root test_support event_schema RocksDB::rocksdb-shared Catch2::Catch2WithMain)

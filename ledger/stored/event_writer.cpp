@@ -6,6 +6,7 @@
 #include "ledger/stored/retention_writer.hpp"
 #include "ledger/stored/scratch.hpp"
 #include "ledger/stored/value_writer.hpp"
+#include "ledger/stored/wire_writer.hpp"
 
 #include <capnp/any.h>
 #include <capnp/message.h>
@@ -245,6 +246,10 @@ void write_envelope(const Envelope& envelope, stored::Event::Builder out) {
 
 void append_message(const Event& event, std::string& out) {
     assert(stream_fits_body(event.envelope.stream, event.body));
+    if (!append_wire_message(event, out)) append_generic_message(event, out);
+}
+
+void append_generic_message(const Event& event, std::string& out) {
     thread_local Scratch scratch;
     capnp::MallocMessageBuilder building(room_in(scratch.building));  // leaves it all zero again
     stored::Event::Builder root = building.initRoot<stored::Event>();

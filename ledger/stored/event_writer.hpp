@@ -13,4 +13,8 @@ namespace keyledger::inline ledger {
 // no setting that event.hpp does not know; no range longer than 128 bits; no quota window of zero.
 void append_message(const Event& event, std::string& out);
 
+// The same through Cap'n Proto's builders, for any kind of event. append_message takes a shortcut
+// for the frequent ones (wire_writer.hpp), which tests compare with this.
+void append_generic_message(const Event& event, std::string& out);
+
 }  // namespace keyledger::inline ledger
