@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cassert>
 #include <optional>
+#include <span>
 
 namespace keyledger::inline ledger {
 namespace {
@@ -21,43 +22,23 @@ Draft on_uses_stream(KeysUsed used) {
 
 // Rows that speak of the same key keep together: one event holds all of them, or, where they are
 // too many, several that follow each other.
-std::size_t key_rows(const std::vector<UseRow>& rows, std::size_t first) {
+std::size_t key_rows(std::span<const UseRow> rows, std::size_t first) {
     std::size_t last = first;
     while (last < rows.size() && rows[last].key == rows[first].key) ++last;
     return last - first;
 }
 
-std::size_t stored_bytes(const std::vector<UseRow>& rows, std::size_t first, std::size_t end) {
+std::size_t stored_bytes(std::span<const UseRow> rows, std::size_t first, std::size_t end) {
     std::size_t bytes = 0;
     for (std::size_t i = first; i < end; ++i) bytes += stored_bytes(rows[i]);
     return bytes;
 }
 
-// Each key's running total, and the event before.
-void continue_chains(const LedgerView& state, std::vector<UseRow>& rows) {
-    const UseRow* before = nullptr;
-    for (UseRow& row : rows) {
-        const auto place = static_cast<std::size_t>(&row - rows.data());
-        if (place % uses_expected_at_once == 0) state.expect_uses(std::span(rows).subspan(place));
-        if (before && before->key == row.key) {
-            row.total = before->total + row.count;
-            row.prev_seq = before->prev_seq;
-        } else {
-            const KeyUse use = state.use(row.key);
-            row.total = use.total + row.count;
-            row.prev_seq = use.last_seq;
-        }
-        before = &row;
-    }
-}
-
 // The clock of who counted them may be ahead of the ledger's. No use is later than the event that
 // tells of it: who looks for a key's last use relies on that.
-void hold_to_ledger_time(std::vector<UseRow>& rows, Timestamp now) {
-    for (UseRow& row : rows) {
-        row.first = std::min(row.first, now);
-        row.last = std::min(row.last, now);
-    }
+void hold_to_ledger_time(UseRow& row, Timestamp now) {
+    row.first = std::min(row.first, now);
+    row.last = std::min(row.last, now);
 }
 
 std::string joined(const std::vector<std::string>& scopes) {
@@ -197,13 +178,16 @@ Result<Decision> record_uses(const Circumstances& given, const RecordUses& comma
     Decision decision;
     const FlushTag& flush = command.flush;
     if (flush.number <= given.state.last_flush(flush.node, flush.boot)) return decision;
-    std::vector<UseRow> rows = command.rows;
+    // Rows are large, so each is copied once, straight into its event.
+    std::span<const UseRow> rows = command.rows;
+    std::vector<UseRow> sorted;
     // They come in this order, but for uses that are told one by one.
     if (!std::ranges::is_sorted(rows, {}, &UseRow::key)) {
-        std::ranges::stable_sort(rows, {}, &UseRow::key);
+        sorted = command.rows;
+        std::ranges::stable_sort(sorted, {}, &UseRow::key);
+        rows = sorted;
     }
-    hold_to_ledger_time(rows, given.now);
-    continue_chains(given.state, rows);
+    std::size_t expected_until = 0;
     KeysUsed used{.flush = flush, .rows = {}};
     std::size_t used_bytes = 0;
     const auto end_event = [&] {
@@ -217,18 +201,27 @@ Result<Decision> record_uses(const Circumstances& given, const RecordUses& comma
             used_bytes + stored_bytes(rows, first, end) > use_rows_bytes_max) {
             end_event();
         }
-        std::uint64_t prev_seq = rows[first].prev_seq;
+        if (first >= expected_until) {
+            given.state.expect_uses(rows.subspan(first));
+            expected_until = first + uses_expected_at_once;
+        }
+        const KeyUse before = given.state.use(rows[first].key);
+        std::uint64_t total = before.total;
+        std::uint64_t prev_seq = before.last_seq;
         for (; first < end; ++first) {
             const std::size_t bytes = stored_bytes(rows[first]);
             if (!used.rows.empty() && used_bytes + bytes > use_rows_bytes_max) {
                 prev_seq = given.state.next_seq() + decision.events.size();
                 end_event();
             }
-            rows[first].prev_seq = prev_seq;
             if (used.rows.empty()) {
                 used.rows.reserve(std::min(rows.size() - first, rows_of_event_max));
             }
-            used.rows.push_back(std::move(rows[first]));
+            UseRow& row = used.rows.emplace_back(rows[first]);
+            total += row.count;
+            row.total = total;
+            row.prev_seq = prev_seq;
+            hold_to_ledger_time(row, given.now);
             used_bytes += bytes;
         }
     }

@@ -9,6 +9,16 @@
 #include <span>
 
 namespace keyledger::inline projections {
+namespace {
+
+// Half of all 48-byte objects straddle two cache lines.
+template <class Small>
+[[gnu::always_inline]] inline void prefetch_whole(const Small* object) {
+    __builtin_prefetch(object);
+    __builtin_prefetch(reinterpret_cast<const char*>(object) + sizeof(Small) - 1);
+}
+
+}  // namespace
 
 // Of a plain key all that a check reads, which else it would wait for line by line.
 void KeyEntry::fetch_ahead() const {
@@ -21,10 +31,9 @@ void KeyEntry::fetch_ahead() const {
 // Of a key that was never used its record tells.
 void KeyEntry::fetch_use_ahead() const {
     const PackedUse* use = use_.load(std::memory_order_relaxed);
-    const void* told_by = use;
-    if (!use)
-        told_by = record_.load(std::memory_order_relaxed)->bytes().data() + 2 * sizeof(Digest);
-    __builtin_prefetch(told_by);
+    if (use) return prefetch_whole(use);
+    __builtin_prefetch(record_.load(std::memory_order_relaxed)->bytes().data() +
+                       2 * sizeof(Digest));
 }
 
 const KeyEntry* Tables::find_key(const KeyId& id) const {
@@ -88,7 +97,7 @@ void Tables::expect_uses(std::span<const UseRow> rows) const {
     for (std::size_t i = 0; i < rows.size(); ++i) {
         entries[i] =
             by_id_.find(hash_of(rows[i].key), [&](std::uint32_t number) { return &keys_[number]; });
-        __builtin_prefetch(entries[i]);
+        if (entries[i]) prefetch_whole(entries[i]);
     }
     for (const KeyEntry* entry : std::span(entries).first(rows.size())) {
         if (entry) entry->fetch_use_ahead();

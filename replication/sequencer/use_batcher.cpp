@@ -18,7 +18,8 @@ namespace keyledger::inline replication {
 namespace {
 
 constexpr std::string_view other_scope = "other";
-constexpr std::size_t rows_kept_max = 8192;
+constexpr std::size_t rows_kept_max = 32'768;
+constexpr std::size_t rows_prefetched = 8;
 
 // Checks with the same fold are one row.
 struct Fold {
@@ -54,16 +55,47 @@ void add(UseRow& row, const UseRow& more) {
     row.last = std::max(row.last, more.last);
 }
 
-void fill(UseRow& row, const CountedUse& use, std::string_view scope, std::string_view resource) {
-    row.key = use.key->id;
-    row.secret_version = use.secret_version;
-    row.outcome = use.outcome;
-    row.scope = scope;
-    row.resource = resource;
-    row.count = 1;
-    row.spent = use.spends ? 1 : 0;
-    row.cost = use.cost;
-    row.first = row.last = use.time;
+// A part of Counted::texts.
+struct TextRange {
+    std::size_t begin = 0, size = 0;
+};
+
+// The checks of one fold. A third of a UseRow's size and without strings, so that counting and
+// sorting touch little memory.
+struct Tally {
+    KeyId key;
+    std::uint32_t secret_version;
+    Outcome outcome;
+    std::uint32_t count, spent;
+    std::uint64_t cost;
+    Timestamp first, last;
+    TextRange scope, resource;
+};
+
+void fill(UseRow& row, const Tally& tally, std::string_view scope, std::string_view resource) {
+    row.key = tally.key;
+    row.secret_version = tally.secret_version;
+    row.outcome = tally.outcome;
+    row.scope.append(scope);
+    if (!resource.empty()) row.resource.append(resource);
+    row.count = tally.count;
+    row.spent = tally.spent;
+    row.cost = tally.cost;
+    row.first = tally.first;
+    row.last = tally.last;
+}
+
+Tally tally_of(const CountedUse& use) {
+    return {.key = use.key->id,
+            .secret_version = use.secret_version,
+            .outcome = use.outcome,
+            .count = 1,
+            .spent = use.spends ? 1U : 0U,
+            .cost = use.cost,
+            .first = use.time,
+            .last = use.time,
+            .scope = {},
+            .resource = {}};
 }
 
 // All but the counts: rows that differ in nothing else are one.
@@ -116,18 +148,83 @@ void append_folded(std::vector<UseRow>& out, std::span<UseRow*> rows) {
 
 // What one thread has counted.
 struct Counted {
-    std::vector<UseRow> rows;
+    std::vector<Tally> rows;
     Places places;  // of the rows, each another fold
+    std::string texts;
     std::vector<UseRow> each;
+
+    std::string_view text(TextRange range) const {
+        return {texts.data() + range.begin, range.size};
+    }
+
+    // Most checks ask for what the one before did, and share its text.
+    TextRange keep(std::string_view wanted, TextRange before) {
+        if (text(before) == wanted) return before;
+        const TextRange range{texts.size(), wanted.size()};
+        texts += wanted;
+        return range;
+    }
+
+    void add_row(const CountedUse& use, std::string_view scope, std::string_view resource) {
+        Tally tally = tally_of(use);
+        tally.scope = keep(scope, rows.empty() ? TextRange{} : rows.back().scope);
+        tally.resource = keep(resource, rows.empty() ? TextRange{} : rows.back().resource);
+        rows.push_back(tally);
+    }
 
     // Keeps its memory, unless it was of a rush.
     void clear() {
-        if (rows.capacity() + each.capacity() > rows_kept_max) *this = {};
+        const std::size_t other_bytes = each.capacity() * sizeof(UseRow) + texts.capacity();
+        if (rows.capacity() > rows_kept_max || other_bytes > rows_kept_max * sizeof(Tally)) {
+            *this = {};
+            texts.shrink_to_fit();
+        }
         rows.clear();
         places.clear();
+        texts.clear();
         each.clear();
     }
 };
+
+// What is sorted: with the key at hand, a comparison follows no pointer.
+struct TallyRef {
+    std::uint64_t key_high, key_low;
+    const Tally* tally;
+    const Counted* counted;
+
+    bool has_key_of(const TallyRef& other) const {
+        return key_high == other.key_high && key_low == other.key_low;
+    }
+    void append_to(std::vector<UseRow>& out) const {
+        fill(out.emplace_back(), *tally, counted->text(tally->scope),
+             counted->text(tally->resource));
+    }
+};
+
+// `refs` are sorted by key.
+void append_rows(std::vector<UseRow>& out, std::span<const TallyRef> refs) {
+    std::vector<UseRow> of_key;
+    std::vector<UseRow*> merged;
+    while (!refs.empty()) {
+        if (refs.size() > rows_prefetched) {
+            __builtin_prefetch(&refs[rows_prefetched].tally->key);
+            __builtin_prefetch(&refs[rows_prefetched].tally->resource);
+        }
+        std::size_t count = 1;
+        while (count < refs.size() && refs[count].has_key_of(refs.front())) ++count;
+        if (count == 1) {
+            refs.front().append_to(out);
+        } else {
+            of_key.clear();
+            merged.clear();
+            for (const TallyRef& ref : refs.first(count)) ref.append_to(of_key);
+            for (UseRow& row : of_key) merged.push_back(&row);
+            sort_and_merge(merged);
+            append_folded(out, merged);
+        }
+        refs = refs.subspan(count);
+    }
+}
 
 }  // namespace
 
@@ -157,7 +254,7 @@ void UseBatcher::count(std::size_t thread, const CountedUse& use) {
     Counted& counted = shard.now;
     if (detail_ == UsageDetail::each && counted.each.size() < use_rows_per_thread_max) {
         UseRow& row = counted.each.emplace_back();
-        fill(row, use, scope, resource);
+        fill(row, tally_of(use), scope, resource);
         if (use.address) row.address = to_text(*use.address);
         shard.unlock();
         return;
@@ -169,9 +266,9 @@ void UseBatcher::count(std::size_t thread, const CountedUse& use) {
     const Fold fold{use.key, use.secret_version, use.outcome, hash_of(scope, resource)};
     const auto [place, is_new] = counted.places.try_emplace(fold, counted.rows.size());
     if (is_new) {
-        fill(counted.rows.emplace_back(), use, scope, resource);
+        counted.add_row(use, scope, resource);
     } else {
-        UseRow& row = counted.rows[place->second];
+        Tally& row = counted.rows[place->second];
         row.count += 1;
         row.spent += use.spends ? 1 : 0;
         row.cost += use.cost;
@@ -182,24 +279,29 @@ void UseBatcher::count(std::size_t thread, const CountedUse& use) {
 }
 
 std::vector<UseRow> UseBatcher::take() {
-    std::vector<UseRow*> rows;
-    std::size_t single = 0;
+    std::size_t tallies = 0, single = 0;
     for (const auto& shard : shards_) {
         shard->lock();
         std::swap(shard->now, shard->taken);
         shard->unlock();
-        for (UseRow& row : shard->taken.rows) rows.push_back(&row);
+        tallies += shard->taken.rows.size();
         single += shard->taken.each.size();
     }
-    sort_and_merge(rows);
-    std::vector<UseRow> folded;
-    folded.reserve(rows.size() + single);
-    for (auto first = rows.begin(); first != rows.end();) {
-        const auto last = std::find_if(
-            first, rows.end(), [&](const UseRow* row) { return row->key != (*first)->key; });
-        append_folded(folded, {first, last});
-        first = last;
+    std::vector<TallyRef> refs;
+    refs.reserve(tallies);
+    for (const auto& shard : shards_) {
+        for (const Tally& tally : shard->taken.rows) {
+            const Uuid& key = tally.key.uuid;
+            refs.push_back({half(key, 0), half(key, 1), &tally, &shard->taken});
+        }
     }
+    std::ranges::sort(refs, [](const TallyRef& left, const TallyRef& right) {
+        return left.key_high != right.key_high ? left.key_high < right.key_high
+                                               : left.key_low < right.key_low;
+    });
+    std::vector<UseRow> folded;
+    folded.reserve(tallies + single);
+    append_rows(folded, refs);
     for (const auto& shard : shards_) {
         std::ranges::move(shard->taken.each, std::back_inserter(folded));
         shard->taken.clear();

@@ -95,6 +95,29 @@ TEST_CASE("what differs in key, version, outcome, scope or resource is a row of 
     for (const UseRow& row : rows) CHECK(row.count == 1);
 }
 
+TEST_CASE("rows come in the order of their keys, each with the texts of its own check") {
+    const Fixture given;
+    UseBatcher uses(2, UsageDetail::folded);
+    // Neighbours on a thread share some texts, and the buffers are reused from the third flush on.
+    for (std::uint32_t flush = 0; flush < 4; ++flush) {
+        const auto scope_of = [&](std::uint32_t key) { return std::string(key / 4 + flush, 's'); };
+        const auto resource_of = [](std::uint32_t key) { return std::string(key / 3 * 9, 'r'); };
+        for (std::uint32_t key = 9; key >= 1; --key) {
+            const std::string scope = scope_of(key), resource = resource_of(key);
+            CountedUse use = given.use(key, Outcome::valid, scope);
+            use.resource = resource;
+            uses.count(key % 2, use);
+        }
+        const std::vector<UseRow> rows = uses.take();
+        REQUIRE(rows.size() == 9);
+        for (std::uint32_t key = 1; key <= 9; ++key) {
+            CHECK(rows[key - 1].key == key_id(key));
+            CHECK(rows[key - 1].scope == scope_of(key));
+            CHECK(rows[key - 1].resource == resource_of(key));
+        }
+    }
+}
+
 TEST_CASE("denials leave the resource out, and folded rows the address") {
     const Fixture given;
     const Address address = *parse_address("192.0.2.7");
