@@ -58,8 +58,9 @@ constexpr std::array<std::uint8_t, 256> hex_values = [] {
 template <class Integer>
 void append_big_endian(std::string& out, Integer value) {
     std::array<char, sizeof(Integer)> bytes;
-    for (std::size_t i = bytes.size(); i-- > 0; value = static_cast<Integer>(value >> 8)) {
-        bytes[i] = static_cast<char>(value & 0xff);
+#pragma GCC unroll 8  // the compiler then merges the bytes into one swapped word
+    for (std::size_t i = 0; i < sizeof(Integer); ++i) {
+        bytes[i] = static_cast<char>(value >> (8 * (sizeof(Integer) - 1 - i)) & 0xff);
     }
     out.append(bytes.data(), bytes.size());
 }
@@ -68,6 +69,7 @@ template <class Integer>
 Integer load_big_endian(std::string_view bytes) {
     assert(bytes.size() >= sizeof(Integer));
     Integer value = 0;
+#pragma GCC unroll 8
     for (std::size_t i = 0; i < sizeof(Integer); ++i) {
         value = static_cast<Integer>(value << 8 | static_cast<std::uint8_t>(bytes[i]));
     }

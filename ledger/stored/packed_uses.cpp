@@ -60,23 +60,19 @@ std::vector<UseNumbers> read_rows(std::string_view leaf, const UseRowsPlace& pla
 }
 
 void append_keys(std::string& packed, const std::vector<UseNumbers>& rows, KeyNumbers* numbers) {
-    PackedWriter out(packed);
     std::string rest;
     std::uint64_t last_number = 0, last_time = 0;
-    for (const UseNumbers& row : rows) {
-        if (row.is_of_same_key) {
-            out.number(0);
-            continue;
-        }
+    PackedWriter(packed).numbers(rows.size(), [&](std::size_t i) -> std::uint64_t {
+        const UseNumbers& row = rows[i];
+        if (row.is_of_same_key) return 0;
         const KeyId key{joined(row.key)};
-        if (const auto number = numbers ? numbers->number_of(key) : std::nullopt) {
-            out.number(zigzag(*number - std::exchange(last_number, *number)) * 2 + 1);
-            continue;
-        }
+        if (const auto number = numbers ? numbers->number_of(key) : std::nullopt)
+            return zigzag(*number - std::exchange(last_number, *number)) * 2 + 1;
+        rest.append(reinterpret_cast<const char*>(key.uuid.data()) + time_in_id_bytes,
+                    rest_of_id_bytes);
         const std::uint64_t time = row.key.high >> 16;
-        out.number(zigzag(time - std::exchange(last_time, time)) * 2 + 2);
-        rest.append(key.uuid.begin() + time_in_id_bytes, key.uuid.end());
-    }
+        return zigzag(time - std::exchange(last_time, time)) * 2 + 2;
+    });
     packed += rest;
 }
 
@@ -94,7 +90,7 @@ bool read_keys(PackedReader& in, std::vector<UseNumbers>& rows, KeyNumbers* numb
             number += unzigzag(codes[i] / 2);
             const auto key = numbers ? numbers->key_of(number) : std::nullopt;
             if (!key) return false;
-            row.key = halves(key->uuid);
+            row.key = {half(key->uuid, 0), half(key->uuid, 1)};
         } else {
             time += unzigzag(codes[i] / 2 - 1);
             const std::string_view rest = in.bytes(rest_of_id_bytes);
@@ -242,17 +238,18 @@ bool write_texts(std::string& leaf, const UseRowsPlace& place,
     }
     leaf.resize(end * leaf_word_bytes);
     std::size_t begin = place.end();
-    for (std::size_t i = 0; i < places.size(); ++i) {
-        if (places[i] == 0) continue;
-        const std::string_view text = texts[places[i] - 1];
-        const std::size_t row = place.begin + i / place.pointers * place.stride();
-        const std::size_t pointer_at = row + place.words + i % place.pointers;
-        constexpr std::uint64_t list = 1, of_bytes = 2;
-        store_word(leaf, pointer_at * leaf_word_bytes,
-                   list | (begin - pointer_at - 1) << 2 | of_bytes << 32 |
-                       std::uint64_t{text.size()} << 35);
-        text.copy(leaf.data() + begin * leaf_word_bytes, text.size());
-        begin += whole_words(text.size());
+    auto next = places.begin();
+    for (std::size_t row = place.begin; row < place.end(); row += place.stride()) {
+        for (std::size_t at = row + place.words; at < row + place.stride(); ++at, ++next) {
+            if (*next == 0) continue;
+            const std::string_view text = texts[*next - 1];
+            constexpr std::uint64_t list = 1, of_bytes = 2;
+            store_word(
+                leaf, at * leaf_word_bytes,
+                list | (begin - at - 1) << 2 | of_bytes << 32 | std::uint64_t{text.size()} << 35);
+            text.copy(leaf.data() + begin * leaf_word_bytes, text.size());
+            begin += whole_words(text.size());
+        }
     }
     return true;
 }

@@ -18,12 +18,31 @@ namespace {
 constexpr std::size_t block_uses = 4096;
 constexpr std::string_view end_row = "uses.end";
 
-// The uses of one key are a run, oldest event first.
+// The event that fills a block runs over its end by at most so many rows.
+constexpr std::size_t block_slack = 512;
+
+// Merges the sorted runs between neighbouring `bounds`, keeping the order of equal keys.
+void merge_runs(std::span<RecordedUse* const> bounds) {
+    if (bounds.size() <= 2) return;
+    const std::size_t middle = bounds.size() / 2;
+    merge_runs(bounds.first(middle + 1));
+    merge_runs(bounds.subspan(middle));
+    std::ranges::inplace_merge(bounds.front(), bounds[middle], bounds.back(), {},
+                               &RecordedUse::key);
+}
+
+// The uses of one key are a run, oldest event first. Each flush is sorted by key already.
 std::vector<RecordedUse> by_key(const UseTail::Blocks& blocks) {
+    std::size_t count = 0;
+    for (const auto& block : blocks) count += block->uses.size();
     std::vector<RecordedUse> uses;
+    uses.reserve(count);
     for (const auto& block : blocks)
         uses.insert(uses.end(), block->uses.begin(), block->uses.end());
-    std::ranges::stable_sort(uses, {}, &RecordedUse::key);
+    std::vector<RecordedUse*> bounds{uses.data()};
+    for (RecordedUse* const end = uses.data() + count; bounds.back() != end;)
+        bounds.push_back(std::ranges::is_sorted_until(bounds.back(), end, {}, &RecordedUse::key));
+    merge_runs(bounds);
     return uses;
 }
 
@@ -54,13 +73,35 @@ public:
     }
 
     void write_usage(std::span<RecordedUse> uses) {
-        std::ranges::stable_sort(uses, {}, &RecordedUse::last);
-        // In the order of their letters, which stand before the time in a row's key.
-        for (const BucketWidth width : {BucketWidth::day, BucketWidth::hour, BucketWidth::minute})
-            write_buckets(uses, width);
+        // They nearly always are, and stable_sort allocates even for one.
+        if (!std::ranges::is_sorted(uses, {}, &RecordedUse::last))
+            std::ranges::stable_sort(uses, {}, &RecordedUse::last);
+        if (start_of(uses.front().last, BucketWidth::minute) ==
+            start_of(uses.back().last, BucketWidth::minute))
+            return write_one_minute(uses);
+        for (const BucketWidth width : widths) write_buckets(uses, width);
     }
 
 private:
+    // In the order of their letters, which stand before the time in a row's key.
+    static constexpr std::array widths{BucketWidth::day, BucketWidth::hour, BucketWidth::minute};
+
+    // The usual case: all three buckets have the same value.
+    void write_one_minute(std::span<const RecordedUse> uses) {
+        UsageCounts sum;
+        for (const RecordedUse& use : uses) add(sum, use);
+        value_.clear();
+        append_encoded(value_, sum);
+        for (const BucketWidth width : widths) write_bucket(uses.front(), width);
+    }
+
+    // Writes `value_` to the bucket that holds `use`.
+    void write_bucket(const RecordedUse& use, BucketWidth width) {
+        key_.clear();
+        append_usage_row_key(key_, use.key, width, start_of(use.last, width));
+        sink_(Family::usage, key_, value_);
+    }
+
     // A key's buckets of one width, in order.
     void write_buckets(std::span<const RecordedUse> uses, BucketWidth width) {
         UsageCounts sum;
@@ -68,11 +109,9 @@ private:
             const Timestamp start = start_of(uses[i].last, width);
             add(sum, uses[i]);
             if (i + 1 < uses.size() && start_of(uses[i + 1].last, width) == start) continue;
-            key_.clear();
             value_.clear();
-            append_usage_row_key(key_, uses[i].key, width, start);
             append_encoded(value_, sum);
-            sink_(Family::usage, key_, value_);
+            write_bucket(uses[i], width);
             sum = {};
         }
     }
@@ -121,7 +160,7 @@ void UseTail::add(std::uint64_t seq, const KeysUsed& used) {
     if (open_.uses.size() < block_uses) return;
     full_.push_back(std::make_shared<const Block>(std::move(open_)));
     open_ = {};
-    open_.uses.reserve(block_uses);
+    open_.uses.reserve(block_uses + block_slack);
 }
 
 UseTail::Blocks UseTail::blocks() const {
