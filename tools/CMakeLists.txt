@@ -234,6 +234,13 @@ set_target_properties(read_tables PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_
 add_executable(fill_ledger EXCLUDE_FROM_ALL bench/fill_ledger.cpp)
 target_link_libraries(fill_ledger PRIVATE tools_directory tools_terminal)
 set_target_properties(fill_ledger PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
+add_executable(record_uses EXCLUDE_FROM_ALL
+    bench/record_ledger.cpp bench/record_model.cpp bench/record_uses.cpp)
+target_link_libraries(record_uses PRIVATE tools_directory tools_terminal spdlog::spdlog)
+if(KEYLEDGER_TCMALLOC)
+    target_link_libraries(record_uses PRIVATE PkgConfig::tcmalloc)  # as in the server
+endif()
+set_target_properties(record_uses PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 add_executable(compact_ledger EXCLUDE_FROM_ALL bench/compact_ledger.cpp)
 target_link_libraries(compact_ledger PRIVATE ledger RocksDB::rocksdb-shared)
 set_target_properties(compact_ledger PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
@@ -242,5 +249,6 @@ target_link_libraries(bare_server PRIVATE project_options)
 set_target_properties(bare_server PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 if(KEYLEDGER_TESTS)
     # So that whoever changes what they are made of notices.
-    set_target_properties(read_tables fill_ledger compact_ledger PROPERTIES EXCLUDE_FROM_ALL OFF)
+    set_target_properties(read_tables fill_ledger record_uses compact_ledger
+        PROPERTIES EXCLUDE_FROM_ALL OFF)
 endif()

@@ -1,0 +1,181 @@
+// Measures how many checks of different keys one ledger records in a second. Run by `record`.
+//
+//     record_uses DIR KEYS ROWS ROUNDS MODEL_ROUNDS
+//
+// Drives the server's batcher, sequencer, Raft commit log, RocksDB log and use indexer without
+// HTTP, with ROWS checks in each round, and then runs record_model.hpp. Prints JSON lines.
+
+#include "ledger/base/thread_pace.hpp"
+#include "replication/raft/node_identity.hpp"
+#include "replication/raft/raft_commit_log.hpp"
+#include "replication/sequencer/sequencer.hpp"
+#include "replication/sequencer/use_indexer.hpp"
+#include "tools/bench/record_ledger.hpp"
+#include "tools/bench/record_model.hpp"
+
+#include <spdlog/logger.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <cstdlib>
+#include <ctime>
+#include <filesystem>
+#include <fstream>
+#include <future>
+#include <limits>
+#include <map>
+#include <string>
+#include <thread>
+
+namespace keyledger::inline tools {
+namespace {
+
+// About what a saturated server gathers in the 50 ms between two flushes.
+constexpr std::size_t flush_rows_max = 32'768;
+
+// CPU time so far, by thread name.
+std::map<std::string, double> seconds_by_thread() {
+    std::map<std::string, double> seconds;
+    for (const auto& task : std::filesystem::directory_iterator("/proc/self/task")) {
+        std::string name;
+        double nanoseconds = 0;
+        std::getline(std::ifstream(task.path() / "comm"), name);
+        std::ifstream(task.path() / "schedstat") >> nanoseconds;
+        seconds[name] += nanoseconds / 1e9;
+    }
+    return seconds;
+}
+
+std::unique_ptr<Replica> open_lone_replica(EventLog& log, Tables& tables, Applier& applier) {
+    ReplicaSettings settings;
+    settings.raft.node = NodeId{node_id(log).value_or(0)};
+    auto opened = Replica::open(log, tables, applier, system_random(), settings, {});
+    if (const auto* fault = std::get_if<LogFault>(&opened)) abandon(fault->what);
+    auto replica = std::move(std::get<std::unique_ptr<Replica>>(opened));
+    abandon_on(replica->run_alone());
+    return replica;
+}
+
+SequencerSettings saturating_settings(const EventLog& log) {
+    SequencerSettings settings;
+    settings.node = node_id(log).value_or(0);
+    // The next flush must not wait for its timer.
+    settings.flush_interval = std::chrono::milliseconds(2);
+    // Creating the keys would otherwise cause a snapshot in the first round.
+    settings.snapshot_every_events = std::numeric_limits<std::uint64_t>::max();
+    return settings;
+}
+
+// The write path of a single node, on the same threads as in the server.
+class Recorder {
+public:
+    Recorder(EventLog& log, Tables& tables)
+        : signal_(tables),
+          applier_(log, tables, signal_),
+          replica_(open_lone_replica(log, tables, applier_)),
+          commit_log_(
+              context_, log, *replica_, [](const RaftMessage&) {}, abandon_on),
+          sequencer_(context_, log, commit_log_, tables, batcher_, system_clock(), system_random(),
+                     logger_, abandon_on, saturating_settings(log)),
+          indexer_(log, tables.use_tail(), abandon_on) {
+        commit_log_.start();
+        sequencer_.start([this] { started_.set_value(); });
+        indexer_.start();
+        thread_ = std::thread([this] {
+            run_beside_engines([this] {
+                begin_thread("ledger", Pace::busy);
+                context_.run();
+            });
+        });
+        started_.get_future().wait();
+    }
+
+    // Keeps one flush waiting while another is committed. Returns rows per second.
+    double run_round(CheckCycle& checks, std::size_t rows, std::size_t flush_rows) {
+        const auto wait_for = [&](std::size_t count) {
+            while (count > 0 && !checks.is_applied(count - 1))
+                std::this_thread::sleep_for(std::chrono::milliseconds(1));
+        };
+        const auto began = std::chrono::steady_clock::now();
+        const std::size_t end = checks.counted() + rows;
+        while (checks.counted() < end) {
+            const std::size_t before = checks.counted();
+            checks.count(batcher_, std::min(flush_rows, end - before));
+            wait_for(before);
+        }
+        wait_for(end);
+        const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
+        return static_cast<double>(rows) / took.count();
+    }
+
+    // Returns the CPU seconds that the remaining index rows took.
+    double stop() {
+        const std::clock_t before = std::clock();
+        indexer_.stop();
+        const std::clock_t indexing = std::clock() - before;
+        sequencer_.stop();
+        thread_.join();
+        return static_cast<double>(indexing) / CLOCKS_PER_SEC;
+    }
+
+private:
+    spdlog::logger logger_{"record"};
+    boost::asio::io_context context_{1};
+    UseBatcher batcher_{1, UsageDetail::folded};
+    AppliedSignal signal_;
+    Applier applier_;
+    std::unique_ptr<Replica> replica_;
+    RaftCommitLog commit_log_;
+    Sequencer sequencer_;
+    UseIndexer indexer_;
+    std::promise<void> started_;
+    std::thread thread_;
+};
+
+struct RecordOptions {
+    std::string directory;
+    std::size_t keys, rows, rounds, model_rounds;
+
+    // Two flushes are in flight, and they must not meet the same key.
+    std::size_t flush_rows() const { return std::min(flush_rows_max, keys / 4); }
+};
+
+// Returns the keys.
+std::vector<KeyId> measure_recording(const RecordOptions& options) {
+    const std::unique_ptr<EventLog> log = new_bench_log(options.directory + "/ledger");
+    Tables tables;
+    std::vector<KeyId> keys = create_bench_keys(*log, tables, options.keys);
+    const std::uint64_t first_seq = log->next_seq();
+    CheckCycle checks(tables, keys);
+    Recorder recorder(*log, tables);
+    auto before = seconds_by_thread();
+    for (std::size_t round = 0; round < options.rounds; ++round) {
+        const double rate = recorder.run_round(checks, options.rows, options.flush_rows());
+        std::printf("{\"rows_per_second\": %.0f}\n", rate);
+    }
+    auto after = seconds_by_thread();
+    after["uses"] += recorder.stop();
+    checks.verify(*log, first_seq);
+    for (const auto& [thread, seconds] : after) {
+        std::printf("{\"thread\": \"%s\", \"us_per_row\": %.4f}\n", thread.c_str(),
+                    (seconds - before[thread]) * 1e6 / static_cast<double>(checks.counted()));
+    }
+    return keys;
+}
+
+}  // namespace
+}  // namespace keyledger::inline tools
+
+int main(int argc, char** argv) {
+    const auto number = [&](int i) -> std::size_t { return std::strtoull(argv[i], nullptr, 10); };
+    if (argc != 6 || number(2) < 8 || number(3) == 0 || number(4) == 0) {
+        std::fprintf(stderr, "usage: record_uses DIR KEYS ROWS ROUNDS MODEL_ROUNDS\n");
+        return 2;
+    }
+    const keyledger::RecordOptions options{argv[1], number(2), number(3), number(4), number(5)};
+    const auto keys = keyledger::measure_recording(options);
+    if (options.model_rounds > 0)
+        keyledger::run_record_model(options.directory, keys, options.flush_rows(),
+                                    options.model_rounds);
+}
