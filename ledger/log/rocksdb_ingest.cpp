@@ -1,5 +1,6 @@
 #include "ledger/log/rocksdb_ingest.hpp"
 
+#include "ledger/base/thread_pace.hpp"
 #include "ledger/log/rocksdb_check.hpp"
 #include "ledger/log/rocksdb_options.hpp"
 
@@ -83,7 +84,10 @@ std::optional<LogFault> ingest_rows(
     rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
     const std::string& directory, const std::function<void(const EventLog::RowSink& sink)>& rows) {
     FamilyFiles files(database, columns, directory);
+    constexpr std::size_t rows_per_turn = 64;
+    std::size_t count = 0;
     rows([&](Family family, std::string_view key, std::string_view value) {
+        if (++count % rows_per_turn == 0) give_way();
         files.add(family, key, value);
     });
     const rocksdb::Status status = files.take_in();

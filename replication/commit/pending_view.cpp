@@ -1,5 +1,6 @@
 #include "replication/commit/pending_view.hpp"
 
+#include "ledger/base/thread_pace.hpp"
 #include "ledger/base/unicode.hpp"
 #include "ledger/rules/calendar.hpp"
 #include "ledger/rules/erasure.hpp"
@@ -248,6 +249,11 @@ const KeyState* PendingView::key_of_digest(const Digest& digest) const {
 
 KeyUse PendingView::use(const KeyId& id) const {
     return counting(id);
+}
+
+void PendingView::expect_uses(std::span<const UseRow> rows) const {
+    give_way();
+    tables_.expect_uses(rows);
 }
 
 const QuotaLeases& PendingView::quota_leases(const KeyId& id) const {

@@ -54,7 +54,7 @@ public:
     const KeyState* key(const KeyId& id) const override;
     const KeyState* key_of_digest(const Digest& digest) const override;
     KeyUse use(const KeyId& id) const override;
-    void expect_uses(std::span<const UseRow> rows) const override { tables_.expect_uses(rows); }
+    void expect_uses(std::span<const UseRow> rows) const override;
     std::uint64_t next_seq() const override { return next_seq_; }
     void each_key(std::string_view workspace,
                   const std::function<void(const KeyState&)>& visit) const override;

@@ -1,5 +1,7 @@
 #include "replication/sequencer/use_batcher.hpp"
 
+#include "ledger/base/thread_pace.hpp"
+
 #include <boost/unordered/unordered_flat_map.hpp>
 
 #include <algorithm>
@@ -299,6 +301,7 @@ std::vector<UseRow> UseBatcher::take() {
         return left.key_high != right.key_high ? left.key_high < right.key_high
                                                : left.key_low < right.key_low;
     });
+    give_way();
     std::vector<UseRow> folded;
     folded.reserve(tallies + single);
     append_rows(folded, refs);
