@@ -9,6 +9,8 @@
 #include "replication/commit/growing_batch.hpp"
 #include "tools/bench/record_ledger.hpp"
 
+#include <sched.h>
+
 #include <algorithm>
 #include <barrier>
 #include <chrono>
@@ -28,6 +30,20 @@ namespace {
 constexpr std::size_t flushes_per_round = 4;
 
 enum class Design : std::uint8_t { one_stream, per_shard };
+
+// Pins this thread to the n-th core that it may use, if there is one. Phases are so short that the
+// kernel might leave two workers on one core.
+void pin_to_core(std::size_t n) {
+    cpu_set_t cores;
+    if (sched_getaffinity(0, sizeof cores, &cores) != 0) return;
+    for (std::size_t core = 0; core < CPU_SETSIZE; ++core) {
+        if (!CPU_ISSET(core, &cores) || n-- > 0) continue;
+        CPU_ZERO(&cores);
+        CPU_SET(core, &cores);
+        sched_setaffinity(0, sizeof cores, &cores);
+        return;
+    }
+}
 
 // The cache that the log packs with, shared by all workers.
 class CachedNumbers final : public KeyNumbers {
@@ -205,6 +221,7 @@ private:
     using Task = std::function<void(ModelShard&)>;
 
     void work(std::size_t shard) {
+        pin_to_core(shard);
         while (true) {
             barrier_.arrive_and_wait();
             if (!task_) return;
@@ -266,6 +283,7 @@ void run_record_model(const std::string& directory, std::span<const KeyId> keys,
                       std::size_t flush_rows, std::size_t rounds) {
     RecordModel one(directory + "/model-1", keys, 1);
     RecordModel two(directory + "/model-2", keys, 2);
+    pin_to_core(0);  // only now: new threads inherit it
     for (std::size_t round = 0; round < rounds; ++round) {
         for (const Design design : {Design::one_stream, Design::per_shard}) {
             one.run_round(design, flush_rows);
