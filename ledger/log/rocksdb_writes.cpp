@@ -69,7 +69,8 @@ void RocksdbWrites::add(const Row& row) {
     assert(status.ok());
 }
 
-// A range must not begin with a row that has a place of its own to be searched from.
+// A range must not begin with a row that has a place of its own to be searched from. One of a
+// single row needs no range tombstone.
 void RocksdbWrites::erase(const RowRange& range) {
     if (range.from >= range.until) return;
     assert(range.family != Family::access);
@@ -77,7 +78,7 @@ void RocksdbWrites::erase(const RowRange& range) {
     std::string from = range.from;
     rocksdb::Status status;
     while (status.ok() && from < range.until &&
-           (is_named_row(from) || from.size() == key_row_bytes)) {
+           (is_named_row(from) || from.size() == key_row_bytes || range.until == from + '\0')) {
         status = writes_->Delete(family, from);
         from += '\0';
     }

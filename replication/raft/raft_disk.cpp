@@ -147,8 +147,18 @@ RaftWrite RaftDisk::store_compacted(const RaftReady& ready) {
     const RaftEntry& entry = ready.entries.front();
     assert(entry.index == bounds_.last_index + 1);
     RaftWrite write{.changes = {}, .durability = Durability::synced};
-    if (bounds_.base_index < bounds_.last_index)
-        write.changes.erased.push_back(entries_range(bounds_.base_index + 1, entry.index));
+    // Usually the empty entry of this term. Single rows are erased without a range tombstone, on
+    // which RocksDB 7.8 aborts if it is damaged.
+    constexpr std::uint64_t erased_singly_max = 64;
+    const std::uint64_t first = bounds_.base_index + 1;
+    if (entry.index - first > erased_singly_max) {
+        write.changes.erased.push_back(entries_range(first, entry.index));
+    } else {
+        for (std::uint64_t index = first; index < entry.index; ++index) {
+            const std::string key = entry_key(index);
+            write.changes.erased.push_back({Family::raft, key, key + '\0'});
+        }
+    }
     bounds_ = {.base_index = entry.index, .base_term = entry.term, .last_index = entry.index};
     if (ready.hard_state) hard_state_ = *ready.hard_state;
     write.changes.written = {hard_state_row(hard_state_), row_of(bounds_)};

@@ -127,7 +127,7 @@ class Quarantine(LedgerCase):
             data = path.read_bytes()
             places += data.count(event_id)
             path.write_bytes(replaced(data, event_id, event_id[:-1] + bytes([event_id[-1] ^ 1])))
-        self.assertEqual(places, 2, "as an entry of the Raft log, and as an event")
+        self.assertEqual(places, 1, "a node without other members stores no Raft entry")
         found = self.verified()
         self.assertEqual(found.returncode, 6)
         # The last few events have no hash of their own beside them: it is one of so many.

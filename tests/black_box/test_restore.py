@@ -289,7 +289,7 @@ class AlteredSource(BackupCase):
             data = path.read_bytes()
             places += data.count(event_id)
             path.write_bytes(replaced(data, event_id, event_id[:-1] + bytes([event_id[-1] ^ 1])))
-        self.assertEqual(places, 2, "as an entry of the Raft log, and as an event")
+        self.assertEqual(places, 1, "a node without other members stores no Raft entry")
         kept = self.place("kept")
         taken = run_program("backup", "--data", self.server.data, "--to", kept)
         self.assertEqual(taken.returncode, 0, taken.stderr)

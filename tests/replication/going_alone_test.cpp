@@ -31,7 +31,10 @@ TEST_CASE("a stopped ledger knows members that only its Raft log names") {
     MemoryLog log, left;
     for (MemoryLog* each : {&log, &left}) {
         fill(*each, TestClock(noon));
-        RaftWrite founded = Replica::found_cluster(only_node, each->next_seq());
+        // Without the learner it would store no entries.
+        const Members members{.voters = {only_node}, .learners = {NodeId{8}}};
+        RaftWrite founded =
+            RaftDisk::create({.index = 1, .term = 1, .members = members}, each->next_seq());
         founded.changes.written.push_back(row_of_node_id(self));
         founded.changes.written.push_back({Family::meta, std::string(cluster_id_row), "c"});
         REQUIRE_FALSE(each->change(founded.changes, founded.durability));

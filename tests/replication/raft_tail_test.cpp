@@ -25,7 +25,10 @@ struct PowerCut {
 
     PowerCut() {
         fill(*log, TestClock(noon));
-        const RaftWrite created = Replica::found_cluster(only_node, log->next_seq());
+        // Without the learner it would store no entries.
+        const Members members{.voters = {only_node}, .learners = {NodeId{8}}};
+        const RaftWrite created =
+            RaftDisk::create({.index = 1, .term = 1, .members = members}, log->next_seq());
         REQUIRE_FALSE(log->change(created.changes, created.durability));
         heads.push_back(range_beside(*log)->head());
         auto left = log->crashed(0);

@@ -42,6 +42,22 @@ TEST_CASE("an only member stores its events without their entries, start after s
     CHECK(node.tables.find_key(key_id(31)));
 }
 
+TEST_CASE("an only member erases the entries that an older program stored") {
+    MemoryLog log;
+    found_alone(log);
+    RaftReady ready;
+    const std::uint64_t last = GENERATE(3U, 100U);
+    ready.hard_state = HardState{.term = 2, .vote = only_node, .commit = last};
+    for (std::uint64_t index = 2; index <= last; ++index)
+        ready.entries.push_back({.index = index, .term = 2, .data = ""});
+    const RaftWrite write = std::get<RaftDisk>(RaftDisk::open(log)).store(ready);
+    REQUIRE_FALSE(log.change(write.changes, Durability::synced));
+    ReplicaNode node(log);
+    node.run();
+    REQUIRE(node.commit({new_key(2)}) == CommitOutcome::committed);
+    CHECK(stored_entries(log).empty());
+}
+
 TEST_CASE("entries are stored again once there is a learner to send them to") {
     MemoryLog log;
     found_alone(log);
