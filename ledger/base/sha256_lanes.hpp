@@ -10,7 +10,8 @@
 #include <cstring>
 #include <utility>
 
-namespace keyledger::inline ledger::sha256_lanes {
+namespace keyledger::inline ledger {
+namespace sha256_lanes {
 
 inline constexpr std::size_t block_bytes = 64, block_words = 16, state_words = 8;
 
@@ -123,4 +124,5 @@ template <class Vector, std::size_t Lanes>
     }
 }
 
-}  // namespace keyledger::inline ledger::sha256_lanes
+}  // namespace sha256_lanes
+}  // namespace keyledger::inline ledger
