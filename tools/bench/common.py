@@ -63,6 +63,8 @@ def run_main(main):
 @contextlib.contextmanager
 def temporary_directory(parent=None):
     """`parent` says on which file system: the ledger's disk is part of what is measured."""
+    if parent and not os.path.isdir(parent):
+        raise Failure(f"--directory: {parent} is not a directory")
     directory = pathlib.Path(tempfile.mkdtemp(prefix="keyledger-bench-", dir=parent))
     try:
         yield directory
@@ -172,4 +174,7 @@ def write_json(path, benchmark, results):
     if not path:
         return
     document = {"benchmark": benchmark, "command": sys.argv, "machine": machine(), **results}
-    pathlib.Path(path).write_text(json.dumps(document, indent=2) + "\n")
+    try:
+        pathlib.Path(path).write_text(json.dumps(document, indent=2) + "\n")
+    except OSError as error:
+        raise Failure(f"--json: can't write {path}: {error.strerror}") from None
