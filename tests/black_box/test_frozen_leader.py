@@ -16,7 +16,12 @@ SOON = 2.5 * PATIENCE
 
 class FrozenLeader(ClusterCase):
     def setUp(self):
-        eventually(lambda: self.cluster.has(3), 20, "a whole cluster")
+        def agreed():
+            # A node that was just thawed still believes that it leads.
+            leaders = {(node.status() or {}).get("leader") for node in self.cluster.running()}
+            return len(leaders) == 1 and self.cluster.has(3)
+
+        eventually(agreed, 20, "a whole cluster")
         self.leader = self.cluster.wait_for_leader()
         self.follower = self.cluster.followers()[0]
         self.home = self.workspace(self.leader)
