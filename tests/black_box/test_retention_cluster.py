@@ -39,6 +39,9 @@ class RemovedInACluster(unittest.TestCase):
 
     def check_at(self, node, address, total):
         eventually(node.is_ready, 20, "a node that is ready")
+        # A follower learns of new keys a moment after the leader has confirmed them.
+        latest = {"X-Ledger-At-Least": "latest"}
+        eventually(lambda: node.client().get("/livez", headers=latest).status == 200, 20)
         seq = aged.check_all(node.client(), address)
         aged.wait_for_checks(self.root(), total)
         return seq
