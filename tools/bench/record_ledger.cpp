@@ -80,7 +80,7 @@ std::vector<KeyId> create_bench_keys(EventLog& log, Tables& tables, std::size_t 
         while (keys.size() < std::min(count, first + keys_per_batch))
             keys.push_back({mint_uuid7(system_clock().now(), system_random())});
         // Two shortcuts that only save time here: RocksDB takes rows faster in order, and
-        // recording never reads who has access or the history.
+        // recording never reads the access and history indexes.
         std::ranges::sort(std::span(keys).subspan(first));
         for (std::size_t i = first; i < keys.size(); ++i)
             add_command(builder, bench_key(keys[i], i));
