@@ -35,6 +35,7 @@ add_library(ledger STATIC
     base/time.cpp
     base/unicode.cpp
     base/version.cpp
+    base/workers.cpp
     log/checkpoint_file.cpp
     log/descriptor.cpp
     log/directory.cpp

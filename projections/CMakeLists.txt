@@ -53,6 +53,7 @@ add_library(projections STATIC
     tables/tables_lookup.cpp
     indexes/use_list.cpp
     tables/tables_summaries.cpp
+    tables/tables_uses.cpp
     indexes/use_tail.cpp
     integrity/verify.cpp
     integrity/verify_export.cpp)

@@ -56,10 +56,13 @@ add_library(replication STATIC
     commit/growing_batch.cpp
     sequencer/head_sealer.cpp
     commit/pending_view.cpp
+    commit/pending_view_lookup.cpp
     commit/recent_checkpoints.cpp
     sequencer/sequencer.cpp
     sequencer/sequencer_words.cpp
     sequencer/use_batcher.cpp
+    sequencer/use_tallies.cpp
+    commit/pending_flushes.cpp
     sequencer/use_indexer.cpp
     cluster/clock_keeper.cpp
     cluster/clock_watch.cpp

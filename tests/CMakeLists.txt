@@ -321,6 +321,7 @@ if(KEYLEDGER_TESTS)
         ledger/event_log_threads_test.cpp
         ledger/sha256_many_test.cpp
         ledger/sha256_test.cpp
+        ledger/workers_test.cpp
         projections/growing_array_test.cpp
         projections/number_index_test.cpp
         projections/owner_index_test.cpp
@@ -365,6 +366,7 @@ if(KEYLEDGER_TESTS)
         replication/sequencer_test.cpp
         replication/sequencer_threads_test.cpp
         replication/sequencer_uses_test.cpp
+        replication/shared_flush_test.cpp
         replication/stale_reason_test.cpp
         replication/use_batcher_test.cpp
         replication/values_eraser_test.cpp)
@@ -377,7 +379,8 @@ if(KEYLEDGER_TESTS)
         replication/sequencer_disk_test.cpp
         replication/sequencer_reads_test.cpp
         replication/sequencer_test.cpp
-        replication/sequencer_uses_test.cpp)
+        replication/sequencer_uses_test.cpp
+        replication/shared_flush_test.cpp)
     target_link_libraries(replication_tests PRIVATE test_support Catch2::Catch2WithMain)
     add_threaded_test_files(replication_tests)
 

@@ -235,7 +235,7 @@ add_executable(fill_ledger EXCLUDE_FROM_ALL bench/fill_ledger.cpp)
 target_link_libraries(fill_ledger PRIVATE tools_directory tools_terminal)
 set_target_properties(fill_ledger PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 add_executable(record_uses EXCLUDE_FROM_ALL
-    bench/record_ledger.cpp bench/record_model.cpp bench/record_uses.cpp)
+    bench/record_ledger.cpp bench/record_steps.cpp bench/record_uses.cpp)
 target_link_libraries(record_uses PRIVATE tools_directory tools_terminal spdlog::spdlog)
 if(KEYLEDGER_TCMALLOC)
     target_link_libraries(record_uses PRIVATE PkgConfig::tcmalloc)  # as in the server

@@ -35,6 +35,7 @@ public:
     virtual const KeyState* key(const KeyId& id) const = 0;
     // The key that has a secret of that digest, or had one and has forgotten it; null if none.
     virtual const KeyState* key_of_digest(const Digest& digest) const = 0;
+    // Several threads may call this one, expect_uses and next_seq at once.
     virtual KeyUse use(const KeyId& id) const = 0;
     // The uses of these keys are asked for next, in this order: whoever must wait for each may
     // begin with the first uses_expected_at_once.

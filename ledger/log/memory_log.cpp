@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <map>
 
 namespace keyledger::inline ledger {
 
@@ -80,14 +81,18 @@ std::optional<LogFault> MemoryLog::put(const std::vector<Row>& rows) {
     return std::nullopt;
 }
 
-std::optional<LogFault> MemoryLog::ingest(const std::function<void(const RowSink& sink)>& rows) {
+std::optional<LogFault> MemoryLog::ingest_parts(std::span<const RowSource> parts) {
     std::vector<Row> taken;
-    rows([&](Family family, std::string_view key, std::string_view value) {
-        const bool in_order = taken.empty() || taken.back().family < family ||
-                              (taken.back().family == family && taken.back().key < key);
-        assert(in_order);
-        taken.push_back({family, std::string(key), std::string(value)});
-    });
+    std::map<Family, std::string> last_keys;
+    for (const RowSource& rows : parts) {
+        const std::size_t first = taken.size();
+        rows([&](Family family, std::string_view key, std::string_view value) {
+            assert(taken.size() == first || taken.back().family <= family);
+            assert(!last_keys.contains(family) || last_keys[family] < key);
+            last_keys[family] = key;
+            taken.push_back({family, std::string(key), std::string(value)});
+        });
+    }
     return put(taken);
 }
 

@@ -29,13 +29,10 @@ RocksdbLeaves::RocksdbLeaves(rocksdb::DB& database,
 
 RocksdbLeaves::~RocksdbLeaves() = default;
 
-std::string_view RocksdbLeaves::to_store(std::string_view leaf) {
-    if (!tells_of_uses(leaf) || !may_pack()) return leaf;
+std::optional<std::string> RocksdbLeaves::packed(std::string_view leaf) {
+    if (!tells_of_uses(leaf) || !may_pack()) return {};
     look_ups_left_ = 1 + leaf.size() / leaf_bytes_per_look_up;
-    auto packed = pack_uses(leaf, this);
-    if (!packed) return leaf;
-    packed_ = std::move(*packed);
-    return packed_;
+    return pack_uses(leaf, this);
 }
 
 std::optional<LogFault> RocksdbLeaves::unpack(std::uint64_t seq, std::string_view stored,

@@ -7,6 +7,7 @@
 #include "ledger/stored/words.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <cstddef>
 #include <cstring>
 #include <iterator>
@@ -273,6 +274,14 @@ std::optional<StreamKind> stream_kind_of(std::string_view leaf) {
         !number(event->number(kinds_word) >> stream_kind_bit & 0xff, StreamKind::audit, kind))
         return {};
     return kind;
+}
+
+void set_previous(std::string& leaf, const Digest& previous) {
+    const Message message(std::string_view(leaf).substr(frame_bytes));
+    const std::size_t pointer = message.struct_at(0).value().pointer(previous_pointer).value();
+    const std::string_view old = message.bytes_at(pointer).value();
+    assert(old.size() == previous.size());
+    std::memcpy(leaf.data() + (old.data() - leaf.data()), previous.data(), previous.size());
 }
 
 std::optional<KeyId> created_key(std::string_view leaf) {

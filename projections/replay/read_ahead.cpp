@@ -1,6 +1,5 @@
 #include "projections/replay/read_ahead.hpp"
 
-#include <sched.h>
 
 #include <algorithm>
 #include <span>
@@ -25,12 +24,6 @@ std::uint64_t pieces_of(std::uint64_t events) {
 }
 
 }  // namespace
-
-std::size_t allowed_cores() {
-    cpu_set_t cores;
-    if (sched_getaffinity(0, sizeof cores, &cores) != 0) return std::thread::hardware_concurrency();
-    return static_cast<std::size_t>(CPU_COUNT(&cores));
-}
 
 ReadAhead::ReadAhead(const EventLog& log, std::uint64_t from, std::uint64_t until,
                      std::size_t cores)

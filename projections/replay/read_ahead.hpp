@@ -2,6 +2,7 @@
 // Reads and decodes events ahead of the caller, who applies them: on helper threads if there is
 // more than one core, otherwise in batches small enough to stay in the processor's cache.
 
+#include "ledger/base/workers.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/stored/batch_decoder.hpp"
 #include "projections/replay/pieces_ahead.hpp"
@@ -14,9 +15,6 @@
 #include <vector>
 
 namespace keyledger::inline projections {
-
-// How many cores the calling thread may run on.
-std::size_t allowed_cores();
 
 // For one thread, which takes them in order.
 class ReadAhead {

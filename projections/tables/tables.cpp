@@ -81,10 +81,13 @@ void Tables::set_state(KeyEntry& entry, const KeyState& state) {
     reclaimer_.retire(entry.record_.exchange(KeyRecord::make(state, grants_)));
 }
 
-void Tables::set_use(KeyEntry& entry, const KeyUse& use) {
+const PackedUse* Tables::exchange_use(KeyEntry& entry, const KeyUse& use) {
     const bool is_unused = use.total == 0 && use == unused(entry.record());
-    const PackedUse* old = entry.use_.exchange(is_unused ? nullptr : new PackedUse(use));
-    if (old) reclaimer_.retire(old);
+    return entry.use_.exchange(is_unused ? nullptr : new PackedUse(use));
+}
+
+void Tables::set_use(KeyEntry& entry, const KeyUse& use) {
+    if (const PackedUse* old = exchange_use(entry, use)) reclaimer_.retire(old);
 }
 
 KeyEntry& Tables::add_key(const KeyId& id, WorkspaceEntry& workspace, const KeyRecord* record) {
@@ -143,44 +146,6 @@ void Tables::apply_workspace(const Event& event, const std::string& slug) {
     WorkspaceState state = *entry.state.load(std::memory_order_relaxed);
     evolve(state, event);
     reclaimer_.retire(entry.state.exchange(new WorkspaceState(std::move(state))));
-}
-
-void Tables::apply_uses(const Event& event, const KeysUsed& used) {
-    use_tail_.add(event.envelope.seq, used);
-    const bool counted_here = used.flush.node == own_.node && used.flush.boot == own_.boot;
-    KeyState state;
-    for (const UseRow& row : used.rows) {
-        const auto place = static_cast<std::size_t>(&row - used.rows.data());
-        if (place % uses_expected_at_once == 0) expect_uses(std::span(used.rows).subspan(place));
-        KeyEntry& entry = key_entry(row.key);
-        if (holds(entry, event.envelope.seq)) continue;
-        const bool counts_rate = !counted_here && row.spent > 0;
-        const QuotaLimit* quota = nullptr;
-        if (counts_rate || used.flush.number == 0) {
-            entry.read(state);
-            quota = quota_spent_by(used, state);
-        }
-        KeyUse use = entry.use();
-        evolve(use, row, quota, event.envelope.seq);
-        set_use(entry, use);
-        secret_uses_.add(event.envelope.seq, row);
-        if (!counts_rate) continue;
-        const WorkspaceState& workspace = *entry.workspace.state.load(std::memory_order_relaxed);
-        const RateLimit* rate = effective_rate_limit(state, workspace.document);
-        if (rate) entry.rate.add(row.spent, *rate, row.last);
-        if (state.settings.account) count_account_rate(*state.settings.account, row);
-    }
-    if (used.flush.number == 0) return;
-    NodeRun& run = runs_[used.flush.node];
-    run.last_flush = std::max(run.last_flush, used.flush.number);
-    for (const UseRow& row : used.rows) run.last_counted = std::max(run.last_counted, row.last);
-}
-
-void Tables::count_account_rate(const KeyId& id, const UseRow& row) {
-    const KeyEntry* account = find_key(id);
-    if (!account) return;  // the key's record came from a snapshot, and is newer than the event
-    const std::optional<RateLimit> rate = account->state().settings.rate_limit;
-    if (rate) account->rate.add(row.spent, *rate, row.last);
 }
 
 void Tables::apply_lease(const Event& event, const auto& fact) {
@@ -273,7 +238,7 @@ void Tables::apply(const Event& event, const Digest& leaf) {
                    },
                    [&](const KeysUsed& e) {
                        raise_format(e);
-                       apply_uses(event, e);
+                       apply_uses(envelope.seq, e);
                    },
                    [&](const LedgerStarted& e) {
                        apply_run(event);

@@ -112,11 +112,7 @@ std::optional<std::string> Joining::take(std::future<PeerAnswer> coming) {
 
 std::optional<std::string> Joining::append(std::vector<StoredEvent> events) {
     batch_.clear();
-    for (StoredEvent& event : events) {
-        const std::string seq = std::to_string(batch_.view().next_seq());
-        if (auto wrong = batch_.append_received(std::move(event)))
-            return "event seq=" + seq + " " + *wrong;
-    }
+    if (auto wrong = batch_.append_received(std::move(events))) return wrong;
     if (auto fault = log_.append(batch_.batch())) return std::move(fault->what);
     applier_.show(batch_.events());
     if (tables_.use_tail().size() >= use_rows_worth_writing)

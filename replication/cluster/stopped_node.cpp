@@ -79,10 +79,8 @@ std::optional<LogFault> take_whole_raft_log(EventLog& log, Tables& tables) {
     for (const RaftEntry& entry : std::get<RaftStored>(stored).entries) {
         if (entry.index <= applied) continue;
         batch.clear();
-        for (StoredEvent& event : events_at(log.next_seq(), entry, log))
-            if (auto wrong = batch.append_received(std::move(event)))
-                return LogFault{"entry " + std::to_string(entry.index) + " of the Raft log " +
-                                *wrong};
+        if (auto wrong = batch.append_received(events_at(log.next_seq(), entry, log)))
+            return LogFault{"entry " + std::to_string(entry.index) + " of the Raft log: " + *wrong};
         if (batch.events().empty()) continue;
         if (auto fault = log.append(batch.batch())) return fault;
         applier.show(batch.events());

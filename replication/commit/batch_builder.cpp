@@ -1,6 +1,6 @@
 #include "replication/commit/batch_builder.hpp"
 
-#include "ledger/base/thread_pace.hpp"
+#include "ledger/base/workers.hpp"
 #include "ledger/decide/decide_uses.hpp"
 #include "ledger/log/idempotency_row.hpp"
 #include "ledger/stored/event_codec.hpp"
@@ -122,6 +122,18 @@ void BatchBuilder::seal_imported(const Submission& submission, std::vector<Draft
     }
 }
 
+void BatchBuilder::seal_flush(const Submission& submission, std::vector<Draft>& drafts,
+                              Timestamp now) {
+    std::vector<Event> events(drafts.size());
+    for (std::size_t i = 0; i < events.size(); ++i) {
+        fill(events[i], submission, std::move(drafts[i]), i, drafts.size(), now);
+        events[i].envelope.seq = growing_.view().next_seq() + i;
+        events[i].envelope.stream_revision += i;
+    }
+    const std::size_t rows = std::get<RecordUses>(submission.command).rows.size();
+    growing_.append_flush(events, parts_for(rows, part_rows_min), random_);
+}
+
 Result<Receipt> BatchBuilder::add_use(const Submission& submission) {
     const Timestamp decided_at = now();
     Decision decision = TRY(decide(growing_.view(), submission, decided_at));
@@ -183,11 +195,11 @@ Result<Receipt> BatchBuilder::add(const Submission& submission) {
     const std::size_t count = decision.events.size();
     if (std::holds_alternative<ImportKeys>(submission.command)) {
         seal_imported(submission, decision.events, decided_at);
+    } else if (std::holds_alternative<RecordUses>(submission.command)) {
+        seal_flush(submission, decision.events, decided_at);
     } else {
-        for (std::size_t i = 0; i < count; ++i) {
-            if (std::holds_alternative<RecordUses>(submission.command)) give_way();
+        for (std::size_t i = 0; i < count; ++i)
             seal(submission, std::move(decision.events[i]), i, count, decided_at);
-        }
     }
     receipt.seq = newest_seq();
     if (submission.idempotency && count > 0)

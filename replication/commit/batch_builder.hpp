@@ -71,6 +71,7 @@ private:
     void seal(const Submission& submission, Draft&& draft, std::size_t position, std::size_t count,
               Timestamp now);
     void seal_imported(const Submission& submission, std::vector<Draft>& drafts, Timestamp now);
+    void seal_flush(const Submission& submission, std::vector<Draft>& drafts, Timestamp now);
 
     const EventLog& log_;
     const Tables& tables_;

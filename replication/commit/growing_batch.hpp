@@ -3,6 +3,7 @@
 
 #include "ledger/log/event_log.hpp"
 #include "ledger/log/tree_rows.hpp"
+#include "ledger/stored/batch_encoder.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/commit/pending_view.hpp"
 
@@ -10,6 +11,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace keyledger::inline replication {
@@ -17,7 +19,8 @@ namespace keyledger::inline replication {
 // Lives on the ledger thread. All outlive it.
 class GrowingBatch {
 public:
-    GrowingBatch(const EventLog& log, const Tables& tables) : log_(log), view_(tables) {}
+    GrowingBatch(const EventLog& log, const Tables& tables)
+        : log_(log), tables_(tables), view_(tables) {}
     // The view points to the events.
     GrowingBatch(const GrowingBatch&) = delete;
     GrowingBatch& operator=(const GrowingBatch&) = delete;
@@ -33,9 +36,11 @@ public:
     // The same for several, which are encoded here, and moved from. None of them may follow another
     // one of them in its stream.
     void append_independent(std::span<Event> events, Random& salts);
-    // The same with an event that another node has decided: it has only its bytes. Else what does
-    // not hold of it, and it is not added.
-    [[nodiscard]] std::optional<std::string> append_received(StoredEvent stored);
+    // The same for the events that `decide` made of a flush of uses; see encode_chain.
+    void append_flush(std::span<Event> events, std::size_t parts, Random& salts);
+    // The same for events that another node has decided, of which only the bytes are known. Stops
+    // at the first that doesn't fit, and says what is wrong with it: "event seq=7 is damaged".
+    [[nodiscard]] std::optional<std::string> append_received(std::vector<StoredEvent> stored);
 
     // The log holds `other` by now, and nothing after it.
     void follow(const GrowingBatch& other) { tree_ = other.tree_; }
@@ -52,9 +57,14 @@ public:
     std::size_t bytes() const { return bytes_; }  // of the events
 
 private:
-    void add(Event&& event, StoredEvent&& stored, const Digest& leaf);
+    void add(Event&& event, StoredEvent&& stored, const Digest& leaf, bool is_sorted_flush = false);
+    void add_encoded(std::span<Event> events, std::vector<EncodedEvent> encoded,
+                     bool is_sorted_flush);
+    std::optional<std::string_view> misfit_of(const Event& event) const;
+    void free_events();
 
     const EventLog& log_;
+    const Tables& tables_;
     PendingView view_;
     std::optional<TreeWriter> tree_;
     LogBatch batch_;  // its first row is the tree's range

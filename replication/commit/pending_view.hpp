@@ -5,6 +5,7 @@
 #include "ledger/base/keyed_hash.hpp"
 #include "ledger/decide/decide.hpp"
 #include "projections/tables/tables.hpp"
+#include "replication/commit/pending_flushes.hpp"
 
 #include <boost/unordered/unordered_flat_map.hpp>
 
@@ -22,15 +23,8 @@
 
 namespace keyledger::inline replication {
 
-// An event with the leaf hash that it has in the batch.
-struct SealedEvent {
-    SealedEvent(Event&& sealed, const Digest& hash) : event(std::move(sealed)), leaf(hash) {}
-
-    Event event;
-    Digest leaf{};
-};
-
-// Lives on the ledger thread. `tables` outlives it and does not change while anything is pending.
+// Lives on the ledger thread, which lends `use` to workers. `tables` outlives it and does not
+// change while anything is pending.
 class PendingView final : public LedgerView {
 public:
     explicit PendingView(const Tables& tables) : tables_(tables) { clear(); }
@@ -40,7 +34,7 @@ public:
     // One more event of the batch, as it will be stored.
     void apply(const Event& event, const Digest& leaf);
     // The same for the last of `events`, which stay as they are until `clear`, but may grow. A key
-    // that it creates is only built if a later command asks for it.
+    // that it creates, or what a large flush says of one, is only built if a later command asks.
     void apply_last(const std::vector<SealedEvent>& events);
     // A use that the next event of the batch will tell of, as one that was committed before its
     // answer. It counts from now on.
@@ -77,7 +71,7 @@ public:
     std::set<std::string> take_unknown_zones() { return std::exchange(unknown_zones_, {}); }
 
 private:
-    KeyUse& counting(const KeyId& id) const;
+    KeyUse& counting(const KeyId& id);
     // As the batch has left it; else read into `room`.
     const KeyState& latest(const KeyEntry& committed, KeyState& room) const;
     void on_uses(const KeysUsed& used, std::uint64_t seq);
@@ -95,8 +89,9 @@ private:
     const Tables& tables_;
     // Those that have changed, and those that were asked for: the tables hold them packed.
     mutable std::unordered_map<KeyId, KeyState, KeyIdHash> keys_;
-    // Likewise; one for each use of a flush.
-    mutable boost::unordered_flat_map<KeyId, KeyUse, KeyIdHash> uses_;
+    // Those that have changed, but for what `unapplied_` says of them.
+    boost::unordered_flat_map<KeyId, KeyUse, KeyIdHash> uses_;
+    PendingFlushes unapplied_;
     std::map<KeyId, QuotaLeases> leases_;
     boost::unordered_flat_map<Digest, KeyId, KeyedDigestHash> digests_;
     std::vector<KeyId> created_;

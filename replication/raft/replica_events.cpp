@@ -16,12 +16,12 @@ LogFault fault_of(std::uint64_t index, const std::string& what) {
     return {"apply entry " + std::to_string(index) + " of the Raft log: " + what};
 }
 
-// The next event, which another node has decided.
-std::optional<LogFault> receive(GrowingBatch& batch, StoredEvent event, std::uint64_t index) {
-    const std::uint64_t seq = batch.view().next_seq();
-    const auto wrong = batch.append_received(std::move(event));
+// The next events, which another node has decided.
+std::optional<LogFault> receive(GrowingBatch& batch, std::vector<StoredEvent> events,
+                                std::uint64_t index) {
+    const auto wrong = batch.append_received(std::move(events));
     if (!wrong) return {};
-    return fault_of(index, "event seq=" + std::to_string(seq) + " " + *wrong);
+    return fault_of(index, *wrong);
 }
 
 }  // namespace
@@ -71,8 +71,7 @@ std::optional<LogFault> Replica::apply_batch(const RaftEntry& entry) {
     auto next = events_from(log_.next_seq(), header->first_seq, std::move(*events), log_);
     if (next.empty()) return {};
     received_.clear();
-    for (StoredEvent& event : next)
-        if (auto fault = receive(received_, std::move(event), entry.index)) return fault;
+    if (auto fault = receive(received_, std::move(next), entry.index)) return fault;
     return append(received_, entry.index);
 }
 
@@ -113,8 +112,10 @@ std::optional<ReplicaStep> Replica::begin_events() {
     ReplicaStep step;
     received_.clear();
     // Some may have come as entries meanwhile.
-    for (std::size_t i = log_.next_seq() - handed_->first_seq; i < handed_->events.size(); ++i)
-        if (!step.fault) step.fault = receive(received_, std::move(handed_->events[i]), applied());
+    std::vector<StoredEvent> events = std::move(handed_->events);
+    const std::size_t known = std::min(log_.next_seq() - handed_->first_seq, events.size());
+    events.erase(events.begin(), events.begin() + static_cast<std::ptrdiff_t>(known));
+    step.fault = receive(received_, std::move(events), applied());
     received_.batch().rows.push_back(disk_.store_applied(applied(), received_.view().next_seq()));
     step.batch = &received_.batch();
     return step;

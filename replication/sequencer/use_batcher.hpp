@@ -4,6 +4,7 @@
 #include "ledger/rules/event.hpp"
 #include "ledger/rules/usage_detail.hpp"
 #include "projections/tables/tables.hpp"
+#include "replication/sequencer/use_tallies.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -13,7 +14,6 @@
 
 namespace keyledger::inline replication {
 
-inline constexpr std::size_t use_rows_per_key_max = 16;
 inline constexpr std::size_t use_rows_per_thread_max = 65'536;
 
 // One check, as it is counted. The views last for the call.

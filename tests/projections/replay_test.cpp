@@ -56,9 +56,9 @@ public:
         if (auto fault = crash()) return fault;
         return ForwardingLog::put(rows);
     }
-    std::optional<LogFault> ingest(const std::function<void(const RowSink& sink)>& rows) override {
+    std::optional<LogFault> ingest_parts(std::span<const RowSource> parts) override {
         if (auto fault = crash()) return fault;
-        return ForwardingLog::ingest(rows);
+        return ForwardingLog::ingest_parts(parts);
     }
     std::optional<LogFault> clear(Family family) override {
         if (auto fault = crash()) return fault;

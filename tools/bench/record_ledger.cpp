@@ -14,6 +14,8 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
+#include <fstream>
 #include <random>
 #include <utility>
 
@@ -47,6 +49,18 @@ void abandon(const std::string& reason) {
 
 void abandon_on(const std::optional<LogFault>& fault) {
     if (fault) abandon(fault->what);
+}
+
+std::map<std::string, double> seconds_by_thread() {
+    std::map<std::string, double> seconds;
+    for (const auto& task : std::filesystem::directory_iterator("/proc/self/task")) {
+        std::string name;
+        double nanoseconds = 0;
+        std::getline(std::ifstream(task.path() / "comm"), name);
+        std::ifstream(task.path() / "schedstat") >> nanoseconds;
+        seconds[name] += nanoseconds / 1e9;
+    }
+    return seconds;
 }
 
 std::unique_ptr<EventLog> new_bench_log(const std::string& directory) {

@@ -6,6 +6,7 @@
 #include "replication/sequencer/use_batcher.hpp"
 
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -17,6 +18,9 @@ namespace keyledger::inline tools {
 // Prints the reason and exits. Any thread.
 [[noreturn]] void abandon(const std::string& reason);
 void abandon_on(const std::optional<LogFault>& fault);
+
+// CPU time so far, by thread name.
+std::map<std::string, double> seconds_by_thread();
 
 // Creates a ledger in `directory` and opens it.
 std::unique_ptr<EventLog> new_bench_log(const std::string& directory);

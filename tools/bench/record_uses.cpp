@@ -1,17 +1,18 @@
 // Measures how many checks of different keys one ledger records in a second. Run by `record`.
 //
-//     record_uses DIR KEYS ROWS ROUNDS MODEL_ROUNDS
+//     record_uses DIR KEYS ROWS ROUNDS STEP_ROUNDS
 //
 // Drives the server's batcher, sequencer, Raft commit log, RocksDB log and use indexer without
-// HTTP, with ROWS checks in each round, and then runs record_model.hpp. Prints JSON lines.
+// HTTP, with ROWS checks in each round, and then runs record_steps.hpp. Prints JSON lines.
 
 #include "ledger/base/thread_pace.hpp"
+#include "ledger/base/workers.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_commit_log.hpp"
 #include "replication/sequencer/sequencer.hpp"
 #include "replication/sequencer/use_indexer.hpp"
 #include "tools/bench/record_ledger.hpp"
-#include "tools/bench/record_model.hpp"
+#include "tools/bench/record_steps.hpp"
 
 #include <spdlog/logger.h>
 
@@ -20,11 +21,8 @@
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
-#include <filesystem>
-#include <fstream>
 #include <future>
 #include <limits>
-#include <map>
 #include <string>
 #include <thread>
 
@@ -33,19 +31,8 @@ namespace {
 
 // About what a saturated server gathers in the 50 ms between two flushes.
 constexpr std::size_t flush_rows_max = 32'768;
-
-// CPU time so far, by thread name.
-std::map<std::string, double> seconds_by_thread() {
-    std::map<std::string, double> seconds;
-    for (const auto& task : std::filesystem::directory_iterator("/proc/self/task")) {
-        std::string name;
-        double nanoseconds = 0;
-        std::getline(std::ifstream(task.path() / "comm"), name);
-        std::ifstream(task.path() / "schedstat") >> nanoseconds;
-        seconds[name] += nanoseconds / 1e9;
-    }
-    return seconds;
-}
+// The same for one with many cores.
+constexpr std::size_t timed_flush_rows_max = 200'000;
 
 std::unique_ptr<Replica> open_lone_replica(EventLog& log, Tables& tables, Applier& applier) {
     ReplicaSettings settings;
@@ -135,20 +122,16 @@ private:
 
 struct RecordOptions {
     std::string directory;
-    std::size_t keys, rows, rounds, model_rounds;
+    std::size_t keys, rows, rounds, step_rounds;
 
     // Two flushes are in flight, and they must not meet the same key.
     std::size_t flush_rows() const { return std::min(flush_rows_max, keys / 4); }
 };
 
-// Returns the keys.
-std::vector<KeyId> measure_recording(const RecordOptions& options) {
-    const std::unique_ptr<EventLog> log = new_bench_log(options.directory + "/ledger");
-    Tables tables;
-    std::vector<KeyId> keys = create_bench_keys(*log, tables, options.keys);
-    const std::uint64_t first_seq = log->next_seq();
-    CheckCycle checks(tables, keys);
-    Recorder recorder(*log, tables);
+void measure_saturated(const RecordOptions& options, EventLog& log, Tables& tables,
+                       CheckCycle& checks) {
+    const Workers workers(allowed_cores());
+    Recorder recorder(log, tables);
     auto before = seconds_by_thread();
     for (std::size_t round = 0; round < options.rounds; ++round) {
         const double rate = recorder.run_round(checks, options.rows, options.flush_rows());
@@ -156,12 +139,22 @@ std::vector<KeyId> measure_recording(const RecordOptions& options) {
     }
     auto after = seconds_by_thread();
     after["uses"] += recorder.stop();
-    checks.verify(*log, first_seq);
     for (const auto& [thread, seconds] : after) {
         std::printf("{\"thread\": \"%s\", \"us_per_row\": %.4f}\n", thread.c_str(),
                     (seconds - before[thread]) * 1e6 / static_cast<double>(checks.counted()));
     }
-    return keys;
+}
+
+void measure_recording(const RecordOptions& options) {
+    const std::unique_ptr<EventLog> log = new_bench_log(options.directory + "/ledger");
+    Tables tables;
+    const std::vector<KeyId> keys = create_bench_keys(*log, tables, options.keys);
+    const std::uint64_t first_seq = log->next_seq();
+    CheckCycle checks(tables, keys);
+    measure_saturated(options, *log, tables, checks);
+    time_record_steps(*log, tables, checks, std::min(timed_flush_rows_max, options.keys / 4),
+                      options.step_rounds);
+    checks.verify(*log, first_seq);
 }
 
 }  // namespace
@@ -170,12 +163,9 @@ std::vector<KeyId> measure_recording(const RecordOptions& options) {
 int main(int argc, char** argv) {
     const auto number = [&](int i) -> std::size_t { return std::strtoull(argv[i], nullptr, 10); };
     if (argc != 6 || number(2) < 8 || number(3) == 0 || number(4) == 0) {
-        std::fprintf(stderr, "usage: record_uses DIR KEYS ROWS ROUNDS MODEL_ROUNDS\n");
+        std::fprintf(stderr, "usage: record_uses DIR KEYS ROWS ROUNDS STEP_ROUNDS\n");
         return 2;
     }
     const keyledger::RecordOptions options{argv[1], number(2), number(3), number(4), number(5)};
-    const auto keys = keyledger::measure_recording(options);
-    if (options.model_rounds > 0)
-        keyledger::run_record_model(options.directory, keys, options.flush_rows(),
-                                    options.model_rounds);
+    keyledger::measure_recording(options);
 }

@@ -177,7 +177,9 @@ const Setting settings[] = {
      [](Settings& s) -> Field {
          return TextField{s.portal_url, "a URL", url_problem};
      }},
-    {"threads", serve, anywhere, "N", "Threads that serve requests; 0 means one per CPU core",
+    {"threads", serve, anywhere, "N",
+     "Threads that serve requests, and that share the recording of many checks; 0 means one per "
+     "CPU core",
      [](Settings& s) -> Field {
          return CountField{s.threads, 0, 256};
      }},

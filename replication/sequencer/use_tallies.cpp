@@ -1,0 +1,190 @@
+#include "replication/sequencer/use_tallies.hpp"
+
+#include "ledger/base/thread_pace.hpp"
+#include "ledger/base/workers.hpp"
+#include "ledger/rules/key_ranges.hpp"
+
+#include <algorithm>
+#include <bitset>
+#include <functional>
+#include <tuple>
+#include <utility>
+
+namespace keyledger::inline replication {
+namespace {
+
+constexpr std::size_t rows_prefetched = 8;
+
+void add(UseRow& row, const UseRow& more) {
+    row.count += more.count;
+    row.spent += more.spent;
+    row.cost += more.cost;
+    row.first = std::min(row.first, more.first);
+    row.last = std::max(row.last, more.last);
+}
+
+// All but the counts: rows that differ in nothing else are one.
+auto look_of(const UseRow& row) {
+    return std::tie(row.key, row.outcome, row.scope, row.resource, row.secret_version);
+}
+
+// Where the rows are, in the order of their keys; those that look alike, of several threads, have
+// become one.
+void sort_and_merge(std::vector<UseRow*>& rows) {
+    std::ranges::sort(rows, {}, [](const UseRow* row) { return look_of(*row); });
+    std::size_t kept = 0;
+    for (UseRow* row : rows) {
+        if (kept > 0 && look_of(*rows[kept - 1]) == look_of(*row)) {
+            add(*rows[kept - 1], *row);
+        } else {
+            rows[kept++] = row;
+        }
+    }
+    rows.resize(kept);
+}
+
+// The rows of one key, those that say most first. Where they are too many, the last ones become one
+// row an outcome.
+void append_folded(std::vector<UseRow>& out, std::span<UseRow*> rows) {
+    if (rows.size() == 1) {
+        out.push_back(std::move(*rows.front()));
+        return;
+    }
+    std::ranges::stable_sort(rows, std::greater(), &UseRow::count);
+    std::bitset<256> outcomes;
+    for (const UseRow* row : rows) outcomes.set(static_cast<std::size_t>(row->outcome));
+    const bool fits = rows.size() <= use_rows_per_key_max;
+    const std::size_t kept = fits ? rows.size() : use_rows_per_key_max - outcomes.count();
+    for (UseRow* row : rows.first(kept)) out.push_back(std::move(*row));
+    const auto others = static_cast<std::ptrdiff_t>(out.size());
+    for (UseRow* row : rows.subspan(kept)) {
+        const auto same = std::find_if(out.begin() + others, out.end(), [&](const UseRow& other) {
+            return other.outcome == row->outcome;
+        });
+        if (same != out.end()) {
+            add(*same, *row);
+            continue;
+        }
+        row->scope = other_scope;
+        row->resource.clear();
+        out.push_back(std::move(*row));
+    }
+}
+
+// What is sorted: with the key at hand, a comparison follows no pointer.
+struct TallyRef {
+    std::uint64_t key_high, key_low;
+    const Tally* tally;
+    const Tallies* counted;
+
+    bool has_key_of(const TallyRef& other) const {
+        return key_high == other.key_high && key_low == other.key_low;
+    }
+    void append_to(std::vector<UseRow>& out) const {
+        fill(out.emplace_back(), *tally, counted->text(tally->scope),
+             counted->text(tally->resource));
+    }
+};
+
+// `refs` are sorted by key.
+void append_rows(std::vector<UseRow>& out, std::span<const TallyRef> refs) {
+    std::vector<UseRow> of_key;
+    std::vector<UseRow*> merged;
+    while (!refs.empty()) {
+        if (refs.size() > rows_prefetched) {
+            __builtin_prefetch(&refs[rows_prefetched].tally->key);
+            __builtin_prefetch(&refs[rows_prefetched].tally->resource);
+        }
+        std::size_t count = 1;
+        while (count < refs.size() && refs[count].has_key_of(refs.front())) ++count;
+        if (count == 1) {
+            refs.front().append_to(out);
+        } else {
+            of_key.clear();
+            merged.clear();
+            for (const TallyRef& ref : refs.first(count)) ref.append_to(of_key);
+            for (UseRow& row : of_key) merged.push_back(&row);
+            sort_and_merge(merged);
+            append_folded(out, merged);
+        }
+        refs = refs.subspan(count);
+    }
+}
+
+// `place` counts through the tallies of all threads.
+KeyId tallied_key(std::span<const Tallies* const> threads, std::size_t place) {
+    for (; place >= threads.front()->rows.size(); threads = threads.subspan(1))
+        place -= threads.front()->rows.size();
+    return threads.front()->rows[place].key;
+}
+
+std::vector<UseRow> sorted_rows(std::vector<TallyRef> refs) {
+    std::ranges::sort(refs, [](const TallyRef& left, const TallyRef& right) {
+        return left.key_high != right.key_high ? left.key_high < right.key_high
+                                               : left.key_low < right.key_low;
+    });
+    give_way();
+    std::vector<UseRow> rows;
+    rows.reserve(refs.size());
+    append_rows(rows, refs);
+    return rows;
+}
+
+std::vector<UseRow> concatenated(std::vector<std::vector<UseRow>> parts) {
+    if (parts.size() == 1) return std::move(parts.front());
+    std::vector<std::size_t> begins{0};
+    for (const auto& part : parts) begins.push_back(begins.back() + part.size());
+    std::vector<UseRow> rows(begins.back());
+    for_each_part(parts.size(), [&](std::size_t part) {
+        std::vector<UseRow> moved = std::move(parts[part]);  // so that this worker frees it
+        std::ranges::move(moved, rows.data() + begins[part]);
+    });
+    return rows;
+}
+
+}  // namespace
+
+void fill(UseRow& row, const Tally& tally, std::string_view scope, std::string_view resource) {
+    row.key = tally.key;
+    row.secret_version = tally.secret_version;
+    row.outcome = tally.outcome;
+    row.scope.append(scope);
+    if (!resource.empty()) row.resource.append(resource);
+    row.count = tally.count;
+    row.spent = tally.spent;
+    row.cost = tally.cost;
+    row.first = tally.first;
+    row.last = tally.last;
+}
+
+// A sample sort: the workers deal the tallies out to key ranges, then each sorts and folds a range.
+std::vector<UseRow> rows_of(std::span<const Tallies* const> threads) {
+    std::size_t count = 0;
+    for (const Tallies* thread : threads) count += thread->rows.size();
+    const KeyRanges ranges(parts_for(count, part_rows_min), count,
+                           [&](std::size_t place) { return tallied_key(threads, place); });
+    const std::size_t parts = ranges.count();
+    using ByRange = std::vector<std::vector<TallyRef>>;
+    std::vector<ByRange> dealt(parts, ByRange(parts));
+    for_each_part(parts, [&](std::size_t part) {
+        for (auto& refs : dealt[part]) refs.reserve(count / parts / parts);
+        for (const Tallies* thread : threads) {
+            const std::size_t size = thread->rows.size();
+            for (std::size_t i = size * part / parts; i < size * (part + 1) / parts; ++i) {
+                const KeyId& key = thread->rows[i].key;
+                dealt[part][ranges.range_of(key)].push_back(
+                    {half(key.uuid, 0), half(key.uuid, 1), &thread->rows[i], thread});
+            }
+        }
+    });
+    std::vector<std::vector<UseRow>> rows(parts);
+    for_each_part(parts, [&](std::size_t range) {
+        std::vector<TallyRef> refs = std::move(dealt.front()[range]);
+        for (const ByRange& other : std::span(dealt).subspan(1))
+            refs.insert(refs.end(), other[range].begin(), other[range].end());
+        rows[range] = sorted_rows(std::move(refs));
+    });
+    return concatenated(std::move(rows));
+}
+
+}  // namespace keyledger::inline replication

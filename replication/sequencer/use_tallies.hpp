@@ -1,0 +1,51 @@
+#pragma once
+// Turns the tallies of all answering threads into the rows of one flush.
+
+#include "ledger/rules/event.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace keyledger::inline replication {
+
+inline constexpr std::size_t use_rows_per_key_max = 16;
+// The scope of rows that were too many.
+inline constexpr std::string_view other_scope = "other";
+
+// A part of Tallies::texts.
+struct TextRange {
+    std::size_t begin = 0, size = 0;
+};
+
+// The checks of one key that look alike. A third of a UseRow's size and without strings, so that
+// counting and sorting touch little memory.
+struct Tally {
+    KeyId key;
+    std::uint32_t secret_version;
+    Outcome outcome;
+    std::uint32_t count, spent;
+    std::uint64_t cost;
+    Timestamp first, last;
+    TextRange scope, resource;
+};
+
+// Those of one thread.
+struct Tallies {
+    std::vector<Tally> rows;
+    std::string texts;
+
+    std::string_view text(TextRange range) const {
+        return {texts.data() + range.begin, range.size};
+    }
+};
+
+void fill(UseRow& row, const Tally& tally, std::string_view scope, std::string_view resource);
+
+// Sorted by key. Rows that look alike become one, and a key has at most use_rows_per_key_max.
+std::vector<UseRow> rows_of(std::span<const Tallies* const> threads);
+
+}  // namespace keyledger::inline replication
