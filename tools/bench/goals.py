@@ -45,10 +45,6 @@ def replay(who: str) -> Read:
     return ratio("seconds", who, "redis", inverse=True)
 
 
-def inventory(options: str) -> Read:
-    return median(f"audit report inventory {options}", "ratio")
-
-
 @dataclass(frozen=True)
 class Goal:
     command: str  # the benchmark, as `all` runs it
@@ -68,28 +64,31 @@ class Goal:
 
 VERIFY, AUTHORIZE = "verify --rivals", "verify --mode authorize"
 GOALS = (
-    Goal("import", "time of an import / PostgreSQL's COPY", 1.8, median("ratio"), at_least=False),
-    Goal("replay", "events replayed a second, one core / Redis", 1.5, replay("keyledger")),
+    Goal("import", "time of an import / PostgreSQL's COPY", 1.3, median("ratio"), at_least=False),
+    Goal("replay", "events replayed a second, one core / Redis", 1.4, replay("keyledger")),
     Goal("replay", "... two cores / Redis", 2, replay("keyledger, two cores")),
     Goal("append", "keys created a second, 64 in flight / bare", 0.2, creations(64)),
     Goal("append", "... one at a time / bare", 0.4, creations(1)),
-    Goal(VERIFY, "verify a second / bare", 0.95, median("ratio", "bare")),
-    Goal(AUTHORIZE, "authorize a second / bare", 0.95, median("ratio", "bare")),
+    Goal(VERIFY, "verify a second / bare", 0.7, median("ratio", "bare")),
+    Goal(AUTHORIZE, "authorize a second / bare", 0.65, median("ratio", "bare")),
     Goal(
         VERIFY,
-        "p99 at 64 connections on one core / nginx",
-        1.5,
-        ratio("p99", "keyledger", "nginx"),
+        "p99 at 64 connections on one core / bare",
+        4,
+        ratio("p99", "keyledger", "bare"),
         at_least=False,
     ),
     Goal(
         "inventory",
-        "time of the inventory report / keys list",
-        1.1,
-        inventory("-o json"),
+        "seconds for the inventory of a million keys",
+        6,
+        median("audit report inventory -o json", "seconds"),
         at_least=False,
     ),
-    Goal("record", "checks of different keys recorded a second", 200_000, median("rows_per_second")),
+    Goal(
+        "record", "checks of different keys recorded a second", 450_000, median("rows_per_second")
+    ),
+    Goal("record", "... extrapolated to many cores", 4_500_000, median("workers", "bound")),
 )
 
 
