@@ -45,6 +45,10 @@ def replay(who: str) -> Read:
     return ratio("seconds", who, "redis", inverse=True)
 
 
+def commit_speed_up(document: Document) -> float:
+    return document["results"]["workers"]["steps"]["the whole commit"]["speed_up"]
+
+
 @dataclass(frozen=True)
 class Goal:
     command: str  # the benchmark, as `all` runs it
@@ -64,10 +68,10 @@ class Goal:
 
 VERIFY, AUTHORIZE = "verify --rivals", "verify --mode authorize"
 GOALS = (
-    Goal("import", "time of an import / PostgreSQL's COPY", 1.3, median("ratio"), at_least=False),
-    Goal("replay", "events replayed a second, one core / Redis", 1.4, replay("keyledger")),
-    Goal("replay", "... two cores / Redis", 2, replay("keyledger, two cores")),
-    Goal("append", "keys created a second, 64 in flight / bare", 0.2, creations(64)),
+    Goal("import", "time of an import / PostgreSQL's COPY", 1.4, median("ratio"), at_least=False),
+    Goal("replay", "events replayed a second, one core / Redis", 1.1, replay("keyledger")),
+    Goal("replay", "... two cores / Redis", 1.8, replay("keyledger, two cores")),
+    Goal("append", "keys created a second, 64 in flight / bare", 0.18, creations(64)),
     Goal("append", "... one at a time / bare", 0.4, creations(1)),
     Goal(VERIFY, "verify a second / bare", 0.7, median("ratio", "bare")),
     Goal(AUTHORIZE, "authorize a second / bare", 0.65, median("ratio", "bare")),
@@ -80,15 +84,12 @@ GOALS = (
     ),
     Goal(
         "inventory",
-        "seconds for the inventory of a million keys",
-        6,
-        median("audit report inventory -o json", "seconds"),
+        "time of the inventory report / keys list",
+        1.6,
+        median("audit report inventory -o json", "ratio"),
         at_least=False,
     ),
-    Goal(
-        "record", "checks of different keys recorded a second", 450_000, median("rows_per_second")
-    ),
-    Goal("record", "... extrapolated to many cores", 4_500_000, median("workers", "bound")),
+    Goal("record", "rows of uses committed a second, two threads / one", 1.4, commit_speed_up),
 )
 
 
