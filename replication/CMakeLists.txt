@@ -64,6 +64,7 @@ add_library(replication STATIC
     sequencer/use_tallies.cpp
     commit/pending_flushes.cpp
     sequencer/use_indexer.cpp
+    cluster/check_clock.cpp
     cluster/clock_keeper.cpp
     cluster/clock_watch.cpp
     cluster/cluster_addresses.cpp

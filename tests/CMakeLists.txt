@@ -398,6 +398,7 @@ if(KEYLEDGER_TESTS)
     add_threaded_test_files(peer_tests)
 
     add_executable(lease_tests
+        replication/check_clock_test.cpp
         replication/clock_watch_test.cpp
         replication/leader_questions_test.cpp
         replication/lease_book_test.cpp

@@ -11,10 +11,6 @@ namespace {
 // So many election timeouts others have for an election, and a node to be heard of.
 constexpr int timeouts_for_others = 4, timeouts_heard = 2;
 
-Duration monotonic_now() {
-    return std::chrono::floor<Duration>(std::chrono::steady_clock::now().time_since_epoch());
-}
-
 }  // namespace
 
 ClockKeeper::ClockKeeper(Replica& replica, NodeId self, const Clock& wall, const BootClock& boot,
@@ -26,15 +22,7 @@ ClockKeeper::ClockKeeper(Replica& replica, NodeId self, const Clock& wall, const
       election_timeout_(election_timeout),
       watch_(self, timeouts_heard * election_timeout) {
     believed_ = wall.now().time_since_epoch() - since_boot(boot.now());
-    check_clock_.set(now());
-}
-
-Timestamp ClockKeeper::CheckClock::now() const {
-    return Timestamp(monotonic_now() + ahead_.load(std::memory_order_relaxed));
-}
-
-void ClockKeeper::CheckClock::set(Timestamp now) {
-    ahead_.store(now.time_since_epoch() - monotonic_now(), std::memory_order_relaxed);
+    check_clock_.follow(*this);
 }
 
 ClockReading ClockKeeper::reading() const {
@@ -64,7 +52,7 @@ bool ClockKeeper::stepped() {
         (void)replica_.engine().stand_back(is_off ? static_cast<std::uint32_t>(ticks) : 0);
     }
     if (!is_off) believed_ = wall.time_since_epoch() - since_boot(boot);
-    check_clock_.set(now());
+    check_clock_.follow(*this);
     if (leads) hand_over(voters);
     return leads && is_good;
 }

@@ -6,6 +6,7 @@
 // to date and hands over. Raft itself goes by no clock.
 
 #include "ledger/base/clock.hpp"
+#include "replication/cluster/check_clock.hpp"
 #include "replication/cluster/clock_watch.hpp"
 #include "replication/leases/boot_clock.hpp"
 #include "replication/raft/replica.hpp"
@@ -51,15 +52,6 @@ public:
     std::optional<Duration> off_by() const { return watch_.off_by(); }
 
 private:
-    class CheckClock final : public Clock {
-    public:
-        Timestamp now() const override;
-        void set(Timestamp now);
-
-    private:
-        std::atomic<Duration> ahead_{};  // of the monotonic clock
-    };
-
     Timestamp now() const override;
     void hand_over(const std::vector<NodeId>& voters);
 

@@ -57,9 +57,10 @@ class MaxKeyLifetime(LimitCase):
         self.assertIsNone(self.account().document["expiresAt"])
 
     def test_the_lifetime_itself_is_an_acceptable_expiry(self):
-        self.assertAlmostEqual(
-            lifetime(self.key(self.home, expiresAt="90d").document), 90 * DAY, delta=30
-        )
+        # Repeated, because it matters where within a millisecond a request arrives.
+        for _ in range(200):
+            key = self.key(self.home, expiresAt="90d")
+            self.assertAlmostEqual(lifetime(key.document), 90 * DAY, delta=30)
 
     def test_a_later_expiry_is_refused_with_the_latest_time(self):
         self.blames(self.try_key(expiresAt="91d"), "/expiresAt")

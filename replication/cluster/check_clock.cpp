@@ -1,0 +1,27 @@
+#include "replication/cluster/check_clock.hpp"
+
+namespace keyledger::inline replication {
+
+Timestamp CheckClock::at(Steady::time_point moment) const {
+    const Steady::duration offset = offset_.load(std::memory_order_relaxed);
+    return Timestamp(std::chrono::floor<Duration>(moment.time_since_epoch() + offset));
+}
+
+void CheckClock::follow(const Clock& source) {
+    const Steady::time_point before = Steady::now();
+    const Timestamp reading = source.now();
+    follow(before, reading, Steady::now());
+}
+
+// A reading only bounds the true offset: it is rounded down, and the thread may have been preempted
+// while taking it. Keeping an offset that is within the bounds means that this clock approaches its
+// source from behind, and goes back only when the source does.
+void CheckClock::follow(Steady::time_point before, Timestamp reading, Steady::time_point after) {
+    const Steady::duration lowest = reading.time_since_epoch() - after.time_since_epoch();
+    const Steady::duration too_high =
+        reading.time_since_epoch() + Duration(1) - before.time_since_epoch();
+    const Steady::duration offset = offset_.load(std::memory_order_relaxed);
+    if (offset < lowest || offset >= too_high) offset_.store(lowest, std::memory_order_relaxed);
+}
+
+}  // namespace keyledger::inline replication
