@@ -34,6 +34,12 @@ class OnSmallDisk(LedgerCase):
         type(self).server = server
         self.connect()
         self.home = self.workspace()
+        # The server allocates its reserve in the background, after it has begun to answer.
+        eventually(self.has_reserve, what="the reserve")
+
+    def has_reserve(self):
+        reserve = self.disk / "ledger" / "reserve"
+        return reserve.exists() and reserve.stat().st_size == 8 * 1024 * 1024
 
     def level(self):
         (node,) = self.expect(self.root.get("/v1/cluster"))["nodes"]
@@ -70,8 +76,8 @@ class OnSmallDisk(LedgerCase):
 class FullDisk(OnSmallDisk):
     def test_little_space_stops_what_is_new_and_nothing_else(self):
         kept, revoked = self.key(self.home), self.key(self.home)
-        self.assertEqual((self.disk / "ledger" / "reserve").stat().st_size, 8 * 1024 * 1024)
         self.fill("low")
+        self.assertTrue(self.has_reserve())
         refused = self.create()
         problem = self.expect(refused, 507)
         self.assertEqual((problem["code"], problem["rule"]), ("disk_low", "disk_low"))
@@ -115,7 +121,7 @@ class FullDisk(OnSmallDisk):
         self.fill("ok")
         self.assertEqual(self.code(exact.token), "valid")
         eventually(lambda: self.uses_of(keys[0]) == 7, what="the checks from before")
-        eventually((self.disk / "ledger" / "reserve").exists, what="another reserve")
+        eventually(self.has_reserve, what="another reserve")
         self.assertEqual(self.create().status, 201)
 
     def test_a_kill_at_any_level_loses_nothing_that_was_confirmed(self):
