@@ -21,8 +21,7 @@ struct ReceivedEvent {
 
 // A leader sorts each flush and names only keys that exist, but a follower doesn't take its word
 // for it: any other flush goes through the pending view row by row, before it is written.
-void read_received(const Tables& tables, const StoredEvent& stored,
-                   ReceivedEvent& received) {
+void read_received(const Tables& tables, const StoredEvent& stored, ReceivedEvent& received) {
     received.event = decode(stored.leaf, stored.personal);
     if (!received.event) return;
     received.leaf = stored_leaf_hash(stored.leaf);
@@ -31,6 +30,12 @@ void read_received(const Tables& tables, const StoredEvent& stored,
     const auto is_known = [&](const UseRow& row) { return tables.find_key(row.key) != nullptr; };
     received.is_sorted_flush = std::ranges::is_sorted(used->rows, {}, &UseRow::key) &&
                                std::ranges::all_of(used->rows, is_known);
+}
+
+bool uses_unknown_key(const PendingView& view, const Event& event) {
+    const auto* used = std::get_if<KeysUsed>(&event.body);
+    const auto is_unknown = [&](const UseRow& row) { return view.key(row.key) == nullptr; };
+    return used && std::ranges::any_of(used->rows, is_unknown);
 }
 
 }  // namespace
@@ -130,6 +135,8 @@ std::optional<std::string> GrowingBatch::append_received(std::vector<StoredEvent
     for (std::size_t i = 0; i < stored.size() && !wrong; ++i) {
         auto& [event, leaf, is_sorted_flush] = received[i];
         wrong = event ? misfit_of(*event) : "is damaged";
+        if (!wrong && !is_sorted_flush && uses_unknown_key(view_, *event))
+            wrong = "counts checks of a key that does not exist";
         if (!wrong) add(std::move(*event), std::move(stored[i]), leaf, is_sorted_flush);
     }
     batch_.rows.front() = tree_->range_row();

@@ -192,6 +192,35 @@ TEST_CASE("a follower names the first event of a large flush that doesn't fit") 
     CHECK(follower.builder.growing().append_received(events) == "event seq=" + seq + " is damaged");
 }
 
+TEST_CASE("a follower refuses a flush that names a key it doesn't have") {
+    const Workers workers(3);
+    std::mt19937_64 engine(1);
+    FlushedLedger leader, follower;
+    // The same number of events on both, so that the flush fits in every other way.
+    leader.add(new_key(flushed_keys + 1));
+    follower.add(new_key(flushed_keys + 2));
+    leader.commit();
+    follower.commit();
+    RecordUses uses = random_flush(engine, 1, GENERATE(std::size_t{1}, flushed_rows));
+    uses.rows.front().key = key_id(flushed_keys + 1);
+    leader.add(uses);
+    const auto wrong = follower.builder.growing().append_received(leader.builder.batch().events);
+    CHECK_THAT(wrong.value(), Catch::EndsWith("counts checks of a key that does not exist"));
+}
+
+TEST_CASE("a follower accepts a flush that names a key from the same batch") {
+    std::mt19937_64 engine(1);
+    FlushedLedger leader, follower;
+    leader.add(new_key(flushed_keys + 1));
+    RecordUses uses = random_flush(engine, 1, 100);
+    uses.rows.front().key = key_id(flushed_keys + 1);
+    leader.add(uses);
+    REQUIRE_FALSE(follower.builder.growing().append_received(leader.builder.batch().events));
+    leader.commit();
+    follower.commit();
+    CHECK(follower.tables.digest() == leader.tables.digest());
+}
+
 TEST_CASE("workers fold the checks of several threads as one thread does") {
     const std::uint64_t seed = test_seed();
     INFO("KEYLEDGER_TEST_SEED=" << seed);
