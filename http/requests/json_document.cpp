@@ -44,6 +44,7 @@ public:
         : root_(root), faults_(faults), limits_(limits) {}
 
     bool too_many() const { return count_ > limits_.values; }
+    void pass_items_to(const TakeItem& take) { take_item_ = &take; }
 
     bool on_document_begin(error_code&) { return true; }
     bool on_document_end(error_code&) { return true; }
@@ -52,7 +53,12 @@ public:
     bool on_array_end(std::size_t, error_code&) { return close(); }
     bool on_object_end(std::size_t, error_code&) {
         if (limits_.finds_duplicates) find_duplicates(*open_[depth_ - 1]);
-        return close();
+        close();
+        if (take_item_ && is_in_items()) {
+            (*take_item_)(open_[1]->items.back());
+            open_[1]->items.pop_back();
+        }
+        return true;
     }
     bool on_key_part(std::string_view part, std::size_t, error_code&) { return keep(part); }
     bool on_key(std::string_view part, std::size_t, error_code&) {
@@ -82,6 +88,10 @@ public:
     bool on_comment(std::string_view, error_code&) { return true; }
 
 private:
+    bool is_in_items() const {
+        return depth_ == 2 && open_[1]->kind == JsonKind::array && open_[1]->name == "items";
+    }
+
     bool keep(std::string_view part) {
         parts_.append(part);
         return true;
@@ -182,6 +192,7 @@ private:
     JsonValue* root_;
     FaultList* faults_;
     Limits limits_;
+    const TakeItem* take_item_ = nullptr;
     // The parser enforces the depth; the spare entry is for the container that exceeds it.
     std::array<JsonValue*, answer_limits.depth + 1> open_{};
     std::array<std::uint8_t, answer_limits.depth + 1> last_sizes_{};
@@ -283,11 +294,12 @@ std::optional<JsonValue> parse_json(std::string_view text, FaultList& faults) {
     return root;
 }
 
-std::optional<JsonValue> parse_answer(std::string_view text) {
+std::optional<JsonValue> parse_answer(std::string_view text, const TakeItem& take) {
     if (!is_utf8(text)) return std::nullopt;
     JsonValue root;
     FaultList duplicates;
     TreeParser parser = make_parser(root, duplicates, answer_limits);
+    if (take) parser.handler().pass_items_to(take);
     error_code error;
     const std::size_t read = parser.write_some(false, text.data(), text.size(), error);
     return error || read < text.size() ? std::nullopt : std::optional(std::move(root));

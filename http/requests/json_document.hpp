@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -36,7 +37,12 @@ struct JsonValue {
 std::optional<JsonValue> parse_json(std::string_view text, FaultList& faults);
 // The same of what a server answered, or nothing. What came in a body stands some levels deeper
 // there, and a list has it many times: so the limits above are not those of answers.
-std::optional<JsonValue> parse_answer(std::string_view text);
+//
+// With `take`, each object in the top-level array "items" is passed to it as soon as it is parsed,
+// and left out of the result, so that a large page stays within the CPU cache. The rest of the text
+// may still turn out to be malformed.
+using TakeItem = std::function<void(const JsonValue& item)>;
+std::optional<JsonValue> parse_answer(std::string_view text, const TakeItem& take = {});
 
 // Appends it without white space. Numbers stay as they were written.
 void append_json(std::string& out, const JsonValue& value);

@@ -62,6 +62,25 @@ TEST_CASE("what a body may hold can be read in an answer, however deep and often
     CHECK_FALSE(parse_answer(nested(10'000)));
 }
 
+TEST_CASE("only the objects in a page's own items are passed on while it is parsed") {
+    std::string taken;
+    const auto rest_of = [&](std::string_view page) {
+        taken.clear();
+        const auto take = [&](const JsonValue& item) { taken += to_json(item); };
+        const auto rest = parse_answer(page, take);
+        return rest ? to_json(*rest) : "malformed";
+    };
+    CHECK(rest_of(R"({"a":[{}],"items":[{"items":[{"b":{}}]},7,{},[{}]],"nextCursor":null})") ==
+          R"({"a":[{}],"items":[7,[{}]],"nextCursor":null})");
+    CHECK(taken == R"({"items":[{"b":{}}]}{})");
+    for (const char* other : {R"({"items":{"a":{}}})", R"([[{}]])", R"({"a":{"items":[{}]}})"}) {
+        CHECK(rest_of(other) == other);
+        CHECK(taken.empty());
+    }
+    CHECK(rest_of(R"({"items":[{"a":1},{"a":)") == "malformed");
+    CHECK(taken == R"({"a":1})");
+}
+
 TEST_CASE("what is no JSON is one fault that says how far it could be read") {
     const std::vector<std::pair<std::string, std::string>> wrong{
         {"{", "1"},

@@ -183,14 +183,14 @@ ExitCode Api::show(const HttpCall& call, Promised promised, const Details& detai
     return answer.value ? show(*answer.value, details) : answer.exit_code;
 }
 
-Understood Api::understand(const HttpAnswer& answer, Promised promised,
-                           const PlaceNames& names) const {
+Understood Api::understand(const HttpAnswer& answer, Promised promised, const PlaceNames& names,
+                           const TakeItem& take) const {
     if (answer.status / 100 != 2) return {{}, fail(answer, names)};
     const auto refuse = [this](const std::string& what) -> Understood {
         return {{}, fail("the server's response " + what + not_ours, ExitCode::error)};
     };
     if (answer.body.empty()) return refuse("is empty (" + std::to_string(answer.status) + ")");
-    std::optional<JsonValue> value = parse_answer(answer.body);
+    std::optional<JsonValue> value = parse_answer(answer.body, take);
     if (!value) return refuse("is not JSON");
     if (value->kind != JsonKind::object) return refuse("is not a JSON object");
     for (const std::string_view member : promised) {

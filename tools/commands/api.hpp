@@ -74,9 +74,9 @@ public:
     ExitCode print_curl_stream(const HttpCall& call) const;
 
     // A success that is empty, no JSON object, or lacks what it promised is an error too: whatever
-    // gave it is not keyledger, or not one that this program knows.
-    Understood understand(const HttpAnswer& answer, Promised promised,
-                          const PlaceNames& names = {}) const;
+    // gave it is not keyledger, or not one that this program knows. For `take` see parse_answer.
+    Understood understand(const HttpAnswer& answer, Promised promised, const PlaceNames& names = {},
+                          const TakeItem& take = {}) const;
     // The objects in `items` of what was understood; null, with that said, if it is no list of
     // them.
     const std::vector<JsonValue>* items_of(const JsonValue& page) const;
@@ -90,11 +90,11 @@ public:
     // end with. One that comes again is an error: it would never end. Each page is asked for
     // patiently.
     using TakePage = std::function<std::optional<ExitCode>(const std::vector<JsonValue>& items)>;
-    // With `Prefetch::yes` the next page is requested while `take` runs. Then `take` must not make
-    // calls, and may stop the list only to end the command.
-    enum class Prefetch : std::uint8_t { no, yes };
-    ExitCode pages(const std::string& path, const Parameters& parameters, const TakePage& take,
-                   Prefetch prefetch = Prefetch::no);
+    ExitCode pages(const std::string& path, const Parameters& parameters, const TakePage& take);
+    // Faster for long lists: `take` gets each item while its page is being parsed and the next page
+    // is requested. So it must not make calls, and may stop the list only to end the command.
+    using TakeOne = std::function<std::optional<ExitCode>(const JsonValue& item)>;
+    ExitCode each_item(const std::string& path, const Parameters& parameters, const TakeOne& take);
     // Before which event the last list lacks details that the retention rule has removed; 0: none.
     std::uint64_t details_from() const { return details_from_; }
 
@@ -108,6 +108,8 @@ public:
     ExitCode fail(const std::string& problem, ExitCode exit_code) const;
 
 private:
+    ExitCode walk_pages(const std::string& path, const Parameters& parameters,
+                        const TakeItem& take_item, const TakePage& take_page);
     void say_stale_nodes(const JsonValue& answer) const;
     void note_removed_details(const HttpAnswer& answer);
     OutputFormat format(OutputFormat elsewhere) const;

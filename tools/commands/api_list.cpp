@@ -24,27 +24,29 @@ public:
     ListPrinter(OutputFormat format, std::span<const Column> columns)
         : format_(format), columns_(columns) {}
 
+    void add(const JsonValue& item) {
+        ++count_;
+        switch (format_) {
+            case OutputFormat::table:
+                table_.rows.push_back(row_of(item, columns_));
+                break;
+            case OutputFormat::ndjson:
+                append_json(out_, item);
+                out_ += '\n';
+                break;
+            case OutputFormat::json:
+                out_ += count_ == 1 ? "[\n" : ",\n";
+                append_json(out_, item);
+                break;
+        }
+    }
+
     // Prints a page's items; a table waits for all of them, since its columns are as wide as the
     // widest. False if they could not be written.
-    bool add(const std::vector<JsonValue>& items) {
+    bool end_page() {
+        const bool is_written = print_all(out_);
         out_.clear();
-        for (const JsonValue& item : items) {
-            ++count_;
-            switch (format_) {
-                case OutputFormat::table:
-                    table_.rows.push_back(row_of(item, columns_));
-                    break;
-                case OutputFormat::ndjson:
-                    append_json(out_, item);
-                    out_ += '\n';
-                    break;
-                case OutputFormat::json:
-                    out_ += count_ == 1 ? "[\n" : ",\n";
-                    append_json(out_, item);
-                    break;
-            }
-        }
-        return print_all(out_);
+        return is_written;
     }
 
     bool end() {
@@ -114,8 +116,22 @@ void Api::note_removed_details(const HttpAnswer& answer) {
     if (said_.insert(warning).second) fail(warning, ExitCode::success);
 }
 
-ExitCode Api::pages(const std::string& path, const Parameters& parameters, const TakePage& take,
-                    Prefetch prefetch) {
+ExitCode Api::pages(const std::string& path, const Parameters& parameters, const TakePage& take) {
+    return walk_pages(path, parameters, {}, take);
+}
+
+ExitCode Api::each_item(const std::string& path, const Parameters& parameters,
+                        const TakeOne& take) {
+    std::optional<ExitCode> end;
+    const auto take_item = [&](const JsonValue& item) {
+        if (!end) end = take(item);
+    };
+    return walk_pages(path, parameters, take_item, [&](const auto&) { return end; });
+}
+
+// With `take_item`, `take_page` gets empty pages.
+ExitCode Api::walk_pages(const std::string& path, const Parameters& parameters,
+                         const TakeItem& take_item, const TakePage& take_page) {
     const auto page_at = [&](const std::string& cursor) {
         return call("GET", path + query_text(with_page(parameters, page_items_max, cursor)));
     };
@@ -127,13 +143,13 @@ ExitCode Api::pages(const std::string& path, const Parameters& parameters, const
         if (!cursors.is_new(*cursor)) return fail(without_end, ExitCode::error);
         const HttpAnswer said = fetcher.fetch(page_at(*cursor));
         const std::optional<std::string> expected = cursors.expected_after(said);
-        if (expected && prefetch == Prefetch::yes) fetcher.prefetch(page_at(*expected));
-        const Understood answer = understand(said, {"items", "nextCursor"});
+        if (expected && take_item) fetcher.prefetch(page_at(*expected));
+        const Understood answer = understand(said, {"items", "nextCursor"}, {}, take_item);
         if (!answer.value) return answer.exit_code;
         note_removed_details(said);
         const std::vector<JsonValue>* const items = items_of(*answer.value);
         if (!items) return ExitCode::error;
-        if (const auto end = take(*items)) return *end;
+        if (const auto end = take_page(*items)) return *end;
         const JsonValue* const next = answer.value->find("nextCursor");
         cursor = next->kind == JsonKind::string ? std::optional(next->text) : std::nullopt;
     }
@@ -145,6 +161,7 @@ ExitCode Api::list(const std::string& path, const Parameters& parameters,
     const std::optional<std::uint64_t> limit = limit_of(line_);
     if (!limit) return fail("--limit: must be a whole number, at least 1", ExitCode::usage);
     ListPrinter printer(list_format(), columns);
+    const TakeItem add = [&](const JsonValue& item) { printer.add(item); };
     const auto page_at = [&](const std::string& cursor, std::uint64_t wanted) {
         return call("GET", path + query_text(with_page(parameters, wanted, cursor)));
     };
@@ -161,11 +178,10 @@ ExitCode Api::list(const std::string& path, const Parameters& parameters,
         const std::optional<std::string> expected = cursors.expected_after(said);
         if (expected && left >= 2 * page_items_max)
             fetcher.prefetch(page_at(*expected, page_items_max));
-        const Understood answer = understand(said, {"items", "nextCursor"});
+        const Understood answer = understand(said, {"items", "nextCursor"}, {}, add);
         if (!answer.value) return answer.exit_code;
         note_removed_details(said);
-        const std::vector<JsonValue>* const items = items_of(*answer.value);
-        if (!items || !printer.add(*items)) return ExitCode::error;
+        if (!items_of(*answer.value) || !printer.end_page()) return ExitCode::error;
         const JsonValue* const next = answer.value->find("nextCursor");
         const bool more = next->kind == JsonKind::string && printer.count() < *limit;
         cursor = more ? std::optional(next->text) : std::nullopt;

@@ -10,6 +10,8 @@ namespace keyledger::inline tools {
 
 namespace {
 
+constexpr std::uint64_t keys_per_progress = 1000;
+
 std::optional<JsonValue> item_of(Report report, const JsonValue& key, const ReportSource& source,
                                  std::optional<Duration> max_lifetime) {
     switch (report) {
@@ -117,23 +119,19 @@ ExitCode run_key_reports(ReportRun& run, std::span<const BegunReport> reports) {
         return report.kind.report == Report::over_lifetime;
     });
     std::optional<Duration> max_lifetime;  // of the workspace that is being read
-    const auto take = [&](const std::vector<JsonValue>& keys) {
+    const auto take = [&](const JsonValue& key) {
         std::optional<ExitCode> end;
-        for (const JsonValue& key : keys) {
-            for (const BegunReport& report : reports) {
-                if (!add_key(report, key, run.source, max_lifetime)) end = ExitCode::error;
-            }
+        for (const BegunReport& report : reports) {
+            if (!add_key(report, key, run.source, max_lifetime)) end = ExitCode::error;
         }
-        run.done += keys.size();
-        run.show_progress("keys");
+        if (++run.done % keys_per_progress == 0) run.show_progress("keys");
         return end;
     };
     for (const std::string& slug : slugs) {
         max_lifetime.reset();
         if (code == ExitCode::success && needs_lifetime)
             code = read_max_lifetime(run, slug, max_lifetime);
-        if (code == ExitCode::success)
-            code = run.api.pages(path_of(slug), as_of, take, Api::Prefetch::yes);
+        if (code == ExitCode::success) code = run.api.each_item(path_of(slug), as_of, take);
     }
     return code;
 }
