@@ -34,7 +34,7 @@ std::unique_ptr<RunningBackup> RunningBackup::begin(
 }
 
 RunningBackup::~RunningBackup() {
-    sources_.thread.destroy_there(std::move(held_));
+    if (held_) sources_.thread.destroy_there(std::move(held_));
 }
 
 bool RunningBackup::make_copy(Timestamp now) {
@@ -55,11 +55,13 @@ bool RunningBackup::make_copy(Timestamp now) {
 
 bool RunningBackup::read_on(std::string& piece, Timestamp now) {
     piece = held_->writer->next();
-    const auto& fault = held_->writer->fault();
+    const std::optional<LogFault> fault = held_->writer->fault();
     if (fault)
         sources_.on_fault(*fault);
     else if (piece.empty())
         sources_.on_sent(now);
+    // Before the response ends, so that a client's next backup doesn't find this one running.
+    if (piece.empty()) held_.reset();
     return !fault;
 }
 

@@ -49,7 +49,8 @@ public:
 
     // On the backup thread, once. False, and on_fault has it, where no copy could be made.
     bool make_copy(Timestamp now);
-    // On the backup thread, where there is a copy: BackupWriter::next. False at a fault.
+    // On the backup thread, where there is a copy: BackupWriter::next. False at a fault. An empty
+    // piece is the last, and deletes the copy.
     bool read_on(std::string& piece, Timestamp now);
 
     std::uint64_t events() const { return held_->writer->events(); }

@@ -68,6 +68,11 @@ class Backup(BackupCase):
         self.restore(into, data, "--log-key", self.log_key)
         self.verified(data)
 
+    def test_a_backup_is_over_when_its_response_ends(self):
+        for _ in range(30):
+            self.assertEqual(self.root.post("/v1/backups").status, 200)
+            self.assertFalse(self.copy_directory.exists())
+
     def test_a_backup_is_an_event_of_its_own(self):
         reader = self.admin(["cluster:write"])
         answer = self.server.client(reader.token).post("/v1/backups")
