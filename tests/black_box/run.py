@@ -127,6 +127,7 @@ class Processes:
 
     def run(self, files):
         passed = failed = 0
+        reports = []
         with concurrent.futures.ThreadPoolExecutor(self.jobs) as pool:
             try:
                 futures = [pool.submit(self._run, path) for path in files]
@@ -134,10 +135,13 @@ class Processes:
                     path, said, counts, seconds = future.result()
                     passed, failed = passed + counts[0], failed + counts[1]
                     if counts[1]:
-                        print(said)
+                        reports.append(said)
                     print(f"{path.stem}: {counts[0]} passed, {counts[1]} failed ({seconds:.0f} s)", flush=True)
             finally:
                 self.end()
+                # Last, because readers of a long log look at its end.
+                for report in reports:
+                    print(report)
         return passed, failed
 
     def end(self):
