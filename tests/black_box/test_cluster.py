@@ -251,9 +251,11 @@ class Witnesses(ClusterCase):
             eventually(lambda: cluster.wait_for_leader().root().post(
                 "/v1/cluster:transfer", transfer).status in (200, 409), 10, "its turn to lead")
             eventually(lambda: cluster.leader() is kept, 10, "the node to lead")
+            size = self.size(kept)
             self.workspace(kept)
-            note = kept.client().get("/checkpoint").body.decode()
-            self.assertTrue(verify_export.open_checkpoint(note, [after]))
+            # /checkpoint waits for cosignatures, so it may still be one from before the rotation.
+            eventually(lambda: self.size(kept) > size and self.is_signed(after, kept), 20,
+                       "a newer checkpoint by the new key")
             self.assertIn("signing_key_not_saved", kept.log_tail())
             found = run_program("doctor", "--data", kept.data, "--signing-key",
                                 elsewhere / "log.key", "--url", f"http://{kept.address}")
@@ -300,8 +302,8 @@ class Witnesses(ClusterCase):
         self.assertEqual(made.returncode, 0, made)
         return made.stdout.strip()
 
-    def is_signed(self, key):
-        note = self.cluster.wait_for_leader().client().get("/checkpoint").body.decode()
+    def is_signed(self, key, node=None):
+        note = (node or self.cluster.wait_for_leader()).client().get("/checkpoint").body.decode()
         try:
             return verify_export.open_checkpoint(note, [key])
         except verify_export.Wrong:
