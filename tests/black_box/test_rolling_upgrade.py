@@ -128,6 +128,9 @@ class Upgrade(Rolling):
         leader = self.cluster.wait_for_leader()
         workspace = self.workspace(leader)
         key = self.key(leader, workspace, quota={"limit": LIMIT, "window": None})
+        # A follower may not know a new key yet, and the spenders accept no "unknown".
+        for node in self.cluster.nodes:
+            self.asker.ask("GET", f"/v1/keys/{key.id}", at_least="latest", node=node)
         writers = [Writer(self.cluster, number, workspace) for number in range(2)]
         spenders = [Spender(self.cluster, number, key.token) for number in range(3)]
         with Traffic([*writers, *spenders]) as traffic:
