@@ -54,6 +54,7 @@ add_library(replication STATIC
     disk/disk_watch.cpp
     raft/disk_thread.cpp
     commit/growing_batch.cpp
+    sequencer/flush_parts.cpp
     sequencer/head_sealer.cpp
     commit/pending_view.cpp
     commit/pending_view_lookup.cpp

@@ -368,6 +368,7 @@ if(KEYLEDGER_TESTS)
         replication/sequencer_uses_test.cpp
         replication/shared_flush_test.cpp
         replication/stale_reason_test.cpp
+        replication/flush_parts_test.cpp
         replication/use_batcher_test.cpp
         replication/values_eraser_test.cpp)
     compile_alone(

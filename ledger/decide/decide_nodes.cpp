@@ -15,9 +15,6 @@ bool may_change(const Circumstances& given) {
     return !given.submission.authority || !given.submission.authority->bound_workspace;
 }
 
-// A thread may have counted a use a little after a later one, but not so long after it.
-constexpr Duration counted_late_max = std::chrono::seconds(1);
-
 // Who is removed while it runs answers on until its lease is over, and nobody takes those uses.
 // Four of the longest election timeouts that a cluster may have, and a hundredth, since clocks
 // differ.

@@ -3,7 +3,12 @@
 
 #include "ledger/decide/circumstances.hpp"
 
+#include <chrono>
+
 namespace keyledger::inline ledger {
+
+// A thread may have counted a use a little after a later one, but not so long after it.
+inline constexpr Duration counted_late_max = std::chrono::seconds(1);
 
 Result<Decision> add_node(const Circumstances& given, const AddNode& command);
 // A node that has not said that it stopped takes uses with it: a gap says so.

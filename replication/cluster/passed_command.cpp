@@ -6,6 +6,7 @@
 #include "ledger/stored/event_codec.hpp"
 #include "replication/cluster/bootstrap.hpp"
 #include "replication/raft/entry_codec.hpp"
+#include "replication/sequencer/flush_parts.hpp"
 
 #include <cassert>
 #include <utility>
@@ -14,8 +15,7 @@
 namespace keyledger::inline replication {
 namespace {
 
-// So many bytes of rows fit into an event: a row has less than this beside its texts.
-constexpr std::size_t row_bytes_max = 256;
+// So many bytes of rows fit into an event.
 constexpr std::size_t rows_bytes_max = 48 * 1024;
 
 std::vector<EventBody> bodies_of(const RecordUses& uses) {
@@ -23,7 +23,7 @@ std::vector<EventBody> bodies_of(const RecordUses& uses) {
     KeysUsed used{.flush = uses.flush, .rows = {}};
     std::size_t bytes = 0;
     for (const UseRow& row : uses.rows) {
-        const std::size_t more = row_bytes_max + row.scope.size() + row.resource.size();
+        const std::size_t more = encoded_bytes_max(row);
         if (!used.rows.empty() && bytes + more > rows_bytes_max) {
             bodies.emplace_back(std::exchange(used, {.flush = uses.flush, .rows = {}}));
             bytes = 0;

@@ -11,6 +11,7 @@
 #include "replication/disk/disk_level.hpp"
 #include "replication/leases/quota_purses.hpp"
 #include "replication/sequencer/callback_batch.hpp"
+#include "replication/sequencer/flush_parts.hpp"
 #include "replication/sequencer/read_batcher.hpp"
 #include "replication/sequencer/use_batcher.hpp"
 
@@ -23,6 +24,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -38,6 +40,7 @@ struct SequencerSettings {
     std::size_t batch_events_max = 20'000;  // a batch ends with the command that reaches it
     std::size_t batch_bytes_max = 4 * 1024 * 1024;
     Duration flush_interval = std::chrono::milliseconds(100);  // a use is committed within it
+    FlushLimits flush_limits{};
     std::uint64_t snapshot_every_events = 1'000'000;
     std::size_t snapshots_kept = 2;
     std::uint64_t node = 0;
@@ -192,6 +195,7 @@ private:
     bool stop_said_ = false;
     bool finished_ = false;
     bool flush_in_flight_ = false;
+    std::deque<std::vector<UseRow>> backlog_;  // the flushes that follow the one in flight
     std::uint64_t boot_ = 0;
     std::uint64_t flushes_ = 0;
     std::uint64_t reads_said_ = 0;

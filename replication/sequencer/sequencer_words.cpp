@@ -23,6 +23,7 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr std::chrono::milliseconds retell_after{50};
+constexpr std::chrono::milliseconds count_rows_every{50};
 
 }  // namespace
 
@@ -59,11 +60,17 @@ void Sequencer::told(bool in_ledger) {
     });
 }
 
-// Half the interval is for waiting, the other half for the commit.
+// Half the interval is for waiting, the other half for the commit. The wait ends early when a full
+// flush has gathered.
 asio::awaitable<void> Sequencer::flush_uses_regularly() {
+    using Steady = std::chrono::steady_clock;
     while (!stopping_) {
-        flush_.expires_after(settings_.flush_interval / 2);
-        co_await flush_.async_wait(as_tuple);
+        const Steady::time_point due = Steady::now() + settings_.flush_interval / 2;
+        do {
+            flush_.expires_at(std::min(due, Steady::now() + count_rows_every));
+            co_await flush_.async_wait(as_tuple);
+        } while (!stopping_ && Steady::now() < due &&
+                 uses_.rows_waiting() < settings_.flush_limits.rows_wanted);
         if (stopping_) continue;
         const DiskLevel disk = disks_().needed.level;
         const Timestamp now = std::max(clock_.now(), tables_.ledger_time());
@@ -76,16 +83,26 @@ asio::awaitable<void> Sequencer::flush_uses_regularly() {
     }
 }
 
-// One flush in flight: what is counted meanwhile waits for the next.
+// One flush in flight: what is counted meanwhile waits for the next. A flush that was overtaken
+// would be dropped as a repeat.
 void Sequencer::flush_uses() {
     if (flush_in_flight_) return;
-    std::vector<UseRow> rows = uses_.take();
-    if (rows.empty()) return;
+    if (backlog_.empty()) {
+        for (std::vector<UseRow>& part : flush_parts(uses_.take(), settings_.flush_limits))
+            backlog_.push_back(std::move(part));
+    }
+    if (backlog_.empty()) return;
     flush_in_flight_ = true;
     const FlushTag tag{.node = settings_.node, .boot = boot_, .number = ++flushes_};
-    submit_own(RecordUses{tag, std::move(rows)}, [this](const Submitted&) {
+    RecordUses flush{tag, std::move(backlog_.front())};
+    backlog_.pop_front();
+    submit_own(std::move(flush), [this](const Submitted&) {
         flush_in_flight_ = false;
-        if (stopping_) finish();
+        if (stopping_) {
+            finish();
+        } else if (!backlog_.empty() && disks_().needed.level < DiskLevel::critical) {
+            flush_uses();
+        }
     });
 }
 
@@ -157,8 +174,10 @@ void Sequencer::say_stop() {
 
 void Sequencer::leave_unsaid() {
     if (!stop_said_) {
-        flush_in_flight_ = false;
-        flush_uses();
+        do {
+            flush_in_flight_ = false;
+            flush_uses();
+        } while (flush_in_flight_);
         say_stop();
     }
     end();

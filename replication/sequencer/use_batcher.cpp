@@ -141,6 +141,16 @@ void UseBatcher::count(std::size_t thread, const CountedUse& use) {
     shard.unlock();
 }
 
+std::size_t UseBatcher::rows_waiting() const {
+    std::size_t rows = 0;
+    for (const auto& shard : shards_) {
+        shard->lock();
+        rows += shard->now.rows.size() + shard->now.each.size();
+        shard->unlock();
+    }
+    return rows;
+}
+
 std::vector<UseRow> UseBatcher::take() {
     std::vector<const Tallies*> taken;
     std::size_t single = 0;

@@ -45,6 +45,9 @@ public:
     // use_rows_per_key_max a key (the rest as scope "other"), without totals.
     std::vector<UseRow> take();
 
+    // How many rows the threads hold, before `take` folds them. Any thread.
+    std::size_t rows_waiting() const;
+
     UsageDetail detail() const { return detail_; }
 
 private:

@@ -90,6 +90,59 @@ TEST_CASE("uses are flushed by themselves, each once, and no two flushes are on 
     CHECK(flushes[2].rows.front().count == 4);
 }
 
+TEST_CASE("a backlog is flushed early, in parts, each after the one before") {
+    Fixture given;
+    SequencerSettings settings = quiet();
+    settings.flush_limits.rows_wanted = 4;
+    RunningSequencer running(given.log, given.clock, settings, UsageDetail::each);
+    REQUIRE(running.run_until([&] { return running.started; }));
+    const std::size_t batches = running.commits.batch_sizes.size();
+    running.count(key_id(1), noon, 10);
+    REQUIRE(running.run_until([&] { return total_of(running) == 10; }));
+    CHECK(running.commits.batch_sizes.size() == batches + 3);
+    const auto flushes = all_of<KeysUsed>(given.log);
+    REQUIRE(flushes.size() == 3);
+    for (std::uint64_t i = 0; i < 3; ++i) {
+        CHECK(flushes[i].flush.number == i + 1);
+        CHECK(flushes[i].rows.size() == (i < 2 ? 4 : 2));
+    }
+}
+
+TEST_CASE("a stop during a backlog records all of it, and what came after") {
+    Fixture given;
+    SequencerSettings settings = quiet();
+    settings.flush_limits.rows_wanted = 4;
+    RunningSequencer running(given.log, given.clock, settings, UsageDetail::each);
+    REQUIRE(running.run_until([&] { return running.started; }));
+    running.commits.hold();
+    const std::size_t batches = running.commits.batch_sizes.size();
+    running.count(key_id(1), noon, 10);
+    REQUIRE(running.run_until([&] { return running.commits.batch_sizes.size() > batches; }));
+    running.count(key_id(1), noon, 7);
+
+    SECTION("on a leader") {
+        running.sequencer->stop();
+        running.commits.release();
+        REQUIRE(running.run_until([&] { return running.context.stopped(); }));
+        CHECK(counted_in(given.log) == 17);
+        CHECK(std::holds_alternative<LedgerStopped>(events_of(given.log).back().body));
+    }
+    SECTION("without a leader, it is left for the next start") {
+        running.commits.lead(false);
+        running.commits.outcome = CommitOutcome::dropped;
+        running.commits.release();
+        REQUIRE(running.stop());
+        std::vector<std::size_t> rows;
+        for (const Submission& unsaid : running.sequencer->take_unsaid()) {
+            const auto* flush = std::get_if<RecordUses>(&unsaid.command);
+            if (!flush) continue;
+            rows.push_back(flush->rows.size());
+            CHECK(flush->flush.number == rows.size());
+        }
+        CHECK(rows == std::vector<std::size_t>{4, 4, 2, 4, 3});
+    }
+}
+
 TEST_CASE("a stop flushes all uses, and is the last event") {
     Fixture given;
     RunningSequencer running(given.log, given.clock, quiet());
