@@ -8,10 +8,12 @@ import socket
 from cases import usage_counts
 from cluster import Cluster
 from cluster_cases import ClusterCase
-from harness import eventually, run_program
+from harness import PATIENCE, eventually, run_program
 
 # Each check is a row, and they gather for five seconds.
 ARGUMENTS = ("--usage-detail", "each", "--usage-flush-interval", "10s", "--threads", "2")
+# A sanitized program needs seconds for such a flush, and sends no heartbeats meanwhile.
+ELECTION = ("--election-timeout", f"{min(2.5 * PATIENCE, 10) * 1000:.0f}ms")
 ROUNDS = 600
 
 
@@ -37,7 +39,7 @@ def check_all(node, keys):
 class LargeFlush(ClusterCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster(3, 0, ARGUMENTS)
+        cls.cluster = Cluster(3, 0, ARGUMENTS + ELECTION)
         cls.addClassCleanup(cls.cluster.close)
 
     def test_every_node_counts_the_checks_of_the_leader_and_of_a_follower(self):
