@@ -29,10 +29,8 @@
 namespace keyledger::inline tools {
 namespace {
 
-// About what a saturated server gathers in the 50 ms between two flushes.
-constexpr std::size_t flush_rows_max = 32'768;
-// The same for one with many cores.
-constexpr std::size_t timed_flush_rows_max = 200'000;
+// About what a saturated server gathers in 50 ms. It splits more into several flushes.
+constexpr std::size_t flush_rows_max = FlushLimits{}.rows_wanted;
 
 std::unique_ptr<Replica> open_lone_replica(EventLog& log, Tables& tables, Applier& applier) {
     ReplicaSettings settings;
@@ -152,8 +150,7 @@ void measure_recording(const RecordOptions& options) {
     const std::uint64_t first_seq = log->next_seq();
     CheckCycle checks(tables, keys);
     measure_saturated(options, *log, tables, checks);
-    time_record_steps(*log, tables, checks, std::min(timed_flush_rows_max, options.keys / 4),
-                      options.step_rounds);
+    time_record_steps(*log, tables, checks, options.flush_rows(), options.step_rounds);
     checks.verify(*log, first_seq);
 }
 
