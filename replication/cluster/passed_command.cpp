@@ -6,7 +6,6 @@
 #include "ledger/stored/event_codec.hpp"
 #include "replication/cluster/bootstrap.hpp"
 #include "replication/raft/entry_codec.hpp"
-#include "replication/sequencer/flush_parts.hpp"
 
 #include <cassert>
 #include <utility>
@@ -129,6 +128,11 @@ bool may_be_passed(const Command& command) {
            std::holds_alternative<LeaseQuota>(command) ||
            std::holds_alternative<ReturnQuota>(command) ||
            std::holds_alternative<CreateKey>(command);
+}
+
+std::size_t encoded_bytes_max(const UseRow& row) {
+    constexpr std::size_t without_texts = 256;
+    return without_texts + row.scope.size() + row.resource.size();
 }
 
 std::string encode_passed(const Submission& said, Random& salts) {

@@ -5,6 +5,7 @@
 #include "ledger/base/random.hpp"
 #include "ledger/rules/command.hpp"
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,6 +17,9 @@ namespace keyledger::inline replication {
 // new root key is wanted, whatever other key it names. What else a node says of its own it says
 // when it leads.
 bool may_be_passed(const Command& command);
+
+// An upper bound on the size of the row in an event.
+std::size_t encoded_bytes_max(const UseRow& row);
 
 // Encodes a command that may be forwarded, with its actor, reason and idempotency data.
 std::string encode_passed(const Submission& said, Random& salts);

@@ -1,6 +1,7 @@
 #include "replication/sequencer/flush_parts.hpp"
 
 #include "ledger/decide/decide_nodes.hpp"
+#include "replication/cluster/passed_command.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -36,11 +37,6 @@ bool is_one_flush(const std::vector<UseRow>& rows, const FlushLimits& limits) {
 }
 
 }  // namespace
-
-std::size_t encoded_bytes_max(const UseRow& row) {
-    constexpr std::size_t without_texts = 256;
-    return without_texts + row.scope.size() + row.resource.size();
-}
 
 std::vector<std::vector<UseRow>> flush_parts(std::vector<UseRow> rows, const FlushLimits& limits) {
     std::vector<std::vector<UseRow>> parts;

@@ -15,9 +15,6 @@ struct FlushLimits {
     std::size_t bytes_max = std::size_t{32} * 1024 * 1024;
 };
 
-// At least what the row takes in an event.
-std::size_t encoded_bytes_max(const UseRow& row);
-
 // Older rows come in earlier parts; within a part, rows keep their order. No part is empty.
 //
 // After a crash, `UsageGap` begins `counted_late_max` before the newest recorded use. So a part

@@ -3,6 +3,7 @@
 #include "replication/sequencer/flush_parts.hpp"
 
 #include "ledger/decide/decide_nodes.hpp"
+#include "replication/cluster/passed_command.hpp"
 #include "replication/raft/raft_engine.hpp"
 #include "replication/sequencer/sequencer.hpp"
 #include "tests/support/given.hpp"
