@@ -1,6 +1,7 @@
 """Keys in web pages, behind every gateway's recipe: a mixin for test_gateways.py."""
 
 from cases import made_up_token
+from preflights import PERMISSION, PREFLIGHT, cors_headers
 
 SHOP = "https://shop.example.com"
 ELSEWHERE = "https://elsewhere.example.net"
@@ -33,15 +34,8 @@ class WebPages:
 
     def test_a_page_gets_through_with_its_preflight_and_then_its_request(self):
         key = self.page_key()
-        preflight = [
-            ("Origin", SHOP),
-            ("Access-Control-Request-Method", "GET"),
-            ("Access-Control-Request-Headers", "x-api-key"),
-        ]
-        answer = self.client.request("OPTIONS", "/leads", headers=preflight)
-        seen = self.passed(answer)
-        for name, value in preflight:
-            self.assertEqual(seen["headers"][name.lower()], [value])
+        answer = self.client.request("OPTIONS", "/leads", headers=PREFLIGHT)
+        self.assertEqual((answer.status, cors_headers(answer)), (self.preflight_status, PERMISSION))
         answer = self.from_page(key.token, Origin=SHOP)
         seen = self.passed(answer)
         self.assertEqual(seen["headers"]["origin"], [SHOP])

@@ -2,14 +2,11 @@
 
 import json
 
+import preflights
 from client import RawConnection
 from forged_requests import DASHES, IDENTITY, as_variable, forged_headers, paths_out_of, readings
 
-PREFLIGHT = [
-    ("Origin", "https://shop.example.com"),
-    ("Access-Control-Request-Method", "POST"),
-    ("Access-Control-Request-Headers", "x-api-key"),
-]
+PREFLIGHT = list(preflights.PREFLIGHT.items())
 USERS_TOKEN = "Bearer eyJhbGciOiJub25lIn0.eyJzdWIiOiJhZGEifQ."
 
 
@@ -58,7 +55,7 @@ class HostileClients:
                 for text in ("forged", "FORGED", "192.0.2.1", "/campaigns", "999999999"):
                     self.assertNotIn(text, json.dumps(seen))
 
-    def test_a_preflight_is_answered_by_the_app_without_a_key(self):
+    def test_a_preflight_is_answered_by_the_gateway_and_never_reaches_the_app(self):
         paths = [(self.client, "/leads"), (self.client, "/leads/7?a=b")]
         if self.has_horneross:
             paths += [
@@ -68,13 +65,29 @@ class HostileClients:
             ]
         for client, path in paths:
             with self.subTest(path):
-                headers = PREFLIGHT + forged_headers("-") + forged_headers("_")
-                seen = self.passed(client.request("OPTIONS", path, headers=headers))
-                self.assertEqual((seen["method"], seen["target"]), ("OPTIONS", path))
-                self.assertEqual(seen["headers"]["access-control-request-method"], ["POST"])
-                self.assertNotIn("forged", json.dumps(seen).lower())
-                identity = [value for name, value in seen["headers"].items() if "x-key" in name]
-                self.assertIn(identity, ([], [[""]] * len(IDENTITY)))
+                answer = client.request("OPTIONS", path, headers=PREFLIGHT)
+                self.assertEqual((answer.status, answer.body), (self.preflight_status, b""))
+                self.assertEqual(preflights.cors_headers(answer), preflights.PERMISSION)
+        self.assertEqual(self.app.seen, [])
+
+    def test_no_variant_of_a_preflight_reaches_the_app(self):
+        origin, method = PREFLIGHT[:2]
+        for headers in (
+            [method],
+            [("Origin", ""), method],
+            [("Origin", ""), origin, method],
+            [origin, (method[0], ""), method],
+            [origin, method, (method[0], "")],
+            [(name.upper(), value) for name, value in PREFLIGHT],
+            PREFLIGHT + [("X-Http-Method-Override", "GET")],
+            PREFLIGHT + [("X-Api-Key", "nonsense")],
+            PREFLIGHT + [("Connection", "Origin, Access-Control-Request-Method")],
+            PREFLIGHT + [("Connection", "Upgrade"), ("Upgrade", "websocket")],
+        ):
+            with self.subTest(headers):
+                self.app.seen.clear()
+                self.client.request("OPTIONS", "/leads", headers=headers)
+                self.assertEqual(self.app.seen, [])
 
     def test_what_only_claims_to_be_a_preflight_reaches_nobody(self):
         asked = [("X-Http-Method-Override", "OPTIONS"), ("X-Forwarded-Method", "OPTIONS")]

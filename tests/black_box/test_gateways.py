@@ -64,6 +64,7 @@ class Recipe(HostileClients, WebPages, SharedLimits):
     reads_agents_from_paths = True
     has_horneross = True
     refuses_upgrades = False
+    preflight_status = 204
     hides_distrust = True  # of keyledger in the gateway: its 401 then reaches no client
     arguments = ("--trusted-proxies", "127.0.0.1/32")
 
@@ -381,11 +382,21 @@ class Caddy(Recipe, LedgerCase):
 class Haproxy(Recipe, LedgerCase):
     gateway_class = gateways.Haproxy
 
+    def test_an_error_in_the_script_lets_nobody_through(self):
+        broken = {"local said = ask(txn)": 'local said = error("broken")'}
+        haproxy = gateways.Haproxy(self.server.port, self.app.port, broken)
+        self.addCleanup(haproxy.close)
+        for port, path in ((haproxy.hostreach, "/leads"), (haproxy.horneross, "/agents")):
+            answer = self.client_of(port).get(path)
+            self.assertEqual((answer.status, self.app.seen), (503, []))
+            self.assertEqual(answer.header("Content-Type"), "application/json")
+
 
 class Traefik(Recipe, LedgerCase):
     gateway_class = gateways.Traefik
     has_own_words = shows_limits_of_what_passed = reads_agents_from_paths = False
     hides_distrust = False
+    preflight_status = 200
     test_a_keyledger_that_does_not_answer_lets_nobody_through = None  # it would wait for 30 s
 
 

@@ -86,15 +86,24 @@ routes:
         status_on_error: 503
         allow_degradation: false
       serverless-post-function: *no_key
-  # A CORS preflight carries no key: it goes on to the app, as OPTIONS.
+  # A CORS preflight has no key, so its route has no upstream. Any page may send its request, which is then checked.
   - id: leads-preflight
     uris: [/leads, /leads/*]
     methods: [OPTIONS]
     vars: [[http_access_control_request_method, "~~", "."]]
-    upstream_id: app
     plugins:
       serverless-pre-function: *no_forgeries
-      serverless-post-function: *no_key
+      serverless-post-function:
+        phase: access
+        functions:
+          - |
+            return function(conf, ctx)
+              ngx.header["Access-Control-Allow-Origin"] = "*"
+              ngx.header["Access-Control-Allow-Methods"] = "GET, HEAD, POST, PUT, PATCH, DELETE, *"
+              ngx.header["Access-Control-Allow-Headers"] = "Authorization, Content-Type, X-Api-Key, *"
+              ngx.header["Access-Control-Max-Age"] = "600"
+              return ngx.exit(204)
+            end
   # A path without a route is APISIX's own 404, and reaches nobody.
 
 upstreams:

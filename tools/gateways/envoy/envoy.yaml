@@ -4,7 +4,7 @@
 #
 # Envoy asks with the client's own method, and with the original path behind `path_prefix`; what keyledger
 # reads ends at /_/. Only 200 lets a request through. A filter has one prefix, so there is one for each scope;
-# all are off, and a route turns on the one that it needs. A route without one must not exist.
+# all are off, and a route turns on the one that it needs. Every route to the app must have one.
 static_resources:
   listeners:
     - name: hostreach
@@ -128,7 +128,8 @@ static_resources:
                           response_headers_to_add: &json
                             - header: { key: content-type, value: application/json }
                               append_action: OVERWRITE_IF_EXISTS_OR_ADD
-                        # A CORS preflight carries no key: it goes on to the app, as OPTIONS.
+                        # A CORS preflight has no key, so it never reaches the app. Any page may send its request,
+                        # which is then checked.
                         - match:
                             safe_regex: { regex: "/leads(/.*)?" }
                             headers:
@@ -136,7 +137,12 @@ static_resources:
                                 string_match: { exact: OPTIONS }
                               - name: access-control-request-method
                                 string_match: { safe_regex: { regex: ".+" } }
-                          route: { cluster: app }
+                          direct_response: { status: 204 }
+                          response_headers_to_add:
+                            - header: { key: access-control-allow-origin, value: "*" }
+                            - header: { key: access-control-allow-methods, value: "GET, HEAD, POST, PUT, PATCH, DELETE, *" }
+                            - header: { key: access-control-allow-headers, value: "Authorization, Content-Type, X-Api-Key, *" }
+                            - header: { key: access-control-max-age, value: "600" }
                         - match:
                             safe_regex: { regex: "/leads(/.*)?" }
                             headers:

@@ -76,7 +76,6 @@ local function remove_key(txn)
 end
 
 core.register_action("keyledger", { "http-req" }, function(txn)
-    if txn:get_var("txn.keyledger_question") == "preflight" then return remove_key(txn) end
     local said = ask(txn)
     local status = said and said.status or 0
     if status == 200 then
@@ -87,7 +86,10 @@ core.register_action("keyledger", { "http-req" }, function(txn)
             local value = first(said.headers, name)
             if value then txn:set_var(variable_of(name), value) end
         end
-        return remove_key(txn)
+        remove_key(txn)
+        -- Last, so that haproxy.cfg denies the request if anything above fails.
+        txn:set_var("txn.keyledger_allowed", true)
+        return
     end
     -- Of these, what has a code is a denial.
     local is_denial = status == 401 or status == 403 or status == 429

@@ -50,13 +50,14 @@ http:
       middlewares: [no-forgeries, {{ index . 0 }}, no-key]
       service: app
 {{ end }}
-    # A CORS preflight carries no key: it goes on to the app, as OPTIONS.
+    # A CORS preflight has no key, so it never reaches the app. The middleware answers it; what it doesn't take for
+    # a preflight ends at Traefik's empty service.
 {{ range $workspace, $path := $preflights }}
     preflight-{{ $workspace }}:
       entryPoints: [{{ $workspace }}]
-      rule: 'Method(`OPTIONS`) && HeaderRegexp(`Access-Control-Request-Method`, `.`) && PathRegexp(`{{ $path }}`) && !PathRegexp(`{{ $odd }}`)'
-      middlewares: [no-forgeries, no-key]
-      service: app
+      rule: 'Method(`OPTIONS`) && HeaderRegexp(`Origin`, `.`) && HeaderRegexp(`Access-Control-Request-Method`, `.`) && PathRegexp(`{{ $path }}`) && !PathRegexp(`{{ $odd }}`)'
+      middlewares: [preflight]
+      service: noop@internal
 {{ end }}
     # A path without a router is Traefik's own 404, and reaches nobody.
 
@@ -73,6 +74,13 @@ http:
         # Removed from the client's request first; keyledger sends all six on every 200.
         authResponseHeaders: [X-Key-Id, X-Key-Owner, X-Key-Environment, X-Key-Scopes, X-Key-Name, X-Key-Workspace]
 {{ end }}
+    # Any page may send its request, which is then checked.
+    preflight:
+      headers:
+        accessControlAllowOriginList: ["*"]
+        accessControlAllowMethods: [GET, HEAD, POST, PUT, PATCH, DELETE, "*"]
+        accessControlAllowHeaders: [Authorization, Content-Type, X-Api-Key, "*"]
+        accessControlMaxAge: 600
     # An empty value removes the header.
     no-forgeries:
       headers:
