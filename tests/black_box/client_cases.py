@@ -11,6 +11,8 @@ environment variable DRIVER, serves HTTP on 127.0.0.1 and prints `listening PORT
     check           the middleware's verify options: workspace, scopes, cost, environment...
     onUnavailable   optional: "deny" or "allow"
     proxies         optional: how many reverse proxies append to X-Forwarded-For
+    preflight       optional: "answer" or "pass"
+    earlierHeaders  optional, Go and TypeScript: response headers that earlier middleware sets
 
 `/leads`, with any method, is behind the middleware. Its handler answers 200 and
 `{"key": VERDICT}`, where VERDICT is the verify response that the middleware passed on, or null.
@@ -31,6 +33,7 @@ JSON, or `{"error": {"unavailable": bool, "status": int, "code": str, "rule": st
     credit          id, units, idempotencyKey (optional)
     call            method, path, body (optional)
     hookCalls       how often the middleware has called its error hook
+    handlerCalls    how often the handler of /leads has run
 """
 
 import concurrent.futures
@@ -38,6 +41,7 @@ import concurrent.futures
 from client_driver import Driver, code_blocks
 from harness import eventually, free_port
 from lossy_proxy import LossyProxy
+from preflights import PERMISSION, PREFLIGHT, cors_headers
 
 SCOPES = ["leads:read"]
 NEW_KEY = {"name": "first", "environment": "live", "scopes": SCOPES}
@@ -155,11 +159,45 @@ class GuardCases(DriverCase):
         self.assertEqual(self.remaining(key.id), 93)
         self.denied(driver.visit(self.customer(environment="test").token), 403, "wrong_environment")
 
-    def test_a_preflight_passes_without_a_key(self):
-        preflight = {"Origin": SHOP, "Access-Control-Request-Method": "GET"}
-        self.assertEqual(self.expect(self.shared.visit(None, preflight, "OPTIONS")), {"key": None})
-        self.denied(self.shared.visit(None, preflight, "GET"), 401, "missing")
+    def test_the_guard_answers_a_preflight_and_no_handler_runs(self):
+        before = self.shared.do("handlerCalls")
+        for headers in (
+            PREFLIGHT,
+            {"access-control-request-method": "GET"},
+            PREFLIGHT | {"Authorization": "Basic YTpi", "X-Api-Key": ""},
+        ):
+            with self.subTest(headers):
+                answer = self.shared.visit(None, headers, "OPTIONS")
+                self.assertEqual((answer.status, answer.body), (204, b""))
+                self.assertEqual(cors_headers(answer), PERMISSION)
+        self.assertEqual(self.shared.do("handlerCalls"), before)
+        self.expect(self.shared.visit(self.customer().token, PREFLIGHT, "OPTIONS"))
+        self.assertEqual(self.shared.do("handlerCalls"), before + 1)
+
+    def test_an_option_passes_preflights_and_nothing_else_to_the_handler(self):
+        driver = self.driver(preflight="pass")
+        self.assertEqual(self.expect(driver.visit(None, PREFLIGHT, "OPTIONS")), {"key": None})
+        for token, method, headers in (
+            (None, "GET", PREFLIGHT),
+            ("nonsense", "OPTIONS", PREFLIGHT),
+            (None, "OPTIONS", {"Origin": SHOP}),
+            (None, "OPTIONS", PREFLIGHT | {"Access-Control-Request-Method": ""}),
+            (None, "OPTIONS", PREFLIGHT | {"X-HTTP-Method-Override": "GET"}),
+            (None, "OPTIONS", PREFLIGHT | {"X-HTTP-Method": "GET"}),
+            (None, "OPTIONS", PREFLIGHT | {"X-Method-Override": "GET"}),
+        ):
+            with self.subTest(method=method, headers=headers):
+                self.assertEqual(driver.visit(token, headers, method).status, 401)
+        self.assertEqual(driver.do("handlerCalls"), 1)
+
+    def test_no_method_reaches_the_handler_without_a_key(self):
+        before = self.shared.do("handlerCalls")
+        for method in ("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"):
+            with self.subTest(method):
+                headers = PREFLIGHT | {"X-HTTP-Method-Override": "OPTIONS"}
+                self.assertEqual(self.shared.visit(None, headers, method).status, 401)
         self.denied(self.shared.visit(None, {"Origin": SHOP}, "OPTIONS"), 401, "missing")
+        self.assertEqual(self.shared.do("handlerCalls"), before)
 
     def test_allowed_origins(self):
         token = self.customer(allowedOrigins=[SHOP]).token
@@ -212,6 +250,15 @@ class GuardCases(DriverCase):
                 driver = self.driver(onUnavailable="allow", **settings)
                 self.assertEqual(driver.visit(token).status, 500)
                 self.assertEqual(driver.do("hookCalls"), 1)
+
+
+class EarlierMiddlewareCases:
+    """For frameworks in which middleware sets response headers before the guard runs."""
+
+    def test_the_answer_to_a_preflight_keeps_the_applications_cors_headers(self):
+        own = {"access-control-allow-origin": SHOP, "access-control-allow-credentials": "true"}
+        answer = self.driver(earlierHeaders=own).visit(None, PREFLIGHT, "OPTIONS")
+        self.assertEqual((answer.status, cors_headers(answer)), (204, PERMISSION | own))
 
 
 class ClientCases(GuardCases):

@@ -11,15 +11,28 @@ import unittest
 
 import client_cases
 from cases import LedgerCase
-from client_driver import git, repository_of, run
+from client_driver import Driver, code_blocks, git, repository_of, run
 from client_transport_cases import TransportCases
 from harness import ROOT
+from preflights import PREFLIGHT
 
 FOLDER = "tools/clients/go"
 HOST = "keyledger.example"
 MODULE, VERSION = f"{HOST}/keyledger", "v0.1.0"
 # Debian's Go is the oldest that the library supports.
 GO = shutil.which("go", path="/usr/bin") or "go"
+MANUAL_PROGRAM = """package main
+
+import ("fmt"; "net"; "net/http"; "keyledger.example/keyledger")
+
+func main() {
+    url, token, mux := "%s", "%s", http.NewServeMux()
+    %s
+    listener, _ := net.Listen("tcp", "127.0.0.1:0")
+    fmt.Println("listening", listener.Addr().(*net.TCPAddr).Port)
+    panic(http.Serve(listener, mux))
+}
+"""
 scratch = None
 
 
@@ -72,7 +85,7 @@ def build(source, name, code):
     return place / name
 
 
-class Go(client_cases.ClientCases, TransportCases, LedgerCase):
+class Go(client_cases.ClientCases, client_cases.EarlierMiddlewareCases, TransportCases, LedgerCase):
     readme = ROOT / FOLDER / "README.md"
     language = "go"
 
@@ -88,6 +101,15 @@ class Go(client_cases.ClientCases, TransportCases, LedgerCase):
     def test_vet_and_gofmt_find_nothing(self):
         go("package", "vet", MODULE)
         self.assertEqual(run("gofmt", "-l", ROOT / FOLDER), "")
+
+    def test_the_handler_of_the_manual_always_has_a_key(self):
+        (example,) = code_blocks(ROOT / "docs" / "clients.md", "go")
+        example = example.replace('"hostreach"', '"acme"')
+        code = MANUAL_PROGRAM % (self.proxy.url, self.server.root_token, example)
+        driver = Driver([build("package", "manual", code)], {}, self.server.directory / "go.log")
+        self.addCleanup(driver.close)
+        self.assertEqual(driver.visit(self.customer(owner="ada").token).body, b"ada\n")
+        self.assertEqual(driver.visit(None, PREFLIGHT, "OPTIONS").status, 204)
 
     def test_options_can_depend_on_the_request(self):
         token = self.customer().token

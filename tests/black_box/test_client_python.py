@@ -12,6 +12,7 @@ from cases import LedgerCase
 from client_driver import repository_of, run
 from client_transport_cases import TransportCases
 from harness import ROOT
+from preflights import PERMISSION, PREFLIGHT, cors_headers
 
 FOLDER = "tools/clients/python"
 TOOLS = ROOT / "build" / "client-python" / "bin"
@@ -43,9 +44,13 @@ def installed(source):
     return place
 
 
-def with_frameworks(framework):
+def python_with_frameworks():
     (library,) = installed("package").glob("lib/*/site-packages")
-    return ["env", f"PYTHONPATH={library}", TOOLS / "python", DRIVERS / "driver.py", framework]
+    return ["env", f"PYTHONPATH={library}", TOOLS / "python"]
+
+
+def with_frameworks(framework):
+    return [*python_with_frameworks(), DRIVERS / "driver.py", framework]
 
 
 class Python(client_cases.ClientCases, TransportCases, LedgerCase):
@@ -67,8 +72,11 @@ class Python(client_cases.ClientCases, TransportCases, LedgerCase):
             {
                 "websocket": "app",
                 "websocket without a key": "websocket.close",
+                "websocket as a preflight": "websocket.close",
+                "skipped preflight": "app",
                 "per request": 403,
                 "no workspace": "ValueError",
+                "bad preflight": "ValueError",
                 "misspelled option": "TypeError",
             },
         )
@@ -86,12 +94,40 @@ class Python(client_cases.ClientCases, TransportCases, LedgerCase):
                 self.assertEqual(self.expect(answer)["key"]["keyId"], key.id)
                 self.assertEqual(answer.header("X-RateLimit-Remaining"), "0")
                 self.denied(driver.visit(key.token), 429, "rate_limited")
+                answer = driver.visit(None, PREFLIGHT, "OPTIONS")
+                self.assertEqual((answer.status, cors_headers(answer)), (204, PERMISSION))
+
+    def test_concurrent_requests_of_one_connection_each_have_their_own_key(self):
+        first, second = self.customer(), self.customer()
+        arguments = (self.proxy.url, self.server.root_token, first.token, second.token)
+        printed = run(*python_with_frameworks(), DRIVERS / "python_shared_state.py", *arguments)
+        self.assertEqual(
+            json.loads(printed),
+            {
+                "handlers": {"/0": [first.id, "from startup"], "/1": [second.id, "from startup"]},
+                "outside": {"/0": [first.id, "/0"], "/1": [second.id, "/1"]},
+            },
+        )
 
 
 class FastApi(client_cases.GuardCases, LedgerCase):
     @classmethod
     def driver_command(cls):
         return with_frameworks("fastapi")
+
+    def test_cors_middleware_answers_preflights_if_it_is_outside_or_they_are_passed(self):
+        for settings in ({"cors": "outside"}, {"cors": "inside", "preflight": "pass"}):
+            with self.subTest(settings):
+                headers = cors_headers(self.driver(**settings).visit(None, PREFLIGHT, "OPTIONS"))
+                self.assertEqual(headers["access-control-allow-origin"], PREFLIGHT["Origin"])
+                self.assertEqual(headers["access-control-allow-credentials"], "true")
+
+    def test_a_page_works_with_cors_middleware_inside_the_guard(self):
+        driver, origin = self.driver(cors="inside"), PREFLIGHT["Origin"]
+        self.assertEqual(cors_headers(driver.visit(None, PREFLIGHT, "OPTIONS")), PERMISSION)
+        answer = driver.visit(self.customer().token, {"Origin": origin})
+        self.expect(answer)
+        self.assertEqual(cors_headers(answer)["access-control-allow-origin"], origin)
 
 
 class Types(unittest.TestCase):

@@ -9,7 +9,7 @@ import tempfile
 import unittest
 
 from cases import LedgerCase
-from client_cases import ClientCases, GuardCases
+from client_cases import ClientCases, EarlierMiddlewareCases, GuardCases
 from client_driver import code_blocks, git, repository_of, run
 from harness import ROOT
 
@@ -117,7 +117,7 @@ class Fetch(Framework, ClientCases, LedgerCase):
         self.expect(self.driver(proxies=1).visit(token, mapped))
 
 
-class Adapter(Framework, GuardCases):
+class Adapter(Framework, GuardCases, EarlierMiddlewareCases):
     # These test code that all frameworks share, and start several drivers: Fetch runs them.
     test_a_misconfigured_application_never_fails_open = None
     test_odd_headers_are_denied_even_when_failing_open = None

@@ -25,7 +25,7 @@ type operation struct {
 	Query                                                  map[string]string
 }
 
-var hookCalls atomic.Int64
+var hookCalls, handlerCalls atomic.Int64
 
 func must(err error) {
 	if err != nil {
@@ -88,6 +88,8 @@ func perform(ctx context.Context, kl *keyledger.Client, o operation) (any, error
 		return out, err
 	case "hookCalls":
 		return hookCalls.Load(), nil
+	case "handlerCalls":
+		return handlerCalls.Load(), nil
 	}
 	panic(o.Op)
 }
@@ -109,6 +111,8 @@ func outcome(result any, err error) object {
 func main() {
 	settings := decode[struct {
 		URL, Token, OnUnavailable string
+		Preflight                 string
+		EarlierHeaders            map[string]string
 		Retries                   *int
 		Proxies                   int
 		Check                     keyledger.VerifyOptions
@@ -120,11 +124,13 @@ func main() {
 	guard := kl.Guard(settings.Check.Workspace)
 	guard.Options, guard.Proxies = settings.Check, settings.Proxies
 	guard.AllowWhenUnavailable = settings.OnUnavailable == "allow"
+	guard.PassPreflights = settings.Preflight == "pass"
 	guard.OnError = func(*http.Request, error) { hookCalls.Add(1) }
 	guard.PerRequest = func(r *http.Request, options *keyledger.VerifyOptions) {
 		options.Scopes = append(options.Scopes, r.Header.Values("X-Test-Scope")...)
 	}
 	leads := guard.Wrap(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		handlerCalls.Add(1)
 		must(json.NewEncoder(w).Encode(object{"key": keyledger.KeyOf(r.Context())}))
 	}))
 	http.HandleFunc("/leads", func(w http.ResponseWriter, r *http.Request) {
@@ -132,6 +138,9 @@ func main() {
 		defer cancel()
 		if r.Header.Get("X-Test-Cancel") != "" {
 			cancel()
+		}
+		for name, value := range settings.EarlierHeaders {
+			w.Header().Set(name, value)
 		}
 		leads.ServeHTTP(w, r.WithContext(ctx))
 	})

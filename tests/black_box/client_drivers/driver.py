@@ -1,4 +1,7 @@
-"""The Python driver of client_cases.py. Its argument is wsgi, flask, django or fastapi."""
+"""The Python driver of client_cases.py. Its argument is wsgi, flask, django or fastapi.
+
+With fastapi, the setting `cors` puts Starlette's CORS middleware "inside" or "outside" the guard.
+"""
 
 import json
 import os
@@ -11,7 +14,7 @@ from keyledger import ASGIMiddleware, Keyledger, KeyledgerError, Unavailable, WS
 settings = json.loads(os.environ["DRIVER"])
 retries = {"retries": settings["retries"]} if "retries" in settings else {}
 kl = Keyledger(settings["url"], settings["token"], **retries)
-errors = []
+errors, handled = [], []
 options = settings["check"] | {
     "on_error": errors.append,
     "proxies": settings.get("proxies", 0),
@@ -19,6 +22,13 @@ options = settings["check"] | {
 }
 if "onUnavailable" in settings:
     options["on_unavailable"] = settings["onUnavailable"]
+if "preflight" in settings:
+    options["preflight"] = settings["preflight"]
+
+
+def handle(key):
+    handled.append(key)
+    return {"key": key}
 
 
 def perform(text):
@@ -39,6 +49,7 @@ def perform(text):
         "credit": lambda: kl.credit(key_id, given["units"], **once),
         "call": lambda: kl.call(given["method"], given["path"], body),
         "hookCalls": lambda: len(errors),
+        "handlerCalls": lambda: len(handled),
     }
     try:
         return {"result": operations[given["op"]]()}
@@ -49,9 +60,10 @@ def perform(text):
 
 def wsgi_app():
     def app(environ, start_response):
-        document = {"key": environ["keyledger.key"]}
         if environ["PATH_INFO"] == "/driver":
             document = perform(environ["wsgi.input"].read(int(environ["CONTENT_LENGTH"])))
+        else:
+            document = handle(environ["keyledger.key"])
         start_response("200 OK", [("Content-Type", "application/json")])
         return [json.dumps(document).encode()]
 
@@ -62,7 +74,7 @@ def flask_app():
     from flask import Flask, request
 
     app = Flask(__name__)
-    app.add_url_rule("/leads", "leads", lambda: {"key": request.environ["keyledger.key"]})
+    app.add_url_rule("/leads", "leads", lambda: handle(request.environ["keyledger.key"]))
     app.wsgi_app = WSGIMiddleware(app.wsgi_app, kl, **options)
     return app
 
@@ -73,7 +85,7 @@ def django_app():
     from django.http import JsonResponse
     from django.urls import path
 
-    leads = path("leads", lambda request: JsonResponse({"key": request.META["keyledger.key"]}))
+    leads = path("leads", lambda request: JsonResponse(handle(request.META["keyledger.key"])))
     settings.configure(ROOT_URLCONF=(leads,), ALLOWED_HOSTS=["127.0.0.1"])
     return WSGIMiddleware(get_wsgi_application(), kl, **options)
 
@@ -81,13 +93,21 @@ def django_app():
 def serve_fastapi():
     import uvicorn
     from fastapi import FastAPI, Request
+    from fastapi.middleware.cors import CORSMiddleware
 
     app = FastAPI()
+    cors = {"allow_origins": ["https://shop.example.com"], "allow_credentials": True}
+    cors |= {"allow_methods": ["POST"], "allow_headers": ["X-Api-Key"]}
+    # Middleware that is added later runs earlier.
+    if settings.get("cors") == "inside":
+        app.add_middleware(CORSMiddleware, **cors)
     app.add_middleware(ASGIMiddleware, client=kl, **options)
+    if settings.get("cors") == "outside":
+        app.add_middleware(CORSMiddleware, **cors)
 
     @app.api_route("/leads", methods=["GET", "OPTIONS"])
     def leads(request: Request):
-        return {"key": request.state.key}
+        return handle(request.state.key)
 
     @app.post("/driver")
     async def driver(request: Request):

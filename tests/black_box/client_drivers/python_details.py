@@ -9,7 +9,7 @@ from keyledger import ASGIMiddleware, Keyledger
 url, admin, token = sys.argv[1:]
 
 
-def sent_for(kind, key, **options):
+def sent_for(kind, key, preflight_headers=False, **options):
     sent = []
 
     async def send(message):
@@ -19,6 +19,9 @@ def sent_for(kind, key, **options):
         sent.append("app")
 
     scope = {"type": kind, "path": "/leads", "headers": [(b"x-api-key", key.encode())]}
+    if preflight_headers:
+        scope["method"] = "OPTIONS"
+        scope["headers"].append((b"Access-Control-Request-Method", b"GET"))
     guard = ASGIMiddleware(app, Keyledger(url, admin), workspace="acme", **options)
     asyncio.run(guard(scope, None, send))
     return sent[0]
@@ -34,8 +37,11 @@ def refused(**options):
 results = {
     "websocket": sent_for("websocket", token),
     "websocket without a key": sent_for("websocket", ""),
+    "websocket as a preflight": sent_for("websocket", "", True, preflight="pass"),
+    "skipped preflight": sent_for("http", "", True, skip=lambda _: True),
     "per request": sent_for("http", token, per_request=lambda _: {"scopes": ["leads:write"]}),
     "no workspace": refused(),
+    "bad preflight": refused(workspace="acme", preflight=True),
     "misspelled option": refused(workspace="acme", scope="leads:read"),
 }
 print(json.dumps(results))

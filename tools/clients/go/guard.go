@@ -18,6 +18,15 @@ const fieldLengthMax = 1024
 // Tokens have at most 512 bytes, so keyledger denies this one as "malformed".
 var malformed = strings.Repeat("x", 513)
 
+// Any page may send its request, which is then checked. Credentials aren't allowed, so no cookies
+// come with it. The wildcard doesn't cover Authorization, and older browsers don't know it.
+var preflightHeaders = map[string]string{
+	"Access-Control-Allow-Origin":  "*",
+	"Access-Control-Allow-Methods": "GET, HEAD, POST, PUT, PATCH, DELETE, *",
+	"Access-Control-Allow-Headers": "Authorization, Content-Type, X-Api-Key, *",
+	"Access-Control-Max-Age":       "600",
+}
+
 // Guard is middleware that lets only requests with a valid key through.
 type Guard struct {
 	Client *Client
@@ -29,6 +38,9 @@ type Guard struct {
 	Proxies int
 	// AllowWhenUnavailable passes requests on, without a key, on ErrUnavailable.
 	AllowWhenUnavailable bool
+	// PassPreflights passes CORS preflights on, without a key, instead of answering them. Anyone
+	// can send one, so the next handler must answer it without doing any work.
+	PassPreflights bool
 	// OnError is called whenever a key could not be checked. By default the error is logged.
 	OnError func(*http.Request, error)
 }
@@ -40,8 +52,8 @@ func (c *Client) Guard(workspace string, scopes ...string) Guard {
 
 type verdictKey struct{}
 
-// KeyOf returns the verdict for the request's key. It is nil for a CORS preflight, and for a
-// request that AllowWhenUnavailable passed on.
+// KeyOf returns the verdict for the request's key. Behind a Guard it is nil only for a request
+// that AllowWhenUnavailable or PassPreflights passed on.
 func KeyOf(ctx context.Context) *Verdict {
 	verdict, _ := ctx.Value(verdictKey{}).(*Verdict)
 	return verdict
@@ -54,8 +66,12 @@ func (g Guard) Wrap(next http.Handler) http.Handler {
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		token := tokenOf(r.Header)
-		if token == "" && r.Method == "OPTIONS" && has(r.Header, "Access-Control-Request-Method") {
-			next.ServeHTTP(w, r)
+		if token == "" && isPreflight(r) {
+			if g.PassPreflights {
+				next.ServeHTTP(w, r)
+			} else {
+				answerPreflight(w)
+			}
 			return
 		}
 		verdict, err := g.Client.Verify(r.Context(), token, g.optionsFor(r))
@@ -135,6 +151,26 @@ func (g Guard) fail(w http.ResponseWriter, r *http.Request, next http.Handler, e
 	w.WriteHeader(status)
 	const title = "The API key could not be checked"
 	fmt.Fprintf(w, `{"status":%d,"code":%q,"title":%q}`, status, code, title)
+}
+
+// A request that names another method is no preflight: the application might obey that header.
+func isPreflight(r *http.Request) bool {
+	for _, name := range []string{"X-Http-Method-Override", "X-Http-Method", "X-Method-Override"} {
+		if has(r.Header, name) {
+			return false
+		}
+	}
+	return r.Method == http.MethodOptions && r.Header.Get("Access-Control-Request-Method") != ""
+}
+
+// Headers that earlier middleware has set are the application's CORS policy, and stay.
+func answerPreflight(w http.ResponseWriter) {
+	for name, value := range preflightHeaders {
+		if !has(w.Header(), name) {
+			w.Header().Set(name, value)
+		}
+	}
+	w.WriteHeader(http.StatusNoContent)
 }
 
 func has(header http.Header, name string) bool { return len(header.Values(name)) > 0 }

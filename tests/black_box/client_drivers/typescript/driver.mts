@@ -7,11 +7,19 @@ import { Keyledger, KeyledgerError, UnavailableError } from "keyledger";
 import { expressGuard, fastifyGuard, guard, honoGuard, keyOf } from "keyledger";
 import type { GuardOptions } from "keyledger";
 
-const { url, token, retries, check, onUnavailable, proxies } = JSON.parse(process.env.DRIVER!);
+const settings = JSON.parse(process.env.DRIVER!);
+const { url, token, retries, check, onUnavailable, proxies, preflight } = settings;
+const earlierHeaders = Object.entries<string>(settings.earlierHeaders ?? {});
 const client = new Keyledger({ url, token, retries });
 let hookCalls = 0;
 const onError = () => hookCalls++;
-const options: GuardOptions<unknown> = { ...check, onUnavailable, proxies, onError };
+const options: GuardOptions<unknown> = { ...check, onUnavailable, proxies, preflight, onError };
+let handlerCalls = 0;
+
+function handle(key: unknown): object {
+  handlerCalls++;
+  return { key };
+}
 
 async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
   const found = [];
@@ -35,6 +43,7 @@ async function perform(order: any): Promise<object> {
     credit: () => client.credit(id, { units: order.units }, { idempotencyKey }),
     call: () => client.call(order.method, order.path, { body }),
     hookCalls: () => hookCalls,
+    handlerCalls: () => handlerCalls,
   };
   try {
     return { result: await operations[order.op]() };
@@ -48,7 +57,7 @@ async function perform(order: any): Promise<object> {
 const frameworks: Record<string, () => Promise<Server>> = {
   async fetch() {
     const { createAdaptorServer } = await import("@hono/node-server");
-    const leads = guard(client, options, (_, key, _connection: unknown) => Response.json({ key }));
+    const leads = guard(client, options, (_, key, _peer: unknown) => Response.json(handle(key)));
     const fetch = async (request: Request, connection: unknown) =>
       request.url.endsWith("/driver")
         ? Response.json(await perform(await request.json()))
@@ -58,8 +67,12 @@ const frameworks: Record<string, () => Promise<Server>> = {
   async express() {
     const { default: express } = await import("express");
     const app = express();
+    app.use((_request, response, next) => {
+      for (const [name, value] of earlierHeaders) response.setHeader(name, value);
+      next();
+    });
     app.use("/leads", expressGuard(client, options));
-    app.all("/leads", (request, response) => response.json({ key: keyOf(request) }));
+    app.all("/leads", (request, response) => response.json(handle(keyOf(request))));
     app.post("/driver", express.json(), async (request, response) => {
       response.json(await perform(request.body));
     });
@@ -69,10 +82,14 @@ const frameworks: Record<string, () => Promise<Server>> = {
     const { default: connect } = await import("connect");
     const { json } = await import("node:stream/consumers");
     const app = connect();
+    app.use((_request, response, next) => {
+      for (const [name, value] of earlierHeaders) response.setHeader(name, value);
+      next();
+    });
     app.use("/leads", expressGuard(client, options));
     app.use(async (request, response) => {
       const isOrder = request.url === "/driver";
-      const result = isOrder ? await perform(await json(request)) : { key: keyOf(request) };
+      const result = isOrder ? await perform(await json(request)) : handle(keyOf(request));
       response.setHeader("Content-Type", "application/json").end(JSON.stringify(result));
     });
     return createServer(app);
@@ -80,9 +97,12 @@ const frameworks: Record<string, () => Promise<Server>> = {
   async fastify() {
     const { default: fastify } = await import("fastify");
     const app = fastify();
+    app.addHook("onRequest", async (_request, reply) => {
+      for (const [name, value] of earlierHeaders) reply.header(name, value);
+    });
     app.register(async (guarded) => {
       guarded.addHook("onRequest", fastifyGuard(client, options));
-      guarded.all("/leads", async (request) => ({ key: keyOf(request) }));
+      guarded.all("/leads", async (request) => handle(keyOf(request)));
     });
     app.post("/driver", (request) => perform(request.body));
     await app.ready();
@@ -92,8 +112,12 @@ const frameworks: Record<string, () => Promise<Server>> = {
     const { createAdaptorServer } = await import("@hono/node-server");
     const { Hono } = await import("hono");
     const app = new Hono();
+    app.use(async (context, next) => {
+      for (const [name, value] of earlierHeaders) context.header(name, value);
+      await next();
+    });
     app.use("/leads/*", honoGuard(client, options));
-    app.all("/leads", (context) => context.json({ key: keyOf(context) }));
+    app.all("/leads", (context) => context.json(handle(keyOf(context))));
     app.post("/driver", async (context) => context.json(await perform(await context.req.json())));
     return createAdaptorServer(app) as Server;
   },

@@ -44,6 +44,7 @@ test("bad settings throw at once, without showing the token", () => {
   const client = new Keyledger({ url, token: "from-a-file\n" });
   assert.throws(() => visit(client, { workspace: "" }), TypeError);
   assert.throws(() => visit(client, { proxies: -1 }), TypeError);
+  assert.throws(() => visit(client, { preflight: "allow" as "pass" }), TypeError);
 });
 
 test("a path can't change the host", async () => {

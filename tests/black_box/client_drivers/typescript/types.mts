@@ -25,7 +25,7 @@ else verdict.owner;
 
 // @ts-expect-error: the workspace is required
 expressGuard(client, { scopes: [] });
-// @ts-expect-error: the key is null for a preflight
+// @ts-expect-error: the key is null when failing open
 guard(client, { workspace }, (_, verified) => new Response(verified.keyId));
 
 const worker = guard(client, { workspace }, (_, __, env: { A: string }) => new Response(env.A));

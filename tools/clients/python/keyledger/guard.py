@@ -14,6 +14,7 @@ from .schema import VerifyAllowed, VerifyOptions
 FIELD_LENGTH_MAX = 1024
 # Tokens have at most 512 bytes, so keyledger denies this one as `malformed`.
 MALFORMED = "x" * 513
+METHOD_OVERRIDES = ("x-http-method-override", "x-http-method", "x-method-override")
 
 Headers = Mapping[str, str]  # with names in lower case, and values decoded as Latin-1
 
@@ -28,6 +29,17 @@ class Decision(NamedTuple):
 
 
 PASS = Decision(200, {})
+# Any page may send its request, which is then checked. Credentials aren't allowed, so no cookies
+# come with it. The wildcard doesn't cover Authorization, and older browsers don't know it.
+PREFLIGHT = Decision(
+    204,
+    {
+        "Access-Control-Allow-Origin": "*",
+        "Access-Control-Allow-Methods": "GET, HEAD, POST, PUT, PATCH, DELETE, *",
+        "Access-Control-Allow-Headers": "Authorization, Content-Type, X-Api-Key, *",
+        "Access-Control-Max-Age": "600",
+    },
+)
 
 
 def failure(status: int, code: str, headers: Mapping[str, str]) -> Decision:
@@ -44,6 +56,13 @@ def token_of(headers: Headers) -> str:
         return MALFORMED
     token = (bearer or plain)[:FIELD_LENGTH_MAX]
     return token.encode("latin-1", "replace").decode("utf-8", "replace")
+
+
+def is_preflight(method: str, headers: Headers) -> bool:
+    # A request that names another method is no preflight: the application might obey that header.
+    if any(name in headers for name in METHOD_OVERRIDES):
+        return False
+    return method == "OPTIONS" and bool(headers.get("access-control-request-method"))
 
 
 def address_of(headers: Headers, peer: str, proxies: int) -> str | None:
@@ -68,6 +87,9 @@ class Guard:
 
     `per_request` and `skip` get the ASGI scope or the WSGI environ. The first returns options that
     override the fixed ones; the second returns True for requests that need no key.
+
+    `preflight="pass"` passes CORS preflights on, without a key, instead of answering them. Anyone
+    can send one, so the application must answer it without doing any work.
     """
 
     def __init__(
@@ -79,6 +101,7 @@ class Guard:
         skip: Callable[[Any], bool] | None = None,
         proxies: int = 0,
         on_unavailable: Literal["deny", "allow"] = "deny",
+        preflight: Literal["answer", "pass"] = "answer",
         on_error: Callable[[KeyledgerError], object] = log_error,
         **options: Unpack[VerifyOptions],
     ) -> None:
@@ -88,20 +111,23 @@ class Guard:
             raise ValueError("workspace is required: without it, any workspace's key is valid")
         if on_unavailable not in ("deny", "allow"):
             raise ValueError('on_unavailable must be "deny" or "allow"')
+        if preflight not in ("answer", "pass"):
+            raise ValueError('preflight must be "answer" or "pass"')
         if proxies < 0:
             raise ValueError("proxies must not be negative")
         self.app, self.client, self.options = app, client, options
         self.per_request, self.skip, self.proxies = per_request, skip, proxies
-        self.on_unavailable, self.on_error = on_unavailable, on_error
+        self.on_unavailable, self.preflight, self.on_error = on_unavailable, preflight, on_error
 
     def question(
         self, request: object, method: str, headers: Headers, peer: str
-    ) -> tuple[str, VerifyOptions] | None:
-        """The token and options to verify, or None if the request needs no key."""
+    ) -> tuple[str, VerifyOptions] | Decision:
+        """The token and options to verify, or the decision if it needs no check."""
+        if self.skip and self.skip(request):
+            return PASS
         token = token_of(headers)
-        preflight = method == "OPTIONS" and "access-control-request-method" in headers
-        if (preflight and not token) or (self.skip and self.skip(request)):
-            return None
+        if not token and is_preflight(method, headers):
+            return PASS if self.preflight == "pass" else PREFLIGHT
         origin = headers.get("origin") or headers.get("referer") or ""
         options: VerifyOptions = {
             "ip": address_of(headers, peer, self.proxies),

@@ -9,7 +9,8 @@ from collections.abc import Awaitable, Callable, Iterable, MutableMapping
 from typing import Any
 from wsgiref.types import StartResponse, WSGIEnvironment
 
-from .guard import PASS, Decision, Guard
+from .guard import Decision, Guard
+from .schema import VerifyAllowed
 
 THREADS = 32
 
@@ -19,7 +20,7 @@ Send = Callable[[Message], Awaitable[None]]
 
 
 def response_headers(decision: Decision) -> list[tuple[str, str]]:
-    length = [] if decision.status == 200 else [("Content-Length", str(len(decision.body)))]
+    length = [] if decision.status in (200, 204) else [("Content-Length", str(len(decision.body)))]
     return [*decision.headers.items(), *length]
 
 
@@ -34,7 +35,7 @@ class WSGIMiddleware(Guard):
         }
         peer = environ.get("REMOTE_ADDR") or ""
         question = self.question(environ, environ["REQUEST_METHOD"], headers, peer)
-        decision = self.decide(*question) if question else PASS
+        decision = question if isinstance(question, Decision) else self.decide(*question)
         added = response_headers(decision)
         if decision.status != 200:
             phrase = http.client.responses.get(decision.status, "Denied")
@@ -67,9 +68,10 @@ class ASGIMiddleware(Guard):
             name, value = raw_name.decode("latin-1").lower(), raw_value.decode("latin-1")
             headers[name] = f"{headers[name]},{value}" if name in headers else value
         peer = (scope.get("client") or [""])[0]
-        question = self.question(scope, scope.get("method", "GET"), headers, peer)
-        if not question:
-            return PASS
+        method = scope.get("method", "GET") if scope["type"] == "http" else "GET"
+        question = self.question(scope, method, headers, peer)
+        if isinstance(question, Decision):
+            return question
         decide = functools.partial(contextvars.copy_context().run, self.decide, *question)
         return await asyncio.get_running_loop().run_in_executor(self.executor, decide)
 
@@ -79,17 +81,34 @@ class ASGIMiddleware(Guard):
             return
         decision = await self.check(scope)
         added = [(k.lower().encode(), v.encode()) for k, v in response_headers(decision)]
-
-        async def send_with_limits(message: Message) -> None:
-            if message["type"] == "http.response.start":
-                message = {**message, "headers": [*message.get("headers", ()), *added]}
-            await send(message)
-
         if decision.status == 200:
-            scope.setdefault("state", {})["key"] = decision.key
-            await self.app(scope, receive, send_with_limits)
+            await self.pass_on(scope, receive, send, decision.key, added)
         elif scope["type"] == "websocket":
             await send({"type": "websocket.close"})  # the server answers the handshake with 403
         else:
             await send({"type": "http.response.start", "status": decision.status, "headers": added})
             await send({"type": "http.response.body", "body": decision.body})
+
+    async def pass_on(
+        self,
+        scope: Message,
+        receive: Receive,
+        send: Send,
+        key: VerifyAllowed | None,
+        added: list[tuple[bytes, bytes]],
+    ) -> None:
+        # A server may share one state among requests, as Hypercorn does within a connection.
+        own = {**scope, "state": {**scope.get("state", {}), "key": key}}
+
+        # Outer middleware reads the key and the route from its scope, for logs and metrics. The
+        # updates replace that scope's state with the copy, and leave the shared one alone.
+        async def send_with_limits(message: Message) -> None:
+            scope.update(own)
+            if message["type"] == "http.response.start":
+                message = {**message, "headers": [*message.get("headers", ()), *added]}
+            await send(message)
+
+        try:
+            await self.app(own, receive, send_with_limits)
+        finally:
+            scope.update(own)

@@ -14,6 +14,11 @@ export interface GuardOptions<R> extends Check {
     proxies?: number | undefined;
     /** During an outage, respond 503 (`deny`, the default), or run the handler without a key. */
     onUnavailable?: "deny" | "allow" | undefined;
+    /**
+     * Answer CORS preflights (`answer`, the default), or pass them on without a key. Anyone can send
+     * one, so with `pass` the application must answer it without doing any work.
+     */
+    preflight?: "answer" | "pass" | undefined;
     /** Called when a check fails, as opposed to being denied. Default: `console.error`. */
     onError?: (error: unknown, request: R) => unknown;
 }
@@ -25,8 +30,10 @@ export type Decision = {
 } | {
     allowed: false;
     status: number;
-    body: string;
+    body: string | null;
 });
+/** The headers to set. In a preflight's response, those of earlier CORS middleware stay. */
+export declare function headersOf(decision: Decision, isSet: (name: string) => boolean | undefined): [string, string][];
 /** Returns a function that decides about one request, and never rejects. */
 export declare function decider<R>(client: Keyledger, options: GuardOptions<R>): (request: R, incoming: Incoming) => Promise<Decision>;
 export {};

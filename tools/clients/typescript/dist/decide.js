@@ -1,17 +1,37 @@
 import { KeyledgerError, UnavailableError } from "./errors.js";
 import { addressOf, bounded, isPreflight, originOf, tokenOf } from "./incoming.js";
 const WITHOUT_KEY = { allowed: true, key: null, headers: {} };
+// Any page may send its request, which is then checked. Credentials aren't allowed, so no cookies
+// come with it. The wildcard doesn't cover Authorization, and older browsers don't know it.
+const PREFLIGHT = {
+    allowed: false,
+    status: 204,
+    body: null,
+    headers: {
+        "Access-Control-Allow-Origin": "*",
+        "Access-Control-Allow-Methods": "GET, HEAD, POST, PUT, PATCH, DELETE, *",
+        "Access-Control-Allow-Headers": "Authorization, Content-Type, X-Api-Key, *",
+        "Access-Control-Max-Age": "600",
+    },
+};
+/** The headers to set. In a preflight's response, those of earlier CORS middleware stay. */
+export function headersOf(decision, isSet) {
+    return Object.entries(decision.headers).filter(([name]) => decision !== PREFLIGHT || !isSet(name));
+}
 /** Returns a function that decides about one request, and never rejects. */
 export function decider(client, options) {
-    const { check, token: findToken, proxies = 0, onUnavailable, onError, ...fixed } = options;
+    const { check, token: findToken, proxies = 0, preflight = "answer", onUnavailable, onError, ...fixed } = options;
     if (!fixed.workspace)
         throw new TypeError("workspace is required");
     if (!Number.isInteger(proxies) || proxies < 0)
         throw new TypeError("proxies must be a count");
+    if (preflight !== "answer" && preflight !== "pass") {
+        throw new TypeError('preflight must be "answer" or "pass"');
+    }
     async function verify(request, incoming) {
         const token = bounded(findToken ? findToken(request) ?? "" : tokenOf(incoming));
         if (!token && isPreflight(incoming))
-            return WITHOUT_KEY;
+            return preflight === "pass" ? WITHOUT_KEY : PREFLIGHT;
         // An undefined value must not remove a fixed requirement.
         const dynamic = Object.entries((await check?.(request)) ?? {}).filter(([, value]) => value !== undefined);
         const asked = { ...fixed, ...Object.fromEntries(dynamic) };

@@ -3,6 +3,7 @@
 const TOKEN_MAX = 4096;
 const ORIGIN_MAX = 1024;
 const NOT_A_TOKEN = "<malformed>";
+const METHOD_OVERRIDES = ["x-http-method-override", "x-http-method", "x-method-override"];
 const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/;
 export function tokenOf({ header }) {
     const bearer = /^bearer +(.+)$/i.exec(header("authorization") ?? "")?.[1];
@@ -14,6 +15,9 @@ export function bounded(token) {
     return token.length > TOKEN_MAX ? NOT_A_TOKEN : token;
 }
 export function isPreflight({ method, header }) {
+    // A request that names another method is no preflight: the application might obey that header.
+    if (METHOD_OVERRIDES.some((name) => typeof header(name) === "string"))
+        return false;
     return method === "OPTIONS" && Boolean(header("access-control-request-method"));
 }
 export function originOf({ header }) {

@@ -10,11 +10,13 @@ export interface NodeRequest {
 }
 export interface NodeResponse {
     statusCode: number;
+    hasHeader?(name: string): boolean;
     setHeader(name: string, value: string): unknown;
     end(body: string): unknown;
 }
 export interface FastifyReplyLike {
     code(status: number): unknown;
+    hasHeader?(name: string): boolean;
     headers(headers: Record<string, string>): unknown;
     send(body: unknown): unknown;
 }
@@ -22,13 +24,14 @@ export interface HonoContextLike {
     req: {
         raw: Request;
     };
+    res?: Response;
     env: unknown;
     header(name: string, value: string): void;
-    newResponse(body: string, init: Response): Response;
+    newResponse(body: string | null, init: Response): Response;
 }
 /**
- * The verified key of an Express or Fastify request, or of a Hono context. Null for a CORS
- * preflight, when failing open, and on routes without a guard.
+ * The verified key of an Express or Fastify request, or of a Hono context. Null when failing open,
+ * for a preflight with `preflight: "pass"`, and on routes without a guard.
  */
 export declare function keyOf(request: object): VerifyAllowed | null;
 /** Wraps a Fetch-style handler (Workers, Next.js, Bun, Deno). Further arguments are passed on. */

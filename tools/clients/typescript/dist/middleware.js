@@ -1,8 +1,8 @@
-import { decider } from "./decide.js";
+import { decider, headersOf } from "./decide.js";
 const keys = new WeakMap();
 /**
- * The verified key of an Express or Fastify request, or of a Hono context. Null for a CORS
- * preflight, when failing open, and on routes without a guard.
+ * The verified key of an Express or Fastify request, or of a Hono context. Null when failing open,
+ * for a preflight with `preflight: "pass"`, and on routes without a guard.
  */
 export function keyOf(request) {
     return keys.get(request) ?? null;
@@ -32,15 +32,15 @@ export function expressGuard(client, options) {
     return (request, response, next) => {
         decide(request, fromNode(request))
             .then((decision) => {
-            for (const [name, value] of Object.entries(decision.headers)) {
+            const headers = headersOf(decision, (name) => response.hasHeader?.(name));
+            for (const [name, value] of headers)
                 response.setHeader(name, value);
-            }
             if (decision.allowed) {
                 keys.set(request, decision.key);
                 return next();
             }
             response.statusCode = decision.status;
-            response.end(decision.body);
+            response.end(decision.body ?? "");
         })
             .catch(next);
     };
@@ -51,14 +51,14 @@ export function fastifyGuard(client, options) {
     return (request, reply, done) => {
         decide(request, fromNode(request))
             .then((decision) => {
-            reply.headers(decision.headers);
+            reply.headers(Object.fromEntries(headersOf(decision, (name) => reply.hasHeader?.(name))));
             if (decision.allowed) {
                 keys.set(request, decision.key);
                 return done();
             }
             reply.code(decision.status);
             // Given a string, Fastify would add a charset to the Content-Type.
-            reply.send(new TextEncoder().encode(decision.body));
+            reply.send(decision.body === null ? undefined : new TextEncoder().encode(decision.body));
         })
             .catch(done);
     };
@@ -68,9 +68,12 @@ export function honoGuard(client, options) {
     const decide = decider(client, options);
     return async (context, next) => {
         const decision = await decide(context, fromFetch(context.req.raw, context.env));
-        // Unlike a plain Response, this keeps the headers that earlier middleware has set.
-        if (!decision.allowed)
-            return context.newResponse(decision.body, new Response(null, decision));
+        if (!decision.allowed) {
+            const { status, body } = decision;
+            const headers = headersOf(decision, (name) => context.res?.headers.has(name));
+            // Unlike a plain Response, this keeps the headers that earlier middleware has set.
+            return context.newResponse(body, new Response(null, { status, headers }));
+        }
         keys.set(context, decision.key);
         await next();
         for (const [name, value] of Object.entries(decision.headers))

@@ -19,26 +19,57 @@ export interface GuardOptions<R> extends Check {
   proxies?: number | undefined;
   /** During an outage, respond 503 (`deny`, the default), or run the handler without a key. */
   onUnavailable?: "deny" | "allow" | undefined;
+  /**
+   * Answer CORS preflights (`answer`, the default), or pass them on without a key. Anyone can send
+   * one, so with `pass` the application must answer it without doing any work.
+   */
+  preflight?: "answer" | "pass" | undefined;
   /** Called when a check fails, as opposed to being denied. Default: `console.error`. */
   onError?: (error: unknown, request: R) => unknown;
 }
 
 export type Decision = { headers: Record<string, string> } & (
   | { allowed: true; key: VerifyAllowed | null }
-  | { allowed: false; status: number; body: string }
+  | { allowed: false; status: number; body: string | null }
 );
 
 const WITHOUT_KEY: Decision = { allowed: true, key: null, headers: {} };
 
+// Any page may send its request, which is then checked. Credentials aren't allowed, so no cookies
+// come with it. The wildcard doesn't cover Authorization, and older browsers don't know it.
+const PREFLIGHT: Decision = {
+  allowed: false,
+  status: 204,
+  body: null,
+  headers: {
+    "Access-Control-Allow-Origin": "*",
+    "Access-Control-Allow-Methods": "GET, HEAD, POST, PUT, PATCH, DELETE, *",
+    "Access-Control-Allow-Headers": "Authorization, Content-Type, X-Api-Key, *",
+    "Access-Control-Max-Age": "600",
+  },
+};
+
+/** The headers to set. In a preflight's response, those of earlier CORS middleware stay. */
+export function headersOf(decision: Decision, isSet: (name: string) => boolean | undefined) {
+  return Object.entries(decision.headers).filter(
+    ([name]) => decision !== PREFLIGHT || !isSet(name),
+  );
+}
+
 /** Returns a function that decides about one request, and never rejects. */
 export function decider<R>(client: Keyledger, options: GuardOptions<R>) {
-  const { check, token: findToken, proxies = 0, onUnavailable, onError, ...fixed } = options;
+  const {
+    check, token: findToken, proxies = 0, preflight = "answer", onUnavailable, onError, ...fixed
+  } = options;
   if (!fixed.workspace) throw new TypeError("workspace is required");
   if (!Number.isInteger(proxies) || proxies < 0) throw new TypeError("proxies must be a count");
+  if (preflight !== "answer" && preflight !== "pass") {
+    throw new TypeError('preflight must be "answer" or "pass"');
+  }
 
   async function verify(request: R, incoming: Incoming): Promise<Decision> {
     const token = bounded(findToken ? findToken(request) ?? "" : tokenOf(incoming));
-    if (!token && isPreflight(incoming)) return WITHOUT_KEY;
+    if (!token && isPreflight(incoming)) return preflight === "pass" ? WITHOUT_KEY : PREFLIGHT;
     // An undefined value must not remove a fixed requirement.
     const dynamic = Object.entries((await check?.(request)) ?? {}).filter(
       ([, value]) => value !== undefined,

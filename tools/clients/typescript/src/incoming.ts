@@ -12,6 +12,7 @@ export interface Incoming {
 const TOKEN_MAX = 4096;
 const ORIGIN_MAX = 1024;
 const NOT_A_TOKEN = "<malformed>";
+const METHOD_OVERRIDES = ["x-http-method-override", "x-http-method", "x-method-override"];
 const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/;
 
 export function tokenOf({ header }: Incoming): string {
@@ -26,6 +27,8 @@ export function bounded(token: string): string {
 }
 
 export function isPreflight({ method, header }: Incoming): boolean {
+  // A request that names another method is no preflight: the application might obey that header.
+  if (METHOD_OVERRIDES.some((name) => typeof header(name) === "string")) return false;
   return method === "OPTIONS" && Boolean(header("access-control-request-method"));
 }
 

@@ -1,7 +1,7 @@
 // Adapters for frameworks. Their types are structural, so that none of them is a dependency.
 import type { Keyledger } from "./client.js";
 import type { GuardOptions } from "./decide.js";
-import { decider } from "./decide.js";
+import { decider, headersOf } from "./decide.js";
 import type { Incoming } from "./incoming.js";
 import type { VerifyAllowed } from "./schema.js";
 
@@ -13,28 +13,31 @@ export interface NodeRequest {
 
 export interface NodeResponse {
   statusCode: number;
+  hasHeader?(name: string): boolean;
   setHeader(name: string, value: string): unknown;
   end(body: string): unknown;
 }
 
 export interface FastifyReplyLike {
   code(status: number): unknown;
+  hasHeader?(name: string): boolean;
   headers(headers: Record<string, string>): unknown;
   send(body: unknown): unknown;
 }
 
 export interface HonoContextLike {
   req: { raw: Request };
+  res?: Response;
   env: unknown;
   header(name: string, value: string): void;
-  newResponse(body: string, init: Response): Response;
+  newResponse(body: string | null, init: Response): Response;
 }
 
 const keys = new WeakMap<object, VerifyAllowed | null>();
 
 /**
- * The verified key of an Express or Fastify request, or of a Hono context. Null for a CORS
- * preflight, when failing open, and on routes without a guard.
+ * The verified key of an Express or Fastify request, or of a Hono context. Null when failing open,
+ * for a preflight with `preflight: "pass"`, and on routes without a guard.
  */
 export function keyOf(request: object): VerifyAllowed | null {
   return keys.get(request) ?? null;
@@ -67,15 +70,14 @@ export function expressGuard<R extends NodeRequest>(client: Keyledger, options: 
   return (request: R, response: NodeResponse, next: (error?: unknown) => void): void => {
     decide(request, fromNode(request))
       .then((decision) => {
-        for (const [name, value] of Object.entries(decision.headers)) {
-          response.setHeader(name, value);
-        }
+        const headers = headersOf(decision, (name) => response.hasHeader?.(name));
+        for (const [name, value] of headers) response.setHeader(name, value);
         if (decision.allowed) {
           keys.set(request, decision.key);
           return next();
         }
         response.statusCode = decision.status;
-        response.end(decision.body);
+        response.end(decision.body ?? "");
       })
       .catch(next);
   };
@@ -87,14 +89,14 @@ export function fastifyGuard<R extends NodeRequest>(client: Keyledger, options: 
   return (request: R, reply: FastifyReplyLike, done: (error?: Error) => void): void => {
     decide(request, fromNode(request))
       .then((decision) => {
-        reply.headers(decision.headers);
+        reply.headers(Object.fromEntries(headersOf(decision, (name) => reply.hasHeader?.(name))));
         if (decision.allowed) {
           keys.set(request, decision.key);
           return done();
         }
         reply.code(decision.status);
         // Given a string, Fastify would add a charset to the Content-Type.
-        reply.send(new TextEncoder().encode(decision.body));
+        reply.send(decision.body === null ? undefined : new TextEncoder().encode(decision.body));
       })
       .catch(done);
   };
@@ -105,8 +107,12 @@ export function honoGuard<C extends HonoContextLike>(client: Keyledger, options:
   const decide = decider(client, options);
   return async (context: C, next: () => Promise<void>): Promise<Response | void> => {
     const decision = await decide(context, fromFetch(context.req.raw, context.env));
-    // Unlike a plain Response, this keeps the headers that earlier middleware has set.
-    if (!decision.allowed) return context.newResponse(decision.body, new Response(null, decision));
+    if (!decision.allowed) {
+      const { status, body } = decision;
+      const headers = headersOf(decision, (name) => context.res?.headers.has(name));
+      // Unlike a plain Response, this keeps the headers that earlier middleware has set.
+      return context.newResponse(body, new Response(null, { status, headers }));
+    }
     keys.set(context, decision.key);
     await next();
     for (const [name, value] of Object.entries(decision.headers)) context.header(name, value);
