@@ -3,13 +3,22 @@ before, a blank credential, private files and a manual."""
 
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
 import unittest
 
 from certificates import Certificates
-from harness import PROGRAM_SECONDS, Server, environment_of, eventually, free_port, run_program
+from harness import (
+    PROGRAM_SECONDS,
+    ROOT,
+    Server,
+    environment_of,
+    eventually,
+    free_port,
+    run_program,
+)
 
 SUCCESS, USAGE, CONFLICT, UNAVAILABLE, CONFIGURATION = 0, 2, 5, 7, 78
 
@@ -57,6 +66,34 @@ class Health(unittest.TestCase):
         self.assertEqual((asked.returncode, asked.stdout), (UNAVAILABLE, ""))
         self.assertIn("Connection refused", asked.stderr)
         self.assertEqual(self.health("--url", "ftp://127.0.0.1").returncode, USAGE)
+
+
+class BehindASidecar(unittest.TestCase):
+    """Istio's sidecar passes on every connection from 127.0.0.6."""
+
+    def test_with_the_settings_of_the_compose_files_every_caller_needs_a_key(self):
+        for name in ("compose.yaml", "cluster.yaml"):
+            with self.subTest(name):
+                text = (ROOT / "tools" / "packaging" / "compose" / name).read_text()
+                self.check(dict(re.findall(r'^ +(KEYLEDGER_TRUSTED_\w+): "(.*)"$', text, re.M)))
+
+    def check(self, settings):
+        server = Server(environment=settings)
+        self.addCleanup(server.close)
+        token = server.init()
+        server.start()
+        sidecar = server.client(source="127.0.0.6")
+        self.addCleanup(sidecar.close)
+        for path in ("/v1/authorize/system/-", "/v1/ext-authz/system/-/_/"):
+            self.assertEqual(sidecar.get(path, headers={"X-Api-Key": token}).status, 401)
+            headers = {"X-Api-Key": token, "X-Keyledger-Caller": token}
+            self.assertEqual(sidecar.get(path, headers=headers).status, 200)
+        self.assertEqual(sidecar.post("/v1/verify", {"token": token}).status, 401)
+        self.assertIs(sidecar.post("/v1/verify", {"token": token}, token=token).json["valid"], True)
+        for path in ("/livez", "/readyz", "/metrics"):
+            self.assertEqual(sidecar.get(path).status, 200, path)
+        health = run_program("health", "--url", f"http://{server.host}:{server.port}")
+        self.assertEqual(health.returncode, SUCCESS)
 
 
 class GivenRootKey(unittest.TestCase):

@@ -45,6 +45,24 @@ class Chart(unittest.TestCase):
         self.assertEqual(claim["metadata"]["name"], name)
         self.assertEqual(claim["spec"], template["spec"])
 
+    def trust(self, *settings: str) -> list[tuple[str, str]]:
+        (nodes,) = (one for one in self.render(*settings) if one["kind"] == "StatefulSet")
+        (container,) = nodes["spec"]["template"]["spec"]["containers"]
+        variables = [one for one in container["env"] if "_TRUSTED_" in one["name"]]
+        return sorted((one["name"], one["value"]) for one in variables)
+
+    def test_no_address_is_trusted(self) -> None:
+        nobody = [("KEYLEDGER_TRUSTED_NETWORKS", ""), ("KEYLEDGER_TRUSTED_PROXIES", "")]
+        self.assertEqual(self.trust(), nobody)
+        self.assertEqual(self.trust("settings=null"), nobody)
+        self.assertEqual(self.trust("settings.KEYLEDGER_THREADS=2"), nobody)
+
+    def test_a_setting_replaces_the_empty_list(self) -> None:
+        self.assertEqual(
+            self.trust("settings.KEYLEDGER_TRUSTED_NETWORKS=10.1.0.0/16"),
+            [("KEYLEDGER_TRUSTED_NETWORKS", "10.1.0.0/16"), ("KEYLEDGER_TRUSTED_PROXIES", "")],
+        )
+
     def test_no_ledger_is_made_where_there_is_one(self) -> None:
         kinds = {one["kind"] for one in self.render("ledger.create=false")}
         self.assertFalse({"Job", "PersistentVolumeClaim"} & kinds)

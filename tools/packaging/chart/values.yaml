@@ -30,6 +30,8 @@ tls:
     issuerRef: {name: keyledger-nodes, kind: Issuer}
 
 # More settings, such as KEYLEDGER_USAGE_FLUSH_INTERVAL: 1s
+# KEYLEDGER_TRUSTED_NETWORKS and KEYLEDGER_TRUSTED_PROXIES are empty unless you set them here. With a sidecar, such
+# as Istio's, never list loopback: every caller comes from there.
 settings: {}
 
 storage:

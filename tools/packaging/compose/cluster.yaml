@@ -29,6 +29,9 @@ x-settings: &settings
   KEYLEDGER_PEER_KEY: /run/secrets/node.key
   KEYLEDGER_PEER_CA: /run/secrets/cluster.pem
   KEYLEDGER_JOIN_TOKEN_FILE: /run/secrets/root.key
+  # Not loopback, the default: some container runtimes forward published ports from there.
+  KEYLEDGER_TRUSTED_NETWORKS: ""
+  KEYLEDGER_TRUSTED_PROXIES: ""
 
 services:
   node-1:

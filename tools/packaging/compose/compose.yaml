@@ -4,8 +4,7 @@
 #     docker compose run --rm -T init >root.key
 #     docker compose up --detach --wait
 #
-# Traffic through a published port comes from Docker's network: whoever checks keys needs one with the scope
-# keys:verify, or a place in KEYLEDGER_TRUSTED_NETWORKS.
+# Whoever checks keys needs one with the scope keys:verify, or an address in KEYLEDGER_TRUSTED_NETWORKS.
 name: keyledger
 
 x-keyledger: &keyledger
@@ -21,6 +20,9 @@ services:
     <<: *keyledger
     environment:
       KEYLEDGER_PLAIN_HTTP: "true"
+      # Not loopback, the default: some container runtimes forward published ports from there.
+      KEYLEDGER_TRUSTED_NETWORKS: ""
+      KEYLEDGER_TRUSTED_PROXIES: ""
     ports: ["127.0.0.1:8470:8470"]
     restart: unless-stopped
     stop_grace_period: 60s

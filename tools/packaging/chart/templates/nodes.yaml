@@ -62,6 +62,15 @@ spec:
             - {name: KEYLEDGER_JOIN_TOKEN_FILE, value: /run/secrets/root-key/root.key}
             # The time until the Service sends nothing more.
             - {name: KEYLEDGER_STOP_DELAY, value: 5s}
+            {{- /*
+            The server trusts loopback by default, but a service mesh's sidecar passes on every caller from there.
+            These defaults aren't in values.yaml, which `helm upgrade --reuse-values` doesn't read.
+            */}}
+            {{- range $variable := list "KEYLEDGER_TRUSTED_NETWORKS" "KEYLEDGER_TRUSTED_PROXIES" }}
+            {{- if not (hasKey ($.Values.settings | default dict) $variable) }}
+            - {name: {{ $variable }}, value: ""}
+            {{- end }}
+            {{- end }}
             {{- range $variable, $value := .Values.settings }}
             - {name: {{ $variable }}, value: {{ $value | quote }}}
             {{- end }}
