@@ -162,7 +162,7 @@ add_library(http STATIC
     verify/data_plane.cpp
     verify/portal_sessions.cpp
     verify/read_check.cpp
-    verify/sign_in.cpp
+    verify/recent_erasures.cpp
     responses/exchange.cpp
     front_door.cpp
     forward/leader.cpp

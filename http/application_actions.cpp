@@ -109,7 +109,7 @@ asio::awaitable<void> Application::answer_action(Action action, Exchange& exchan
         case Action::record_archive:
             return record_archive(door_, exchange);
         case Action::erase:
-            return erase_owner(door_, exchange);
+            return erase_owner(door_, portals_.sessions().erasures(), exchange);
         case Action::list_erasures:
             return list_erasures(door_, exchange);
         case Action::get_erasure:

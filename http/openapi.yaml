@@ -12,6 +12,13 @@ info:
     the response is 400 (401 on `/v1/me`). Operations that name a scope need a key of the workspace `system`
     with that scope.
 
+    **Admin keys**, the keys of `system`, can be changed or ended only by a caller that has all their scopes
+    (403 `beyond_authority`). A new one inherits the caller's end, `allowedIps`, `rateLimit` and `quota` where the
+    request leaves them out. A caller can't create a less restricted one, nor rotate, resume or widen it (403
+    `exceeds_caller`). The end of a caller is the expiry of its key, of its token's grace period or of its
+    session, whichever comes first. A caller's address is the last one in `X-Forwarded-For` that is not in
+    `trusted_proxies`, if the request comes from such a proxy.
+
     **Requests** have JSON bodies in UTF-8 with camelCase fields: at most 1 MiB (8 MiB for imports, leak reports
     and `/v1/tokens:...`) and 32 levels deep. Unknown fields, duplicate fields, wrong types and strings that are too
     long are rejected with 400, with one entry in `errors` for each (at most 50), and nothing is changed. Times
@@ -417,6 +424,15 @@ paths:
           schema:
             type: boolean
             default: false
+        - name: forged
+          in: query
+          description: |
+            For the workspace `system`: only sessions and links that an administrator created or changed directly,
+            which older versions allowed, and the keys that were created or changed through them. `sessions` is
+            then ignored. Reads the history of all keys of `system`.
+          schema:
+            type: boolean
+            default: false
         - name: q
           in: query
           description: |
@@ -783,7 +799,8 @@ paths:
         Scope `keys:write`. Accepts the leaked tokens or their digests. If a token is the current one of its
         key, the key is revoked. If it was replaced and is still within its grace period, only the token is
         revoked. Tokens that are no longer valid need no action, and unknown tokens are skipped. At most 10,000
-        tokens and 8 MiB for each request.
+        tokens and 8 MiB for each request. A digest proves no possession: if it names an admin key with a scope that
+        the caller lacks, the response is 403 and nothing is revoked. Send the token itself then.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -1889,7 +1906,7 @@ paths:
             minLength: 1
         - name: actor
           in: query
-          description: Only events that this administrator key caused.
+          description: Only events that this administrator key caused, itself or through its sessions.
           schema:
             $ref: '#/components/schemas/KeyId'
         - name: since
@@ -2262,9 +2279,10 @@ paths:
       summary: Sign in to the web console
       description: |
         With an administrator's key, of any scopes. The session is a key of the workspace `system` with the same
-        scopes, addresses and workspace, and ends with any change of the key that signed in. Its token is only in
-        the cookie, which counts in requests with `X-Keyledger-Console: 1` and `Sec-Fetch-Site: same-origin`, and
-        not for checks.
+        scopes, restrictions and workspace. It ends with any change of the key that signed in, and no later than
+        the token or session that opened it. It can only be revoked (409 `is_session`), and no other route creates
+        one (409 `resource_reserved`). Its token is only in the cookie, which counts in requests with
+        `X-Keyledger-Console: 1` and `Sec-Fetch-Site: same-origin`, and not for checks.
 
         With `link: true`, the response is a link for signing in once, within ten minutes. Its code is the
         credential for one call of this route.
@@ -2278,7 +2296,7 @@ paths:
               properties:
                 person:
                   type: [string, 'null']
-                  description: Who signs in, for the history. Nobody verifies it.
+                  description: Who signs in, for the history. Nobody verifies it. A session passes its own name on.
                   minLength: 1
                   maxLength: 200
                 link:
@@ -2337,13 +2355,17 @@ paths:
       operationId: createPortalSession
       summary: Let a customer manage their own keys
       description: |
+        Scope `portal:write` or `keys:write`.
         Your server calls this when one of your customers opens the page for their API keys, and sends the
         customer to `url`, or shows it in a frame. The session reaches the keys of `owner`, and no others. It ends
-        after `expiresIn`, or with any change of the admin key that requested it. The routes that it can use are
-        those of this API below `/portal/{workspace}`: listKeys, createKey, getKey, getKeyUsage, rotateKey and
-        revokeKey, with the token in `Authorization`.
+        after `expiresIn`, with the credential that requested it, or with any change of that admin key. The routes
+        that it can use are those of this API below `/portal/{workspace}`: listKeys, createKey, getKey, getKeyUsage,
+        rotateKey and revokeKey, with the token in `Authorization`.
 
-        Fields that are omitted set no limit.
+        A customer can set only `name`, `environment`, `scopes`, `resource`, `expiresAt` and `notBefore` of a key,
+        and no `grace`. A new key gets the session's `account`, `quota` and `rateLimit`. For each that is omitted,
+        and for `allowedIps`, it inherits the strictest of the owner's keys. Keys with the same limit share it.
+        Other fields that are omitted set no limit.
       requestBody:
         required: true
         content:
@@ -2947,7 +2969,8 @@ paths:
         address is used. For keys with `allowedOrigins`, the origin is read from `Origin`, or else from `Referer`.
 
         A CORS preflight request (`OPTIONS` with `Access-Control-Request-Method`) without a token returns 200
-        without `X-Key-*` headers, and does not count as a check: the application behind the gateway answers it.
+        without `X-Key-*` headers, and does not count as a check. Answer it in the gateway, as the recipes do: if the
+        gateway forwards it, a request without a key reaches the application.
       security:
         - caller: []
         - {}
@@ -5160,6 +5183,24 @@ components:
           description: Keys that the owner can have at a time, without revoked and expired ones.
           minimum: 1
           maximum: 100000
+        account:
+          description: The account of new keys.
+          oneOf:
+            - $ref: '#/components/schemas/KeyId'
+            - type: 'null'
+          x-omitempty: true
+        quota:
+          description: The quota of new keys, which they share.
+          oneOf:
+            - $ref: '#/components/schemas/Quota'
+            - type: 'null'
+          x-omitempty: true
+        rateLimit:
+          description: The rate limit of new keys, which they share.
+          oneOf:
+            - $ref: '#/components/schemas/RateLimit'
+            - type: 'null'
+          x-omitempty: true
         locale:
           description: 'Language of the page. Default: that of the browser.'
           oneOf:
@@ -7613,7 +7654,9 @@ components:
                  idempotency_mismatch, too_many_items, too_many_keys, expiry_before_start, events_too_large,
                  node_not_found, last_voting_node, voters_missing, too_many_nodes, node_was_removed,
                  node_too_old, upgrade_unfinished, owner_has_keys, disk_low, webhook_not_found,
-                 too_many_webhooks, unknown_account, is_account, no_quota, too_many_credits, expiry_too_late]
+                 too_many_webhooks, unknown_account, is_account, no_quota, too_many_credits, expiry_too_late,
+                 exceeds_caller, credential_ended, resource_reserved, is_session, owner_suspended,
+                 quota_not_shared]
         requestId:
           type: string
         removedBy:

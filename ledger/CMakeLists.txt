@@ -74,7 +74,15 @@ add_library(ledger STATIC
     proof/witness_policy.cpp
     proof/witness_request.cpp
     rules/address.cpp
+    rules/authority.cpp
+    rules/restrictions.cpp
+    rules/sign_in.cpp
+    decide/authorize.cpp
     decide/circumstances.cpp
+    decide/decide_sessions.cpp
+    decide/inheritance.cpp
+    decide/key_change.cpp
+    decide/shared_limits.cpp
     rules/command.cpp
     decide/decide.cpp
     decide/decide_erasures.cpp

@@ -17,6 +17,7 @@ add_library(projections STATIC
     export/ocsf_event.cpp
     export/value_json.cpp
     tables/grants.cpp
+    history/forged_keys.cpp
     history/history.cpp
     history/pinned_uses.cpp
     history/owner_times.cpp

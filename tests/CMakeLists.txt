@@ -55,7 +55,9 @@ if(KEYLEDGER_TESTS)
         ledger/address_test.cpp
         ledger/base62_test.cpp
         ledger/bytes_test.cpp
+        ledger/authority_test.cpp
         ledger/crc_test.cpp
+        ledger/restrictions_test.cpp
         ledger/decide_administrators_test.cpp
         ledger/decide_erasures_test.cpp
         ledger/decide_import_test.cpp
@@ -95,6 +97,7 @@ if(KEYLEDGER_TESTS)
         support/random_command.cpp
         tidy_test.cpp)
     compile_alone(
+        ledger/authority_test.cpp
         ledger/decide_administrators_test.cpp
         ledger/decide_nodes_test.cpp
         ledger/owner_bounds_test.cpp

@@ -75,6 +75,7 @@ add_library(tools_terminal STATIC
     commands/doctor_certificates.cpp
     commands/doctor_checks.cpp
     commands/doctor_cluster.cpp
+    commands/doctor_forgeries.cpp
     commands/doctor_zones.cpp
     commands/event_detail.cpp
     commands/events.cpp

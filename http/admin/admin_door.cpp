@@ -6,7 +6,6 @@
 #include "http/wire/media_type.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/sha256.hpp"
-#include "ledger/base/unicode.hpp"
 #include "ledger/log/idempotency_row.hpp"
 #include "replication/cluster/cluster.hpp"
 
@@ -33,16 +32,10 @@ void answer_bad_header(Exchange& exchange, std::string name, FieldProblem proble
 // company act by one key of its own.
 Digest idempotency_slot(const Request& request, const Caller& caller, std::string_view key) {
     // What a session has begun can be repeated after the next sign-in.
-    const std::string id = to_text(caller.signed_in.value_or(caller.authority.key));
+    const std::string id = to_text(caller.authority.admin_key());
     const auto& bounds = caller.authority.bound_owner;
     const std::string owner = bounds ? bounds->owner + "\n" : "";
     return sha256({id, "\n", request.method_text, "\n", request.path, "\n", owner, key});
-}
-
-Actor actor_of(const Exchange& exchange, const Caller& caller) {
-    Actor actor{.kind = ActorKind::admin_key, .id = caller.authority.key, .address = {}};
-    if (const auto& address = exchange.request.peer.address) actor.address = to_text(*address);
-    return actor;
 }
 
 // Until when, if that is known: else until the node is reached again, or stopped.
@@ -67,13 +60,6 @@ std::string stale_nodes_json(const Cluster::Everywhere& everywhere, const Cluste
     return json;
 }
 
-// Whoever acts for an owner hears of no other's keys, not even that they exist.
-bool may_know(const Caller& caller, const KeyEntry& key) {
-    const auto& bounds = caller.authority.bound_owner;
-    return !bounds || (key.workspace.slug == caller.authority.bound_workspace &&
-                       tidied(key.state().settings.owner) == bounds->owner);
-}
-
 // A customer has no key of their own that the history could name, so the reason begins with them.
 std::string reason_of(const Caller& caller, std::string reason) {
     if (!caller.portal) return reason;
@@ -82,20 +68,35 @@ std::string reason_of(const Caller& caller, std::string reason) {
     return who + (reason.empty() ? "" : ": " + reason);
 }
 
-// Tells what was done in the portal. No client can pretend it: an X-Request-Id has no colon.
-std::string request_id_in_history(const Exchange& exchange, const Caller& caller) {
-    return caller.portal ? "portal:" + exchange.request_id : exchange.request_id;
+std::unique_ptr<Submission> submission_of(const Exchange& exchange, const Caller& caller,
+                                          Command&& command) {
+    auto submission = std::make_unique<Submission>();
+    submission->command = std::move(command);
+    submission->authority = caller.authority;
+    submission->actor = caller.actor();
+    if (caller.portal) submission->request_id = portal_request_prefix;
+    submission->request_id += exchange.request_id;
+    return submission;
 }
 
 }  // namespace
 
 bool is_bound_elsewhere(const Caller& caller, std::string_view workspace) {
-    const auto& bound = caller.authority.bound_workspace;
-    return bound && *bound != workspace;
+    return !caller.authority.reaches(workspace);
 }
 
 std::string etag_of(std::uint64_t revision) {
     return '"' + std::to_string(revision) + '"';
+}
+
+asio::awaitable<std::optional<Caller>> AdminDoor::require_unbound(std::string_view scope,
+                                                                  Exchange& exchange) const {
+    std::optional<Caller> caller = co_await require(scope, exchange);
+    if (caller && caller->authority.bound_workspace) {
+        answer_problem(exchange, Rejection{Refusal::beyond_authority});
+        caller.reset();
+    }
+    co_return caller;
 }
 
 bool AdminDoor::has_type(Exchange& exchange, BodyType type) const {
@@ -137,11 +138,7 @@ std::optional<std::uint64_t> AdminDoor::revision_in_path(const Exchange& exchang
 std::unique_ptr<Submission> AdminDoor::submission(Exchange& exchange, const Caller& caller,
                                                   Command&& command, Remarks remarks,
                                                   std::optional<std::uint64_t> revision) const {
-    auto submission = std::make_unique<Submission>();
-    submission->command = std::move(command);
-    submission->authority = caller.authority;
-    submission->actor = actor_of(exchange, caller);
-    submission->request_id = request_id_in_history(exchange, caller);
+    std::unique_ptr<Submission> submission = submission_of(exchange, caller, std::move(command));
     submission->reason = reason_of(caller, std::move(remarks.reason));
     submission->force = remarks.force;
     submission->if_match = revision;
@@ -207,15 +204,9 @@ asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::try
                   submission(exchange, caller, std::move(command), std::move(remarks), revision));
 }
 
-asio::awaitable<bool> AdminDoor::submit_own(Exchange& exchange, const Caller& caller,
-                                            Command command,
-                                            std::optional<std::uint64_t> revision) {
-    auto asked = std::make_unique<Submission>();
-    asked->command = std::move(command);
-    asked->actor = actor_of(exchange, caller);
-    asked->request_id = exchange.request_id;
-    asked->if_match = revision;
-    auto committing = commit(exchange, std::move(asked));
+asio::awaitable<bool> AdminDoor::submit_plain(Exchange& exchange, const Caller& caller,
+                                              Command command) {
+    auto committing = commit(exchange, submission_of(exchange, caller, std::move(command)));
     const auto outcome = co_await std::move(committing);
     if (const auto* rejection = std::get_if<Rejection>(&outcome))
         answer_problem(exchange, *rejection);
@@ -268,23 +259,22 @@ asio::awaitable<std::optional<Receipt>> AdminDoor::submit(Exchange& exchange, co
 }
 
 std::optional<KeyId> AdminDoor::key_in_path(Exchange& exchange, const Caller& caller) const {
-    const std::string& text = exchange.captures.front();
-    const std::optional<KeyId> id = parse_key_id(text);
+    const std::optional<KeyId> id = parse_key_id(exchange.captures.front());
+    // What is no id may be a token by mistake: it is not repeated.
+    if (!id) answer_problem(exchange, Rejection{Refusal::key_not_found});
+    return id && may_see(exchange, caller, *id) ? id : std::nullopt;
+}
+
+bool AdminDoor::may_see(Exchange& exchange, const Caller& caller, const KeyId& id) const {
     const ReadGuard reading = tables_.read();
-    const KeyEntry* entry = id ? tables_.find_key(*id) : nullptr;
-    if (entry && !may_know(caller, *entry)) entry = nullptr;
-    if (!entry) {
-        // What is no id may be a token by mistake: it is not repeated.
-        Rejection rejection{Refusal::key_not_found};
-        if (id) rejection.arguments.push_back(text);
-        answer_problem(exchange, rejection);
-        return {};
-    }
-    if (is_bound_elsewhere(caller, entry->workspace.slug)) {
-        answer_problem(exchange, Rejection{Refusal::beyond_authority});
-        return {};
-    }
-    return id;
+    const KeyEntry* entry = tables_.find_key(id);
+    const Sight sight =
+        entry ? sight_of(caller.authority, entry->workspace.state.load()->document, entry->state())
+              : Sight::hidden;
+    if (sight == Sight::hidden)
+        answer_problem(exchange, Rejection{Refusal::key_not_found, "", {to_text(id)}});
+    if (sight == Sight::forbidden) answer_problem(exchange, Rejection{Refusal::beyond_authority});
+    return sight == Sight::visible;
 }
 
 bool AdminDoor::workspace_in_path(Exchange& exchange, const Caller& caller) const {
@@ -301,12 +291,11 @@ bool AdminDoor::workspace_in_path(Exchange& exchange, const Caller& caller) cons
     return true;
 }
 
-void AdminDoor::note_read(const Exchange& exchange, const Caller& caller, const QueryReader& query,
-                          HistoryView view) const {
+void AdminDoor::note_read(const Caller& caller, const QueryReader& query, HistoryView view) const {
     // What is no workspace may be anything that was put there by mistake.
     const ReadGuard reading = tables_.read();
     if (!tables_.find_workspace(view.of_workspace)) view.of_workspace = {};
-    keyledger::note_read(sequencer_.reads(), exchange, caller, query, view, now());
+    keyledger::note_read(sequencer_.reads(), caller, query, view, now());
 }
 
 std::optional<WorkspaceState> AdminDoor::workspace_now(std::string_view slug) const {

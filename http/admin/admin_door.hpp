@@ -52,6 +52,10 @@ public:
         return authenticator_.require(scope, exchange);
     }
 
+    // For what concerns the whole ledger: refuses a caller that is bound to a workspace.
+    boost::asio::awaitable<std::optional<Caller>> require_unbound(std::string_view scope,
+                                                                  Exchange& exchange) const;
+
     boost::asio::awaitable<std::optional<Caller>> require_either(std::string_view scope,
                                                                  std::string_view other,
                                                                  Exchange& exchange) const {
@@ -68,8 +72,8 @@ public:
     bool is_known_customer(const Request& request, std::string_view workspace) const {
         return authenticator_.is_known_customer(request, workspace);
     }
-    bool still_holds(const KeyId& key, std::string_view scope) const {
-        return authenticator_.still_holds(key, scope);
+    bool still_holds(const Authority& authority, std::string_view scope) const {
+        return authenticator_.still_holds(authority, scope);
     }
 
     // A write: the caller, the body's remarks and the request's headers become the circumstances. A
@@ -86,9 +90,10 @@ public:
     // hashes the body, so do it ahead for a long one: see Exchange::idempotency. Any thread.
     std::optional<Idempotency> idempotency_of(const Request& request, const Caller& caller) const;
 
-    // What the server does for the caller, whatever its rights. False if a refusal was answered.
-    boost::asio::awaitable<bool> submit_own(Exchange& exchange, const Caller& caller,
-                                            Command command, std::optional<std::uint64_t> revision);
+    // The same for signing in and out, where If-Match and Idempotency-Key mean nothing. False if a
+    // refusal was answered.
+    boost::asio::awaitable<bool> submit_plain(Exchange& exchange, const Caller& caller,
+                                              Command command);
 
     // Submits a command for an unauthenticated caller who has presented a leaked token.
     // Nothing if a refusal was answered.
@@ -106,8 +111,10 @@ public:
     // Of the key or workspace that the path names first, as it is shown now.
     std::optional<std::uint64_t> revision_in_path(const Exchange& exchange) const;
     // The key whose id the path names, or 404 is answered, to a customer for another's too; 403 if
-    // the caller is bound elsewhere.
+    // it is outside the caller's bounds.
     std::optional<KeyId> key_in_path(Exchange& exchange, const Caller& caller) const;
+    // The same for any key. False if a refusal was answered.
+    bool may_see(Exchange& exchange, const Caller& caller, const KeyId& id) const;
     // The same for a workspace's slug.
     bool workspace_in_path(Exchange& exchange, const Caller& caller) const;
 
@@ -126,8 +133,7 @@ public:
     // Without a moment: now. Not beyond what is applied; nothing before the first event.
     std::optional<AsOf> as_of(const std::optional<AskedMoment>& moment) const;
     // The history was read: an event will say so.
-    void note_read(const Exchange& exchange, const Caller& caller, const QueryReader& query,
-                   HistoryView view) const;
+    void note_read(const Caller& caller, const QueryReader& query, HistoryView view) const;
     std::optional<WorkspaceState> workspace_now(std::string_view slug) const;
 
     const Tables& tables() const { return tables_; }

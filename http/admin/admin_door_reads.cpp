@@ -61,7 +61,8 @@ std::optional<PastKey> AdminDoor::key_to_change(const KeyId& key) const {
 
 KeyId AdminDoor::created_key(const KeyId& asked, const Receipt& receipt) const {
     if (!receipt.replayed) return asked;
-    const std::optional<PastEvent> created = history_.event(receipt.first_seq);
+    // The events of an account that it shares come first.
+    const std::optional<PastEvent> created = history_.event(receipt.first_seq + receipt.events - 1);
     const KeyId* made = created ? key_of(created->event.body) : nullptr;
     return made ? *made : asked;
 }

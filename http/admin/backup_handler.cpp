@@ -81,12 +81,8 @@ asio::awaitable<std::string> BackupStream::next() {
 }
 
 asio::awaitable<void> BackupHandler::make(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require(scope, exchange);
+    const std::optional<Caller> caller = co_await door_.require_unbound(scope, exchange);
     if (!caller) co_return;
-    if (caller->authority.bound_workspace) {
-        answer_problem(exchange, Rejection{Refusal::beyond_authority});
-        co_return;
-    }
     const QueryReader query(exchange.request.query, {});
     if (!query.faults().empty()) {
         answer_problem(exchange, query.faults());
@@ -113,14 +109,14 @@ asio::awaitable<void> BackupHandler::make(Exchange& exchange) {
         co_return;
     }
     door_.note_read(
-        exchange, *caller, query,
+        *caller, query,
         {.route = "/v1/backups", .until = backup->events() - 1, .events = backup->events()});
     exchange.response.content_type = archive_type;
     append_header(exchange.response.headers, "Cache-Control", "no-store");
     append_header(exchange.response.headers, "Content-Disposition",
                   "attachment; filename=\"keyledger-backup.tar\"");
     exchange.response.stream = std::make_shared<BackupStream>(
-        door_, sources_.thread, std::move(backup), caller->authority.key);
+        door_, sources_.thread, std::move(backup), caller->authority);
 }
 
 }  // namespace keyledger::inline http

@@ -73,8 +73,8 @@ private:
 class BackupStream final : public BodyStream {
 public:
     BackupStream(const AdminDoor& door, HistoryThread& thread,
-                 std::unique_ptr<RunningBackup> backup, const KeyId& reader)
-        : door_(door), thread_(thread), backup_(std::move(backup)), reader_(reader) {}
+                 std::unique_ptr<RunningBackup> backup, Authority reader)
+        : door_(door), thread_(thread), backup_(std::move(backup)), reader_(std::move(reader)) {}
 
     boost::asio::awaitable<std::string> next() override;
     // Its reader may read no more or is too slow, or the copy can't be read.
@@ -86,7 +86,7 @@ private:
     const AdminDoor& door_;
     HistoryThread& thread_;
     std::unique_ptr<RunningBackup> backup_;
-    KeyId reader_;
+    Authority reader_;
     std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
     std::uint64_t sent_ = 0;
     bool is_cut_ = false;

@@ -167,12 +167,8 @@ asio::awaitable<std::vector<SeenVoter>> look_for_voters(const Cluster& cluster,
 
 asio::awaitable<std::optional<Caller>> ClusterHandlers::require(std::string_view scope,
                                                                 Exchange& exchange) const {
-    std::optional<Caller> caller = co_await door_.require(scope, exchange);
+    std::optional<Caller> caller = co_await door_.require_unbound(scope, exchange);
     if (!caller) co_return std::nullopt;
-    if (caller->authority.bound_workspace) {
-        answer_problem(exchange, Rejection{Refusal::beyond_authority});
-        co_return std::nullopt;
-    }
     const QueryReader query(exchange.request.query, {});
     if (!query.faults().empty()) {
         answer_problem(exchange, query.faults());

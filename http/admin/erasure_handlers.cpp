@@ -32,6 +32,7 @@ namespace asio = boost::asio;
 
 namespace {
 
+constexpr std::string_view erasure_scope = "cluster:write";
 // Some of them are read from the history.
 constexpr std::size_t keys_looked_at_per_turn = 256;
 // Keys that change while they are looked at are looked at again.
@@ -50,16 +51,6 @@ constexpr std::array<std::string_view, 11> not_erased{"administrator_addresses",
                                                       "log_files",
                                                       "backups",
                                                       "exports"};
-
-asio::awaitable<std::optional<Caller>> require_whole_ledger(AdminDoor& door, Exchange& exchange) {
-    std::optional<Caller> caller = co_await door.require("cluster:write", exchange);
-    if (!caller) co_return std::nullopt;
-    if (caller->authority.bound_workspace) {
-        answer_problem(exchange, Rejection{Refusal::beyond_authority});
-        co_return std::nullopt;
-    }
-    co_return std::move(caller);
-}
 
 std::vector<std::string> all_workspaces(const Tables& tables) {
     const ReadGuard reading = tables.read();
@@ -210,8 +201,8 @@ bool has_right_idempotency_key(Exchange& exchange) {
 
 }  // namespace
 
-asio::awaitable<void> erase_owner(AdminDoor& door, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_whole_ledger(door, exchange);
+asio::awaitable<void> erase_owner(AdminDoor& door, RecentErasures& recent, Exchange& exchange) {
+    const std::optional<Caller> caller = co_await door.require_unbound(erasure_scope, exchange);
     if (!caller || !door.has_type(exchange, BodyType::json)) co_return;
     QueryReader query(exchange.request.query, {"preview"});
     const bool is_preview = query.boolean("preview").value_or(false);
@@ -253,6 +244,8 @@ asio::awaitable<void> erase_owner(AdminDoor& door, Exchange& exchange) {
         if (refused) answer_problem(exchange, *refused);
         const auto* receipt = std::get_if<Receipt>(&outcome);
         if (receipt && receipt->events > 0)
+            recent.note(owner, receipt->first_seq, receipt->seq + 1, door.now());
+        if (receipt && receipt->events > 0)
             co_await answer_erasure(door, exchange, receipt->first_seq, 202);
         else if (receipt)
             answer_without_erasure(exchange, 0, 0);
@@ -261,7 +254,7 @@ asio::awaitable<void> erase_owner(AdminDoor& door, Exchange& exchange) {
 }
 
 asio::awaitable<void> show_erasure(AdminDoor& door, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_whole_ledger(door, exchange);
+    const std::optional<Caller> caller = co_await door.require_unbound(erasure_scope, exchange);
     if (!caller) co_return;
     const QueryReader query(exchange.request.query, {});
     if (!query.faults().empty()) {
@@ -278,7 +271,7 @@ asio::awaitable<void> show_erasure(AdminDoor& door, Exchange& exchange) {
 }
 
 asio::awaitable<void> list_erasures(AdminDoor& door, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_whole_ledger(door, exchange);
+    const std::optional<Caller> caller = co_await door.require_unbound(erasure_scope, exchange);
     if (!caller) co_return;
     QueryReader query(exchange.request.query, {"limit", "cursor", "format"});
     const Page page = read_page(query);

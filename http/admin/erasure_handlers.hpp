@@ -6,7 +6,8 @@
 namespace keyledger::inline http {
 
 // All want the scope cluster:write, and none is for a key that is bound to a workspace.
-boost::asio::awaitable<void> erase_owner(AdminDoor& door, Exchange& exchange);
+boost::asio::awaitable<void> erase_owner(AdminDoor& door, RecentErasures& recent,
+                                         Exchange& exchange);
 boost::asio::awaitable<void> list_erasures(AdminDoor& door, Exchange& exchange);
 boost::asio::awaitable<void> show_erasure(AdminDoor& door, Exchange& exchange);
 

@@ -200,7 +200,7 @@ asio::awaitable<void> KeyHandlers::revoke_tokens(Exchange& exchange) {
         co_return;
     }
     const std::vector<Digest> digests = (*body)->digests;
-    Command command = RevokeDigests{std::move((*body)->digests)};
+    Command command = RevokeDigests{std::move((*body)->digests), {}, (*body)->shown};
     const auto receipt =
         co_await door_.submit(exchange, *caller, std::move(command), std::move((*body)->remarks));
     if (!receipt) co_return;

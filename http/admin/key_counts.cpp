@@ -1,7 +1,7 @@
 #include "http/admin/key_counts.hpp"
 
 #include "http/admin/key_list_handler.hpp"
-#include "http/verify/sign_in.hpp"
+#include "ledger/rules/sign_in.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
@@ -53,7 +53,7 @@ boost::asio::awaitable<KeyCounts> count_keys(const AdminDoor& door, std::string 
         KeyState key;
         for (; place < end; ++place) {
             keys[place]->read(key);
-            if (!sign_in_of(key) && !key.is_account())
+            if (!is_sign_in(key) && !key.is_account())
                 count_key(counts, key, keys[place]->use(), now);
         }
         return place < keys.size();

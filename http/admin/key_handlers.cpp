@@ -30,22 +30,6 @@ KeyReader reader_of(const Exchange& exchange) {
     return exchange.portal.empty() ? KeyReader::administrator : KeyReader::customer;
 }
 
-// What a customer asks for becomes a key of theirs. The limits and whatever else the company keeps
-// with a key are not for them to set: then this is the field to blame.
-std::optional<Rejection> make_customers(const OwnerBounds& bounds, CreateKey& create) {
-    KeySettings& settings = create.settings;
-    const auto refuse = [](std::string field) {
-        return Rejection{Refusal::beyond_authority, std::move(field)};
-    };
-    if (settings.owner.empty()) settings.owner = bounds.owner;
-    if (settings.rate_limit) return refuse("/rateLimit");
-    if (settings.quota) return refuse("/quota");
-    if (settings.account) return refuse("/account");
-    if (!settings.allowed_ranges.empty()) return refuse("/allowedIps");
-    if (!settings.metadata.empty()) return refuse("/metadata");
-    return {};
-}
-
 // The tag that a new token of that environment carries, and its workspace's prefix; nothing where
 // there is no such environment, which decide then says.
 struct TokenShape {
@@ -115,13 +99,9 @@ asio::awaitable<void> KeyHandlers::create(Exchange& exchange) {
     }
     CreateKey create = std::move(body->command);
     if (const auto& bounds = caller->authority.bound_owner) {
-        // The owner's other keys are counted, and say which account this one gets.
+        if (create.settings.owner.empty()) create.settings.owner = bounds->owner;
+        // The owner's other keys are counted, and say which restrictions this one gets.
         co_await index_owners(door_, exchange.captures.front());
-        if (auto rejection = make_customers(*bounds, create)) {
-            rejection->pointer = names.to_theirs(std::move(rejection->pointer));
-            answer_problem(exchange, *rejection);
-            co_return;
-        }
     }
     create.workspace = exchange.captures.front();
     const TokenShape shape = token_shape(workspace->document, create.environment);
@@ -140,6 +120,8 @@ asio::awaitable<void> KeyHandlers::create(Exchange& exchange) {
     const auto* const receipt = std::get_if<Receipt>(&outcome);
     if (!receipt) co_return;
     key = door_.created_key(key, *receipt);
+    // A portal session with other bounds may have sent the first request.
+    if (receipt->replayed && !door_.may_see(exchange, *caller, key)) co_return;
     const std::optional<PastKey> past = door_.key_as_of(key, receipt->seq);
     if (!past) {
         answer_problem(exchange, ApiError::internal);
@@ -189,7 +171,7 @@ asio::awaitable<void> KeyHandlers::get(Exchange& exchange) {
         co_return;
     }
     if (as_of) {
-        door_.note_read(exchange, *caller, query,
+        door_.note_read(*caller, query,
                         {.route = "/v1/keys/{id}", .until = then->seq, .of_key = *key});
     }
     // Of very many uses, `past` has seen the newest alone.
@@ -282,6 +264,8 @@ asio::awaitable<void> KeyHandlers::rotate(Exchange& exchange) {
     const std::optional<WorkspaceState> workspace = door_.workspace_now(current->state.workspace);
     const TokenShape shape = token_shape(workspace->document, current->state.environment);
     MintedSecret secret = mint_secret(shape.prefix, shape.tag, door_.random());
+    // A key that the rotation revives is counted with the owner's others.
+    if (caller->portal) co_await index_owners(door_, workspace->document.slug);
     Command command = RotateKey{*key, secret.digest, secret.hint, body->grace};
     const auto receipt =
         co_await door_.submit(exchange, *caller, std::move(command), std::move(body->remarks));

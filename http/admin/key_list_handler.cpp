@@ -3,11 +3,12 @@
 #include "http/admin/owned_keys.hpp"
 #include "http/admin/paging.hpp"
 #include "http/responses/documents.hpp"
-#include "http/verify/sign_in.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/unicode.hpp"
 #include "ledger/rules/scope.hpp"
 #include "ledger/rules/secret.hpp"
+#include "ledger/rules/sign_in.hpp"
+#include "projections/history/forged_keys.hpp"
 #include "projections/history/pinned_uses.hpp"
 #include "projections/history/secret_use_search.hpp"
 #include "projections/indexes/index_rows.hpp"
@@ -17,6 +18,7 @@
 #include <algorithm>
 #include <memory>
 #include <numeric>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -34,6 +36,8 @@ struct KeyFilter {
     bool sessions = false;  // those alone; else they are left out
     bool accounts = false;  // likewise
     std::optional<KeyId> account;
+    const Authority* customer = nullptr;     // only the keys within its bounds
+    std::optional<std::set<KeyId>> forged;  // those alone, sessions or not
 };
 
 // `part` is folded already.
@@ -65,7 +69,10 @@ bool grants(const KeyState& key, const WorkspaceDocument& workspace, std::string
 bool matches(const KeyFilter& filter, const KeyState& key, const KeyUse& use,
              const WorkspaceDocument& workspace, Timestamp now) {
     const KeySettings& settings = key.settings;
-    if (sign_in_of(key).has_value() != filter.sessions) return false;
+    if (filter.forged ? !filter.forged->contains(key.id) : is_sign_in(key) != filter.sessions)
+        return false;
+    if (filter.customer && sight_of(*filter.customer, workspace, key) != Sight::visible)
+        return false;
     if (key.is_account() != filter.accounts) return false;
     if (filter.account && settings.account != filter.account) return false;
     if (!has_status(filter, status_of(key, now))) return false;
@@ -111,6 +118,7 @@ KeyFilter read_filter(QueryReader& query, Timestamp now) {
     filter.expires_before = query.time("expiresBefore", now, TimeRole::future);
     filter.rotated_before = query.time("rotatedBefore", now, TimeRole::past);
     filter.sessions = query.boolean("sessions").value_or(false);
+    if (query.boolean("forged").value_or(false)) filter.forged.emplace();
     if (const std::optional<std::string> account = query.text("account", filter_bytes_max)) {
         filter.account = parse_key_id(*account);
         if (!filter.account) query.add_fault("account", FieldProblem::not_a_key_id);
@@ -236,6 +244,13 @@ asio::awaitable<void> pin_uses(const AdminDoor& door, const std::string& slug, L
     co_await thread.run(pin);
 }
 
+asio::awaitable<void> find_forged(const AdminDoor& door, std::set<KeyId>& forged) {
+    ForgerySearch search(door.tables(), door.history());
+    const auto search_on = [&] { return search.go_on(); };
+    co_await door.history_thread().run(search_on);
+    forged = search.found();
+}
+
 std::optional<WorkspaceState> workspace_then(const AdminDoor& door, std::string_view slug,
                                              const AsOf& then, bool in_the_past) {
     return in_the_past ? door.history().workspace_at(slug, then.seq) : door.workspace_now(slug);
@@ -245,7 +260,7 @@ void note_past_list(const AdminDoor& door, Exchange& exchange, const Caller& cal
                     const QueryReader& query, const Listing& listing) {
     const auto retention = door.tables().retention();
     tell_removed_details(exchange, listing.seq, retention->removal(Details::uses).until);
-    door.note_read(exchange, caller, query,
+    door.note_read(caller, query,
                    {.route = listing.filter.accounts ? "/v1/workspaces/{workspace}/accounts"
                                                      : "/v1/workspaces/{workspace}/keys",
                     .until = listing.seq,
@@ -262,7 +277,7 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, Listed list
     QueryReader query(exchange.request.query,
                       {"limit", "cursor", "asOf", "status", "environment", "owner", "scope", "q",
                        "unusedSince", "expiresBefore", "rotatedBefore", "sessions", "order",
-                       "account"});
+                       "account", "forged"});
     const Page page = read_page(query);
     const std::optional<AskedMoment> as_of = query.moment("asOf", now);
     KeyFilter filter = read_filter(query, now);
@@ -272,11 +287,14 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, Listed list
     if (is_customer) {
         if (as_of) query.add_fault("asOf", FieldProblem::unknown_parameter);
         filter.owner = caller->authority.bound_owner->owner;
+        filter.customer = &caller->authority;
     }
     if (!query.faults().empty()) {
         answer_problem(exchange, query.faults());
         co_return;
     }
+    if (filter.forged && exchange.captures.front() == system_slug)
+        co_await find_forged(door, *filter.forged);
     // Before the page's event is chosen: the index then knows every owner that a key has had since.
     if (filter.owner && !as_of) co_await index_owners(door, exchange.captures.front());
     // All of the page is read as of one event.

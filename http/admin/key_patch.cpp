@@ -140,7 +140,7 @@ public:
     std::uint32_t changed() const {
         std::uint32_t bits = 0;
         for (std::size_t i = 0; i < settings_count; ++i) {
-            if (patch_.find(names[i])) bits |= 1U << i;
+            if (patch_.find(setting_names[i])) bits |= 1U << i;
         }
         return bits;
     }
@@ -163,11 +163,6 @@ public:
     }
 
 private:
-    // As Setting numbers them.
-    static constexpr std::string_view names[settings_count] = {
-        "name",       "owner",    "metadata",  "expiresAt", "rateLimit",     "quota",
-        "allowedIps", "resource", "notBefore", "account",   "allowedOrigins"};
-
     std::string current_text(std::string_view name) const {
         if (name == "metadata") return current_.metadata;
         const auto& rate = current_.rate_limit;

@@ -37,6 +37,11 @@ std::optional<Rejection> impossible(const WorkspaceDocument& workspace, const Ow
     return {};
 }
 
+bool is_account_of(const AdminDoor& door, const KeyId& id, const std::string& workspace) {
+    const std::optional<PastKey> key = door.key_at(id, door.tables().applied());
+    return key && key->state.is_account() && key->state.workspace == workspace;
+}
+
 // The address by which this request came, as its sender knows it.
 std::string address_asked(const Request& request) {
     const std::string_view host = header(request, "Host").value_or("localhost");
@@ -120,7 +125,7 @@ std::string document_of(const PortalSession& session, const WorkspaceDocument& w
 }  // namespace
 
 asio::awaitable<void> PortalHandlers::open(Exchange& exchange) const {
-    const std::optional<Caller> caller = co_await door_.require("keys:write", exchange);
+    const auto caller = co_await door_.require_either(portal_scope, "keys:write", exchange);
     if (!caller || !door_.workspace_in_path(exchange, *caller)) co_return;
     if (!door_.has_type(exchange, BodyType::json)) co_return;
     Parsed<PortalSession> session = parse_portal_session(exchange.request.body, door_.now());
@@ -130,19 +135,22 @@ asio::awaitable<void> PortalHandlers::open(Exchange& exchange) const {
     }
     const std::string& slug = exchange.captures.front();
     const std::optional<WorkspaceState> workspace = door_.workspace_now(slug);
-    // Who signed in to the console stays, when the session ends.
-    const KeyId by = caller->signed_in.value_or(caller->authority.key);
-    const auto key = door_.key_at(by, door_.tables().applied());
-    if (!workspace || !key) {
+    if (!workspace) {
         answer_problem(exchange, ApiError::internal);
         co_return;
     }
     std::optional<Rejection> rejection = impossible(workspace->document, session->bounds);
+    if (const auto& account = session->bounds.account;
+        account && !is_account_of(door_, *account, slug))
+        rejection = Rejection{Refusal::unknown_account, "/account"};
     // Keys of administrators have no customers.
     if (slug == system_slug) rejection = Rejection{Refusal::beyond_authority};
     session->workspace = slug;
-    session->by = by;
-    session->revision = key->state.revision;
+    session->by = caller->authority.key;
+    session->revision = caller->authority.revision;
+    session->ends =
+        std::min(session->ends, caller->authority.restrictions.until.value_or(session->ends));
+    session->bounds.erasures_cleared = door_.tables().retention()->erased_until;
     const std::optional<std::string> token = sessions_.token_for(*session);
     if (token && token->size() > token_bytes_max) {
         rejection =

@@ -25,6 +25,8 @@ public:
         url_ = std::move(url);
     }
 
+    const PortalSessions& sessions() const { return sessions_; }
+
     boost::asio::awaitable<void> open(Exchange& exchange) const;
     // What the page needs to know before it shows anything.
     boost::asio::awaitable<void> show(Exchange& exchange) const;

@@ -46,10 +46,8 @@ std::string filter_of(const QueryReader& query) {
 
 }  // namespace
 
-void note_read(ReadBatcher& reads, const Exchange& exchange, const Caller& caller,
-               const QueryReader& query, const HistoryView& view, Timestamp now) {
-    Actor actor{.kind = ActorKind::admin_key, .id = caller.authority.key, .address = {}};
-    if (exchange.request.peer.address) actor.address = to_text(*exchange.request.peer.address);
+void note_read(ReadBatcher& reads, const Caller& caller, const QueryReader& query,
+               const HistoryView& view, Timestamp now) {
     HistoryRead read;
     read.route = view.route;
     read.of_key = view.of_key;
@@ -58,7 +56,7 @@ void note_read(ReadBatcher& reads, const Exchange& exchange, const Caller& calle
     read.from = view.from;
     read.until = view.until;
     read.events = view.events;
-    reads.note(actor, std::move(read), now);
+    reads.note(caller.actor(), std::move(read), now);
 }
 
 }  // namespace keyledger::inline http

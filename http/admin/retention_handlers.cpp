@@ -64,13 +64,9 @@ void answer_retention(Exchange& exchange, const Tables& tables) {
 
 asio::awaitable<std::optional<Caller>> require_whole(const AdminDoor& door, std::string_view scope,
                                                      Exchange& exchange) {
-    std::optional<Caller> caller = co_await door.require(scope, exchange);
+    std::optional<Caller> caller = co_await door.require_unbound(scope, exchange);
     if (!caller) co_return std::nullopt;
     const QueryReader query(exchange.request.query, {});
-    if (caller->authority.bound_workspace) {
-        answer_problem(exchange, Rejection{Refusal::beyond_authority});
-        co_return std::nullopt;
-    }
     if (!query.faults().empty()) {
         answer_problem(exchange, query.faults());
         co_return std::nullopt;

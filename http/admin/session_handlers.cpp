@@ -3,9 +3,9 @@
 #include "http/requests/field_reader.hpp"
 #include "http/responses/documents.hpp"
 #include "http/verify/session_cookie.hpp"
-#include "http/verify/sign_in.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/secret.hpp"
+#include "ledger/rules/sign_in.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
@@ -20,9 +20,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration session_lasts = 8h, session_lasts_max = 12h, link_lasts = 10min;
-// Enough for a page that reads several things at once, and not for a program that guesses.
-constexpr RateLimit session_rate{.limit = 200, .window = 10s};
+constexpr Duration session_lasts = 8h;
 
 struct SessionBody {
     std::string person;
@@ -48,36 +46,6 @@ Parsed<SessionBody> parse_session(std::string_view body) {
     });
 }
 
-struct MadeKey {
-    CreateKey command;
-    MintedSecret secret;
-};
-
-// A key that acts for the one which signed in, with its scopes and addresses.
-MadeKey key_for(const AdminDoor& door, const KeyState& admin, bool is_link,
-                const std::string& person, Timestamp end) {
-    const auto workspace = door.workspace_now(system_slug);
-    const Environment& environment = workspace->document.environments.front();
-    MintedSecret secret = mint_secret(workspace->document.prefix, environment.tag, door.random());
-    CreateKey create;
-    create.key = KeyId{mint_uuid7(door.now(), door.random())};
-    create.workspace = std::string(system_slug);
-    create.environment = environment.name;
-    create.scopes = admin.scopes;
-    create.settings.name = person.empty() ? admin.settings.name : person;
-    // The history tells when it is made and used: that must not read like the end of the admin key.
-    if (is_link) create.settings.name.insert(0, "Sign-in link for ");
-    create.settings.owner = to_text(admin.id);
-    create.settings.allowed_ranges = admin.settings.allowed_ranges;
-    create.settings.rate_limit = session_rate;
-    create.settings.expires_at = end;
-    create.settings.resource =
-        resource_of({.by = admin.id, .revision = admin.revision, .is_link = is_link});
-    create.digest = secret.digest;
-    create.hint = secret.hint;
-    return {std::move(create), std::move(secret)};
-}
-
 void answer_session(Exchange& exchange, int status, const KeyState& session,
                     const KeyState& admin) {
     std::string body;
@@ -97,12 +65,12 @@ void answer_session(Exchange& exchange, int status, const KeyState& session,
     answer_json(exchange, status, std::move(body));
 }
 
-void answer_link(Exchange& exchange, const MintedSecret& secret, Timestamp end) {
+void answer_link(Exchange& exchange, const MintedSecret& secret, const KeyState& link) {
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().field("code", secret.token.text());
     writer.field("path", "/console/#/link/" + std::string(secret.token.text()));
-    writer.field("expiresAt", std::optional(end)).end_object();
+    writer.field("expiresAt", link.settings.expires_at).end_object();
     append_header(exchange.response.headers, "Cache-Control", "no-store");
     answer_json(exchange, 201, std::move(body));
 }
@@ -117,38 +85,32 @@ asio::awaitable<void> SessionHandlers::create(Exchange& exchange) {
         answer_problem(exchange, body.faults());
         co_return;
     }
-    const auto admin =
-        door_.key_at(caller->signed_in.value_or(caller->authority.key), door_.tables().applied());
-    if (!admin || (caller->is_link && body->link)) {
-        answer_problem(exchange, Rejection{Refusal::beyond_authority});
-        co_return;
-    }
-    const Timestamp end = door_.now() + (body->link ? link_lasts : body->expires_in);
-    MadeKey made = key_for(door_, admin->state, body->link, body->person, end);
-    const std::string_view token = made.secret.token.text();
-    const auto cookie = session_cookie(exchange.request, token);
+    const WorkspaceDocument system = door_.workspace_now(system_slug)->document;
+    const MintedSecret secret =
+        mint_secret(system.prefix, system.environments.front().tag, door_.random());
+    const auto cookie = session_cookie(exchange.request, secret.token.text());
     if (!body->link && !cookie) {
         const FieldFault fault{"Origin", FieldProblem::needs_https, {}, FaultPlace::header};
         answer_problem(exchange, std::span<const FieldFault>(&fault, 1));
         co_return;
     }
-    if (caller->is_link) {
-        // Whoever comes second finds it revoked.
-        Command spend = RevokeKey{caller->authority.key};
-        const bool is_spent = co_await door_.submit_own(exchange, *caller, std::move(spend), 1);
-        if (!is_spent) co_return;
-    }
-    const KeyId id = made.command.key;
-    Command command = std::move(made.command);
-    const bool is_made = co_await door_.submit_own(exchange, *caller, std::move(command), {});
-    if (!is_made) co_return;
-    if (body->link) {
-        answer_link(exchange, made.secret, end);
+    const KeyId id{mint_uuid7(door_.now(), door_.random())};
+    Command command = OpenSession{.key = id,
+                                  .digest = secret.digest,
+                                  .hint = secret.hint,
+                                  .person = body->person,
+                                  .is_link = body->link,
+                                  .lasts = body->expires_in};
+    const bool is_opened = co_await door_.submit_plain(exchange, *caller, std::move(command));
+    if (!is_opened) co_return;
+    const auto session = door_.key_at(id, door_.tables().applied());
+    const auto admin = door_.key_at(caller->authority.admin_key(), door_.tables().applied());
+    if (!session || !admin) {
+        answer_problem(exchange, ApiError::internal);
         co_return;
     }
-    const auto session = door_.key_at(id, door_.tables().applied());
-    if (!session) {
-        answer_problem(exchange, ApiError::internal);
+    if (body->link) {
+        answer_link(exchange, secret, session->state);
         co_return;
     }
     append_header(exchange.response.headers, "Set-Cookie", *cookie);
@@ -157,7 +119,7 @@ asio::awaitable<void> SessionHandlers::create(Exchange& exchange) {
 
 asio::awaitable<std::optional<Caller>> SessionHandlers::require_session(Exchange& exchange) {
     std::optional<Caller> caller = co_await door_.require_sign_in(exchange);
-    if (caller && caller->signed_in && !caller->is_link) co_return caller;
+    if (caller && caller->is_admin && caller->authority.signed_in) co_return caller;
     // An administrator's key by itself is no session.
     if (caller) answer_problem(exchange, ApiError::not_found);
     co_return std::nullopt;
@@ -168,7 +130,7 @@ asio::awaitable<void> SessionHandlers::show(Exchange& exchange) {
     if (!caller) co_return;
     const std::uint64_t now = door_.tables().applied();
     const auto session = door_.key_at(caller->authority.key, now);
-    const auto admin = door_.key_at(*caller->signed_in, now);
+    const auto admin = door_.key_at(caller->authority.admin_key(), now);
     if (!session || !admin) {
         answer_problem(exchange, ApiError::internal);
         co_return;
@@ -180,7 +142,7 @@ asio::awaitable<void> SessionHandlers::end(Exchange& exchange) {
     const std::optional<Caller> caller = co_await require_session(exchange);
     if (!caller) co_return;
     Command command = RevokeKey{caller->authority.key};
-    const bool is_ended = co_await door_.submit_own(exchange, *caller, std::move(command), {});
+    const bool is_ended = co_await door_.submit_plain(exchange, *caller, std::move(command));
     if (!is_ended) co_return;
     if (const auto cookie = session_cookie(exchange.request, {}))
         append_header(exchange.response.headers, "Set-Cookie", *cookie);

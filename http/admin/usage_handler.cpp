@@ -2,8 +2,8 @@
 
 #include "http/admin/paging.hpp"
 #include "http/responses/usage_json.hpp"
-#include "http/verify/sign_in.hpp"
 #include "ledger/base/json_writer.hpp"
+#include "ledger/rules/sign_in.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/history/use_groups.hpp"
 
@@ -116,7 +116,7 @@ std::vector<KeyId> keys_at(const Tables& tables, const std::string& workspace, s
     for (; place < end; ++place) {
         keys[place]->read(key);
         // An account's rows repeat the cost of its keys.
-        if (!sign_in_of(key) && !key.is_account()) ids.push_back(key.id);
+        if (!is_sign_in(key) && !key.is_account()) ids.push_back(key.id);
     }
     return ids;
 }

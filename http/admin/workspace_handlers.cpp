@@ -116,7 +116,7 @@ asio::awaitable<void> WorkspaceHandlers::list(Exchange& exchange) {
     write_next_cursor(writer, position < total ? std::optional(position) : std::nullopt);
     writer.end_object();
     if (then && as_of) {
-        door_.note_read(exchange, *caller, query, {.route = "/v1/workspaces", .until = then->seq});
+        door_.note_read(*caller, query, {.route = "/v1/workspaces", .until = then->seq});
     }
     answer_json(exchange, 200, std::move(body));
 }
@@ -151,7 +151,7 @@ asio::awaitable<void> WorkspaceHandlers::get(Exchange& exchange) {
         co_return;
     }
     door_.note_read(
-        exchange, *caller, query,
+        *caller, query,
         {.route = "/v1/workspaces/{workspace}", .until = then->seq, .of_workspace = slug});
     answer_workspace(exchange, 200, *workspace);
 }

@@ -198,7 +198,7 @@ asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange) {
         writer.value(encode({*time, search->cursor()}));
     }
     writer.end_object();
-    door.note_read(exchange, *caller, query,
+    door.note_read(*caller, query,
                    {.route = "/v1/access",
                     .from = time && time->begin ? time->begin->seq : 0,
                     .until = time ? time->as_of.seq : 0,

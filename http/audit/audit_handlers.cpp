@@ -144,10 +144,10 @@ asio::awaitable<void> AuditHandlers::events(Exchange& exchange) {
         response.content_type = is_ndjson ? "application/x-ndjson" : "text/event-stream";
         append_header(response.headers, "Cache-Control", "no-store");
         response.stream = std::make_shared<EventStream>(door_, signal_, std::move(search), settings,
-                                                        caller->authority.key);
+                                                        caller->authority);
     }
     tell_removed_details(exchange, shown_from, whole_from);
-    door_.note_read(exchange, *caller, query, view);
+    door_.note_read(*caller, query, view);
 }
 
 asio::awaitable<std::size_t> AuditHandlers::append_page(std::string& body, EventSearch& search,
@@ -234,7 +234,7 @@ asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange) {
     if (seqs.size() > page.limit) next = seqs[page.limit] + (newest_first ? 1 : 0);
     write_next_cursor(writer, next);
     writer.end_object();
-    door_.note_read(exchange, *caller, query,
+    door_.note_read(*caller, query,
                     {.route = "/v1/keys/{id}/events",
                      .from = newest_first ? 0 : page.position,
                      .until = newest,

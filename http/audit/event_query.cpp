@@ -1,5 +1,7 @@
 #include "http/audit/event_query.hpp"
 
+#include "ledger/rules/sign_in.hpp"
+
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -75,6 +77,20 @@ bool EventSearch::shows_row(const UseRow& row) const {
            (!filter_.bound_workspace || slug == *filter_.bound_workspace);
 }
 
+// A session counts for the key that created it, not for the one that it names: so the events of a
+// forged one are found with the forger's.
+bool EventSearch::is_asked_actor(const Actor& actor) const {
+    if (actor.kind != ActorKind::admin_key) return false;
+    if (actor.id == *filter_.actor) return true;
+    const auto [known, is_new] = is_asked_actor_.try_emplace(actor.id);
+    if (!is_new) return known->second;
+    const StoredKeys records(door_.tables(), door_.history());
+    const KeyState* key = records.key(actor.id);
+    while (key && key->id != *filter_.actor && is_sign_in(*key)) key = creator_of(records, *key);
+    known->second = key && key->id == *filter_.actor;
+    return known->second;
+}
+
 bool EventSearch::matches(const Event& event) const {
     if (std::holds_alternative<EventRemoved>(event.body)) return false;
     const Envelope& envelope = event.envelope;
@@ -83,8 +99,7 @@ bool EventSearch::matches(const Event& event) const {
         std::ranges::find(filter_.types, type_name(event.body)) != filter_.types.end();
     if (!is_asked) return false;
     if (filter_.since && envelope.time < *filter_.since) return false;
-    const bool by_admin = envelope.actor.kind == ActorKind::admin_key;
-    if (filter_.actor && !(by_admin && envelope.actor.id == *filter_.actor)) return false;
+    if (filter_.actor && !is_asked_actor(envelope.actor)) return false;
     if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
         return std::ranges::any_of(used->rows, [&](const UseRow& row) { return shows_row(row); });
     }

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,7 +22,8 @@ enum class EventOrder : std::uint8_t { oldest, newest };
 struct EventFilter {
     std::vector<std::string> types;  // any of these; empty: all
     std::optional<std::string> workspace;
-    std::optional<KeyId> key, actor;
+    std::optional<KeyId> key;
+    std::optional<KeyId> actor;  // the key itself, or a session or link that it opened
     std::optional<Timestamp> since, until;
     // A caller that is bound to a workspace sees that one's events, and of uses its keys' rows.
     std::optional<std::string> bound_workspace;
@@ -75,6 +77,7 @@ private:
     KeyEvents of_key() const;
     bool show(std::uint64_t seq, std::string& out);
     bool matches(const Event& event) const;
+    bool is_asked_actor(const Actor& actor) const;
     bool shows_row(const UseRow& row) const;
 
     const AdminDoor& door_;
@@ -83,6 +86,7 @@ private:
     std::uint64_t begin_;
     std::uint64_t next_ = 0;
     bool is_over_ = false;
+    mutable std::map<KeyId, bool> is_asked_actor_;  // of the keys that were met
 };
 
 }  // namespace keyledger::inline http

@@ -23,12 +23,12 @@ struct EventStreamSettings {
 class EventStream final : public BodyStream {
 public:
     EventStream(const AdminDoor& door, AppliedSignal& signal, EventSearch search,
-                EventStreamSettings settings, const KeyId& reader)
+                EventStreamSettings settings, Authority reader)
         : door_(door),
           signal_(signal),
           search_(std::move(search)),
           settings_(settings),
-          reader_(reader) {}
+          reader_(std::move(reader)) {}
 
     boost::asio::awaitable<std::string> next() override;
     // Its reader may read no more.
@@ -41,7 +41,7 @@ private:
     AppliedSignal& signal_;
     EventSearch search_;
     EventStreamSettings settings_;
-    KeyId reader_;  // whose stream it is: it ends when that key may read no more
+    Authority reader_;  // whose stream it is: it ends when that credential may read no more
     bool is_cut_ = false;
 };
 

@@ -168,7 +168,7 @@ asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange) {
         answer_problem(exchange, ApiError::internal);
         co_return;
     }
-    door.note_read(exchange, *caller, query,
+    door.note_read(*caller, query,
                    {.route = "/v1/keys/{id}/explanation", .until = as_of->seq, .of_key = *key});
     answer_json(exchange, 200, std::move(*document));
 }

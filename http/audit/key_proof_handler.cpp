@@ -209,7 +209,7 @@ asio::awaitable<void> LedgerHandlers::key_proof(Exchange& exchange) const {
     writer.field("atSeq", sealed->at_seq).field("keys", sealed->heads->keys());
     write_tips(writer, *sealed->heads, *key);
     writer.end_object().end_object();
-    door_.note_read(exchange, *caller, query,
+    door_.note_read(*caller, query,
                     {.route = "/v1/keys/{id}/events",
                      .from = 0,
                      .until = published->head.size - 1,

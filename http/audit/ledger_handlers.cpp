@@ -212,7 +212,7 @@ asio::awaitable<void> LedgerHandlers::entry(Exchange& exchange) const {
     if (!stored) co_return;
     const QueryReader query(exchange.request.query, {});
     door_.note_read(
-        exchange, *caller, query,
+        *caller, query,
         {.route = "/v1/ledger/entries/{seq}", .from = *seq, .until = *seq, .events = 1});
     append_header(exchange.response.headers, "Vary", "Accept");
     if (!wants_json(exchange.request)) {
@@ -253,7 +253,7 @@ asio::awaitable<void> LedgerHandlers::receipt(Exchange& exchange) const {
         co_return;
     }
     door_.note_read(
-        exchange, *caller, QueryReader(exchange.request.query, {}),
+        *caller, QueryReader(exchange.request.query, {}),
         {.route = "/v1/ledger/receipts/{seq}", .from = *seq, .until = *seq, .events = 1});
     const ProofReceipt receipt{.extra = std::move(stored->leaf),
                                .index = *seq,
@@ -269,12 +269,8 @@ asio::awaitable<void> LedgerHandlers::tile(Exchange& exchange) const {
     const bool entries = asked && asked->kind == TileKind::entries;
     std::optional<Caller> caller;
     if (entries) {
-        caller = co_await door_.require("events:read", exchange);
+        caller = co_await door_.require_unbound("events:read", exchange);
         if (!caller) co_return;
-        if (caller->authority.bound_workspace) {
-            answer_problem(exchange, Rejection{Refusal::beyond_authority});
-            co_return;
-        }
     }
     const Published published = provable(exchange);
     if (!published) co_return;
@@ -296,7 +292,7 @@ asio::awaitable<void> LedgerHandlers::tile(Exchange& exchange) const {
     }
     if (caller) {
         const std::uint64_t first = asked->index * tile_width_max;
-        door_.note_read(exchange, *caller, QueryReader(exchange.request.query, {}),
+        door_.note_read(*caller, QueryReader(exchange.request.query, {}),
                         {.route = "/tile/entries/{index}",
                          .from = first,
                          .until = first + asked->width - 1,

@@ -119,6 +119,7 @@ asio::awaitable<void> LeakHandlers::report(Exchange& exchange) {
         co_return;
     }
     const std::vector<Digest> digests = (*body)->command.digests;
+    (*body)->command.shown = Shown::tokens;
     Command command = std::move((*body)->command);
     Remarks remarks{.reason = {}, .force = (*body)->force};
     const auto receipt =

@@ -209,7 +209,7 @@ asio::awaitable<void> WebhookHandlers::test(Exchange& exchange) {
     const std::optional<Caller> caller = co_await require_writer(exchange);
     std::optional<Webhook> webhook = caller ? webhook_in_path(exchange, *caller) : std::nullopt;
     if (!webhook || !caller) co_return;
-    if (const auto wait = take_test(caller->signed_in.value_or(caller->authority.key))) {
+    if (const auto wait = take_test(caller->authority.admin_key())) {
         answer_problem(exchange, ApiError::too_many_requests);
         append_header(exchange.response.headers, "Retry-After", *wait);
         co_return;

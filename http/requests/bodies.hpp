@@ -66,6 +66,7 @@ std::vector<Digest> known_tokens_in(std::string_view text, const KnownDigest& is
 // the whole text. Behind them all other known tokens of the texts.
 struct RevokeTokensBody {
     std::vector<Digest> digests;
+    Shown shown = Shown::digests;
     Remarks remarks;
 };
 

@@ -5,6 +5,7 @@
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/identifiers.hpp"
 #include "ledger/rules/workspace.hpp"
+#include "projections/export/value_json.hpp"
 
 #include <algorithm>
 #include <array>
@@ -74,6 +75,13 @@ void read_resources(const JsonValue& value, const Place& place, FaultNotes& note
     }
 }
 
+std::optional<KeyId> read_id(const JsonValue* value, const Place& place, FaultNotes& notes) {
+    if (!value) return {};
+    const auto id = parse_key_id(value->kind == JsonKind::string ? value->text : "");
+    if (!id) notes.add(place, FieldProblem::not_a_key_id);
+    return id;
+}
+
 // What the company says, and what the session keeps of it.
 void read_session(const Members& members, FaultNotes& notes, PortalSession& session) {
     OwnerBounds& bounds = session.bounds;
@@ -97,6 +105,11 @@ void read_session(const Members& members, FaultNotes& notes, PortalSession& sess
     if (const JsonValue* most = members.optional("keysMax"))
         bounds.keys_max =
             read_whole_number(*most, members.at("keysMax"), notes, 1, keys_max_greatest);
+    bounds.account = read_id(members.optional("account"), members.at("account"), notes);
+    if (const JsonValue* quota = members.optional("quota"))
+        bounds.quota = read_quota(*quota, members.at("quota"), notes);
+    if (const JsonValue* rate = members.optional("rateLimit"))
+        bounds.rate_limit = read_rate_limit(*rate, members.at("rateLimit"), notes);
     if (const JsonValue* locale = members.optional("locale")) {
         const auto word = read_word(*locale, members.at("locale"), notes, {"en", "es"});
         session.locale = word == 1 ? "es" : "en";
@@ -122,6 +135,11 @@ void write_bounds(JsonWriter& writer, const OwnerBounds& bounds) {
     write_names("scopes", bounds.scopes);
     write_names("environments", bounds.environments);
     if (bounds.keys_max) writer.field("keysMax", *bounds.keys_max);
+    // Older nodes refuse a session with any of these, so each is left out where it says nothing.
+    if (bounds.account) writer.field("account", std::string_view(to_text(*bounds.account)));
+    if (bounds.quota) write_quota_limit(writer.key("quota"), bounds.quota);
+    if (bounds.rate_limit) write_rate_limit(writer.key("rateLimit"), bounds.rate_limit);
+    if (bounds.erasures_cleared > 0) writer.field("erasures", bounds.erasures_cleared);
 }
 
 }  // namespace
@@ -131,7 +149,7 @@ Parsed<PortalSession> parse_portal_session(std::string_view body, Timestamp now)
         const Place root;
         const Members members(json, root, notes,
                               {"owner", "person", "rights", "scopes", "environments", "resources",
-                               "keysMax", "locale", "expiresIn"});
+                               "keysMax", "account", "quota", "rateLimit", "locale", "expiresIn"});
         read_session(members, notes, session);
         Duration lasts = portal_session_lasts;
         if (const JsonValue* given = members.optional("expiresIn"))
@@ -175,13 +193,13 @@ std::optional<PortalSession> portal_session_in(std::string_view json) {
         const Place root;
         const Members members(value, root, notes,
                               {"workspace", "by", "revision", "ends", "owner", "person", "rights",
-                               "scopes", "environments", "resources", "keysMax", "locale"});
+                               "scopes", "environments", "resources", "keysMax", "account", "quota",
+                               "rateLimit", "erasures", "locale"});
         read_session(members, notes, session);
         if (const JsonValue* slug = members.required("workspace")) session.workspace = slug->text;
-        const JsonValue* by = members.required("by");
-        const auto key = by ? parse_key_id(by->text) : std::nullopt;
-        if (by && !key) notes.add(members.at("by"), FieldProblem::not_a_key_id);
-        session.by = key.value_or(KeyId{});
+        session.by = read_id(members.required("by"), members.at("by"), notes).value_or(KeyId{});
+        session.bounds.erasures_cleared =
+            whole_number_of(members.optional("erasures"), members.at("erasures"), notes);
         session.revision =
             whole_number_of(members.required("revision"), members.at("revision"), notes);
         const std::uint64_t ends =

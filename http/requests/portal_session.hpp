@@ -14,12 +14,7 @@
 
 namespace keyledger::inline http {
 
-struct PortalSession {
-    std::string workspace;
-    KeyId by;                    // the company's key that asked for the session
-    std::uint64_t revision = 0;  // of that key
-    Timestamp ends{};
-    OwnerBounds bounds;
+struct PortalSession : PortalGrant {
     std::vector<std::string> labels;  // of bounds.resources: what people call them
     std::string person;               // for the history; empty: unknown
     std::string locale;               // "en" or "es"; empty: the browser decides

@@ -138,6 +138,7 @@ Parsed<RevokeTokensBody> parse_revoke_tokens(std::string_view body, const KnownD
             const Members members(json, root, notes, {"tokens", "digests", "reason", "force"});
             read_remarks(members, notes, into.remarks);
             if (json.kind != JsonKind::object) return;
+            if (members.optional("tokens")) into.shown = Shown::tokens;
             into.digests = read_tokens_or_digests(members, notes, is_known);
         });
 }

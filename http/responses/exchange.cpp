@@ -103,6 +103,8 @@ void answer_problem(Exchange& exchange, const Rejection& rejection) {
     answer(exchange, rejection);
     if (exchange.response.status == 403)
         append_challenge(exchange.response.headers, api_realm, insufficient_scope);
+    if (exchange.response.status == 401)
+        append_challenge(exchange.response.headers, api_realm, "invalid_token");
 }
 void answer_problem(Exchange& exchange, std::span<const FieldFault> faults) {
     answer(exchange, faults);

@@ -75,6 +75,22 @@ std::string_view english(Refusal refusal) {
         case Refusal::is_account:
             return "An account has no token. Only its name, metadata, rate limit and quota can "
                    "be changed.";
+        case Refusal::exceeds_caller:
+            return "The admin key would be less restricted than your own key or session in {0}. "
+                   "Restrict it likewise, or use an admin key without that restriction.";
+        case Refusal::credential_ended:
+            return "Your API key or session has ended.";
+        case Refusal::resource_reserved:
+            return "The resource kinds session and link are reserved for signing in to the "
+                   "console.";
+        case Refusal::is_session:
+            return "A session or sign-in link can only be revoked.";
+        case Refusal::owner_suspended:
+            return "One of your keys is suspended, so you can't get another one. Contact "
+                   "support.";
+        case Refusal::quota_not_shared:
+            return "Another key can't share your quota. Renew the key that you have, or contact "
+                   "support.";
         case Refusal::no_quota:
             return "This key has no quota of its own. Credit its account, or give it a quota; for "
                    "credits alone, one with a limit of 0.";

@@ -78,6 +78,23 @@ std::string_view spanish(Refusal refusal) {
         case Refusal::is_account:
             return "Una cuenta no tiene token. Solo se pueden cambiar su nombre, sus metadatos, "
                    "su límite de solicitudes y su cuota.";
+        case Refusal::exceeds_caller:
+            return "La clave de administración tendría menos restricciones que su propia clave o "
+                   "sesión en {0}. Restrínjala igual, o use una clave de administración sin esa "
+                   "restricción.";
+        case Refusal::credential_ended:
+            return "Su clave de API o su sesión ha terminado.";
+        case Refusal::resource_reserved:
+            return "Los tipos de recurso session y link están reservados para iniciar sesión en "
+                   "la consola.";
+        case Refusal::is_session:
+            return "Una sesión o un enlace de acceso solo se puede revocar.";
+        case Refusal::owner_suspended:
+            return "Una de sus claves está suspendida, por lo que no puede obtener otra. "
+                   "Contacte con el soporte.";
+        case Refusal::quota_not_shared:
+            return "Otra clave no puede compartir su cuota. Renueve la clave que tiene, o "
+                   "contacte con el soporte.";
         case Refusal::no_quota:
             return "Esta API key no tiene cuota propia. Abone los créditos a su cuenta, o defina "
                    "una cuota; para usar solo créditos, una con límite 0.";

@@ -152,6 +152,9 @@ ApiError error_of(Refusal refusal) {
         case Refusal::is_account:
         case Refusal::no_quota:
         case Refusal::too_many_credits:
+        case Refusal::resource_reserved:
+        case Refusal::is_session:
+        case Refusal::quota_not_shared:
             return ApiError::conflict;
         case Refusal::unknown_environment:
         case Refusal::scope_not_in_catalogue:
@@ -161,7 +164,11 @@ ApiError error_of(Refusal refusal) {
         case Refusal::expiry_too_late:
         case Refusal::unknown_account:
             return ApiError::invalid_request;
+        case Refusal::credential_ended:
+            return ApiError::unauthenticated;
         case Refusal::beyond_authority:
+        case Refusal::exceeds_caller:
+        case Refusal::owner_suspended:
             return ApiError::forbidden;
         case Refusal::stale_revision:
             return ApiError::precondition_failed;
@@ -271,6 +278,18 @@ std::string_view to_text(Refusal refusal) {
             return "too_many_credits";
         case Refusal::expiry_too_late:
             return "expiry_too_late";
+        case Refusal::exceeds_caller:
+            return "exceeds_caller";
+        case Refusal::credential_ended:
+            return "credential_ended";
+        case Refusal::resource_reserved:
+            return "resource_reserved";
+        case Refusal::is_session:
+            return "is_session";
+        case Refusal::owner_suspended:
+            return "owner_suspended";
+        case Refusal::quota_not_shared:
+            return "quota_not_shared";
         case Refusal::disk_low:
             return "disk_low";
     }

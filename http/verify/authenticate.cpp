@@ -4,7 +4,6 @@
 #include "http/verify/credential.hpp"
 #include "http/verify/limit_headers.hpp"
 #include "http/verify/session_cookie.hpp"
-#include "http/verify/sign_in.hpp"
 #include "ledger/rules/scope.hpp"
 #include "ledger/rules/secret.hpp"
 #include "replication/cluster/cluster.hpp"
@@ -22,44 +21,27 @@ namespace asio = boost::asio;
 
 // What is asked of a caller's key. A bound one is judged as the workspace that it is bound to,
 // which the handlers then hold it to.
-Check check_of(std::string_view token, std::span<const std::string_view> scopes,
-               const Exchange& exchange) {
+Check check_of(Presented presented, std::span<const std::string_view> scopes) {
     Check check;
-    check.token = token;
+    check.token = presented.token;
     check.of_own_resource = true;
     check.question.scopes = scopes;
-    check.question.address = exchange.request.peer.address;
+    check.question.address = presented.address;
     return check;
-}
-
-// What a key of `system` is bound to. One that is bound to anything but a workspace was made to act
-// for nothing here.
-void bind_caller(Caller& caller, const KeyState& key) {
-    const auto& resource = key.settings.resource;
-    if (!resource) return;
-    caller.authority.bound_workspace = resource->id;
-    if (resource->kind != "workspace") caller.is_admin = false;
 }
 
 Caller judged_caller(const Check& check, const Checker& checker) {
     Caller caller;
     caller.outcome = check.outcome;
     if (!check.state) return caller;
-    const KeyState& key = *check.state;
-    caller.is_admin = key.workspace == system_slug;
-    caller.authority.key = key.id;
-    caller.authority.scopes = key.scopes;
-    const auto sign_in = sign_in_of(key);
-    if (!sign_in) bind_caller(caller, key);
-    if (sign_in) {
-        const auto admin = signed_in_key(checker.tables(), *sign_in, checker.now());
-        if (admin) bind_caller(caller, *admin);
-        if (!admin && caller.outcome == Outcome::valid) caller.outcome = Outcome::revoked;
-        caller.signed_in = sign_in->by;
-        caller.is_link = sign_in->is_link;
-        if (sign_in->is_link) caller.is_admin = false;
-    }
     caller.retry_after = retry_after_seconds(check);
+    if (check.outcome != Outcome::valid) return caller;
+    auto authority = authority_of(checker.stored_keys(), *check.state, *check.digest, check.now);
+    if (authority) {
+        caller.is_admin = !authority->is_link;
+        caller.authority = *std::move(authority);
+        caller.address = check.question.address;
+    }
     return caller;
 }
 
@@ -92,30 +74,29 @@ bool has_credential(const Credential& credential, Exchange& exchange) {
     return false;
 }
 
-// Whether a key could act now: a session as long as it counts.
-bool stands(const Checker& checker, const KeyState& key) {
-    if (status_of(key, checker.now()) != KeyStatus::active) return false;
-    const auto sign_in = sign_in_of(key);
-    return !sign_in || signed_in_key(checker.tables(), *sign_in, checker.now());
-}
-
 }  // namespace
 
-std::variant<Caller, UseKey> Authenticator::judge_now(std::string_view token,
+Actor Caller::actor() const {
+    Actor actor{.kind = ActorKind::admin_key, .id = authority.key, .address = {}};
+    if (address) actor.address = to_text(*address);
+    return actor;
+}
+
+std::variant<Caller, UseKey> Authenticator::judge_now(Presented presented,
                                                       std::string_view scope,
                                                       const Exchange& exchange,
                                                       StaleCaller stale) const {
     const ReadGuard reading = checker_.tables().read();
-    Check check = check_of(token, {&scope, scope.empty() ? 0U : 1U}, exchange);
+    Check check = check_of(presented, {&scope, scope.empty() ? 0U : 1U});
     check.accepts_stale = stale == StaleCaller::accepted;
     checker_.decide(check, exchange.thread, exchange.read_leases);
     if (check.needs_commit) return checker_.command_for(check);
     return caller_of(check, checker_);
 }
 
-asio::awaitable<Caller> Authenticator::caller(std::string_view token, std::string_view scope,
+asio::awaitable<Caller> Authenticator::caller(Presented presented, std::string_view scope,
                                               const Exchange& exchange, StaleCaller stale) const {
-    std::variant<Caller, UseKey> judged = judge_now(token, scope, exchange, stale);
+    std::variant<Caller, UseKey> judged = judge_now(presented, scope, exchange, stale);
     if (auto* known = std::get_if<Caller>(&judged)) co_return std::move(*known);
     auto& use = std::get<UseKey>(judged);
     const Digest digest = use.digest;
@@ -124,7 +105,7 @@ asio::awaitable<Caller> Authenticator::caller(std::string_view token, std::strin
     // Whatever became of the use, nothing came of the request.
     if (!receipt) co_return Caller{.authority = {}, .unavailable = ApiError::unavailable};
     const ReadGuard reading = checker_.tables().read();
-    Check check = check_of(token, {&scope, scope.empty() ? 0U : 1U}, exchange);
+    Check check = check_of(presented, {&scope, scope.empty() ? 0U : 1U});
     check.digest = digest;
     checker_.decide_committed(check, receipt->use, exchange.thread);
     co_return caller_of(check, checker_);
@@ -140,52 +121,48 @@ bool Authenticator::is_known_admin(std::string_view token) const {
     const Digest digest = digest_of_token(token);
     const KeyEntry* entry = checker_.tables().find_digest(digest);
     if (!entry || entry->workspace.slug != system_slug) return false;
-    const KeyState key = entry->state();
-    const Secret* secret = find_secret(key, digest);
-    const Timestamp now = checker_.now();
-    const bool ended = !secret || (secret->valid_until && *secret->valid_until <= now);
-    return !ended && stands(checker_, key);
+    return authority_of(checker_.stored_keys(), entry->state(), digest, checker_.now()).has_value();
 }
 
-bool Authenticator::still_holds(const KeyId& key, std::string_view scope) const {
-    const ReadGuard reading = checker_.tables().read();
-    const KeyEntry* entry = checker_.tables().find_key(key);
-    if (!entry) return false;
-    const KeyState state = entry->state();
-    return stands(checker_, state) && covers(state.scopes, scope);
+bool Authenticator::still_holds(const Authority& authority, std::string_view scope) const {
+    const auto now = current_authority(checker_.stored_keys(), authority, checker_.now());
+    return now && covers(now->scopes, scope) &&
+           (!now->bound_workspace || now->bound_workspace == authority.bound_workspace) &&
+           is_within(authority.restrictions.allowed_ranges, now->restrictions.allowed_ranges);
+}
+
+Presented Authenticator::presented_in(const Request& request, std::string_view token) const {
+    return {token, trust_.client_address(request, CallerKey::none)};
 }
 
 bool Authenticator::is_known_customer(const Request& request, std::string_view workspace) const {
     const Credential credential = credential_of(request);
-    return credential.kind == CredentialKind::one &&
-           portals_.find(credential.token, workspace, checker_.now());
+    return credential.kind == CredentialKind::one && portals_.find(credential.token, workspace);
 }
 
-// Cookies never count here: the page may stand in a frame of any company's site.
+// Cookies never count here: the page may stand in a frame of any company's site. The customer's
+// address stays out of the history, where no erasure would reach it.
 std::optional<Caller> Authenticator::customer(Exchange& exchange) const {
     const Credential credential = credential_of(exchange.request);
     if (!has_credential(credential, exchange)) return {};
     const Cluster* const cluster = exchange.read_leases;
     const ReadLease lease = cluster ? cluster->read_lease() : ReadLease{};
-    auto session = portals_.find(credential.token, exchange.portal, checker_.now());
+    auto found = portals_.find(credential.token, exchange.portal);
     // What this node knows of the company's key may be outdated.
     if (cluster && !cluster->is_current(lease)) {
         answer_unavailable(exchange, ApiError::stale);
         return {};
     }
     Caller caller;
-    caller.outcome = session ? Outcome::valid : Outcome::unknown;
-    if (session && !portals_.take_rate(credential.token, checker_.now()))
+    caller.outcome = found ? Outcome::valid : Outcome::unknown;
+    if (found && !portals_.take_rate(credential.token, checker_.now()))
         caller.outcome = Outcome::rate_limited;
     if (caller.outcome != Outcome::valid) {
         answer_refused_caller(exchange, caller, {});
         return {};
     }
-    caller.authority = {.key = session->by,
-                        .scopes = {},
-                        .bound_workspace = session->workspace,
-                        .bound_owner = session->bounds};
-    caller.portal = std::move(session);
+    caller.authority = std::move(found->authority);
+    caller.portal = std::move(found->session);
     return caller;
 }
 
@@ -194,7 +171,8 @@ asio::awaitable<std::optional<Caller>> Authenticator::require(std::string_view s
     if (!exchange.portal.empty()) co_return customer(exchange);
     const Credential credential = admin_credential(exchange.request);
     if (!has_credential(credential, exchange)) co_return std::nullopt;
-    Caller who = co_await caller(credential.token, scope, exchange);
+    const Presented presented = presented_in(exchange.request, credential.token);
+    Caller who = co_await caller(presented, scope, exchange);
     if (who.outcome == Outcome::valid && who.is_admin) co_return std::move(who);
     answer_refused_caller(exchange, who, scope);
     co_return std::nullopt;
@@ -216,8 +194,10 @@ asio::awaitable<std::optional<Caller>> Authenticator::require_either(std::string
 asio::awaitable<std::optional<Caller>> Authenticator::require_sign_in(Exchange& exchange) const {
     const Credential credential = admin_credential(exchange.request);
     if (!has_credential(credential, exchange)) co_return std::nullopt;
-    Caller who = co_await caller(credential.token, {}, exchange);
-    if (who.outcome == Outcome::valid && (who.is_admin || who.is_link)) co_return std::move(who);
+    const Presented presented = presented_in(exchange.request, credential.token);
+    Caller who = co_await caller(presented, {}, exchange);
+    if (who.outcome == Outcome::valid && (who.is_admin || who.authority.is_link))
+        co_return std::move(who);
     answer_refused_caller(exchange, who, {});
     co_return std::nullopt;
 }

@@ -2,6 +2,7 @@
 // Who asks: the admin key behind a request, and whether it may.
 
 #include "http/responses/exchange.hpp"
+#include "http/verify/caller_trust.hpp"
 #include "http/verify/checker.hpp"
 #include "http/verify/portal_sessions.hpp"
 #include "ledger/rules/command.hpp"
@@ -20,19 +21,24 @@ namespace keyledger::inline http {
 // What a check of a caller came to, while it still holds on: all of it copied out of the tables.
 struct Caller {
     Outcome outcome = Outcome::missing;
-    bool is_admin = false;  // a key of `system`
-    Authority authority;    // of an admin key
+    bool is_admin = false;  // an admin key or a session, but no link
+    Authority authority;    // of these, of a link, or of a customer
     // Seconds, for a rate or quota that is used up; none where waiting doesn't help.
     std::optional<std::uint64_t> retry_after = 1;
     // Why nobody can say; then all above is as it was. But where this node is stale, and would let
     // the key in by what it shows, `authority` is there, and this is true.
     std::optional<ApiError> unavailable = {};
     bool is_good_by_stale_word = false;
-    // Of a session of the console: the administrator's key that signed in. A link may do no more
-    // than sign in, and is no admin.
-    std::optional<KeyId> signed_in = {};
-    bool is_link = false;
+    std::optional<Address> address = {};  // for the history
     std::shared_ptr<const PortalSession> portal = {};  // null: none of the customer portal
+
+    Actor actor() const;
+};
+
+// A caller's own token, and where it comes from.
+struct Presented {
+    std::string_view token;
+    std::optional<Address> address;
 };
 
 // Whether a caller's key counts where this node is stale, and may have been revoked.
@@ -42,12 +48,13 @@ enum class StaleCaller : std::uint8_t { refused, accepted };
 // hold. One for all HTTP threads.
 class Authenticator {
 public:
-    Authenticator(const Checker& checker, Sequencer& sequencer, const PortalSessions& portals)
-        : checker_(checker), sequencer_(sequencer), portals_(portals) {}
+    Authenticator(const Checker& checker, const CallerTrust& trust, Sequencer& sequencer,
+                  const PortalSessions& portals)
+        : checker_(checker), trust_(trust), sequencer_(sequencer), portals_(portals) {}
 
-    // The key of `token`, asked for `scope`; for none in particular if that is empty. One that is
+    // The presented key, asked for `scope`; for none in particular if that is empty. One that is
     // refused since this node is stale was judged all the same, and not counted.
-    boost::asio::awaitable<Caller> caller(std::string_view token, std::string_view scope,
+    boost::asio::awaitable<Caller> caller(Presented presented, std::string_view scope,
                                           const Exchange& exchange,
                                           StaleCaller stale = StaleCaller::refused) const;
 
@@ -57,8 +64,9 @@ public:
     bool is_known_admin(std::string_view token) const;
     // The same for a session of that workspace's portal.
     bool is_known_customer(const Request& request, std::string_view workspace) const;
-    // Whether the key still holds that scope, by any of its secrets: for answers that last.
-    bool still_holds(const KeyId& key, std::string_view scope) const;
+    // For responses that last: whether the credential still has that scope, and is no more
+    // restricted than when the response began.
+    bool still_holds(const Authority& authority, std::string_view scope) const;
 
     // The caller of an administrative route. If it may not, the answer is written and there is
     // none. In the portal, where the router lets through only what a customer may ask, that is a
@@ -75,11 +83,13 @@ public:
 
 private:
     // Who it is, or what must be committed before that can be said.
-    std::variant<Caller, UseKey> judge_now(std::string_view token, std::string_view scope,
+    std::variant<Caller, UseKey> judge_now(Presented presented, std::string_view scope,
                                            const Exchange& exchange, StaleCaller stale) const;
+    Presented presented_in(const Request& request, std::string_view token) const;
     std::optional<Caller> customer(Exchange& exchange) const;
 
     const Checker& checker_;
+    const CallerTrust& trust_;
     Sequencer& sequencer_;
     const PortalSessions& portals_;
 };

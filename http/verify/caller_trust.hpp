@@ -33,9 +33,9 @@ public:
     // X-Forwarded-For. Forwarded is never read: its presence withdraws trust.
     bool is_trusted_gateway(const Request& request) const;
 
-    // On authorize and ext-authz: the rightmost hop of X-Forwarded-For that is no trusted proxy, if
-    // the peer is one, comes by the unix socket or showed a key that may verify; else the peer's
-    // own. Nothing if a hop is no address.
+    // The rightmost hop of X-Forwarded-For that is no trusted proxy, if the peer is one, comes by
+    // the unix socket or is a gateway that showed its key; else the peer's own. Nothing if a hop is
+    // no address.
     std::optional<Address> client_address(const Request& request, CallerKey caller_key) const;
 
 private:

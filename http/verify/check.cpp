@@ -17,6 +17,7 @@
 #include "ledger/base/characters.hpp"
 #include "ledger/rules/limits.hpp"
 #include "ledger/rules/secret.hpp"
+#include "ledger/rules/sign_in.hpp"
 #include "replication/cluster/cluster.hpp"
 
 #include <algorithm>
@@ -151,6 +152,10 @@ void Checker::decide(Check& check, std::size_t thread, const Cluster* cluster) c
     if (check.key) {
         check.outcome =
             judge(*check.state, *check.secret, *check.workspace, check.question, check.now);
+        // A session ends with what opened it. No other check reads the disk.
+        if (is_sign_in(*check.state) && status_of(check.outcome) != 401 &&
+            !authority_of(stored_keys(), *check.state, *check.digest, check.now)) [[unlikely]]
+            check.outcome = Outcome::revoked;
     }
     const bool is_current = !cluster || cluster->is_current(lease);
 

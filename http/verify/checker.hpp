@@ -6,6 +6,7 @@
 #include "ledger/base/clock.hpp"
 #include "ledger/decide/decide.hpp"
 #include "ledger/rules/command.hpp"
+#include "projections/history/stored_keys.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/leases/quota_purses.hpp"
 #include "replication/sequencer/use_batcher.hpp"
@@ -26,9 +27,14 @@ namespace keyledger::inline http {
 // and for as long as the Check is read. `thread` is the number of the HTTP thread that calls.
 class Checker {
 public:
-    Checker(const Tables& tables, UseBatcher& uses, QuotaPurses& purses, const Clock& clock,
-            std::size_t threads)
-        : tables_(tables), uses_(uses), purses_(purses), clock_(clock), outcomes_(threads) {}
+    Checker(const Tables& tables, const History& history, UseBatcher& uses, QuotaPurses& purses,
+            const Clock& clock, std::size_t threads)
+        : tables_(tables),
+          history_(history),
+          uses_(uses),
+          purses_(purses),
+          clock_(clock),
+          outcomes_(threads) {}
 
     // Says what a check comes to, and counts it, unless it needs a commit or is stale. With a
     // cluster it is stale if this node's read lease did not last until the key was looked up.
@@ -48,6 +54,8 @@ public:
 
     Timestamp now() const;
     const Tables& tables() const { return tables_; }
+    const History& history() const { return history_; }
+    StoredKeys stored_keys() const { return {tables_, history_}; }
 
 private:
     void look_up(Check& check) const;
@@ -57,6 +65,7 @@ private:
     void count_outcome(Outcome outcome, std::size_t thread) const;
 
     const Tables& tables_;
+    const History& history_;
     UseBatcher& uses_;
     QuotaPurses& purses_;
     const Clock& clock_;

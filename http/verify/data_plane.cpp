@@ -96,13 +96,18 @@ asio::awaitable<bool> DataPlane::admit(DataRoute route, std::string_view rest, E
     }
     if (credential.kind == CredentialKind::one) {
         // Who names a key is held to it, wherever it comes from.
-        Caller caller = co_await authenticator_.caller(credential.token, verify_scope, exchange);
+        // What a gateway forwards is the address of its client, not its own.
+        const Presented presented{credential.token,
+                                  is_gateway_route(route)
+                                      ? exchange.request.peer.address
+                                      : trust_.client_address(exchange.request, CallerKey::none)};
+        Caller caller = co_await authenticator_.caller(presented, verify_scope, exchange);
         if (caller.is_good_by_stale_word) {
             const Admitted asking{CallerKey::shown, caller.authority.bound_workspace};
             const std::optional<bool> is_answered = answers_stale(route, rest, asking, exchange);
             if (!is_answered) co_return false;
             if (*is_answered)
-                caller = co_await authenticator_.caller(credential.token, verify_scope, exchange,
+                caller = co_await authenticator_.caller(presented, verify_scope, exchange,
                                                         StaleCaller::accepted);
         }
         if (caller.outcome != Outcome::valid || !caller.is_admin) {

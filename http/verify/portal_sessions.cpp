@@ -2,7 +2,6 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/keyed_hash.hpp"
-#include "ledger/rules/scope.hpp"
 
 #include <chrono>
 #include <span>
@@ -29,9 +28,8 @@ std::optional<std::string> PortalSessions::token_for(const PortalSession& sessio
     return to_base64url(to_text(note));
 }
 
-std::shared_ptr<const PortalSession> PortalSessions::find(std::string_view token,
-                                                          std::string_view workspace,
-                                                          Timestamp now) const {
+std::optional<PortalSessions::Found> PortalSessions::find(std::string_view token,
+                                                          std::string_view workspace) const {
     if (token.size() > token_bytes_most) return {};
     const auto bytes = from_base64url(token);
     const auto note = bytes ? parse_note(*bytes) : std::nullopt;
@@ -41,18 +39,15 @@ std::shared_ptr<const PortalSession> PortalSessions::find(std::string_view token
     const std::span newest(keys->verifiers.data(), keys->verifiers.empty() ? 0 : 1);
     if (check_signatures(*note, newest).verdict != NoteVerdict::good) return {};
     auto session = portal_session_in(std::string_view(note->text).substr(first_line.size()));
-    if (!session || session->workspace != workspace || !stands(*session, now)) return {};
-    return std::make_shared<const PortalSession>(*std::move(session));
-}
-
-bool PortalSessions::stands(const PortalSession& session, Timestamp now) const {
-    if (session.ends <= now) return false;
-    const ReadGuard reading = tables_.read();
-    const KeyEntry* entry = tables_.find_key(session.by);
-    if (!entry || entry->workspace.slug != system_slug) return false;
-    const KeyState key = entry->state();
-    return key.revision == session.revision && status_of(key, now) == KeyStatus::active &&
-           covers(key.scopes, "keys:write");
+    if (!session || session->workspace != workspace) return {};
+    OwnerBounds& bounds = session->bounds;
+    if (checker_.tables().retention()->erased_until > bounds.erasures_cleared) {
+        bounds.erasures_cleared =
+            erasures_.cleared_for(bounds.owner, bounds.erasures_cleared, checker_.history().log());
+    }
+    auto authority = authority_of(checker_.stored_keys(), *session, checker_.now());
+    if (!authority) return {};
+    return Found{std::make_shared<const PortalSession>(*std::move(session)), *std::move(authority)};
 }
 
 bool PortalSessions::take_rate(std::string_view token, Timestamp now) const {

@@ -79,8 +79,6 @@ bool DataPlane::read_check(DataRoute route, std::string_view rest, const Admitte
             break;
         case DataRoute::me:
             read_client(exchange.request, caller, out);
-            // Only gateways pass on addresses.
-            out.question.address = exchange.request.peer.address;
             // Who asks about itself means what it is bound to.
             out.of_own_resource = true;
             out.spends = false;

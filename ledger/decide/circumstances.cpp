@@ -22,23 +22,6 @@ Administers administers(const KeyState& key, Timestamp now) {
 
 }  // namespace
 
-Result<void> require_authority(const Circumstances& given, std::string_view workspace,
-                               const std::vector<std::string>& scopes, std::string field) {
-    const auto& authority = given.submission.authority;
-    if (!authority) return {};
-    if (workspace == system_slug) {
-        if (authority->bound_workspace) return Rejection{Refusal::beyond_authority};
-        const auto beyond = std::ranges::find_if_not(
-            scopes, [&](const std::string& scope) { return covers(authority->scopes, scope); });
-        if (beyond != scopes.end()) {
-            return Rejection{Refusal::beyond_authority, std::move(field), {*beyond}};
-        }
-    } else if (authority->bound_workspace && *authority->bound_workspace != workspace) {
-        return Rejection{Refusal::beyond_authority};
-    }
-    return {};
-}
-
 Result<void> require_format(const Circumstances& given, std::uint32_t format, std::string field) {
     if (format == ledger_format_oldest) return {};
     if (format <= read_by_all(given.state.formats(), given.state.nodes())) return {};

@@ -9,6 +9,12 @@ struct Circumstances {
     LedgerView& state;
     const Submission& submission;
     Timestamp now;
+    const Authority* authority = nullptr;  // the submission's, as of now; null: the server acts
+
+    // Null unless a customer acts in the portal.
+    const OwnerBounds* customer() const {
+        return authority && authority->bound_owner ? &*authority->bound_owner : nullptr;
+    }
 };
 
 inline Draft on_ledger_stream(EventBody body) {
@@ -23,12 +29,10 @@ inline Draft on_key_stream(const KeyState& key, EventBody body) {
             .body = std::move(body)};
 }
 
-// On `system` a caller can grant, rotate or change only within its own scopes, and one that is
-// bound to a workspace can touch no other, nor `system` at all: an unbound key made there would
-// unbind it. `field` is where the command states the scopes; empty if they are a key's that it
-// touches.
-Result<void> require_authority(const Circumstances& given, std::string_view workspace,
-                               const std::vector<std::string>& scopes, std::string field = "");
+inline Draft on_new_key_stream(std::string workspace, KeyCreated created) {
+    const Stream stream{.kind = StreamKind::key, .key = created.key};
+    return {.workspace = std::move(workspace), .stream = stream, .body = std::move(created)};
+}
 
 // Refuses an event of a format that some node can't read yet. `field` is what needs it.
 Result<void> require_format(const Circumstances& given, std::uint32_t format,

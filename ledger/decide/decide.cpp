@@ -1,15 +1,16 @@
 #include "ledger/decide/decide.hpp"
 
 #include "ledger/base/unicode.hpp"
+#include "ledger/decide/authorize.hpp"
 #include "ledger/decide/decide_erasures.hpp"
 #include "ledger/decide/decide_keys.hpp"
 #include "ledger/decide/decide_nodes.hpp"
 #include "ledger/decide/decide_quotas.hpp"
 #include "ledger/decide/decide_retention.hpp"
+#include "ledger/decide/decide_sessions.hpp"
 #include "ledger/decide/decide_uses.hpp"
 #include "ledger/decide/decide_webhooks.hpp"
 #include "ledger/decide/decide_workspaces.hpp"
-#include "ledger/decide/owner_bounds.hpp"
 #include "ledger/rules/overloaded.hpp"
 
 namespace keyledger::inline ledger {
@@ -37,18 +38,7 @@ Result<Decision> record_reads(const RecordHistoryReads& command) {
     return decision;
 }
 
-}  // namespace
-
-void LedgerView::each_key_of_owner(std::string_view workspace, std::string_view owner,
-                                   const std::function<void(const KeyState&)>& visit) const {
-    each_key(workspace, [&](const KeyState& key) {
-        if (tidied(key.settings.owner) == owner) visit(key);
-    });
-}
-
-Result<Decision> decide(LedgerView& state, const Submission& submission, Timestamp now) {
-    const Circumstances circumstances{state, submission, now};
-    TRY(require_owners_command(submission));
+Result<Decision> decide_command(const Circumstances& circumstances) {
     return std::visit(
         Overloaded{
             [&](const CreateWorkspace& c) { return create_workspace(circumstances, c); },
@@ -64,6 +54,7 @@ Result<Decision> decide(LedgerView& state, const Submission& submission, Timesta
             [&](const RevokeKey& c) { return revoke_key(circumstances, c); },
             [&](const RevokeKeys& c) { return revoke_keys(circumstances, c); },
             [&](const RevokeDigests& c) { return revoke_digests(circumstances, c); },
+            [&](const OpenSession& c) { return open_session(circumstances, c); },
             [&](const UseKey& c) { return use_key(circumstances, c); },
             [&](const ChargeKey& c) { return charge_key(circumstances, c); },
             [&](const CreditKey& c) { return credit_key(circumstances, c); },
@@ -90,7 +81,28 @@ Result<Decision> decide(LedgerView& state, const Submission& submission, Timesta
             [&](const RaiseNotices& c) { return raise_notices(circumstances, c); },
             [&](const StateDeliveries& c) { return state_deliveries(circumstances, c); },
         },
-        submission.command);
+        circumstances.submission.command);
+}
+
+}  // namespace
+
+void LedgerView::each_key_of_owner(std::string_view workspace, std::string_view owner,
+                                   const std::function<void(const KeyState&)>& visit) const {
+    each_key(workspace, [&](const KeyState& key) {
+        if (tidied(key.settings.owner) == owner) visit(key);
+    });
+}
+
+Result<Decision> decide(LedgerView& state, const Submission& submission, Timestamp now) {
+    if (!submission.authority) return decide_command({state, submission, now});
+    // Earlier commands may have changed the caller's key since the request was authenticated.
+    const std::optional<Authority> authority = current_authority(state, *submission.authority, now);
+    if (!authority) return Rejection{Refusal::credential_ended};
+    const Circumstances given{state, submission, now, &*authority};
+    TRY(authorize_command(given));
+    Decision decision = TRY(decide_command(given));
+    TRY(authorize_events(given, decision));
+    return decision;
 }
 
 }  // namespace keyledger::inline ledger

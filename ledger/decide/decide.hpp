@@ -28,11 +28,9 @@ inline constexpr std::size_t uses_expected_at_once = 32;
 
 // What decide may look at: the state that all earlier commands have made. Pointers last until the
 // next event is applied to it.
-class LedgerView {
+class LedgerView : public KeyRecords {
 public:
-    virtual ~LedgerView() = default;
     virtual const WorkspaceState* workspace(std::string_view slug) const = 0;
-    virtual const KeyState* key(const KeyId& id) const = 0;
     // The key that has a secret of that digest, or had one and has forgotten it; null if none.
     virtual const KeyState* key_of_digest(const Digest& digest) const = 0;
     // Several threads may call this one, expect_uses and next_seq at once.

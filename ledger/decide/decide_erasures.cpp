@@ -1,7 +1,6 @@
 #include "ledger/decide/decide_erasures.hpp"
 
 #include "ledger/base/unicode.hpp"
-#include "ledger/decide/decide_retention.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -73,7 +72,7 @@ std::vector<Draft> erasures(const EraseValues& command, std::uint64_t next_seq) 
 // The values go first: so a reason that was given for the revocations stays.
 Result<Decision> erase_values(const Circumstances& given, const EraseValues& command) {
     // Without an owner it is a ledger that was restored, and whoever did that can read it.
-    if (!command.owner.empty() || given.submission.authority) TRY(require_whole_ledger(given));
+    if (!command.owner.empty() || given.authority) TRY(require_format(given, retention_format));
     const LivingKeys living = TRY(living_keys(given, command));
     if (living.working > 0 && command.living == ErasedKeys::refused)
         return Rejection{Refusal::owner_has_keys, "/keys", {std::to_string(living.working)}};
@@ -85,7 +84,6 @@ Result<Decision> erase_values(const Circumstances& given, const EraseValues& com
         given, [&](const KeyState& key) { return living.keys.contains(key.id); }));
     for (const KeyId& id : living.keys) {
         const KeyState& key = *given.state.key(id);
-        TRY(require_authority(given, key.workspace, key.scopes));
         decision.events.push_back(on_key_stream(key, KeyRevoked{id}));
     }
     return decision;

@@ -1,11 +1,14 @@
 #include "ledger/decide/decide_keys.hpp"
 
 #include "ledger/base/keyed_hash.hpp"
+#include "ledger/decide/inheritance.hpp"
+#include "ledger/decide/key_change.hpp"
 #include "ledger/decide/key_lifetime.hpp"
 #include "ledger/decide/owner_bounds.hpp"
-#include "ledger/decide/spending.hpp"
+#include "ledger/decide/shared_limits.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/scope.hpp"
+#include "ledger/rules/sign_in.hpp"
 
 #include <boost/unordered/unordered_flat_set.hpp>
 
@@ -16,12 +19,10 @@
 namespace keyledger::inline ledger {
 namespace {
 
-// The key that a command names, if it may be touched under these circumstances.
+// The key that a command names, at the revision that the caller expects.
 Result<const KeyState*> key_to_change(const Circumstances& given, const KeyId& id) {
     const KeyState* key = given.state.key(id);
     if (!key) return Rejection{Refusal::key_not_found, "", {to_text(id)}};
-    TRY(require_authority(given, key->workspace, key->scopes));
-    TRY(require_owners_key(given, *key));
     const auto& if_match = given.submission.if_match;
     if (if_match && *if_match != key->revision) return Rejection{Refusal::stale_revision};
     return key;
@@ -99,6 +100,8 @@ Result<void> require_fit_for(const Circumstances& given, const std::string& work
                              const StatedSettings& settings) {
     if (workspace == system_slug && !settings.allowed_origins.empty())
         return Rejection{Refusal::workspace_reserved, "/allowedOrigins"};
+    if (is_sign_in(workspace, settings.resource))
+        return Rejection{Refusal::resource_reserved, "/resource"};
     if (!settings.account) return {};
     const KeyState* account = given.state.key(*settings.account);
     if (account && account->is_account() && account->workspace == workspace) return {};
@@ -110,7 +113,6 @@ Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& works
     if (!find_environment(workspace, command.environment)) {
         return Rejection{Refusal::unknown_environment, "/environment"};
     }
-    TRY(require_authority(given, workspace.slug, command.scopes, "/scopes"));
     TRY(require_grantable(workspace, command.scopes));
     KeyCreated created{.key = command.key,
                        .environment = command.environment,
@@ -120,6 +122,11 @@ Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& works
                        .digest = command.digest,
                        .hint = command.hint};
     StatedSettings& settings = created.settings;
+    if (given.authority && workspace.slug == system_slug) {
+        KeySettings bounded = command.settings;
+        inherit(bounded, given.authority->restrictions);
+        settings = stated(bounded);
+    }
     if (command.origin != Origin::account)
         settings.expires_at = TRY(bounded_expiry(workspace, given.now, settings.expires_at));
     else if (workspace.slug == system_slug)
@@ -131,35 +138,24 @@ Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& works
     TRY(require_format(given, format_of(created), newer_field(settings)));
     if (given.state.key_of_digest(command.digest))
         return Rejection{Refusal::digest_taken, "/digest"};
-    return Draft{.workspace = workspace.slug,
-                 .stream = {.kind = StreamKind::key, .key = command.key},
-                 .body = std::move(created)};
+    return on_new_key_stream(workspace.slug, std::move(created));
 }
 
-// Which of the settings that the patch names really differ; the others say nothing.
-KeyChanged difference(const KeyState& key, const ChangeKey& command) {
-    KeyChanged changed{.key = key.id, .changed = 0, .before = {}, .after = {}};
-    const StatedSettings before = stated(key.settings);
-    const StatedSettings after = stated(command.settings);
-    const auto compare = [&](Setting setting, auto member) {
-        const std::uint32_t bit = 1U << static_cast<unsigned>(setting);
-        if (!(command.changed & bit) || before.*member == after.*member) return;
-        changed.changed |= bit;
-        changed.before.*member = before.*member;
-        changed.after.*member = after.*member;
-    };
-    compare(Setting::name, &StatedSettings::name);
-    compare(Setting::owner, &StatedSettings::owner);
-    compare(Setting::metadata, &StatedSettings::metadata);
-    compare(Setting::expires_at, &StatedSettings::expires_at);
-    compare(Setting::rate_limit, &StatedSettings::rate_limit);
-    compare(Setting::quota, &StatedSettings::quota);
-    compare(Setting::allowed_ranges, &StatedSettings::allowed_ranges);
-    compare(Setting::resource, &StatedSettings::resource);
-    compare(Setting::not_before, &StatedSettings::not_before);
-    compare(Setting::account, &StatedSettings::account);
-    compare(Setting::allowed_origins, &StatedSettings::allowed_origins);
-    return changed;
+Result<Decision> create_customers_key(const Circumstances& given,
+                                      const WorkspaceDocument& workspace, CreateKey key) {
+    if (auto outside = out_of_bounds(*given.customer(), workspace, key.environment,
+                                     key.settings.resource, key.scopes)) {
+        return Rejection{Refusal::beyond_authority, outside->pointer, outside->value};
+    }
+    const std::vector<KeyState> owned = customers_keys(given);
+    inherit_from_owner(given, owned, key);
+    Draft created = TRY(drafted(given, workspace, key));
+    TRY(require_room_for_key(given, owned));
+    Decision decision;
+    decision.events = TRY(share_limits(given, owned, key));
+    std::get<KeyCreated>(created.body).settings.account = key.settings.account;
+    decision.events.push_back(std::move(created));
+    return decision;
 }
 
 bool fits_account(const KeyChanged& changed) {
@@ -167,14 +163,6 @@ bool fits_account(const KeyChanged& changed) {
     for (const auto own : {Setting::name, Setting::metadata, Setting::rate_limit, Setting::quota})
         others &= ~(1U << static_cast<unsigned>(own));
     return others == 0;
-}
-
-// What was spent goes on counting in the window that is current under the new quota.
-std::int64_t window_after(const Circumstances& given, const KeyChanged& changed) {
-    const auto &before = changed.before.quota, &after = changed.after.quota;
-    if (!after || !after->is_calendar()) return 0;
-    const bool goes_on = before && has_same_windows(*before, *after);
-    return current_window(given, *after, goes_on ? given.state.use(changed.key).quota_window : 0);
 }
 
 // A change that could shut the last administrator out, sooner or later.
@@ -197,11 +185,8 @@ Decision one_event(Draft draft) {
 
 Result<Decision> create_key(const Circumstances& given, const CreateKey& command) {
     const WorkspaceDocument* workspace = TRY(workspace_of(given, command.workspace));
-    Draft draft = TRY(drafted(given, *workspace, command));
-    TRY(require_owners_key(given, *workspace, command));
-    if (const std::optional<KeyId> account = owners_account(given, workspace->slug))
-        std::get<KeyCreated>(draft.body).settings.account = account;
-    return one_event(std::move(draft));
+    if (given.customer()) return create_customers_key(given, *workspace, command);
+    return one_event(TRY(drafted(given, *workspace, command)));
 }
 
 Result<Decision> import_keys(const Circumstances& given, const ImportKeys& command) {
@@ -230,7 +215,6 @@ Result<Decision> import_keys(const Circumstances& given, const ImportKeys& comma
 Result<Decision> scope_key(const Circumstances& given, const ScopeKey& command) {
     const KeyState* key = TRY(key_with_token(given, command.key));
     const WorkspaceDocument* workspace = TRY(workspace_of(given, key->workspace));
-    TRY(require_authority(given, key->workspace, command.scopes, "/scopes"));
     TRY(require_grantable(*workspace, command.scopes));
     TRY(require_room(key->settings, command.scopes));
     std::vector<std::string> after = in_canonical_order(command.scopes);
@@ -244,7 +228,7 @@ Result<Decision> scope_key(const Circumstances& given, const ScopeKey& command) 
 
 Result<Decision> change_key(const Circumstances& given, const ChangeKey& command) {
     const KeyState* key = TRY(living_key(given, command.key));
-    KeyChanged changed = difference(*key, command);
+    KeyChanged changed = difference(key->settings, command.settings, command.changed);
     if (key->is_account() && !fits_account(changed)) return Rejection{Refusal::is_account};
     // An expiry from before the workspace had its maximum may stay.
     if (changed.has(Setting::expires_at)) {
@@ -256,7 +240,7 @@ Result<Decision> change_key(const Circumstances& given, const ChangeKey& command
         const std::optional<Timestamp>& expiry = bounded.settings.expires_at;
         if (!changed.after.expires_at && expiry && *expiry <= given.now)
             return Rejection{Refusal::expiry_too_late, "/expiresAt", {to_rfc3339(*expiry)}};
-        changed = difference(*key, bounded);
+        changed = difference(key->settings, bounded.settings, bounded.changed);
     }
     if (changed.changed == 0) return Decision{};
     TRY(require_fit_for(given, key->workspace, changed.after));
@@ -268,8 +252,10 @@ Result<Decision> change_key(const Circumstances& given, const ChangeKey& command
         TRY(require_lifetime(after, "/notBefore"));
     TRY(require_room(after, key->scopes));
     if (narrows(changed)) TRY(require_administrator_without(given, *key));
-    changed.window = window_after(given, changed);
-    return one_event(on_key_stream(*key, std::move(changed)));
+    const bool sets_limit = changed.has(Setting::quota) || changed.has(Setting::rate_limit);
+    Decision decision = one_event(change_of(given, *key, std::move(changed)));
+    if (sets_limit) widen_shared_account(given, after, decision.events);
+    return decision;
 }
 
 Result<Decision> credit_key(const Circumstances& given, const CreditKey& command) {
@@ -280,7 +266,9 @@ Result<Decision> credit_key(const Circumstances& given, const CreditKey& command
     const std::int64_t held = quota_balance(*quota, given.state.use(key->id), given.now).credits;
     if (std::cmp_greater(command.units, std::min(credits_max - held, credits_max)))
         return Rejection{Refusal::too_many_credits, "/units", {std::to_string(credits_max)}};
-    return one_event(on_key_stream(*key, KeyCredited{key->id, command.units}));
+    Decision decision = one_event(on_key_stream(*key, KeyCredited{key->id, command.units}));
+    credit_shared_account(given, *key, command.units, decision.events);
+    return decision;
 }
 
 Result<Decision> rotate_key(const Circumstances& given, const RotateKey& command) {
@@ -292,14 +280,16 @@ Result<Decision> rotate_key(const Circumstances& given, const RotateKey& command
                        .hint = command.hint,
                        .older_valid_until = given.now + command.grace};
     const WorkspaceDocument* workspace = TRY(workspace_of(given, key->workspace));
-    ChangeKey renewal{key->id, 1U << static_cast<unsigned>(Setting::expires_at), {}};
-    renewal.settings.expires_at = renewed_expiry(*workspace, *key, given.now);
-    if (!renewal.settings.expires_at) return one_event(on_key_stream(*key, std::move(rotated)));
+    KeySettings renewed = key->settings;
+    renewed.expires_at = renewed_expiry(*workspace, *key, given.now);
+    if (!renewed.expires_at) return one_event(on_key_stream(*key, std::move(rotated)));
+    if (given.customer() && has_ended(*key, given.now))
+        TRY(require_room_for_key(given, customers_keys(given)));
     // Only the new token gets a new lifetime.
     rotated.older_valid_until =
         std::clamp(*key->settings.expires_at, given.now, rotated.older_valid_until);
     Decision decision = one_event(on_key_stream(*key, std::move(rotated)));
-    decision.events.push_back(on_key_stream(*key, difference(*key, renewal)));
+    decision.events.push_back(change_of(given, *key, difference(key->settings, renewed)));
     return decision;
 }
 

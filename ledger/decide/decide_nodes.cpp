@@ -10,11 +10,6 @@ bool is_member(const MemberNodes::value_type& node) {
     return !node.second.removed;
 }
 
-// Who is bound to a workspace has no say in the cluster.
-bool may_change(const Circumstances& given) {
-    return !given.submission.authority || !given.submission.authority->bound_workspace;
-}
-
 // Who is removed while it runs answers on until its lease is over, and nobody takes those uses.
 // Four of the longest election timeouts that a cluster may have, and a hundredth, since clocks
 // differ.
@@ -36,7 +31,6 @@ Draft gap_after(const Circumstances& given, std::uint64_t node, const LedgerView
 Result<Decision> add_node(const Circumstances& given, const AddNode& command) {
     NodeAdded added = command.added;
     const MemberNodes& nodes = given.state.nodes();
-    if (!may_change(given)) return Rejection(Refusal::beyond_authority);
     if (command.format && *command.format < given.state.formats().agreed)
         return Rejection(Refusal::node_too_old);
     const auto known = nodes.find(added.node);
@@ -49,7 +43,7 @@ Result<Decision> add_node(const Circumstances& given, const AddNode& command) {
         // Who adds a node again, as an administrator may, does not know it.
         if (added.cosigner.empty()) added.cosigner = known->second.cosigner;
         // Whether a node that runs is an edge, nobody knows but itself.
-        if (given.submission.authority && given.state.open_run(added.node))
+        if (given.authority && given.state.open_run(added.node))
             added.edge = known->second.edge;
         if (known->second == member_as(added)) return Decision{};
     }
@@ -74,7 +68,6 @@ bool can_decide_without(std::uint64_t node, const std::vector<SeenVoter>& voters
 
 Result<Decision> remove_node(const Circumstances& given, const RemoveNode& command) {
     const MemberNodes& nodes = given.state.nodes();
-    if (!may_change(given)) return Rejection(Refusal::beyond_authority);
     const auto known = nodes.find(command.node);
     if (known == nodes.end() || known->second.removed) return Rejection(Refusal::node_not_found);
     const bool others_vote = std::ranges::any_of(nodes, [&](const MemberNodes::value_type& node) {

@@ -42,16 +42,8 @@ std::size_t stated_bytes(const StatedUse& row) {
            row.days.size() * day_bytes;
 }
 
-Result<void> require_whole_ledger(const Circumstances& given) {
-    const auto& authority = given.submission.authority;
-    if (authority && authority->bound_workspace) return Rejection{Refusal::beyond_authority};
-    if (read_by_all(given.state.formats(), given.state.nodes()) < retention_format)
-        return Rejection{Refusal::upgrade_unfinished};
-    return {};
-}
-
 Result<Decision> set_retention(const Circumstances& given, const SetRetention& command) {
-    TRY(require_whole_ledger(given));
+    TRY(require_format(given, retention_format));
     const RetentionState& now = given.state.retention();
     const auto& if_match = given.submission.if_match;
     if (if_match && *if_match != now.revision) return Rejection{Refusal::stale_revision};
@@ -96,7 +88,7 @@ Result<Decision> remove_details(const Circumstances& given, const RemoveDetails&
 }
 
 Result<Decision> confirm_archive(const Circumstances& given, const ConfirmArchive& command) {
-    TRY(require_whole_ledger(given));
+    TRY(require_format(given, retention_format));
     // Nobody can have archived what is not there yet.
     if (command.archived.until > given.state.next_seq())
         return Rejection{Refusal::stale_revision, "/until"};

@@ -11,9 +11,6 @@ namespace keyledger::inline ledger {
 inline constexpr std::size_t summary_part_bytes_max = std::size_t{56} * 1024;
 std::size_t stated_bytes(const StatedUse& row);
 
-// Refused to who is bound to a workspace, and as long as some node can't read such events.
-Result<void> require_whole_ledger(const Circumstances& given);
-
 Result<Decision> set_retention(const Circumstances& given, const SetRetention& command);
 // Nothing happens where there is no rule, or the part is not the one that comes next.
 Result<Decision> summarize_usage(const Circumstances& given, const SummarizeUsage& command);

@@ -1,6 +1,7 @@
 // The rules of an incident: many keys revoked at once, or whatever some tokens open.
 
 #include "ledger/base/unicode.hpp"
+#include "ledger/decide/authorize.hpp"
 #include "ledger/decide/decide_keys.hpp"
 
 #include <algorithm>
@@ -58,9 +59,7 @@ public:
     DigestResult take(const Digest& digest) {
         using Kind = DigestResult::Kind;
         const KeyState* key = key_of_token(given_, digest);
-        const auto& authority = given_.submission.authority;
-        const bool hidden = key && authority && authority->bound_workspace &&
-                            *authority->bound_workspace != key->workspace;
+        const bool hidden = key && given_.authority && !given_.authority->reaches(key->workspace);
         if (!key || hidden) return {Kind::unknown, {}};
         if (key->revoked_at || revoked_.contains(key->id)) return {Kind::already_revoked, key->id};
         if (digests_.contains(key->secrets.back().digest) && may_revoke(*key)) {
@@ -95,7 +94,6 @@ private:
 
 Result<Decision> revoke_keys(const Circumstances& given, const RevokeKeys& command) {
     TRY(workspace_of(given, command.workspace));
-    TRY(require_authority(given, command.workspace, {}));
     std::set<KeyId> named;
     for (std::size_t i = 0; i < command.keys.size(); ++i) {
         const KeyState* key = given.state.key(command.keys[i]);
@@ -118,15 +116,13 @@ Result<Decision> revoke_keys(const Circumstances& given, const RevokeKeys& comma
     Decision decision;
     for (const KeyId& id : named) {
         const KeyState* key = given.state.key(id);
-        TRY(require_authority(given, key->workspace, key->scopes));
         if (!key->revoked_at) decision.events.push_back(on_key_stream(*key, KeyRevoked{id}));
         if (decision.events.size() == items_per_command_max) break;
     }
     return decision;
 }
 
-// Whoever holds a token has shown that it leaked: no scope of the caller's stands in the way. Only
-// the last administrator is kept, and said to be. A token that was replaced takes no newer one with
+// The last administrator is kept, and said to be. A token that was replaced takes no newer one with
 // it, unless that leaked too.
 Result<Decision> revoke_digests(const Circumstances& given, const RevokeDigests& command) {
     if (command.digests.size() > items_per_command_max) return Rejection{Refusal::too_many_items};
@@ -134,7 +130,11 @@ Result<Decision> revoke_digests(const Circumstances& given, const RevokeDigests&
     Decision decision;
     for (std::size_t i = 0; i < command.digests.size(); ++i) {
         const std::size_t first = revocation.events.size();
-        decision.digests.push_back(revocation.take(command.digests[i]));
+        const DigestResult result = revocation.take(command.digests[i]);
+        // A refusal for being the last administrator causes no event that could be authorized.
+        if (result.kind == DigestResult::Kind::refused && command.shown == Shown::digests)
+            TRY(require_reach(given, *given.state.key(*result.key)));
+        decision.digests.push_back(result);
         if (i >= command.reasons.size()) continue;
         for (Draft& event : std::span(revocation.events).subspan(first))
             event.reason = command.reasons[i];

@@ -217,7 +217,6 @@ Result<Decision> use_key(const Circumstances& given, const UseKey& command) {
 Result<Decision> charge_key(const Circumstances& given, const ChargeKey& command) {
     const KeyState* key = given.state.key(command.key);
     if (!key) return Rejection{Refusal::key_not_found, "", {to_text(command.key)}};
-    TRY(require_authority(given, key->workspace, key->scopes));
     const auto& if_match = given.submission.if_match;
     if (if_match && *if_match != key->revision) return Rejection{Refusal::stale_revision};
     TRY(require_format(given, limits_format));

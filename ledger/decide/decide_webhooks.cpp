@@ -11,7 +11,7 @@ namespace {
 
 // In the webhook's workspace, so that an administrator who is bound to it sees them.
 Draft webhook_event(std::string_view workspace, StreamKind stream, EventBody body) {
-    return {.workspace = std::string(workspace.empty() ? system_slug : workspace),
+    return {.workspace = std::string(workspace_of_webhook(workspace)),
             .stream = {.kind = stream, .key = {}},
             .body = std::move(body)};
 }
@@ -22,15 +22,11 @@ Decision webhook_decision(const WebhookSet& set) {
     return decision;
 }
 
-// A webhook for all workspaces gets the notices of `system` too.
-Result<void> require_webhook_authority(const Circumstances& given, std::string_view workspace) {
-    return require_authority(given, workspace.empty() ? system_slug : workspace, {});
-}
-
 Result<const Webhook*> webhook_to_change(const Circumstances& given, const WebhookId& id) {
     const Webhooks& all = given.state.webhooks();
     const auto found = all.find(id);
-    if (found == all.end() || !require_webhook_authority(given, found->second.workspace))
+    if (found == all.end() ||
+        (given.authority && !given.authority->reaches(found->second.workspace)))
         return Rejection{Refusal::webhook_not_found};
     const auto& if_match = given.submission.if_match;
     if (if_match && *if_match != found->second.revision) return Rejection{Refusal::stale_revision};
@@ -42,7 +38,6 @@ Result<const Webhook*> webhook_to_change(const Circumstances& given, const Webho
 Result<Decision> create_webhook(const Circumstances& given, const CreateWebhook& command) {
     WebhookSet set = command.webhook;
     assert(set.types != 0 && !given.state.webhooks().contains(set.webhook));
-    TRY(require_webhook_authority(given, set.of_workspace));
     if (!set.of_workspace.empty()) TRY(workspace_of(given, set.of_workspace));
     if (read_by_all(given.state.formats(), given.state.nodes()) < webhooks_format)
         return Rejection{Refusal::upgrade_unfinished};

@@ -85,7 +85,6 @@ Result<void> require_environments_of_keys(const Circumstances& given,
 
 Result<Decision> create_workspace(const Circumstances& given, const CreateWorkspace& command) {
     const WorkspaceDocument& document = command.document;
-    TRY(require_authority(given, document.slug, {}));
     if (given.state.workspace(document.slug)) {
         return Rejection{Refusal::slug_taken, "/slug", {document.slug}};
     }
@@ -101,7 +100,6 @@ Result<Decision> change_workspace(const Circumstances& given, const ChangeWorksp
     const WorkspaceDocument& after = command.document;
     const WorkspaceState* current = given.state.workspace(after.slug);
     if (!current) return Rejection{Refusal::workspace_not_found, "", {after.slug}};
-    TRY(require_authority(given, after.slug, {}));
     const auto& if_match = given.submission.if_match;
     if (if_match && *if_match != current->revision) return Rejection{Refusal::stale_revision};
     if (command.based_on != current->revision) return Rejection{Refusal::stale_revision};

@@ -1,104 +1,86 @@
 #include "ledger/decide/owner_bounds.hpp"
 
 #include "ledger/base/unicode.hpp"
-#include "ledger/rules/scope.hpp"
+#include "ledger/decide/key_change.hpp"
+#include "ledger/rules/overloaded.hpp"
 
 #include <algorithm>
+#include <bit>
 
 namespace keyledger::inline ledger {
 namespace {
 
-const OwnerBounds* bounds_of(const Submission& submission) {
-    const auto& authority = submission.authority;
-    return authority && authority->bound_owner ? &*authority->bound_owner : nullptr;
-}
+// The company decides every other setting, including those that are added later.
+constexpr std::uint32_t customers_settings =
+    bit_of(Setting::name) | bit_of(Setting::owner) | bit_of(Setting::resource) |
+    bit_of(Setting::expires_at) | bit_of(Setting::not_before);
 
-bool owns(const OwnerBounds& bounds, const KeySettings& settings) {
-    return tidied(settings.owner) == bounds.owner;
-}
-
-template <class T>
-bool allows(const std::vector<T>& allowed, const T& value) {
-    return allowed.empty() || std::ranges::find(allowed, value) != allowed.end();
-}
-
-Result<void> require_scopes(const OwnerBounds& bounds, const WorkspaceDocument& workspace,
-                            const std::vector<std::string>& scopes) {
-    if (bounds.scopes.empty()) return {};
-    if (scopes.empty() && workspace.empty_scopes == EmptyScopes::all)
-        return Rejection{Refusal::beyond_authority, "/scopes", {"*"}};
-    for (std::size_t i = 0; i < scopes.size(); ++i) {
-        if (!covers(bounds.scopes, scopes[i])) {
-            return Rejection{
-                Refusal::beyond_authority, "/scopes/" + std::to_string(i), {scopes[i]}};
-        }
-    }
+Result<void> require_right(bool has_right, std::string field = "") {
+    if (!has_right) return Rejection{Refusal::beyond_authority, std::move(field)};
     return {};
 }
 
-Result<void> require_within(const OwnerBounds& bounds, const WorkspaceDocument& workspace,
-                            const std::string& environment, const KeySettings& settings,
-                            const std::vector<std::string>& scopes) {
-    if (!allows(bounds.environments, environment))
-        return Rejection{Refusal::beyond_authority, "/environment", {environment}};
-    if (!allows(bounds.resources, settings.resource))
-        return Rejection{Refusal::beyond_authority, "/resource"};
-    return require_scopes(bounds, workspace, scopes);
+Result<void> require_customers_fields(const OwnerBounds& bounds, const CreateKey& command) {
+    TRY(require_right(bounds.may_create && command.origin == Origin::minted));
+    TRY(require_right(tidied(command.settings.owner) == bounds.owner, "/owner"));
+    const std::uint32_t others = difference({}, command.settings, ~customers_settings).changed;
+    if (others == 0) return {};
+    const auto first = static_cast<std::size_t>(std::countr_zero(others));
+    return require_right(false, "/" + std::string(setting_names.at(first)));
+}
+
+// A suspension outlasts a revocation by the customer, until the company gives them another key.
+bool holds_suspension(const Circumstances& given, const KeyState& key, std::uint64_t newest_key) {
+    if (!key.suspended_at) return false;
+    return !key.revoked_at || (newest_key < key.seq && !is_revoked_by_company(given, key));
 }
 
 }  // namespace
 
-Result<void> require_owners_command(const Submission& submission) {
-    const OwnerBounds* bounds = bounds_of(submission);
-    if (!bounds) return {};
-    const Command& command = submission.command;
-    const bool is_allowed = (std::holds_alternative<CreateKey>(command) && bounds->may_create) ||
-                            (std::holds_alternative<RotateKey>(command) && bounds->may_rotate) ||
-                            (std::holds_alternative<RevokeKey>(command) && bounds->may_revoke);
-    if (!is_allowed) return Rejection{Refusal::beyond_authority};
-    return {};
+Result<void> require_customers_command(const OwnerBounds& bounds, const Command& command) {
+    return std::visit(
+        Overloaded{
+            [&](const CreateKey& create) { return require_customers_fields(bounds, create); },
+            [&](const RotateKey& rotate) -> Result<void> {
+                TRY(require_right(bounds.may_rotate));
+                // Tokens in a grace period would be working keys that `keys_max` doesn't count.
+                return require_right(rotate.grace == Duration{}, "/grace");
+            },
+            [&](const RevokeKey&) { return require_right(bounds.may_revoke); },
+            [](const auto&) { return require_right(false); },
+        },
+        command);
 }
 
-Result<void> require_owners_key(const Circumstances& given, const KeyState& key) {
-    const OwnerBounds* bounds = bounds_of(given.submission);
-    if (!bounds) return {};
-    if (!owns(*bounds, key.settings))
-        return Rejection{Refusal::key_not_found, "", {to_text(key.id)}};
-    const WorkspaceDocument* workspace = TRY(workspace_of(given, key.workspace));
-    Result<void> within =
-        require_within(*bounds, *workspace, key.environment, key.settings, key.scopes);
-    // The caller has named no field of the key.
-    if (!within) return Rejection{Refusal::beyond_authority, "", within.error().arguments};
-    return {};
+std::vector<KeyState> customers_keys(const Circumstances& given) {
+    std::vector<KeyState> owned;
+    given.state.each_key_of_owner(*given.authority->bound_workspace, given.customer()->owner,
+                                  [&](const KeyState& key) { owned.push_back(key); });
+    return owned;
 }
 
-Result<void> require_owners_key(const Circumstances& given, const WorkspaceDocument& workspace,
-                                const CreateKey& command) {
-    const OwnerBounds* bounds = bounds_of(given.submission);
-    if (!bounds) return {};
-    if (!owns(*bounds, command.settings)) return Rejection{Refusal::beyond_authority, "/owner"};
-    TRY(require_within(*bounds, workspace, command.environment, command.settings, command.scopes));
-    if (!bounds->keys_max) return {};
-    std::uint64_t living = 0;
-    given.state.each_key_of_owner(workspace.slug, bounds->owner, [&](const KeyState& key) {
-        const KeyStatus status = status_of(key, given.now);
-        if (status != KeyStatus::revoked && status != KeyStatus::expired) ++living;
-    });
-    if (living < *bounds->keys_max) return {};
-    return Rejection{Refusal::too_many_keys, "", {std::to_string(*bounds->keys_max)}};
+Result<void> require_room_for_key(const Circumstances& given, std::span<const KeyState> owned) {
+    const OwnerBounds& bounds = *given.customer();
+    // The ledger doesn't keep who was erased, but an erased owner has no keys.
+    if (owned.empty() && given.state.retention().erased_until > bounds.erasures_cleared)
+        return Rejection{Refusal::credential_ended};
+    std::uint64_t newest_key = 0, working = 0;
+    for (const KeyState& key : owned) {
+        newest_key = std::max(newest_key, key.created_seq);
+        if (!has_ended(key, given.now)) ++working;
+    }
+    for (const KeyState& key : owned)
+        if (holds_suspension(given, key, newest_key)) return Rejection{Refusal::owner_suspended};
+    if (!bounds.keys_max || working < *bounds.keys_max) return {};
+    return Rejection{Refusal::too_many_keys, "", {std::to_string(*bounds.keys_max)}};
 }
 
-std::optional<KeyId> owners_account(const Circumstances& given, std::string_view workspace) {
-    const OwnerBounds* bounds = bounds_of(given.submission);
-    if (!bounds) return {};
-    std::optional<KeyId> account;
-    std::uint64_t newest = 0;
-    given.state.each_key_of_owner(workspace, bounds->owner, [&](const KeyState& key) {
-        if (!key.settings.account || key.created_seq < newest) return;
-        account = key.settings.account;
-        newest = key.created_seq;
-    });
-    return account;
+// No event of a key follows its revocation.
+bool is_revoked_by_company(const Circumstances& given, const KeyState& key) {
+    const std::optional<Envelope> last =
+        key.revoked_at ? given.state.envelope(key.seq) : std::nullopt;
+    return last && last->actor.kind == ActorKind::admin_key &&
+           !last->request_id.starts_with(portal_request_prefix);
 }
 
 }  // namespace keyledger::inline ledger

@@ -1,24 +1,27 @@
 #pragma once
-// What somebody who acts for one owner may do (OwnerBounds, ledger/rules/command.hpp).
+// What a customer may do in the portal (OwnerBounds, ledger/rules/authority.hpp).
 
 #include "ledger/decide/circumstances.hpp"
 
+#include <span>
+#include <vector>
+
 namespace keyledger::inline ledger {
 
-// All of these succeed where the caller is not bound to an owner.
+// Refuses all but the commands and fields that are listed for customers.
+Result<void> require_customers_command(const OwnerBounds& bounds, const Command& command);
 
-// Whether that kind of command is open to the caller at all.
-Result<void> require_owners_command(const Submission& submission);
+// These are for callers that are customers.
 
-// The owner's own key, and one that the caller could have created. Another owner's is not found.
-Result<void> require_owners_key(const Circumstances& given, const KeyState& key);
+// All keys of the customer in the workspace, whatever their status.
+std::vector<KeyState> customers_keys(const Circumstances& given);
 
-// A new key within all bounds, the number of the owner's keys among them.
-Result<void> require_owners_key(const Circumstances& given, const WorkspaceDocument& workspace,
-                                const CreateKey& command);
+// Whether the customer may have one more working key, be it a new one or one that a rotation
+// revives. `owned` is the result of customers_keys.
+Result<void> require_room_for_key(const Circumstances& given, std::span<const KeyState> owned);
 
-// The account for a key that a customer creates: that of their newest key that has one, revoked or
-// not. Otherwise a new key would escape the limits that their keys share.
-std::optional<KeyId> owners_account(const Circumstances& given, std::string_view workspace);
+// Whether an administrator revoked the key. The customer can do so too: in the portal, or by
+// reporting its token.
+bool is_revoked_by_company(const Circumstances& given, const KeyState& key);
 
 }  // namespace keyledger::inline ledger

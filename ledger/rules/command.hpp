@@ -1,6 +1,7 @@
 #pragma once
 // What the ledger is asked to do. Each is imperative, and may be refused.
 
+#include "ledger/rules/authority.hpp"
 #include "ledger/rules/event.hpp"
 #include "ledger/rules/member_node.hpp"
 
@@ -87,12 +88,26 @@ struct RevokeKeys {
     bool partial = false;  // the first items_per_command_max of them, where there are more
 };
 
+// A token proves that its sender has it. A digest proves nothing: the ledger shows them all.
+enum class Shown : std::uint8_t { digests, tokens };
+
 // Whatever still opens a key with these digests: the key, by its current token; else the older
 // token alone. A digest that no key has is passed over.
 struct RevokeDigests {
     std::vector<Digest> digests;
     // One for each digest, in place of the submission's; or none.
     std::vector<std::string> reasons{};
+    Shown shown = Shown::digests;
+};
+
+// A session of the console, or a sign-in link, for the submission's authority (sign_in.hpp).
+struct OpenSession {
+    KeyId key;
+    Digest digest{};
+    std::string hint;
+    std::string person;  // the name that was typed; nobody has verified it
+    bool is_link = false;
+    Duration lasts{};  // at most; of a session
 };
 
 // A check that is decided and committed before its answer: it spends an exact quota, or asked to be
@@ -247,7 +262,7 @@ using AnyCommand =
                  SealStreamHeads, RotateLogKey, RecordTablesDigest, AddNode, RemoveNode, LeaseQuota,
                  ReturnQuota, SetRetention, SummarizeUsage, RemoveDetails, ConfirmArchive,
                  EraseValues, FinishErasure, CreateWebhook, ChangeWebhook, RemoveWebhook,
-                 RaiseNotices, StateDeliveries, ChargeKey, CreditKey>;
+                 RaiseNotices, StateDeliveries, ChargeKey, CreditKey, OpenSession>;
 
 // Copied and destroyed in command.cpp, for the reason that EventBody has.
 struct Command : AnyCommand {
@@ -260,29 +275,10 @@ struct Command : AnyCommand {
     ~Command();
 };
 
-// Who acts for one owner of keys, as a customer does in the portal, may create, rotate and revoke
-// this owner's keys, and do nothing else. An empty list sets no bound.
-struct OwnerBounds {
-    std::string owner;  // as tidied() spells it
-    bool may_create = true, may_rotate = true, may_revoke = true;
-    std::vector<std::string> scopes;  // of each key
-    std::vector<std::string> environments;
-    std::vector<std::optional<Resource>> resources;  // what keys are bound to
-    std::optional<std::uint64_t> keys_max;           // neither revoked nor expired
-};
-
-// What the one who asks may do; nothing for the system itself.
-struct Authority {
-    KeyId key;
-    std::vector<std::string> scopes;
-    std::optional<std::string> bound_workspace;
-    std::optional<OwnerBounds> bound_owner{};
-};
-
 // A command with the circumstances that its events will state.
 struct Submission {
     Command command;
-    std::optional<Authority> authority;
+    std::optional<Authority> authority;  // nothing: the server itself acts
     Actor actor;
     std::string request_id;
     std::string reason;

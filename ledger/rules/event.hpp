@@ -120,6 +120,13 @@ enum class Setting : std::uint8_t {
     allowed_origins
 };
 inline constexpr std::size_t settings_count = 11;
+// Their names in the API.
+inline constexpr std::array<std::string_view, settings_count> setting_names{
+    "name",       "owner",    "metadata",  "expiresAt", "rateLimit",     "quota",
+    "allowedIps", "resource", "notBefore", "account",   "allowedOrigins"};
+constexpr std::uint32_t bit_of(Setting setting) {
+    return 1U << static_cast<unsigned>(setting);
+}
 
 struct KeyChanged {
     KeyId key;

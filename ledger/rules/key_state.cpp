@@ -12,6 +12,10 @@ KeyStatus status_of(const KeyState& key, Timestamp now) {
     return KeyStatus::active;
 }
 
+bool has_ended(const KeyState& key, Timestamp now) {
+    return key.revoked_at || (key.settings.expires_at && *key.settings.expires_at <= now);
+}
+
 std::string_view to_text(KeyStatus status) {
     switch (status) {
         case KeyStatus::active: return "active";

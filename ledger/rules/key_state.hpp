@@ -96,6 +96,8 @@ enum class KeyStatus : std::uint8_t { active, suspended, expired, revoked, pendi
 // At `now`: revoked before suspended, before pending, before expired.
 KeyStatus status_of(const KeyState& key, Timestamp now);
 std::string_view to_text(KeyStatus status);
+// Whether it is revoked or past its expiry, even if its status says that it is suspended.
+bool has_ended(const KeyState& key, Timestamp now);
 
 // The secret with that digest, ended or not; null if it is none of the key's.
 const Secret* find_secret(const KeyState& key, const Digest& digest);

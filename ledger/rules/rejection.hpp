@@ -46,6 +46,12 @@ enum class Refusal : std::uint8_t {
     no_quota,         // credits need one
     too_many_credits,
     expiry_too_late,  // beyond the workspace's maximum key lifetime
+    exceeds_caller,     // an admin key would outlast the caller, or be less restricted
+    credential_ended,   // since the request was authenticated
+    resource_reserved,  // only the server creates sessions and links
+    is_session,         // a session or link can only be revoked
+    owner_suspended,    // a customer gets no new key while one of theirs is suspended
+    quota_not_shared,   // a customer's new key would add to their quota
     disk_low,            // nothing new is created on a disk that is nearly full
 };
 

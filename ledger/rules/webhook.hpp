@@ -30,6 +30,12 @@ std::string_view to_text(KeyEnd end);
 // Scheme, host and port: all of a webhook's URL that is ever shown.
 std::string_view origin_of_url(std::string_view url);
 
+// The workspace that a webhook's events belong to. One for all workspaces gets the notices of
+// `system` too.
+inline std::string_view workspace_of_webhook(std::string_view workspace) {
+    return workspace.empty() ? system_slug : workspace;
+}
+
 struct Webhook {
     WebhookId id;
     std::string workspace;  // empty: all

@@ -14,8 +14,8 @@
 namespace keyledger::inline ledger {
 
 inline constexpr std::string_view system_slug = "system";
-// Keys of `system` that are bound to such a resource are sessions of the console, or sign-in links.
-inline constexpr std::string_view session_resource_kind = "session", link_resource_kind = "link";
+// The scope that only opens portal sessions. Older ledgers lack it in the catalogue of `system`.
+inline constexpr std::string_view portal_scope = "portal:write";
 inline constexpr std::size_t environments_max = 32;
 inline constexpr std::size_t catalogue_max = 1000;
 inline constexpr std::size_t document_bytes_max = 24 * 1024;

@@ -14,10 +14,6 @@ namespace {
 
 constexpr std::array erasable{Setting::name, Setting::owner, Setting::metadata};
 
-constexpr std::uint32_t bit_of(Setting setting) {
-    return 1U << static_cast<unsigned>(setting);
-}
-
 // A KeyCreated or KeyChanged: which of the erasable values it states, and the owner if that is one.
 struct Statement {
     std::uint64_t seq = 0;

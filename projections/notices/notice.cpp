@@ -1,6 +1,7 @@
 #include "projections/notices/notice.hpp"
 
 #include "ledger/base/json_writer.hpp"
+#include "ledger/rules/sign_in.hpp"
 #include "projections/export/notice_json.hpp"
 #include "projections/export/value_json.hpp"
 
@@ -89,9 +90,7 @@ std::string message_body(const Notice& notice, const EventBody& body, const KeyS
 }  // namespace
 
 bool causes_notices(const KeyState& key) {
-    const auto& resource = key.settings.resource;
-    if (!resource || key.workspace != system_slug) return true;
-    return resource->kind != session_resource_kind && resource->kind != link_resource_kind;
+    return !is_sign_in(key);
 }
 
 std::optional<Notice> notice_of(const Event& event, const Tables& tables, const History& history) {

@@ -24,7 +24,8 @@ WorkspaceDocument system_document() {
                                      .tag = std::string(admin_environment),
                                      .rate_limit = {}});
     for (const char* scope : {"workspaces:read", "workspaces:write", "keys:read", "keys:write",
-                              "keys:verify", "events:read", "cluster:read", "cluster:write"}) {
+                              "keys:verify", "events:read", "cluster:read", "cluster:write",
+                              "portal:write"}) {
         document.scopes.push_back({.name = scope, .description = ""});
     }
     return document;

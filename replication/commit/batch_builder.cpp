@@ -13,8 +13,8 @@
 namespace keyledger::inline replication {
 namespace {
 
-// What the ledger holds forever. Without an authority, a key is a session of the console or a
-// recovered root key: administrators need these to revoke keys.
+// What the ledger holds forever. Sessions and a recovered root key, which has no authority, are
+// left out: administrators need these to revoke keys.
 bool creates(const Submission& submission) {
     const Command& command = submission.command;
     return std::holds_alternative<ImportKeys>(command) ||

@@ -20,7 +20,7 @@ namespace keyledger::inline replication {
 class GrowingBatch {
 public:
     GrowingBatch(const EventLog& log, const Tables& tables)
-        : log_(log), tables_(tables), view_(tables) {}
+        : log_(log), tables_(tables), view_(log, tables) {}
     // The view points to the events.
     GrowingBatch(const GrowingBatch&) = delete;
     GrowingBatch& operator=(const GrowingBatch&) = delete;

@@ -4,6 +4,7 @@
 
 #include "ledger/base/keyed_hash.hpp"
 #include "ledger/decide/decide.hpp"
+#include "ledger/log/event_log.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/commit/pending_flushes.hpp"
 
@@ -23,11 +24,11 @@
 
 namespace keyledger::inline replication {
 
-// Lives on the ledger thread, which lends `use` to workers. `tables` outlives it and does not
-// change while anything is pending.
+// Lives on the ledger thread, which lends `use` to workers. `log` and `tables` outlive it and
+// do not change while anything is pending.
 class PendingView final : public LedgerView {
 public:
-    explicit PendingView(const Tables& tables) : tables_(tables) { clear(); }
+    PendingView(const EventLog& log, const Tables& tables) : log_(log), tables_(tables) { clear(); }
 
     // A new batch: nothing is pending.
     void clear();
@@ -46,6 +47,7 @@ public:
 
     const WorkspaceState* workspace(std::string_view slug) const override;
     const KeyState* key(const KeyId& id) const override;
+    std::optional<Envelope> envelope(std::uint64_t seq) const override;
     const KeyState* key_of_digest(const Digest& digest) const override;
     KeyUse use(const KeyId& id) const override;
     void expect_uses(std::span<const UseRow> rows) const override;
@@ -86,6 +88,7 @@ private:
     void on_run(const Event& event);
     const RateCell* rate_cell(const KeyId& id) const;
 
+    const EventLog& log_;
     const Tables& tables_;
     // Those that have changed, and those that were asked for: the tables hold them packed.
     mutable std::unordered_map<KeyId, KeyState, KeyIdHash> keys_;

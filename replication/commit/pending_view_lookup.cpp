@@ -4,6 +4,7 @@
 #include "ledger/base/unicode.hpp"
 #include "ledger/rules/calendar.hpp"
 #include "ledger/rules/evolve.hpp"
+#include "ledger/stored/event_codec.hpp"
 #include "replication/commit/pending_view.hpp"
 
 #include <limits>
@@ -33,6 +34,13 @@ const KeyState* PendingView::key(const KeyId& id) const {
     }
     const KeyEntry* entry = tables_.find_key(id);
     return entry ? &keys_.emplace(id, entry->state()).first->second : nullptr;
+}
+
+std::optional<Envelope> PendingView::envelope(std::uint64_t seq) const {
+    const std::optional<StoredEvent> stored =
+        seq <= tables_.applied() ? log_.read(seq) : std::nullopt;
+    std::optional<Event> event = stored ? decode(stored->leaf, stored->personal) : std::nullopt;
+    return event ? std::optional(std::move(event->envelope)) : std::nullopt;
 }
 
 const KeyState* PendingView::key_of_digest(const Digest& digest) const {

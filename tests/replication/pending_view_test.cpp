@@ -96,7 +96,7 @@ TEST_CASE("a batch in the making is seen as the tables will be once it is applie
     history.steps(60);
     const std::vector<Applied> events = applied_in(history.log);
     Tables before, after;
-    PendingView view(before);
+    PendingView view(history.log, before);
     for (std::size_t next = 0; next < events.size();) {
         view.clear();
         check_equal(view, before, history);
@@ -115,7 +115,7 @@ TEST_CASE("a batch in the making is seen as the tables will be once it is applie
 
 TEST_CASE("what was pending is forgotten with its batch") {
     RandomHistory history(1);
-    PendingView view(history.tables);
+    PendingView view(history.log, history.tables);
     const auto apply = [&](EventBody body, Stream stream) {
         Event event;
         event.body = std::move(body);
@@ -173,7 +173,7 @@ TEST_CASE(
     "a flush of a start before the newest comes too late, and one of a later start does not") {
     RandomHistory history(1);
     history.commit({asked(RecordStart{{9, 4, "1"}})});
-    PendingView view(history.tables);
+    PendingView view(history.log, history.tables);
     CHECK(view.last_flush(9, 3) == std::numeric_limits<std::uint64_t>::max());
     CHECK(view.last_flush(9, 4) == 0);
     CHECK(view.last_flush(9, 5) == 0);
@@ -183,7 +183,7 @@ TEST_CASE(
 TEST_CASE("a place in a rate window is taken from the window that the checks count in") {
     RandomHistory history(1);
     history.commit({asked(new_key(1, "w0"))});
-    PendingView view(history.tables);
+    PendingView view(history.log, history.tables);
     const RateLimit limit{.limit = 2, .window = 1s};
     CHECK(view.rate_open(key_id(1), limit, noon));
     CHECK(history.tables.find_key(key_id(1))->rate.take(limit, noon));

@@ -15,6 +15,7 @@ namespace keyledger {
 void ModelView::apply(const Event& event, const Digest& leaf) {
     const Envelope& envelope = event.envelope;
     REQUIRE(envelope.seq == seq);
+    envelopes.push_back(envelope);
     std::visit(
         Overloaded{
             [&](const WorkspaceCreated& fact) { evolve(workspaces[fact.document.slug], event); },
@@ -192,6 +193,8 @@ Submission asked(Command command) {
 
 Submission asked_by(Authority authority, Command command) {
     Submission submission = asked(std::move(command));
+    submission.actor = {.kind = ActorKind::admin_key, .id = authority.key, .address = {}};
+    if (authority.bound_owner) submission.request_id = portal_request_prefix;
     submission.authority = std::move(authority);
     return submission;
 }

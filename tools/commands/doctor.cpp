@@ -7,6 +7,7 @@
 #include "tools/commands/doctor_certificates.hpp"
 #include "tools/commands/doctor_checks.hpp"
 #include "tools/commands/doctor_cluster.hpp"
+#include "tools/commands/doctor_forgeries.hpp"
 #include "tools/commands/doctor_ledger.hpp"
 #include "tools/commands/doctor_log_files.hpp"
 #include "tools/commands/doctor_zones.hpp"
@@ -191,6 +192,7 @@ void look_at_server(const AskedServer& server, const std::string& token, const S
     // Only a leader can answer, and a server that is not ready may have none.
     if (server.readiness.status != 200) return;
     report.add(look_at_webhooks(server.client, token));
+    report.add(look_for_forged_keys(server.client, token));
     report.add(look_at_time_zones(server.client, token));
 }
 

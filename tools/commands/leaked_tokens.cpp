@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <span>
 #include <utility>
 
@@ -88,6 +89,8 @@ private:
             if (!is_known_of(digest)) open.push_back(digest);
         }
         line.possible = std::move(open);
+        if (question_.revokes)
+            for (std::string& token : line.minted) tokens_.emplace(digest_of_token(token), token);
         line.minted.clear();
         line.words.clear();
         asked_.insert(asked_.end(), line.certain.begin(), line.certain.end());
@@ -109,26 +112,54 @@ private:
             answer += line.certain.size() + line.possible.size();
         }
         asked_.clear();
+        tokens_.clear();
         part_.clear();
         return items_.show(shown) ? std::nullopt : std::optional(ExitCode::error);
     }
 
+    // Only digests are sent, unless the server refuses them: a digest revokes no admin key that is
+    // stronger than the caller's, while the token itself does.
     std::optional<ExitCode> ask(std::span<const Digest> digests, std::vector<JsonValue>& answers) {
-        std::vector<std::string> texts;
-        for (const Digest& digest : digests) texts.push_back("sha256:" + to_hex(view_of(digest)));
+        std::vector<std::string> all, tokens, others;
+        for (const Digest& digest : digests) {
+            all.push_back("sha256:" + to_hex(view_of(digest)));
+            const auto token = tokens_.find(digest);
+            token == tokens_.end() ? others.push_back(all.back()) : tokens.push_back(token->second);
+        }
+        bool is_forbidden = false;
+        const auto failed =
+            ask_by("digests", all, answers, tokens.empty() ? nullptr : &is_forbidden);
+        if (!is_forbidden) return failed;
+        std::vector<JsonValue> of_tokens, of_others;
+        if (const auto code = ask_by("tokens", tokens, of_tokens)) return code;
+        if (const auto code = ask_by("digests", others, of_others)) return code;
+        auto next_token = of_tokens.begin(), next_other = of_others.begin();
+        for (const Digest& digest : digests)
+            answers.push_back(std::move(tokens_.contains(digest) ? *next_token++ : *next_other++));
+        return std::nullopt;
+    }
+
+    // With `is_forbidden`, a 403 is noted there and not reported.
+    std::optional<ExitCode> ask_by(const char* member, const std::vector<std::string>& texts,
+                                   std::vector<JsonValue>& answers, bool* is_forbidden = nullptr) {
+        if (texts.empty()) return std::nullopt;
         RequestBody body(api_.line());
-        body.set("digests", json_array(texts));
+        body.set(member, json_array(texts));
         if (question_.revokes) body.remarks();
         if (!body.problem().empty()) return api_.fail(body.problem(), ExitCode::usage);
-        const HttpCall call = part_of(api_, calls_++, question_.path, body.text());
-        Understood answer = api_.understand(api_.ask(call), {"items"});
+        HttpAnswer response = api_.ask(part_of(api_, calls_++, question_.path, body.text()));
+        if (is_forbidden && response.status == 403) {
+            *is_forbidden = true;
+            return ExitCode::not_authorised;
+        }
+        Understood answer = api_.understand(std::move(response), {"items"});
         if (!answer.value) return answer.exit_code;
         const std::vector<JsonValue>* const items = api_.items_of(*answer.value);
         if (!items) return ExitCode::error;
         const auto is_answered = [&](const JsonValue& item) {
             return item.find(question_.answered) != nullptr;
         };
-        if (items->size() != digests.size() || !std::ranges::all_of(*items, is_answered)) {
+        if (items->size() != texts.size() || !std::ranges::all_of(*items, is_answered)) {
             return api_.fail("the server's response does not have a result for each item",
                              ExitCode::error);
         }
@@ -216,6 +247,7 @@ private:
     RecentDigests unknown_digests_;
     std::vector<LeakedLine> part_;
     std::vector<Digest> asked_;  // of the part, in its order
+    std::map<Digest, std::string> tokens_;  // of the part: those with a right checksum
     std::size_t calls_ = 0;
     std::uint64_t lines_ = 0, texts_ = 0, found_ = 0, unknown_ = 0;
     std::uint64_t revoked_ = 0, ended_ = 0, kept_ = 0;

@@ -187,7 +187,7 @@ const Setting settings[] = {
      "Callers from these networks may check keys without a token of their own",
      [](Settings& s) -> Field { return RangesField{s.trusted_networks}; }},
     {"trusted_proxies", serve, anywhere, "CIDR",
-     "Gateways whose X-Forwarded-For header is trusted, on authorize and ext-authz",
+     "Proxies and gateways whose X-Forwarded-For header is trusted, on all routes",
      [](Settings& s) -> Field { return RangesField{s.trusted_proxies}; }},
     {"peer_listen", serve, anywhere, "HOST:PORT",
      "Run as a cluster node, and listen here for the other nodes",

@@ -106,6 +106,7 @@ export type KeyQuery = {
     expiresBefore?: TimeParameter;
     rotatedBefore?: TimeParameter;
     sessions?: boolean;
+    forged?: boolean;
     q?: string;
 };
 export type KeyStatus = "active" | "suspended" | "expired" | "revoked" | "pending";
@@ -136,7 +137,7 @@ export type Problem = {
     status: number;
     detail: string;
     code: string;
-    rule?: "workspace_not_found" | "key_not_found" | "slug_taken" | "workspace_reserved" | "unknown_environment" | "scope_not_in_catalogue" | "environment_in_use" | "document_too_large" | "digest_taken" | "key_revoked" | "scopes_would_grant_all" | "last_administrator" | "beyond_authority" | "stale_revision" | "idempotency_mismatch" | "too_many_items" | "too_many_keys" | "expiry_before_start" | "events_too_large" | "node_not_found" | "last_voting_node" | "voters_missing" | "too_many_nodes" | "node_was_removed" | "node_too_old" | "upgrade_unfinished" | "owner_has_keys" | "disk_low" | "webhook_not_found" | "too_many_webhooks" | "unknown_account" | "is_account" | "no_quota" | "too_many_credits" | "expiry_too_late";
+    rule?: "workspace_not_found" | "key_not_found" | "slug_taken" | "workspace_reserved" | "unknown_environment" | "scope_not_in_catalogue" | "environment_in_use" | "document_too_large" | "digest_taken" | "key_revoked" | "scopes_would_grant_all" | "last_administrator" | "beyond_authority" | "stale_revision" | "idempotency_mismatch" | "too_many_items" | "too_many_keys" | "expiry_before_start" | "events_too_large" | "node_not_found" | "last_voting_node" | "voters_missing" | "too_many_nodes" | "node_was_removed" | "node_too_old" | "upgrade_unfinished" | "owner_has_keys" | "disk_low" | "webhook_not_found" | "too_many_webhooks" | "unknown_account" | "is_account" | "no_quota" | "too_many_credits" | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session" | "owner_suspended" | "quota_not_shared";
     requestId: string;
     removedBy?: number | null;
     time?: Time;

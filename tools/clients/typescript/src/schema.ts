@@ -110,6 +110,7 @@ export type KeyQuery = {
   expiresBefore?: TimeParameter;
   rotatedBefore?: TimeParameter;
   sessions?: boolean;
+  forged?: boolean;
   q?: string;
 };
 export type KeyStatus = "active" | "suspended" | "expired" | "revoked" | "pending";
@@ -148,7 +149,8 @@ export type Problem = {
     | "last_voting_node" | "voters_missing" | "too_many_nodes" | "node_was_removed" | "node_too_old"
     | "upgrade_unfinished" | "owner_has_keys" | "disk_low" | "webhook_not_found"
     | "too_many_webhooks" | "unknown_account" | "is_account" | "no_quota" | "too_many_credits"
-    | "expiry_too_late";
+    | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session"
+    | "owner_suspended" | "quota_not_shared";
   requestId: string;
   removedBy?: number | null;
   time?: Time;

@@ -1,0 +1,190 @@
+#include "ledger/decide/authorize.hpp"
+
+#include "ledger/decide/owner_bounds.hpp"
+#include "ledger/rules/evolve.hpp"
+#include "ledger/rules/overloaded.hpp"
+#include "ledger/rules/scope.hpp"
+#include "ledger/rules/sign_in.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+namespace keyledger::inline ledger {
+namespace {
+
+// What a command needs of an administrator, and what it is about.
+struct Demand {
+    std::vector<std::string_view> any_scope;      // empty: only the server may ask
+    std::optional<std::string_view> workspace{};  // `system` also stands for the whole ledger
+    const KeyId* key = nullptr;
+};
+
+Demand demand_of(const Command& command) {
+    constexpr std::string_view keys = "keys:write", verify = "keys:verify",
+                               workspaces = "workspaces:write", cluster = "cluster:write";
+    return std::visit(
+        [&]<class C>(const C& c) -> Demand {
+            if constexpr (OneOf<C, CreateWorkspace, ChangeWorkspace>)
+                return {{workspaces}, c.document.slug};
+            else if constexpr (OneOf<C, CreateKey, ImportKeys, RevokeKeys>)
+                return {{keys}, c.workspace};
+            else if constexpr (OneOf<C, ScopeKey, ChangeKey, RotateKey, RetireSecrets, SuspendKey,
+                                     ResumeKey, RevokeKey, CreditKey>)
+                return {{keys}, {}, &c.key};
+            else if constexpr (OneOf<C, ChargeKey>)
+                return {{keys, verify}, {}, &c.key};
+            else if constexpr (OneOf<C, RevokeDigests>)
+                return {{keys, c.shown == Shown::tokens ? verify : keys}};
+            else if constexpr (OneOf<C, CreateWebhook>)
+                return {{workspaces}, workspace_of_webhook(c.webhook.of_workspace)};
+            else if constexpr (OneOf<C, ChangeWebhook, RemoveWebhook>)
+                return {{workspaces}};
+            else if constexpr (OneOf<C, AddNode, RemoveNode, SetRetention, ConfirmArchive,
+                                     EraseValues>)
+                return {{cluster}, system_slug};
+            else
+                return {};
+        },
+        command);
+}
+
+// A caller that is bound to `system` can't change it: an unbound key made there would unbind it.
+Result<void> require_workspace(const Authority& authority, std::string_view workspace) {
+    const bool is_allowed =
+        workspace == system_slug ? !authority.bound_workspace : authority.reaches(workspace);
+    if (!is_allowed) return Rejection{Refusal::beyond_authority};
+    return {};
+}
+
+// `field` is where the command states the scopes; empty if they are those of a key that it names.
+Result<void> require_own_scopes(const Authority& authority, const std::vector<std::string>& scopes,
+                                std::string field) {
+    const auto beyond = std::ranges::find_if_not(
+        scopes, [&](const std::string& scope) { return covers(authority.scopes, scope); });
+    if (beyond == scopes.end()) return {};
+    return Rejection{Refusal::beyond_authority, std::move(field), {*beyond}};
+}
+
+// Any administrator may sign in and out, whatever its scopes and workspace.
+bool signs_in_or_out(const Authority& authority, const Command& command) {
+    if (const auto* open = std::get_if<OpenSession>(&command))
+        return !(authority.is_link && open->is_link);
+    const auto* revoke = std::get_if<RevokeKey>(&command);
+    return revoke && revoke->key == authority.key && authority.signed_in && !authority.is_link;
+}
+
+// Whether the event lets the key do anything that it couldn't do before. An event that isn't known
+// here does.
+bool widens(const KeyState& key, const EventBody& body) {
+    return std::visit(
+        Overloaded{
+            [](const KeyRevoked&) { return false; },
+            [](const KeySuspended&) { return false; },
+            // A token that the key has already is stated again to end older ones.
+            [&](const KeyRotated& rotated) { return !find_secret(key, rotated.digest); },
+            [&](const KeyScoped& scoped) {
+                return !std::ranges::all_of(
+                    scoped.after, [&](const std::string& one) { return covers(key.scopes, one); });
+            },
+            [&](const KeyChanged& changed) {
+                const KeySettings &before = key.settings, after = changed_settings(before, changed);
+                return !first_exceeded(restrictions_of(after), restrictions_of(before)).empty() ||
+                       (before.resource && after.resource != before.resource) ||
+                       after.not_before < before.not_before;
+            },
+            [](const auto&) { return true; },
+        },
+        body);
+}
+
+// `stated` tells whether the request has the key's settings as fields, so that one can be blamed.
+Result<void> require_own_restrictions(const Authority& authority, const Restrictions& asked,
+                                      bool stated) {
+    const std::string field(first_exceeded(asked, authority.restrictions));
+    if (field.empty()) return {};
+    return Rejection{Refusal::exceeds_caller, stated ? "/" + field : "", {field}};
+}
+
+Result<void> authorize_admin_key(const Circumstances& given, const Draft& event) {
+    const Authority& authority = *given.authority;
+    if (const auto* created = std::get_if<KeyCreated>(&event.body)) {
+        TRY(require_own_scopes(authority, created->scopes, "/scopes"));
+        return require_own_restrictions(authority, restrictions_of(born({}, *created, {}).settings),
+                                        true);
+    }
+    const KeyState& key = *given.state.key(event.stream.key);
+    TRY(require_own_scopes(authority, key.scopes, ""));
+    if (!widens(key, event.body)) return {};
+    if (const auto* scoped = std::get_if<KeyScoped>(&event.body))
+        TRY(require_own_scopes(authority, scoped->after, "/scopes"));
+    const auto* changed = std::get_if<KeyChanged>(&event.body);
+    Restrictions after =
+        restrictions_of(changed ? changed_settings(key.settings, *changed) : key.settings);
+    // Credits come on top of the quota.
+    if (std::holds_alternative<KeyCredited>(event.body)) after.quota.reset();
+    return require_own_restrictions(authority, after, changed != nullptr);
+}
+
+Result<void> authorize_event(const Circumstances& given, const Draft& event) {
+    const Authority& authority = *given.authority;
+    const Command& command = given.submission.command;
+    // Events of uses belong to `system`, whatever the keys in their rows.
+    if (event.stream.kind == StreamKind::uses) return {};
+    // Whoever shows a token could act as its key, and so end it.
+    const auto* leak = std::get_if<RevokeDigests>(&command);
+    if (leak && leak->shown == Shown::tokens && authority.reaches(event.workspace)) return {};
+    if (!signs_in_or_out(authority, command)) TRY(require_workspace(authority, event.workspace));
+    if (event.workspace != system_slug || event.stream.kind != StreamKind::key) return {};
+    return authorize_admin_key(given, event);
+}
+
+}  // namespace
+
+Result<void> require_reach(const Circumstances& given, const KeyState& key) {
+    if (!given.authority) return {};
+    const WorkspaceDocument* workspace = TRY(workspace_of(given, key.workspace));
+    const Sight sight = sight_of(*given.authority, *workspace, key);
+    if (sight == Sight::hidden) return Rejection{Refusal::key_not_found, "", {to_text(key.id)}};
+    if (sight == Sight::forbidden) return Rejection{Refusal::beyond_authority};
+    TRY(require_workspace(*given.authority, key.workspace));
+    if (key.workspace != system_slug) return {};
+    return require_own_scopes(*given.authority, key.scopes, "");
+}
+
+Result<void> authorize_command(const Circumstances& given) {
+    if (!given.authority) return {};
+    const Authority& authority = *given.authority;
+    const Command& command = given.submission.command;
+    const Demand demand = demand_of(command);
+    if (authority.bound_owner) {
+        TRY(require_customers_command(*authority.bound_owner, command));
+    } else {
+        if (signs_in_or_out(authority, command)) return {};
+        const bool has_scope = std::ranges::any_of(
+            demand.any_scope, [&](std::string_view one) { return covers(authority.scopes, one); });
+        if (!has_scope || authority.is_link) return Rejection{Refusal::beyond_authority};
+    }
+    if (demand.workspace) TRY(require_workspace(authority, *demand.workspace));
+    const KeyState* key = demand.key ? given.state.key(*demand.key) : nullptr;
+    if (!key) return {};
+    TRY(require_reach(given, *key));
+    if (is_sign_in(*key) && !std::holds_alternative<RevokeKey>(command))
+        return Rejection{Refusal::is_session};
+    return {};
+}
+
+Result<void> authorize_events(const Circumstances& given, const Decision& decision) {
+    if (!given.authority) return {};
+    for (std::size_t i = 0; i < decision.events.size(); ++i) {
+        const Result<void> allowed = authorize_event(given, decision.events[i]);
+        if (allowed) continue;
+        Rejection rejection = allowed.error();
+        if (std::holds_alternative<ImportKeys>(given.submission.command))
+            rejection.pointer.insert(0, "/items/" + std::to_string(i));
+        return rejection;
+    }
+    return {};
+}
+
+}  // namespace keyledger::inline ledger

@@ -1,0 +1,11 @@
+#pragma once
+// Opens a session of the web console, or a link for signing in once.
+
+#include "ledger/decide/circumstances.hpp"
+
+namespace keyledger::inline ledger {
+
+// A link that asks for a session is spent by the same command, so it works only once.
+Result<Decision> open_session(const Circumstances& given, const OpenSession& command);
+
+}  // namespace keyledger::inline ledger

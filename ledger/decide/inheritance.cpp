@@ -1,0 +1,114 @@
+#include "ledger/decide/inheritance.hpp"
+
+#include "ledger/decide/owner_bounds.hpp"
+#include "ledger/decide/shared_limits.hpp"
+#include "ledger/decide/spending.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <tuple>
+#include <vector>
+
+namespace keyledger::inline ledger {
+namespace {
+
+using KeyList = std::vector<const KeyState*>;
+
+Timestamp end_of(const KeyState& key) {
+    return std::min(key.revoked_at.value_or(Timestamp::max()),
+                    key.settings.expires_at.value_or(Timestamp::max()));
+}
+
+// The key that ended last, and those that worked beside it. A key that the company has revoked
+// stands for an earlier plan, and counts only if the customer has had nothing else since.
+KeyList last_ended(const Circumstances& given, KeyList ended, bool has_working_keys) {
+    if (ended.empty()) return {};
+    const KeyState* last = *std::ranges::max_element(
+        ended, {}, [](const KeyState* key) { return std::tuple(end_of(*key), key->seq); });
+    std::erase_if(ended, [&](const KeyState* key) {
+        if (key != last && end_of(*key) < last->created_at) return true;
+        return (key != last || has_working_keys) && is_revoked_by_company(given, *key);
+    });
+    return ended;
+}
+
+// The keys that a new one inherits from.
+struct Donors {
+    KeyList working, ended;
+
+    // The key for which `rank` gives the least, the newest among equals. `rank` gives nothing for a
+    // key without the restriction. Null if no key has it.
+    template <class Rank>
+    const KeyState* strictest(const Rank& rank) const {
+        for (KeyList keys : {working, ended}) {
+            std::erase_if(keys, [&](const KeyState* key) { return !rank(*key); });
+            if (keys.empty()) continue;
+            return *std::ranges::min_element(keys, {}, [&](const KeyState* key) {
+                return std::tuple(*rank(*key), ~key->created_seq);
+            });
+        }
+        return nullptr;
+    }
+};
+
+// An unrestricted key in one environment doesn't lift the restrictions of another.
+Donors donors_for(const Circumstances& given, std::span<const KeyState> owned,
+                  const std::string& environment) {
+    Donors donors;
+    for (const KeyState& key : owned)
+        (has_ended(key, given.now) ? donors.ended : donors.working).push_back(&key);
+    const auto is_elsewhere = [&](const KeyState* key) { return key->environment != environment; };
+    if (!std::ranges::all_of(donors.working, is_elsewhere)) donors.ended.clear();
+    if (!donors.working.empty()) std::erase_if(donors.ended, is_elsewhere);
+    donors.ended = last_ended(given, std::move(donors.ended), !donors.working.empty());
+    return donors;
+}
+
+template <class Limit>
+std::optional<double> rank_of(const std::optional<Limit>& limit) {
+    return limit ? std::optional(allowance(*limit)) : std::nullopt;
+}
+
+// Only the company's accounts are inherited: shared_limits.hpp finds those of the server.
+std::optional<std::pair<double, double>> rank_of_account(const KeyState* account) {
+    if (!account || is_shared_account(*account)) return {};
+    constexpr double unlimited = std::numeric_limits<double>::infinity();
+    return std::pair(rank_of(account->settings.quota).value_or(unlimited),
+                     rank_of(account->settings.rate_limit).value_or(unlimited));
+}
+
+// A key with origins is public, and useless on a server. So origins are inherited only by a
+// customer who has no other kind of key.
+std::vector<std::string> inherited_origins(const Donors& donors) {
+    const KeyList& keys = donors.working.empty() ? donors.ended : donors.working;
+    const auto fewest = std::ranges::min_element(
+        keys, {}, [](const KeyState* key) { return key->settings.allowed_origins.size(); });
+    return fewest == keys.end() ? std::vector<std::string>() : (*fewest)->settings.allowed_origins;
+}
+
+}  // namespace
+
+void inherit_from_owner(const Circumstances& given, std::span<const KeyState> owned,
+                        CreateKey& key) {
+    const OwnerBounds& bounds = *given.customer();
+    const Donors donors = donors_for(given, owned, key.environment);
+    const auto take = [&](auto member, const auto& rank) {
+        if (const KeyState* donor = donors.strictest(rank))
+            key.settings.*member = donor->settings.*member;
+    };
+    take(&KeySettings::quota, [](const KeyState& one) { return rank_of(one.settings.quota); });
+    take(&KeySettings::rate_limit,
+         [](const KeyState& one) { return rank_of(one.settings.rate_limit); });
+    take(&KeySettings::account,
+         [&](const KeyState& one) { return rank_of_account(account_of(given.state, one)); });
+    take(&KeySettings::allowed_ranges, [](const KeyState& one) {
+        const std::vector<AddressRange>& ranges = one.settings.allowed_ranges;
+        return ranges.empty() ? std::nullopt : std::optional(allowance(ranges));
+    });
+    key.settings.allowed_origins = inherited_origins(donors);
+    if (bounds.quota) key.settings.quota = bounds.quota;
+    if (bounds.rate_limit) key.settings.rate_limit = bounds.rate_limit;
+    if (bounds.account) key.settings.account = bounds.account;
+}
+
+}  // namespace keyledger::inline ledger

@@ -1,0 +1,17 @@
+#pragma once
+// The restrictions of a key that a customer creates, who would otherwise escape those of their
+// other keys by creating a new one.
+
+#include "ledger/decide/circumstances.hpp"
+
+#include <span>
+
+namespace keyledger::inline ledger {
+
+// Gives `key` the account, quota and rate limit that the portal session names. For each that it
+// doesn't name, and for addresses and origins, the strictest among the owner's working keys counts,
+// and else that of the keys which ended last. `owned` is the result of customers_keys.
+void inherit_from_owner(const Circumstances& given, std::span<const KeyState> owned,
+                        CreateKey& key);
+
+}  // namespace keyledger::inline ledger

@@ -1,0 +1,15 @@
+#pragma once
+// The event that changes a key's settings.
+
+#include "ledger/decide/circumstances.hpp"
+
+namespace keyledger::inline ledger {
+
+// Those of the settings in `named`, a set of bit_of(), that really differ. It lacks the key.
+KeyChanged difference(const KeySettings& before, const KeySettings& after,
+                      std::uint32_t named = ~0U);
+
+// Completes a difference to the key's event.
+Draft change_of(const Circumstances& given, const KeyState& key, KeyChanged changed);
+
+}  // namespace keyledger::inline ledger

@@ -1,0 +1,167 @@
+#include "ledger/decide/shared_limits.hpp"
+
+#include "ledger/decide/key_change.hpp"
+#include "ledger/decide/spending.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace keyledger::inline ledger {
+namespace {
+
+// The reason of the request may name a person, and no erasure reaches an account's events.
+Draft with_own_reason(Draft event) {
+    event.reason = "limits shared by a customer's keys";
+    return event;
+}
+
+const KeyState* shared_account_of(const Circumstances& given, const KeySettings& settings) {
+    const KeyState* account = settings.account ? given.state.key(*settings.account) : nullptr;
+    return account && is_shared_account(*account) ? account : nullptr;
+}
+
+// The quota is what keys share; the rate limit only if they have no quota.
+bool has_same_limit(const KeySettings& one, const KeySettings& other) {
+    return one.quota == other.quota && (one.quota || one.rate_limit == other.rate_limit);
+}
+
+KeySettings widened_for(KeySettings account, const KeySettings& key) {
+    if (!is_within(key.quota, account.quota)) account.quota = key.quota;
+    if (!is_within(key.rate_limit, account.rate_limit)) account.rate_limit = key.rate_limit;
+    return account;
+}
+
+// The key whose limit a new one shares: a working one if possible, and the newest.
+const KeyState* partner_for(const Circumstances& given, std::span<const KeyState> owned,
+                            const KeySettings& settings) {
+    const auto rank = [&](const KeyState& key) {
+        return std::tuple(!has_ended(key, given.now), key.created_seq);
+    };
+    const KeyState* partner = nullptr;
+    for (const KeyState& key : owned) {
+        const bool is_free = !key.settings.account || shared_account_of(given, key.settings);
+        if (!is_free || !has_same_limit(key.settings, settings)) continue;
+        if (!partner || rank(*partner) < rank(key)) partner = &key;
+    }
+    return partner;
+}
+
+// An account needs an ID and a digest that no token has. Both follow from the new key's, so that
+// the command needs no second draw of random bytes.
+KeyCreated account_for(const CreateKey& key, const KeyState& partner) {
+    KeySettings settings;
+    settings.name = "Shared limits";
+    settings.resource = Resource{.kind = "portal", .id = to_text(partner.id)};
+    settings.quota = partner.settings.quota;
+    settings.rate_limit = partner.settings.rate_limit;
+    KeyCreated account{.key = key.key,
+                       .environment = key.environment,
+                       .settings = stated(widened_for(settings, key.settings)),
+                       .scopes = {},
+                       .origin = Origin::account,
+                       .digest = key.digest,
+                       .hint = {}};
+    const auto invert = [](std::uint8_t& byte) { byte = static_cast<std::uint8_t>(~byte); };
+    std::ranges::for_each(std::span(account.key.uuid).last<6>(), invert);
+    std::ranges::for_each(account.digest, invert);
+    return account;
+}
+
+// The new account begins with the partner's balance. `events` ends with the account's creation.
+void carry_balance(const Circumstances& given, const KeyState& partner,
+                   std::vector<Draft>& events) {
+    const QuotaLimit& quota = *partner.settings.quota;
+    const KeyUse use = given.state.use(partner.id);
+    const QuotaBalance balance = quota_balance(quota, use, given.now);
+    const Stream stream = events.back().stream;
+    const std::int64_t credits = std::max<std::int64_t>(balance.credits, 0);
+    if (credits > 0) {
+        const KeyCredited credited{stream.key, static_cast<std::uint64_t>(credits)};
+        events.push_back(with_own_reason({partner.workspace, stream, credited}));
+    }
+    UseRow row;
+    row.key = stream.key;
+    row.secret_version = 1;
+    row.cost = quota.limit + static_cast<std::uint64_t>(credits - balance.remaining);
+    if (row.cost == 0) return;
+    row.first = row.last = given.now;
+    row.total = 1;
+    row.prev_seq = given.state.next_seq() + events.size() - 1;
+    if (quota.is_calendar()) row.window = current_window(given, quota, use.quota_window);
+    row.balance = balance;
+    events.push_back(with_own_reason({.workspace = std::string(system_slug),
+                                      .stream = {.kind = StreamKind::uses, .key = {}},
+                                      .body = KeysUsed{.flush = {}, .rows = {std::move(row)}}}));
+}
+
+// A key has only one account. So where the company has given it one, only that account's quota can
+// bound the sum of the keys' own.
+Result<void> require_bounded_sum(const Circumstances& given, std::span<const KeyState> owned,
+                                 const KeySettings& settings) {
+    const KeyState* account = given.state.key(*settings.account);
+    if (!settings.quota || !account || account->settings.quota) return {};
+    const bool is_copy = std::ranges::any_of(
+        owned, [&](const KeyState& key) { return key.settings.quota == settings.quota; });
+    if (is_copy) return Rejection{Refusal::quota_not_shared};
+    return {};
+}
+
+}  // namespace
+
+bool is_shared_account(const KeyState& account) {
+    return account.is_account() && account.settings.resource;
+}
+
+Result<std::vector<Draft>> share_limits(const Circumstances& given, std::span<const KeyState> owned,
+                                        CreateKey& key) {
+    std::vector<Draft> events;
+    if (key.settings.account) {
+        TRY(require_bounded_sum(given, owned, key.settings));
+        return events;
+    }
+    if (!key.settings.quota && !key.settings.rate_limit) return events;
+    const KeyState* partner = partner_for(given, owned, key.settings);
+    if (!partner) return events;
+    const KeyState* existing = shared_account_of(given, partner->settings);
+    if (existing && has_same_limit(existing->settings, key.settings)) {
+        key.settings.account = existing->id;
+        widen_shared_account(given, key.settings, events);
+        return events;
+    }
+    TRY(require_format(given, limits_format));
+    KeyCreated account = account_for(key, *partner);
+    if (given.state.key(account.key) || given.state.key_of_digest(account.digest))
+        return Rejection{Refusal::digest_taken};
+    key.settings.account = account.key;
+    events.push_back(with_own_reason(on_new_key_stream(key.workspace, std::move(account))));
+    if (key.settings.quota) carry_balance(given, *partner, events);
+    if (!partner->revoked_at) {
+        const KeyChanged joined =
+            difference(partner->settings, key.settings, bit_of(Setting::account));
+        events.push_back(with_own_reason(change_of(given, *partner, joined)));
+    }
+    return events;
+}
+
+void widen_shared_account(const Circumstances& given, const KeySettings& after,
+                          std::vector<Draft>& events) {
+    const KeyState* account = shared_account_of(given, after);
+    if (!account) return;
+    KeyChanged changed = difference(account->settings, widened_for(account->settings, after));
+    if (changed.changed == 0) return;
+    events.push_back(with_own_reason(change_of(given, *account, std::move(changed))));
+}
+
+void credit_shared_account(const Circumstances& given, const KeyState& key, std::uint64_t units,
+                           std::vector<Draft>& events) {
+    const KeyState* account = shared_account_of(given, key.settings);
+    if (!account || !account->settings.quota) return;
+    const std::int64_t held =
+        quota_balance(*account->settings.quota, given.state.use(account->id), given.now).credits;
+    units = std::min(units, static_cast<std::uint64_t>(std::min(credits_max - held, credits_max)));
+    if (units == 0) return;
+    events.push_back(with_own_reason(on_key_stream(*account, KeyCredited{account->id, units})));
+}
+
+}  // namespace keyledger::inline ledger

@@ -1,0 +1,141 @@
+#include "ledger/rules/authority.hpp"
+
+#include "ledger/base/unicode.hpp"
+#include "ledger/rules/scope.hpp"
+#include "ledger/rules/sign_in.hpp"
+
+#include <algorithm>
+
+namespace keyledger::inline ledger {
+namespace {
+
+// A key that is bound to anything but a workspace administers nothing.
+std::optional<Authority> admin_authority(const KeyState& key, Timestamp now) {
+    const std::optional<Resource>& resource = key.settings.resource;
+    if (key.workspace != system_slug || status_of(key, now) != KeyStatus::active) return {};
+    if (resource && resource->kind != "workspace") return {};
+    return Authority{.key = key.id,
+                     .scopes = key.scopes,
+                     .bound_workspace = resource ? std::optional(resource->id) : std::nullopt,
+                     .restrictions = restrictions_of(key.settings)};
+}
+
+// A session has the authority of its admin key for as long as that key is unchanged, and no longer
+// than any session that it was opened through. The event that created a key names its opener.
+std::optional<Authority> session_authority(const KeyRecords& records, const KeyState& session,
+                                           Timestamp now) {
+    const std::optional<SignIn> sign_in = sign_in_of(session);
+    const KeyState* admin = sign_in ? records.key(sign_in->by) : nullptr;
+    if (!admin || admin->revision != sign_in->revision) return {};
+    std::optional<Authority> authority = admin_authority(*admin, now);
+    if (!authority || status_of(session, now) != KeyStatus::active) return {};
+    for (const KeyState* step = &session; step->id != admin->id;) {
+        const KeyState* opener = creator_of(records, *step);
+        if (!opener || !is_opened_by(*step, *opener) || step->scopes != admin->scopes) return {};
+        if (!is_within(step->settings.allowed_ranges, admin->settings.allowed_ranges)) return {};
+        if (++authority->depth > sign_in_depth_max) return {};
+        if (sign_in_of(*step)->is_link) {
+            // A link above a session was revoked when it was used, and has passed its bound on.
+            if (step == &session) authority->restrictions.end_by(session_end_of(*step));
+        } else {
+            if (step->revoked_at) return {};
+            authority->restrictions.end_by(step->settings.expires_at);
+            authority->person = step->settings.name;
+        }
+        step = opener;
+    }
+    authority->key = session.id;
+    authority->signed_in = admin->id;
+    authority->is_link = sign_in->is_link;
+    return authority;
+}
+
+template <class T>
+bool is_listed_or_unbounded(const std::vector<T>& allowed, const T& value) {
+    return allowed.empty() || std::ranges::find(allowed, value) != allowed.end();
+}
+
+}  // namespace
+
+const KeyState* creator_of(const KeyRecords& records, const KeyState& key) {
+    const std::optional<Envelope> created = records.envelope(key.created_seq);
+    if (!created || created->actor.kind != ActorKind::admin_key) return nullptr;
+    return records.key(created->actor.id);
+}
+
+std::optional<Authority> authority_of(const KeyRecords& records, const KeyState& key,
+                                      const Digest& token, Timestamp now) {
+    const Secret* secret = find_secret(key, token);
+    if (!secret) return {};
+    std::optional<Authority> authority =
+        is_sign_in(key) ? session_authority(records, key, now) : admin_authority(key, now);
+    if (!authority) return {};
+    authority->restrictions.end_by(secret->valid_until);
+    const std::optional<Timestamp>& until = authority->restrictions.until;
+    if (until && *until <= now) return {};
+    authority->token = token;
+    authority->revision = key.revision;
+    return authority;
+}
+
+std::optional<Authority> authority_of(const KeyRecords& records, const PortalGrant& grant,
+                                      Timestamp now) {
+    const KeyState* key = records.key(grant.by);
+    if (!key || key->revision != grant.revision || grant.ends <= now) return {};
+    std::optional<Authority> authority =
+        authority_of(records, *key, key->secrets.back().digest, now);
+    if (!authority || authority->is_link || !authority->reaches(grant.workspace)) return {};
+    const bool may_open =
+        covers(authority->scopes, portal_scope) || covers(authority->scopes, "keys:write");
+    if (!may_open || grant.workspace == system_slug) return {};
+    authority->scopes.clear();
+    authority->bound_workspace = grant.workspace;
+    authority->bound_owner = grant.bounds;
+    authority->restrictions.end_by(grant.ends);
+    return authority;
+}
+
+std::optional<Authority> current_authority(const KeyRecords& records, const Authority& earlier,
+                                           Timestamp now) {
+    if (!earlier.token) return earlier;
+    if (earlier.bound_owner) {
+        const PortalGrant grant{.workspace = *earlier.bound_workspace,
+                                .by = earlier.key,
+                                .revision = earlier.revision,
+                                .ends = *earlier.restrictions.until,
+                                .bounds = *earlier.bound_owner};
+        return authority_of(records, grant, now);
+    }
+    const KeyState* key = records.key(earlier.key);
+    return key ? authority_of(records, *key, *earlier.token, now) : std::nullopt;
+}
+
+std::optional<OutOfBounds> out_of_bounds(const OwnerBounds& bounds,
+                                         const WorkspaceDocument& workspace,
+                                         const std::string& environment,
+                                         const std::optional<Resource>& resource,
+                                         const std::vector<std::string>& scopes) {
+    if (!is_listed_or_unbounded(bounds.environments, environment))
+        return OutOfBounds{"/environment", {environment}};
+    if (!is_listed_or_unbounded(bounds.resources, resource)) return OutOfBounds{"/resource", {}};
+    if (bounds.scopes.empty()) return {};
+    if (scopes.empty() && workspace.empty_scopes == EmptyScopes::all && !covers(bounds.scopes, "*"))
+        return OutOfBounds{"/scopes", {"*"}};
+    for (std::size_t i = 0; i < scopes.size(); ++i)
+        if (!covers(bounds.scopes, scopes[i]))
+            return OutOfBounds{"/scopes/" + std::to_string(i), {scopes[i]}};
+    return {};
+}
+
+Sight sight_of(const Authority& authority, const WorkspaceDocument& workspace,
+               const KeyState& key) {
+    const std::optional<OwnerBounds>& bounds = authority.bound_owner;
+    if (!authority.reaches(key.workspace)) return bounds ? Sight::hidden : Sight::forbidden;
+    if (!bounds) return Sight::visible;
+    if (tidied(key.settings.owner) != bounds->owner) return Sight::hidden;
+    return out_of_bounds(*bounds, workspace, key.environment, key.settings.resource, key.scopes)
+               ? Sight::forbidden
+               : Sight::visible;
+}
+
+}  // namespace keyledger::inline ledger

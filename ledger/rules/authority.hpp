@@ -1,0 +1,118 @@
+#pragma once
+// What a credential may do, on what, and until when. Admin keys, sessions, links and portal
+// sessions all resolve to an Authority; ledger/decide/authorize.hpp holds every command to it.
+
+#include "ledger/rules/event.hpp"
+#include "ledger/rules/restrictions.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace keyledger::inline ledger {
+
+// The request ID of an event that a customer caused in the portal begins with this. No client can
+// pretend it: an X-Request-Id has no colon.
+inline constexpr std::string_view portal_request_prefix = "portal:";
+
+// What a portal session lets a customer do: create, rotate and revoke one owner's keys. An empty
+// list sets no bound.
+struct OwnerBounds {
+    std::string owner;  // as tidied() spells it
+    bool may_create = true, may_rotate = true, may_revoke = true;
+    std::vector<std::string> scopes;  // of each key
+    std::vector<std::string> environments;
+    std::vector<std::optional<Resource>> resources;  // what keys are bound to
+    std::optional<std::uint64_t> keys_max;           // neither revoked nor expired
+    // For new keys. Each one that is missing is inherited from the owner's other keys.
+    std::optional<KeyId> account;
+    std::optional<QuotaLimit> quota;
+    std::optional<RateLimit> rate_limit;
+    // Erasures before this event are older than the session, or known to be of other owners.
+    std::uint64_t erasures_cleared = 0;
+};
+
+struct Authority {
+    KeyId key;  // the actor of its events
+    std::vector<std::string> scopes;
+    std::optional<std::string> bound_workspace;
+    std::optional<OwnerBounds> bound_owner{};
+    // Those of the admin key. `until` is also the end of a replaced token or of a session.
+    Restrictions restrictions{};
+
+    // Of sessions and links.
+    std::optional<KeyId> signed_in{};  // the admin key
+    bool is_link = false;
+    std::size_t depth = 0;  // sessions and links, from this one up to the admin key
+    std::string person{};   // the name that the first of these sessions was given
+
+    // What it was resolved from. There is no token where the program itself acts in a key's name,
+    // as for sample data.
+    std::optional<Digest> token{};
+    std::uint64_t revision = 0;  // of `key`
+
+    const KeyId& admin_key() const { return signed_in ? *signed_in : key; }
+    bool reaches(std::string_view workspace) const {
+        return !bound_workspace || *bound_workspace == workspace;
+    }
+};
+
+// The part of a ledger that credentials are resolved from.
+class KeyRecords {
+public:
+    virtual ~KeyRecords() = default;
+    // Null if the key doesn't exist.
+    virtual const KeyState* key(const KeyId& id) const = 0;
+    // Nothing if the event isn't stored yet. Reads the disk.
+    virtual std::optional<Envelope> envelope(std::uint64_t seq) const = 0;
+};
+
+// The key that created `key`; null if the server did so by itself.
+const KeyState* creator_of(const KeyRecords& records, const KeyState& key);
+
+// The authority of one of the key's tokens at `now`. Nothing if it has none: the token has ended,
+// the key is no admin key, or it is a session or link that is forged or whose origin has ended.
+std::optional<Authority> authority_of(const KeyRecords& records, const KeyState& key,
+                                      const Digest& token, Timestamp now);
+
+// What a company's key grants to one of its customers.
+struct PortalGrant {
+    std::string workspace;
+    KeyId by;                    // the admin key or session that opened it
+    std::uint64_t revision = 0;  // of that key
+    Timestamp ends{};
+    OwnerBounds bounds;
+};
+
+// Nothing once the grant has ended, or its key has changed or ended.
+std::optional<Authority> authority_of(const KeyRecords& records, const PortalGrant& grant,
+                                      Timestamp now);
+
+// Resolves the same credential again, for whatever acts some time after it was authenticated.
+std::optional<Authority> current_authority(const KeyRecords& records, const Authority& earlier,
+                                           Timestamp now);
+
+// Whether a key with these attributes is within the environments, resources and scopes of `bounds`.
+// If not, the result names the field to blame, as a JSON Pointer, and its value.
+struct OutOfBounds {
+    std::string pointer;
+    std::vector<std::string> value;
+};
+std::optional<OutOfBounds> out_of_bounds(const OwnerBounds& bounds,
+                                         const WorkspaceDocument& workspace,
+                                         const std::string& environment,
+                                         const std::optional<Resource>& resource,
+                                         const std::vector<std::string>& scopes);
+
+// What a caller may know of a key. Reads and changes both ask this.
+enum class Sight : std::uint8_t {
+    hidden,     // a customer never learns that another owner's key exists
+    forbidden,  // of another workspace, or outside the bounds of a portal session
+    visible
+};
+Sight sight_of(const Authority& authority, const WorkspaceDocument& workspace, const KeyState& key);
+
+}  // namespace keyledger::inline ledger

@@ -1,0 +1,95 @@
+#include "ledger/rules/restrictions.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+
+namespace keyledger::inline ledger {
+namespace {
+
+// A quota that never resets counts as one with a window longer than any other.
+constexpr Duration endless_window = std::chrono::days(1'000'000);
+
+Duration window_length(const QuotaLimit& quota) {
+    switch (quota.unit) {
+        case CalendarUnit::day:
+            return std::chrono::days(1);
+        case CalendarUnit::week:
+            return std::chrono::days(7);
+        case CalendarUnit::month:
+            return std::chrono::days(30);
+        case CalendarUnit::none:
+            break;
+    }
+    return quota.window.value_or(endless_window);
+}
+
+// Whether all windows of the asked limit that begin in one window of the bound fit into its limit.
+bool limit_fits(std::uint64_t limit, Duration window, std::uint64_t bound, Duration bound_window) {
+    const auto windows = static_cast<std::uint64_t>((bound_window + window - Duration(1)) / window);
+    return limit <= bound / windows;
+}
+
+}  // namespace
+
+void Restrictions::end_by(const std::optional<Timestamp>& end) {
+    if (end && (!until || *end < *until)) until = end;
+}
+
+Restrictions restrictions_of(const KeySettings& settings) {
+    return {settings.expires_at, settings.allowed_ranges, settings.rate_limit, settings.quota};
+}
+
+void inherit(KeySettings& settings, const Restrictions& from) {
+    if (!settings.expires_at) settings.expires_at = from.until;
+    if (settings.allowed_ranges.empty()) settings.allowed_ranges = from.allowed_ranges;
+    if (!settings.rate_limit) settings.rate_limit = from.rate_limit;
+    if (!settings.quota) settings.quota = from.quota;
+}
+
+std::string_view first_exceeded(const Restrictions& asked, const Restrictions& bound) {
+    if (bound.until && (!asked.until || *asked.until > *bound.until)) return "expiresAt";
+    if (!is_within(asked.allowed_ranges, bound.allowed_ranges)) return "allowedIps";
+    if (!is_within(asked.rate_limit, bound.rate_limit)) return "rateLimit";
+    if (!is_within(asked.quota, bound.quota)) return "quota";
+    return {};
+}
+
+bool is_within(const std::vector<AddressRange>& asked, const std::vector<AddressRange>& bound) {
+    const auto is_covered = [&](const AddressRange& range) {
+        return std::ranges::any_of(bound, [&](const AddressRange& outer) {
+            return outer.prefix_bits <= range.prefix_bits && contains(outer, range.base);
+        });
+    };
+    return bound.empty() || (!asked.empty() && std::ranges::all_of(asked, is_covered));
+}
+
+bool is_within(const std::optional<RateLimit>& asked, const std::optional<RateLimit>& bound) {
+    if (!bound || !asked) return !bound;
+    return limit_fits(asked->limit, asked->window, bound->limit, bound->window);
+}
+
+bool is_within(const std::optional<QuotaLimit>& asked, const std::optional<QuotaLimit>& bound) {
+    if (!bound || !asked) return !bound;
+    if (window_length(*bound) == endless_window && window_length(*asked) != endless_window)
+        return false;
+    return limit_fits(asked->limit, window_length(*asked), bound->limit, window_length(*bound));
+}
+
+double allowance(const std::vector<AddressRange>& ranges) {
+    constexpr int address_bits = 128;
+    double addresses = 0;
+    for (const AddressRange& range : ranges)
+        addresses += std::ldexp(1.0, address_bits - range.prefix_bits);
+    return addresses;
+}
+
+double allowance(const RateLimit& rate) {
+    return rate.limit / static_cast<double>(rate.window.count());
+}
+
+double allowance(const QuotaLimit& quota) {
+    return static_cast<double>(quota.limit) / static_cast<double>(window_length(quota).count());
+}
+
+}  // namespace keyledger::inline ledger

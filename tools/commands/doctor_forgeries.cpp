@@ -1,0 +1,44 @@
+#include "tools/commands/doctor_forgeries.hpp"
+
+#include "tools/commands/api.hpp"
+#include "tools/terminal/json_build.hpp"
+
+#include <chrono>
+
+namespace keyledger::inline tools {
+namespace {
+
+// The server reads an event for every session that it has ever opened.
+constexpr std::chrono::seconds forgery_search_deadline{30};
+
+Finding unchecked_admin_keys(const HttpAnswer& answer) {
+    // A token for monitoring need not read admin keys.
+    if (exit_code_of(answer.status) == ExitCode::not_authorised)
+        return {Health::ok, "admin keys", "not checked: this needs keys:read on system", {}};
+    return {Health::warn, "admin keys", "not checked: " + failure_lines(answer).front(),
+            answer.status == 400 ? "upgrade the server: its sessions can be forged" : ""};
+}
+
+}  // namespace
+
+std::vector<Finding> look_for_forged_keys(HttpClient& client, const std::string& token) {
+    if (token.empty()) return {};
+    HttpCall call;
+    call.target =
+        "/v1/workspaces/system/keys?forged=true&status=active,pending,suspended,expired&limit=1000";
+    call.headers.push_back({"Authorization", "Bearer " + token});
+    const HttpAnswer answer = client.call(call, {.time = forgery_search_deadline});
+    const std::optional<JsonValue> page = parse_answer(answer.body);
+    if (answer.status != 200 || !page) return {unchecked_admin_keys(answer)};
+    std::vector<Finding> findings;
+    for (const JsonValue& key : items_at(*page, "items")) {
+        const std::string id = text_at(key, "id");
+        findings.push_back({Health::fail, "admin keys",
+                            id + " is a forged session, or was created or changed through one",
+                            "see `keyledger keys events " + id + "`, then revoke it"});
+    }
+    if (findings.empty()) findings.push_back({Health::ok, "admin keys", "no forged session", {}});
+    return findings;
+}
+
+}  // namespace keyledger::inline tools
