@@ -424,12 +424,14 @@ if(KEYLEDGER_TESTS)
         replication/raft_disk_test.cpp
         replication/raft_engine_test.cpp
         replication/raft_members_test.cpp
+        replication/raft_reads_test.cpp
         replication/raft_signals_test.cpp
         replication/raft_standing_back_test.cpp)
     compile_alone(
         replication/raft_damage_test.cpp
         replication/raft_disk_test.cpp
         replication/raft_engine_test.cpp
+        replication/raft_reads_test.cpp
         replication/raft_standing_back_test.cpp)
     target_link_libraries(raft_tests PRIVATE
         test_support RocksDB::rocksdb-shared Catch2::Catch2WithMain)

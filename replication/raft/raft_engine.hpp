@@ -137,8 +137,9 @@ public:
     // One member more or less, when the last change and an entry of this term are applied. A
     // learner can become a voter; a voter can't become a learner, and the last voter can't go.
     RaftAnswer propose_change(const MemberChange& change);
-    // Confirmed by a majority, never by a clock. The context is of 1 to 64 bytes, and unique for
-    // ever. The answer may not come: the caller has a deadline.
+    // Confirmed by a majority, never by a clock. The answer may not come: the caller has a
+    // deadline, or asks again. The context is of 1 to 64 bytes. An answer may be to any call with
+    // it, on any node and before a restart too, so only the repeat of a read may share its context.
     RaftAnswer read_index(std::string_view context);
     RaftAnswer transfer(NodeId to);
     RaftAnswer report_unreachable(NodeId node);

@@ -121,7 +121,7 @@ void Replica::propose(GrowingBatch& batch, std::function<void(CommitOutcome)> en
     if (answer != RaftAnswer::done) in_flight_->outcome = CommitOutcome::dropped;
 }
 
-// Unique for ever, as the engine wants it.
+// No other read has it, on any node or after a restart.
 std::string Replica::context_of(const Proposer& proposer) const {
     std::string context;
     append_u64(context, static_cast<std::uint64_t>(proposer.node));

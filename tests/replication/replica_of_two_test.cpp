@@ -1,4 +1,4 @@
-// A replica whose cluster has one more voter, which is an engine without a disk.
+// A replica whose cluster has one or two more voters, which are engines without a disk.
 
 #include "ledger/log/memory_log.hpp"
 #include "tests/support/engines.hpp"
@@ -11,13 +11,12 @@ namespace keyledger {
 
 namespace {
 
-constexpr NodeId other{9};
+constexpr NodeId other{9}, third{10}, learner{11};
 
-// A ledger of two events, which both nodes have.
-void found_with_other(EventLog& log) {
+// A ledger of two events, which all nodes have.
+void found_with(EventLog& log, const std::vector<NodeId>& voters) {
     fill(log, TestClock(noon));
-    const RaftSnapshot first{
-        .index = 1, .term = 1, .members = {.voters = {only_node, other}, .learners = {}}};
+    const RaftSnapshot first{.index = 1, .term = 1, .members = {.voters = voters, .learners = {}}};
     const RaftWrite created = RaftDisk::create(first, log.next_seq());
     REQUIRE_FALSE(log.change(created.changes, created.durability));
 }
@@ -55,11 +54,25 @@ void talk(Replica& replica, EventLog& log, RaftEngine& engine) {
     }
 }
 
+// What `node` responds to those of the messages that are for it.
+std::vector<RaftMessage> responses_of(Engines& engines, NodeId node,
+                                      const std::vector<RaftMessage>& messages) {
+    for (const RaftMessage& message : messages)
+        if (message.to == node) REQUIRE(engines.at(node).step(message.bytes) == RaftAnswer::done);
+    engines.settle();
+    return engines.take_undelivered();
+}
+
+void receive(Replica& replica, const std::vector<RaftMessage>& messages) {
+    for (const RaftMessage& message : messages)
+        REQUIRE(replica.engine().step(message.bytes) == RaftAnswer::done);
+}
+
 }  // namespace
 
 TEST_CASE("nobody waits for the word of a voter that has left") {
     MemoryLog log;
-    found_with_other(log);
+    found_with(log, {only_node, other});
     ReplicaNode node(log);
     RaftEngine engine = make_engine(other, first_state({only_node, other}));
     REQUIRE(node.replica->engine().campaign() == RaftAnswer::done);
@@ -79,6 +92,44 @@ TEST_CASE("nobody waits for the word of a voter that has left") {
     REQUIRE(node.replica->members().voters == std::vector{only_node});
     CHECK(outcome == CommitOutcome::committed);
     CHECK(node.replica->may_decide());
+}
+
+TEST_CASE("a replaced leader that repeats a read confirms no later one by a delayed response") {
+    const std::vector voters{only_node, other, third};
+    MemoryLog log;
+    found_with(log, voters);
+    ReplicaNode node(log);
+    Replica& replica = *node.replica;
+    Engines engines;
+    for (const NodeId voter : {other, third}) engines.add(voter, first_state(voters));
+    REQUIRE(replica.engine().campaign() == RaftAnswer::done);
+    for (auto sent = step(replica, log); !sent.empty(); sent = step(replica, log))
+        for (const NodeId to : {other, third}) receive(replica, responses_of(engines, to, sent));
+    REQUIRE(replica.may_decide());
+
+    // A batch without events is a read, which is repeated when an entry is committed meanwhile.
+    REQUIRE(replica.engine().propose_change({ChangeKind::add_learner, learner}) ==
+            RaftAnswer::done);
+    node.builder->clear();
+    std::optional<CommitOutcome> outcome;
+    replica.propose(node.builder->growing(), [&](CommitOutcome came) { outcome = came; });
+    const std::vector<RaftMessage> sent = step(replica, log);
+    receive(replica, responses_of(engines, other, sent));
+    const std::vector<RaftMessage> delayed = responses_of(engines, third, sent);
+
+    // The leader is paused, and another one commits.
+    engines.elect_after_timeout(other, third);
+    REQUIRE(engines.at(other).status().commit > replica.engine().status().commit);
+
+    // Read leases are granted on this confirmation too.
+    std::optional<std::uint64_t> confirmed_at;
+    replica.confirm(10, [&](std::optional<std::uint64_t> index) { confirmed_at = index; });
+    step(replica, log);
+    REQUIRE(outcome == CommitOutcome::committed);
+    receive(replica, delayed);
+    step(replica, log);
+    REQUIRE(replica.engine().status().role == RaftRole::leader);
+    CHECK_FALSE(confirmed_at);
 }
 
 }  // namespace keyledger

@@ -69,6 +69,20 @@ public:
         REQUIRE(at(node).status().role == RaftRole::leader);
     }
 
+    // The same while `voter` still follows another leader: time passes for these two alone.
+    void elect_after_timeout(NodeId node, NodeId voter) {
+        constexpr std::uint32_t ticks_max = 100;
+        REQUIRE(at(voter).stand_back(ticks_max) == RaftAnswer::done);
+        for (std::uint32_t i = 0; i < ticks_max && at(node).status().leader != node; ++i) {
+            for (const NodeId one : {voter, node}) REQUIRE(at(one).tick() == RaftAnswer::done);
+            settle();
+        }
+        REQUIRE(at(node).status().role == RaftRole::leader);
+    }
+
+    // What was sent to nodes that don't hear or aren't here, since the last call.
+    std::vector<RaftMessage> take_undelivered() { return std::exchange(undelivered_, {}); }
+
     // What was committed there since the beginning, but for what leaders mark their beginning with.
     const std::vector<std::string>& applied(NodeId node) { return applied_[node]; }
     const std::vector<ReadAnswer>& reads(NodeId node) { return reads_[node]; }
@@ -90,14 +104,17 @@ private:
         const RaftMessage message = std::move(on_the_way_.front());
         on_the_way_.pop_front();
         const auto to = engines_.find(message.to);
-        if (to == engines_.end() || deaf_.contains(message.to)) return true;
-        REQUIRE(to->second.step(message.bytes) == RaftAnswer::done);
+        if (to == engines_.end() || deaf_.contains(message.to))
+            undelivered_.push_back(message);
+        else
+            REQUIRE(to->second.step(message.bytes) == RaftAnswer::done);
         return true;
     }
 
     std::map<NodeId, RaftEngine> engines_;
     std::set<NodeId> deaf_;
     std::deque<RaftMessage> on_the_way_;
+    std::vector<RaftMessage> undelivered_;
     std::map<NodeId, std::vector<std::string>> applied_;
     std::map<NodeId, std::vector<ReadAnswer>> reads_;
 };

@@ -4,7 +4,7 @@ find_program(ENGINE_GO go PATHS /usr/lib/go/bin NO_DEFAULT_PATH REQUIRED)
 set(KEYLEDGER_GO_CACHE ${PROJECT_BINARY_DIR}/gocache CACHE PATH
     "What Go has compiled, its own library most of all; several builds can share it")
 set(engine_archive ${CMAKE_CURRENT_BINARY_DIR}/raft_engine_go.a)
-set(engine_go engine.go ready.go storage.go)
+set(engine_go engine.go reads.go ready.go storage.go)
 
 # `start.c` says why the section of what is called before main is renamed.
 add_custom_command(

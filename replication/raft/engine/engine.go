@@ -35,6 +35,7 @@ type engine struct {
 	timeoutNow    *pb.Message      // from the leader; waits until all that is committed is applied
 	standsBack    uint32           // leaves elections to others for so many ticks without a leader
 	leaderless    uint32           // ticks since a leader was heard, or was this node
+	readSerial    uint64           // the last one given to a read's context
 	status        *C.engine_status // the caller's, for it to look at
 	// The last change that was proposed here: where, and in which term.
 	changeIndex, changeTerm uint64
@@ -225,6 +226,12 @@ func engine_step(handle C.uint64_t, bytes C.engine_bytes) C.int32_t {
 			e.standIfToldAndApplied()
 			return C.engine_done
 		}
+		if message.Type == pb.MsgReadIndex && e.leadsAnotherOnlyVoter() {
+			return C.engine_done
+		}
+		if carriesRead(&message) {
+			message.Entries[0].Data = e.withSerial(message.Entries[0].Data)
+		}
 		e.snapshotCame = e.snapshotCame || message.Type == pb.MsgSnap
 		// What is left to say no to comes from a node that is no member, and changes nothing.
 		_ = e.node.Step(message)
@@ -260,7 +267,7 @@ func (e *engine) takes(message *pb.Message) bool {
 		raft.IsLocalMsg(message.Type) || message.Type == pb.MsgProp {
 		return false
 	}
-	if message.Type == pb.MsgReadIndex || message.Type == pb.MsgReadIndexResp {
+	if carriesRead(message) {
 		return len(message.Entries) == 1
 	}
 	for i := range message.Entries {
@@ -346,10 +353,10 @@ func engine_read_index(handle C.uint64_t, context C.engine_bytes) C.int32_t {
 		if context.size == 0 || context.size > C.ENGINE_READ_CONTEXT_BYTES_MAX {
 			return C.engine_refused
 		}
-		if e.node.BasicStatus().Lead == raft.None {
+		if e.node.BasicStatus().Lead == raft.None || e.leadsAnotherOnlyVoter() {
 			return C.engine_no_leader
 		}
-		e.node.ReadIndex(bytesOf(context))
+		e.node.ReadIndex(e.withSerial(bytesOf(context)))
 		return C.engine_done
 	})
 }

@@ -177,8 +177,9 @@ int32_t engine_propose(uint64_t engine, engine_bytes data);
 /* One member more or less, and only when the last change and an entry of this term are applied. A
  * learner can become a voter; a voter can't become a learner, and the last voter can't go. */
 int32_t engine_propose_change(uint64_t engine, uint32_t change, uint64_t node);
-/* Confirmed by a majority, never by a clock. The context is unique for ever. The answer may not come:
- * the caller has a deadline. */
+/* Confirmed by a majority, never by a clock. The answer may not come: the caller has a deadline, or
+ * asks again. An answer may be to any call with its context, on any node and before a restart too,
+ * so only the repeat of a read may share its context. */
 int32_t engine_read_index(uint64_t engine, engine_bytes context);
 int32_t engine_transfer(uint64_t engine, uint64_t to);
 int32_t engine_report_unreachable(uint64_t engine, uint64_t node);

@@ -189,6 +189,9 @@ func (e *engine) messages(ready *raft.Ready) *C.engine_message {
 	block := (*C.engine_message)(e.block(len(from) * C.sizeof_engine_message))
 	to := unsafe.Slice(block, len(from))
 	for i := range from {
+		if carriesRead(&from[i]) {
+			from[i].Entries = []pb.Entry{{Data: withoutSerial(from[i].Entries[0].Data)}}
+		}
 		size := from[i].Size()
 		bytes := (*C.uint8_t)(e.block(size))
 		if _, err := from[i].MarshalTo(unsafe.Slice((*byte)(bytes), size)); err != nil {
@@ -208,7 +211,8 @@ func (e *engine) reads(from []raft.ReadState) *C.engine_read {
 	block := (*C.engine_read)(e.block(len(from) * C.sizeof_engine_read))
 	to := unsafe.Slice(block, len(from))
 	for i := range from {
-		to[i] = C.engine_read{context: e.bytes(from[i].RequestCtx), index: C.uint64_t(from[i].Index)}
+		to[i] = C.engine_read{context: e.bytes(withoutSerial(from[i].RequestCtx)),
+			index: C.uint64_t(from[i].Index)}
 	}
 	return block
 }
