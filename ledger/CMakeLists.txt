@@ -25,6 +25,7 @@ add_library(ledger STATIC
     base/json_writer.cpp
     base/keyed_hash.cpp
     base/log_value.cpp
+    base/openssl_random.cpp
     base/random.cpp
     base/sha256.cpp
     base/sha256_many.cpp
@@ -136,7 +137,7 @@ add_library(ledger STATIC
     log/leaf_hashes.cpp
     proof/merkle_batch.cpp
     stored/wire_writer.cpp)
-compile_alone(base/sha256.cpp)  # wants OpenSSL without its warnings
+compile_alone(base/openssl_random.cpp base/sha256.cpp)  # want OpenSSL without its warnings
 compile_alone(base/sha256_many.cpp)  # keeps the macros of <cpuid.h> from other files
 target_link_libraries(ledger
     PUBLIC project_options Boost::headers

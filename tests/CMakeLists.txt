@@ -82,6 +82,7 @@ if(KEYLEDGER_TESTS)
         ledger/moment_test.cpp
         ledger/node_formats_test.cpp
         ledger/outcome_test.cpp
+        ledger/random_test.cpp
         ledger/record_uses_test.cpp
         ledger/scope_test.cpp
         ledger/secret_test.cpp
@@ -103,8 +104,10 @@ if(KEYLEDGER_TESTS)
         ledger/owner_bounds_test.cpp
         ledger/decide_quotas_test.cpp
         ledger/limits_test.cpp
-        ledger/node_formats_test.cpp)
-    target_link_libraries(ledger_tests PRIVATE project_root test_support Boost::json Catch2::Catch2WithMain)
+        ledger/node_formats_test.cpp
+        ledger/random_test.cpp)
+    target_link_libraries(ledger_tests PRIVATE
+        project_root test_support Boost::json OpenSSL::Crypto Catch2::Catch2WithMain)
     add_test_files(ledger_tests)
 
     add_executable(limit_tests

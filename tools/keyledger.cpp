@@ -1,5 +1,6 @@
 // The program: one switch over its commands.
 
+#include "ledger/base/openssl_random.hpp"
 #include "ledger/base/random.hpp"
 #include "ledger/base/version.hpp"
 #include "ledger/rules/ledger_format.hpp"
@@ -258,6 +259,7 @@ int main(int argc, char** argv) {
     ::umask(077);
     // A write past a limit, or to who has gone, is to fail where it stands.
     for (const int signal : {SIGPIPE, SIGXFSZ}) std::signal(signal, SIG_IGN);
+    keyledger::set_openssl_random(keyledger::system_random());
     // Our code does not throw; what a library throws and nobody took ends the program here.
     try {
         return static_cast<int>(keyledger::run_arguments({argv + 1, argv + argc}));

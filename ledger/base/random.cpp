@@ -2,7 +2,6 @@
 
 #include <sodium.h>
 
-#include <algorithm>
 #include <array>
 #include <cstdlib>
 
@@ -10,32 +9,8 @@ namespace keyledger::inline ledger {
 
 namespace {
 
-// Each refill is a fresh 256-bit seed from the kernel, expanded by libsodium's ChaCha20: an event
-// needs over 100 random bytes, and the kernel's own generator is ten times slower. What was given
-// away is wiped. No process here forks and goes on.
-class Reserve {
-public:
-    ~Reserve() { sodium_memzero(bytes_.data(), bytes_.size()); }
-
-    void take(std::span<std::uint8_t> out) {
-        if (out.size() > bytes_.size() - used_) {
-            std::array<std::uint8_t, randombytes_SEEDBYTES> seed;
-            randombytes_buf(seed.data(), seed.size());
-            randombytes_buf_deterministic(bytes_.data(), bytes_.size(), seed.data());
-            sodium_memzero(seed.data(), seed.size());
-            used_ = 0;
-        }
-        std::copy_n(bytes_.begin() + used_, out.size(), out.begin());
-        sodium_memzero(bytes_.data() + used_, out.size());
-        used_ += out.size();
-    }
-
-    static constexpr std::size_t size = 4096;
-
-private:
-    std::array<std::uint8_t, size> bytes_{};
-    std::size_t used_ = size;
-};
+// What libsodium gets from the kernel in one system call.
+constexpr std::size_t direct_bytes_max = 256;
 
 class SystemRandom final : public Random {
 public:
@@ -45,11 +20,14 @@ public:
     }
 
     void fill(std::span<std::uint8_t> bytes) override {
-        thread_local Reserve reserve;
-        if (bytes.size() > Reserve::size / 4)
-            randombytes_buf(bytes.data(), bytes.size());
-        else
-            reserve.take(bytes);
+        if (bytes.empty()) return;  // libsodium takes no null pointer
+        if (bytes.size() <= direct_bytes_max) return randombytes_buf(bytes.data(), bytes.size());
+        // For the salts of many events, expanding a seed with ChaCha20 is several times faster than
+        // the kernel. The seed serves this call only.
+        std::array<std::uint8_t, randombytes_SEEDBYTES> seed;
+        randombytes_buf(seed.data(), seed.size());
+        randombytes_buf_deterministic(bytes.data(), bytes.size(), seed.data());
+        sodium_memzero(seed.data(), seed.size());
     }
 };
 

@@ -14,7 +14,9 @@ public:
     virtual void fill(std::span<std::uint8_t> bytes) = 0;
 };
 
-// The kernel's generator, by libsodium; lives for ever.
+// The kernel's generator, by libsodium; lives for ever. Each `fill` asks the kernel and keeps no
+// state, which a restored virtual machine would use again. That takes about a microsecond: draw for
+// many values in one call, but never keep bytes for later.
 Random& system_random();
 
 }  // namespace keyledger::inline ledger

@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace keyledger::inline ledger {
 
@@ -20,6 +21,8 @@ using Uuid = std::array<std::uint8_t, 16>;
 
 // 48 bits of milliseconds, then version 7, variant 2, and 74 random bits.
 Uuid mint_uuid7(Timestamp now, Random& random);
+// The same for many, with one call of `random`.
+std::vector<Uuid> mint_uuid7s(Timestamp now, Random& random, std::size_t count);
 
 // "019abc...-....", lower case, RFC 9562 section 4.
 std::string to_text(const Uuid& uuid);

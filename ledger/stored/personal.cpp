@@ -143,20 +143,26 @@ bool restore_values(Event& event, std::string_view personal, Verify verify) {
     return fits && !entry && personal.empty();
 }
 
-// Draws a salt for each value, and calls `hash` with it: a view into the result.
-template <class Hash>
-std::string salt_values(Event& event, Random& salts, Hash hash) {
-    std::size_t count = 0, bytes = 0;
-    each_erasable(event, [&](Place, const Erasable& erasable) {
-        if (erasable.value.empty()) return;
-        count += 1;
-        bytes += 1 + 4 + salt_bytes + 4 + erasable.value.size();
-    });
+// One call for all salts: each is a call of the kernel.
+std::string draw_salts(std::span<const Event> events, Random& salts) {
+    std::size_t count = 0;
+    for (const Event& event : events) {
+        each_erasable(event, [&](Place, const Erasable& erasable) {
+            if (!erasable.value.empty()) count += 1;
+        });
+    }
+    std::string drawn(count * salt_bytes, '\0');
+    if (count > 0) salts.fill({reinterpret_cast<std::uint8_t*>(drawn.data()), drawn.size()});
+    return drawn;
+}
 
-    // One call for all salts: each is a call of the kernel.
-    std::vector<std::uint8_t> drawn(count * salt_bytes);
-    if (count > 0) salts.fill(drawn);
-    std::string_view unused(reinterpret_cast<const char*>(drawn.data()), drawn.size());
+// Takes a salt from `unused` for each value, and calls `hash` with it: a view into the result.
+template <class Hash>
+std::string salt_values(Event& event, std::string_view& unused, Hash hash) {
+    std::size_t bytes = 0;
+    each_erasable(event, [&](Place, const Erasable& erasable) {
+        if (!erasable.value.empty()) bytes += 1 + 4 + salt_bytes + 4 + erasable.value.size();
+    });
 
     std::string personal;
     personal.reserve(bytes);
@@ -178,7 +184,9 @@ std::string salt_values(Event& event, Random& salts, Hash hash) {
 }  // namespace
 
 std::string commit(Event& event, Random& salts) {
-    return salt_values(event, salts, [](std::string_view salt, Erasable& erasable) {
+    const std::string drawn = draw_salts({&event, 1}, salts);
+    std::string_view unused = drawn;
+    return salt_values(event, unused, [](std::string_view salt, Erasable& erasable) {
         erasable.commitment = sha256({salt, erasable.value});
     });
 }
@@ -188,9 +196,11 @@ std::vector<std::string> commit_many(std::span<Event> events, Random& salts) {
     personal.reserve(events.size());
     std::vector<Sha256Message> messages;
     std::vector<Erasable*> values;
+    const std::string drawn = draw_salts(events, salts);
+    std::string_view unused = drawn;
     // The salts stay where they are: a string that holds one is too long to be stored inline.
     for (Event& event : events) {
-        personal.push_back(salt_values(event, salts, [&](std::string_view salt, Erasable& value) {
+        personal.push_back(salt_values(event, unused, [&](std::string_view salt, Erasable& value) {
             messages.push_back({salt, value.value});
             values.push_back(&value);
         }));

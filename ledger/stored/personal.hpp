@@ -19,7 +19,7 @@ namespace keyledger::inline ledger {
 // none. One that was erased keeps the commitment that it has, asserted, and is not among them. Any
 // thread.
 std::string commit(Event& event, Random& salts);
-// The same for each of `events`, with all hashes computed at once.
+// The same for each of `events`, with all salts drawn and all hashes computed at once.
 std::vector<std::string> commit_many(std::span<Event> events, Random& salts);
 
 // The reverse: `event` has the commitments, and gets the values that `personal` still holds; one

@@ -70,13 +70,12 @@ std::optional<Result<Receipt>> BatchBuilder::answered_before(const Idempotency& 
     return receipt;
 }
 
-// All but the seq. `draft` is number `position` of the `count` events of its command.
+// All but the id and the seq. `draft` is number `position` of the `count` events of its command.
 void BatchBuilder::fill(Event& event, const Submission& submission, Draft&& draft,
                         std::size_t position, std::size_t count, Timestamp now) {
     Envelope& envelope = event.envelope;
     const bool is_new_key = std::holds_alternative<KeyCreated>(draft.body);
     const StreamHead head = is_new_key ? StreamHead{} : growing_.view().head(draft.stream);
-    envelope.id = mint_uuid7(now, random_);
     envelope.time = now;
     envelope.workspace = std::move(draft.workspace);
     envelope.stream = draft.stream;
@@ -99,6 +98,7 @@ void BatchBuilder::seal(const Submission& submission, Draft&& draft, std::size_t
                         std::size_t count, Timestamp now) {
     Event event;
     fill(event, submission, std::move(draft), position, count, now);
+    event.envelope.id = mint_uuid7(now, random_);
     event.envelope.seq = growing_.view().next_seq();
     StoredEvent stored = encode(event, random_);
     assert(stored.leaf.size() <= leaf_bytes_max && "decide keeps documents and rows small enough");
@@ -110,12 +110,14 @@ void BatchBuilder::seal_imported(const Submission& submission, std::vector<Draft
                                  Timestamp now) {
     constexpr std::size_t at_once = 64;  // fills the hash lanes, and stays in the cache
     std::vector<Event> events(std::min(at_once, drafts.size()));
+    const std::vector<Uuid> ids = mint_uuid7s(now, random_, drafts.size());
     for (std::size_t first = 0; first < drafts.size(); first += at_once) {
         const std::size_t count = std::min(at_once, drafts.size() - first);
         for (std::size_t i = 0; i < count; ++i) {
             events[i].envelope = {};
             fill(events[i], submission, std::move(drafts[first + i]), first + i, drafts.size(),
                  now);
+            events[i].envelope.id = ids[first + i];
             events[i].envelope.seq = growing_.view().next_seq() + i;
         }
         growing_.append_independent(std::span(events).first(count), random_);
@@ -125,8 +127,10 @@ void BatchBuilder::seal_imported(const Submission& submission, std::vector<Draft
 void BatchBuilder::seal_flush(const Submission& submission, std::vector<Draft>& drafts,
                               Timestamp now) {
     std::vector<Event> events(drafts.size());
+    const std::vector<Uuid> ids = mint_uuid7s(now, random_, drafts.size());
     for (std::size_t i = 0; i < events.size(); ++i) {
         fill(events[i], submission, std::move(drafts[i]), i, drafts.size(), now);
+        events[i].envelope.id = ids[i];
         events[i].envelope.seq = growing_.view().next_seq() + i;
         events[i].envelope.stream_revision += i;
     }

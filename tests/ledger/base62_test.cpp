@@ -79,7 +79,7 @@ TEST_CASE("as many random characters come as were asked for") {
     CHECK(random_base62(system_random(), 32) != random_base62(system_random(), 32));
 }
 
-TEST_CASE("the system's random bytes don't repeat when its reserve is refilled") {
+TEST_CASE("the system's random bytes don't repeat") {
     std::set<Digest> seen;
     for (int i = 0; i < 1000; ++i) {
         Digest drawn{};

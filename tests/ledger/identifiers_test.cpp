@@ -40,6 +40,14 @@ TEST_CASE("a UUIDv7 is made as the example of RFC 9562 is") {
     CHECK(random.left() == 0);
 }
 
+TEST_CASE("UUIDs that are minted together are those that would be minted one by one") {
+    SeededRandom together(1), one_by_one(1);
+    const std::vector<Uuid> uuids = mint_uuid7s({}, together, 3);
+    REQUIRE(uuids.size() == 3);
+    for (const Uuid& uuid : uuids) CHECK(uuid == mint_uuid7({}, one_by_one));
+    CHECK(mint_uuid7s({}, system_random(), 0).empty());
+}
+
 TEST_CASE("a UUID is written as RFC 9562 section 4 writes it, in lower case") {
     CHECK(to_text(example) == "017f22e2-79b0-7cc3-98c4-dc0c0c07398f");
     CHECK(to_text(Uuid{}) == "00000000-0000-0000-0000-000000000000");

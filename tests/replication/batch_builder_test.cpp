@@ -9,6 +9,7 @@
 #include <catch2/catch.hpp>
 
 #include <map>
+#include <set>
 
 namespace keyledger {
 
@@ -142,6 +143,32 @@ TEST_CASE("commands are decided on those before them in the batch") {
     CHECK(given.builder.events().size() == 4);
     given.commit();
     CHECK(given.tables.find_key(key_id(1))->use().quota_spent == 5);
+}
+
+TEST_CASE("an import draws its IDs and salts in few calls, and uses none twice") {
+    struct CountingRandom final : Random {
+        void fill(std::span<std::uint8_t> bytes) override {
+            calls += 1;
+            system_random().fill(bytes);
+        }
+        std::size_t calls = 0;
+    } random;
+    constexpr std::uint32_t count = 200;
+    Fixture given;
+    BatchBuilder builder(given.log, given.tables, given.clock, random);
+    builder.clear();
+    ImportKeys import = import_of(1, count);
+    for (CreateKey& key : import.keys) key.settings.name = "same";
+    REQUIRE(builder.add(asked(import)).has_value());
+    CHECK(random.calls < count / 20);
+    std::set<Uuid> ids;
+    std::set<Digest> commitments;
+    for (const SealedEvent& sealed : builder.events()) {
+        ids.insert(sealed.event.envelope.id);
+        commitments.insert(std::get<KeyCreated>(sealed.event.body).settings.name.commitment);
+    }
+    CHECK(ids.size() == count);
+    CHECK(commitments.size() == count);
 }
 
 TEST_CASE("imported keys are sealed like single ones, and later commands of the batch see them") {
