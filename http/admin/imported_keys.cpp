@@ -8,8 +8,9 @@
 namespace keyledger::inline http {
 
 std::vector<ImportedKey> name_keys(ImportKeys& import, Timestamp now, Random& random) {
-    std::vector<KeyId> ids(import.keys.size());
-    for (KeyId& id : ids) id = KeyId{mint_uuid7(now, random)};
+    std::vector<KeyId> ids;
+    ids.reserve(import.keys.size());
+    for (const Uuid& uuid : mint_uuid7s(now, random, import.keys.size())) ids.push_back({uuid});
     std::ranges::sort(ids);
     std::vector<ImportedKey> named;
     named.reserve(ids.size());
