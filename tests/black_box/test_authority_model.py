@@ -1,0 +1,57 @@
+"""Nobody gets more than they were given, in random sequences of requests by every kind of caller.
+
+Operations and fields come from the server's own description. Needs libfaketime.
+
+    KEYLEDGER_TEST_SEED=N or N-M    other seeds
+    BLACK_BOX_MODEL_STEPS=N         requests for each seed
+    BLACK_BOX_MODEL_ALL=1           report each distinct violation, not only the first
+"""
+
+import contextlib
+import os
+import unittest
+
+from authority_walk import KINDS, ON_CUSTOMERS, Coverage, Walk, focus_of
+from moved_clock import LIBRARY
+
+FIRST, _, LAST = (os.environ.get("KEYLEDGER_TEST_SEED") or "1-4").partition("-")
+SEEDS = range(int(FIRST), int(LAST or FIRST) + 1)
+STEPS = int(os.environ.get("BLACK_BOX_MODEL_STEPS") or 1200)
+FIND_ALL = bool(os.environ.get("BLACK_BOX_MODEL_ALL"))
+
+
+@unittest.skipUnless(LIBRARY, "libfaketime is not installed")
+@unittest.skipIf(os.environ.get("BLACK_BOX_SANITIZED"), "sanitizers want to be loaded first")
+class AuthorityModel(unittest.TestCase):
+    def test_nobody_gets_more_than_they_were_given(self):
+        coverage, reports = Coverage(), {}
+        for seed in SEEDS:
+            walk = Walk(seed)
+            with contextlib.closing(walk.violations(STEPS)) as violations:
+                for invariant, how, operation, report in violations:
+                    if not FIND_ALL:
+                        self.fail(report)
+                    kind = invariant, how, operation
+                    reports[kind] = min(report, reports.get(kind, report), key=len)
+            coverage.add(walk.coverage)
+        print(f"\n{coverage}")
+        if reports:
+            self.fail("\n\n".join(reports[kind] for kind in sorted(reports)))
+        self.assert_meaningful(coverage)
+
+    def assert_meaningful(self, coverage):
+        """Everything was sent, and the server didn't pass by refusing it."""
+        everything = coverage.everything()
+        self.assertEqual(everything - coverage.sent, set(), "never sent")
+        refused = [name for name in coverage.described if (name, None) not in coverage.accepted]
+        self.assertLess(len(refused), 0.2 * len(coverage.described), refused)
+        self.assertGreater(len(everything & coverage.accepted), 0.5 * len(everything))
+        for kind in KINDS:
+            sent, succeeded = (
+                sum(count for (caller, _), count in counts.items() if caller == kind)
+                for counts in (coverage.requests, coverage.successes)
+            )
+            self.assertGreater(succeeded, 0.2 * sent, kind)
+        on_customers = STEPS * sum(focus_of(seed) is ON_CUSTOMERS for seed in SEEDS)
+        self.assertGreaterEqual(coverage.successes["portal", "createKey"], 0.01 * on_customers)
+        self.assertGreaterEqual(coverage.spending_checks, 0.02 * on_customers)
