@@ -70,13 +70,20 @@ class BrowserCase(unittest.TestCase):
         page.get_by_label("Admin key").fill(token or self.server.root_token)
         page.get_by_label("Your name").fill(person)
         page.get_by_role("button", name="Sign in").click()
-        expect(page.get_by_role("button", name="Account")).to_be_visible()
+        expect(page.get_by_role("button", name="Account:")).to_be_visible()
         return page
 
     def key(self, **fields):
         """A new key of the workspace, made without the console."""
         body = {"name": "Zapier", "environment": "live", "scopes": ["leads:read"], **fields}
         made = self.root.post("/v1/workspaces/hostreach/keys", body)
+        self.assertEqual(made.status, 201, made.body)
+        return made.json["key"], made.json["token"]
+
+    def admin_key(self, name, scopes=("*",), **fields):
+        """A new admin key and its token."""
+        body = {"name": name, "environment": "admin", "scopes": list(scopes), **fields}
+        made = self.root.post("/v1/workspaces/system/keys", body)
         self.assertEqual(made.status, 201, made.body)
         return made.json["key"], made.json["token"]
 

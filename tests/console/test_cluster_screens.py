@@ -69,7 +69,9 @@ class OnAFollower(BrowserCase):
         self.lose(last)
         create = page.get_by_role("button", name="Create key")
         create.click()
-        expect(page.get_by_role("alert").filter(has_text=re.compile("\\w"))).not_to_have_count(0)
+        # The node may wait 10 seconds for a leader before it answers.
+        alerts = page.get_by_role("alert").filter(has_text=re.compile("\\w"))
+        expect(alerts).not_to_have_count(0, timeout=30_000)
         self.assert_accessible(page)
         later.reload()
         expect(later.get_by_text("This node has no contact with the cluster.")).to_be_visible()

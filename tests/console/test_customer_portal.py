@@ -217,6 +217,67 @@ class Sessions(PortalCase):
         expect(page.get_by_text("This account can have 1 key at most.")).to_be_visible()
 
 
+class Refusals(PortalCase):
+    def test_a_suspended_customer_is_told_whom_to_ask(self):
+        self.key(name="Working", owner=self.id())
+        suspended, _ = self.key(name="Unpaid", owner=self.id())
+        self.root.post(f"/v1/keys/{suspended['id']}:suspend", {})
+        for locale, sentence in (
+            ("en", "One of your keys is suspended.* Contact Hostreach"),
+            ("es", "Una de sus claves está suspendida.* contacte con Hostreach"),
+        ):
+            with self.subTest(locale):
+                page = self.open(locale=locale)
+                page.locator("button.primary").click()
+                page.get_by_role("dialog").get_by_role("textbox").first.fill("Another")
+                page.keyboard.press("Enter")
+                expect(page.get_by_role("alert")).to_contain_text(re.compile(sentence))
+                self.assert_accessible(page)
+        page = self.open(locale="en")
+        # The server answers so for a key that has expired since the page listed it.
+        refusal = {"status": 403, "json": {"rule": "owner_suspended"}}
+        page.route("**/*:rotate", lambda route: route.fulfill(**refusal))
+        page.get_by_role("button", name="Renew Working").click()
+        page.get_by_role("button", name="Renew key").click()
+        expect(page.get_by_role("alert")).to_contain_text("One of your keys is suspended")
+
+    def test_limits_that_allow_no_further_key_point_to_what_is_possible(self):
+        body = {"name": "Without a quota", "environment": "live"}
+        account = self.root.post("/v1/workspaces/hostreach/accounts", body).json["id"]
+        self.key(owner=self.id(), account=account, quota={"limit": 10, "window": "30d"})
+        for fields, sentence in (
+            ({"locale": "en"}, "don’t allow another key. If you need a new one, renew"),
+            ({"locale": "es"}, "no permiten otra clave. Si necesita una nueva, renueve"),
+            ({"locale": "en", "rights": ["create"]}, "another key. Contact Hostreach"),
+        ):
+            with self.subTest(fields):
+                page = self.open(**fields)
+                page.locator("button.primary").click()
+                page.get_by_role("dialog").get_by_role("textbox").first.fill("Another")
+                page.keyboard.press("Enter")
+                expect(page.get_by_role("alert")).to_contain_text(sentence)
+
+    def test_keys_that_are_not_listed_count_for_the_limit(self):
+        self.key(name="Elsewhere", owner=self.id())
+        page = self.open(keysMax=1, environments=["test"])
+        expect(page.get_by_text("No keys yet")).to_be_visible()
+        self.create(page, "One too many")
+        page.get_by_role("button", name="Create key").click()
+        expect(page.get_by_role("alert")).to_contain_text("Keys that aren’t shown here count too.")
+
+    def test_the_page_sends_only_what_a_customer_may_set(self):
+        page = self.open()
+        self.create(page, "Plain")
+        page.get_by_role("button", name="Create key").click()
+        page.get_by_role("button", name="I have stored the key").click()
+        page.get_by_role("button", name="Renew Plain").click()
+        page.get_by_role("button", name="Renew key").click()
+        expect(page.get_by_label("The new key")).to_be_visible()
+        created, renewed = (one.post_data_json for one in self.asked if one.method == "POST")
+        self.assertEqual(sorted(created), ["environment", "name", "scopes"])
+        self.assertEqual(renewed, {"grace": "0s"})
+
+
 class Use(PortalCase):
     def test_everything_can_be_done_by_keyboard(self):
         page = self.open()

@@ -162,7 +162,9 @@ class Audit(BrowserCase):
         expect(revoked).to_contain_text("Revoked by root")
         self.assert_accessible(page)
         page.get_by_role("link", name="Who read the history").click()
-        expect(page.get_by_role("row", name="List of events").first).to_contain_text("Ana")
+        expect(page.get_by_role("row", name="List of events").first).to_contain_text(
+            "root (signed in as “Ana”, not verified)"
+        )
         self.assert_accessible(page)
         self.assert_quiet()
 

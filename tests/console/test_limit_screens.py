@@ -62,7 +62,7 @@ class Limits(BrowserCase):
         dialog.get_by_role("button", name="Add credits").click()
         expect(facts).to_contain_text("100 of 100 usedCredits: 4,970Remaining: 4,970")
         expect(history).to_contain_text("3 changes verified in this browser")
-        expect(history).to_contain_text("Credits added: 5,000 by Ana")
+        expect(history).to_contain_text("Credits added: 5,000 by root (signed in as “Ana”")
         history.get_by_text("Checks and charges").click()
         expect(history).to_contain_text("Charged: 130")
         expect(history).to_contain_text("Checked once (origin not allowed)")
@@ -84,6 +84,33 @@ class Limits(BrowserCase):
         expect(page.get_by_role("button", name="Save changes")).to_have_count(0)
         page.goto(f"{self.url}#/keys/new")
         expect(page.get_by_label("Maximum (7d)")).to_be_checked()
+        self.assert_quiet()
+
+    def test_an_account_that_the_portal_created_says_whose_it_is(self):
+        self.key(name="First", owner="initech", quota={"limit": 50, "window": "30d"})
+        opened = self.root.post("/v1/workspaces/hostreach/portal-sessions", {"owner": "initech"})
+        body = {"name": "Second", "environment": "live", "scopes": ["leads:read"]}
+        customer = self.server.client(opened.json["token"])
+        made = customer.post("/portal/hostreach/v1/workspaces/hostreach/keys", body)
+        self.assertEqual(made.status, 201, made.body)
+        whose = "Created by the portal for the keys of initech"
+        page = self.signed_in("#/keys/accounts?workspace=hostreach")
+        expect(page.get_by_role("row", name="Shared limits")).to_contain_text(whose)
+        self.assert_accessible(page)
+        page.get_by_role("link", name="Shared limits").click()
+        expect(page.get_by_role("heading", name="Shared limits")).to_be_visible()
+        expect(page.get_by_text(whose)).to_be_visible()
+        page.get_by_role("link", name="Show its keys").click()
+        expect(page.get_by_role("rowheader")).to_have_text(["Second", "First"])
+
+        # Only its own keys have it among the accounts to choose from.
+        page.get_by_role("link", name="Second").click()
+        page.get_by_role("button", name="Edit", exact=True).click()
+        expect(page.get_by_role("option", name="Shared limits")).to_have_count(1)
+        with page.expect_response("**/accounts?*"):
+            page.goto(f"{self.url}#/keys/new")
+        page.wait_for_load_state("networkidle")
+        expect(page.locator("option", has_text="Shared limits")).to_have_count(0)
         self.assert_quiet()
 
     def test_the_portal_shows_the_window_and_the_credits_in_both_languages(self):

@@ -85,7 +85,7 @@ class Webhooks(BrowserCase):
         expect(page.get_by_text("No webhook yet")).to_be_visible()
         page.get_by_role("link", name="Audit").click()
         page.get_by_role("link", name="What happened").click()
-        expect(page.locator(".history li").first).to_contain_text("Webhook removed by Ana")
+        expect(page.locator(".history li").first).to_contain_text("Webhook removed by root")
         self.assert_quiet("400")
 
     def test_failures_are_explained_and_notices_are_sent_again(self):

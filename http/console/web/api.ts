@@ -67,6 +67,8 @@ export const caller = {
   place: (path: string): string => path,
   // The session has ended. The request is sent again when this resolves.
   signInAgain: (): Promise<void> => Promise.resolve(),
+  // Sends a change that somebody has asked for.
+  change: call,
 };
 
 export interface Answer<Body> {

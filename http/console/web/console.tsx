@@ -7,12 +7,15 @@ import './parts.css';
 import './console.css';
 import './record.css';
 import { cutOff, quarantine } from './api';
+import { confirmation } from './confirmation';
 import { Bar } from './parts/bar';
 import { Boundary } from './parts/boundary';
+import { Confirm } from './parts/confirm';
 import { Brand } from './parts/icons';
 import { Idle } from './parts/idle';
 import { PastStrip } from './parts/moment';
 import { Notice } from './parts/notice';
+import { showsSecret } from './parts/once';
 import { Title } from './parts/title';
 import { address, pastMoment, replace, route, useRoute } from './routes';
 import { openScreens } from './screens';
@@ -78,6 +81,9 @@ function Screen(): ReactElement | null {
 function Console(): ReactElement | null {
   const who = useShared(session);
   const isOver = useShared(ended);
+  const asked = useShared(confirmation);
+  // Rotating one's own admin key ends the session, and signing in again takes the new token.
+  const isSecretShown = useShared(showsSecret);
   if (who === undefined) {
     return (
       <>
@@ -97,7 +103,8 @@ function Console(): ReactElement | null {
       {!isOver && <Idle />}
       <Screen />
       <Notice close={text.actionsClose} />
-      {isOver && <SignInAgain />}
+      {asked && <Confirm {...asked} />}
+      {isOver && !isSecretShown && <SignInAgain />}
     </>
   );
 }

@@ -1,7 +1,7 @@
 // Reading and writing from within a screen.
 
 import { useCallback, useEffect, useRef, useState } from 'react';
-import { asProblem, call, read, type Answer, type Call, type Problem } from './api';
+import { asProblem, caller, read, type Answer, type Call, type Problem } from './api';
 
 // Calls it when the tab is looked at again.
 export function useReturn(again: () => void): void {
@@ -76,14 +76,25 @@ export function useWriting(): Writing {
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState<Problem | null>(null);
   const last = useRef({ request: '', key: '' });
+  const sender = useRef<HTMLElement | null>(null);
+
+  // A button loses the focus while it is disabled. After a failure it gets it back.
+  useEffect(() => {
+    if (problem && document.hasFocus() && document.activeElement === document.body) {
+      sender.current?.focus({ preventScroll: true });
+    }
+  }, [problem]);
 
   const write = useCallback(async <Body>(path: string, options: Call) => {
     const request = JSON.stringify([path, options.method, options.body, options.revision]);
     if (last.current.request !== request) last.current = { request, key: crypto.randomUUID() };
+    const focused = document.activeElement as HTMLElement | null;
+    if (focused !== document.body) sender.current = focused;
     setBusy(true);
     setProblem(null);
     try {
-      const answer = await call<Body>(path, { ...options, idempotencyKey: last.current.key });
+      const sent = { ...options, idempotencyKey: last.current.key };
+      const answer = await caller.change<Body>(path, sent);
       last.current = { request: '', key: '' };
       return answer;
     } catch (error) {

@@ -1,6 +1,7 @@
 // Who is signed in, and what they may do. The cookie that proves it is out of the page's reach.
 
 import { asProblem, call, caller, Problem } from './api';
+import { change } from './confirmation';
 import { pastMoment } from './routes';
 import { Shared } from './store';
 import * as text from './text';
@@ -109,3 +110,4 @@ caller.api = '../v1/';
 caller.headers = () => ({ 'X-Keyledger-Console': '1' });
 caller.place = atMoment;
 caller.signInAgain = endSession;
+caller.change = change;

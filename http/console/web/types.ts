@@ -129,8 +129,6 @@ export interface Actor {
   kind: 'system' | 'admin_key';
   id: string | null;
   address: string | null;
-  name?: string | null;
-  person?: string | null;
 }
 
 export interface LedgerEvent {

@@ -1,10 +1,10 @@
 // What an event did, in words. Names and reasons are what people have entered: they stay text.
 
 import { Fragment, type ReactElement, type ReactNode } from 'react';
-import { useKeyNames } from '../names';
+import { signInOf, type SignIn } from '../sign_ins';
 import * as text from '../text';
 import { clock, date, fill, list, number } from '../text/formats';
-import type { Actor, LedgerEvent, NoticeType } from '../types';
+import type { Key, LedgerEvent, NoticeType } from '../types';
 
 type Fields = Record<string, unknown>;
 
@@ -56,13 +56,9 @@ function settings(before: Fields, after: Fields, plain: string): ReactNode {
   return known.length ? text.changeSettings(list(known)) : plain;
 }
 
-// Signing in makes a short-lived key of this kind.
-function session(event: LedgerEvent): string | null {
-  const { resource } = event.data;
-  if (event.type !== 'KeyCreated' || !isRecord(resource)) return null;
-  if (event.workspace !== 'system') return null;
-  if (resource.kind === 'session') return text.changeSignedIn;
-  return resource.kind === 'link' ? text.changeLinkCreated : null;
+// Of an event that creates a key.
+export function signInIn({ workspace, data }: LedgerEvent): SignIn | null {
+  return signInOf({ workspace, resource: data.resource as Key['resource'] });
 }
 
 // A charge has rows without checks: the key's, and the same cost again for its account.
@@ -103,9 +99,11 @@ export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
   switch (type) {
     case 'KeyCreated': {
       if (data.origin === 'account') return text.eventTypes.KeyCreated;
+      const signIn = signInIn(event);
+      if (signIn) return signIn.isLink ? text.changeLinkCreated : text.changeSignedIn;
       const held = strings(data.scopes);
       if (!held.length) return text.changeCreatedWithout;
-      return session(event) ?? fill(text.changeCreatedWith, { scopes: <Codes of={held} /> });
+      return fill(text.changeCreatedWith, { scopes: <Codes of={held} /> });
     }
     case 'KeyScoped':
       return scopes(strings(before.scopes), strings(after.scopes));
@@ -131,18 +129,4 @@ export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
     default:
       return text.eventTypes[type] ?? type;
   }
-}
-
-interface WhoProperties {
-  actor: Actor;
-  requestId?: string | null;
-}
-
-// The name given at sign-in, or else that of the admin key. A customer has no admin key: the
-// actor is then the key that opened their portal session, and the reason names them.
-export function Who({ actor, requestId }: WhoProperties): ReactElement {
-  const { id, name, person } = actor;
-  const nameOf = useKeyNames(id && !person && !name ? [id] : []);
-  if (requestId?.startsWith('portal:')) return <span>{text.customerInPortal}</span>;
-  return <span>{person || name || (id ? nameOf(id) : text.system)}</span>;
 }

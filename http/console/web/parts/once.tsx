@@ -2,9 +2,12 @@
 
 import { useEffect, useRef, useState, type ReactElement, type ReactNode } from 'react';
 import { guard } from '../routes';
+import { Shared } from '../store';
 import * as text from '../text';
 import { CopyButton } from './copy';
 import { Dialog } from './dialog';
+
+export const showsSecret = new Shared(false);
 
 // Back, and closing the tab, ask first.
 function useGuard(isOn: boolean): void {
@@ -13,9 +16,11 @@ function useGuard(isOn: boolean): void {
     const closing = (event: BeforeUnloadEvent): void => event.preventDefault();
     addEventListener('beforeunload', closing);
     guard(() => confirm(text.revealLeave));
+    showsSecret.set(true);
     return () => {
       removeEventListener('beforeunload', closing);
       guard(null);
+      showsSecret.set(false);
     };
   }, [isOn]);
 }

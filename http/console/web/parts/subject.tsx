@@ -1,10 +1,10 @@
 // What an event is about: a key, several of them, a webhook, or a workspace.
 
 import type { ReactElement } from 'react';
-import { shortId, useKeyNames } from '../names';
+import { shortId, useKeyName } from '../names';
 import { address } from '../routes';
 import type { LedgerEvent } from '../types';
-import { isRecord } from './change';
+import { isRecord, signInIn } from './change';
 
 interface Properties {
   id: string;
@@ -15,8 +15,8 @@ interface Properties {
 }
 
 export function KeyLink({ id, name, at }: Properties): ReactElement {
-  const nameOf = useKeyNames(name ? [] : [id]);
-  return <a href={address('keys', id, at === undefined ? {} : { at })}>{name || nameOf(id)}</a>;
+  const found = useKeyName(name ? '' : id);
+  return <a href={address('keys', id, at === undefined ? {} : { at })}>{name || found}</a>;
 }
 
 function keysOf({ stream, data }: LedgerEvent): string[] {
@@ -27,8 +27,9 @@ function keysOf({ stream, data }: LedgerEvent): string[] {
 }
 
 // The name that a new key got: there can be hundreds of them, and each other name is a request.
-function nameIn({ type, data }: LedgerEvent): string | null {
-  return type === 'KeyCreated' && typeof data.name === 'string' ? data.name : null;
+function nameIn(event: LedgerEvent): string | null {
+  const { name } = event.data;
+  return event.type === 'KeyCreated' && typeof name === 'string' && !signInIn(event) ? name : null;
 }
 
 export function Subject({ event }: { event: LedgerEvent }): ReactElement {

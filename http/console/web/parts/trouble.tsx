@@ -7,6 +7,7 @@ import { Icon } from './icons';
 
 export function sentence(problem: Problem): string {
   if (problem.status === 0) return text.problemNoAnswer;
+  if (problem.rule === 'not_confirmed') return text.confirmCanceled;
   if (problem.status === 403) return problem.message || text.problemForbidden;
   if (problem.status === 404) return text.problemNotFound;
   if (problem.status === 412) return text.problemChanged;

@@ -9,8 +9,14 @@ import { text } from './text';
 
 function sentence({ status, rule, message }: Problem, isChange?: boolean): string {
   const texts = text.problem;
+  const company = session.value?.workspace.name ?? '';
   if (!isChange && status !== 0 && status !== 429) return texts.unreadable;
   if (rule === 'too_many_keys') return texts.tooManyKeys(session.value?.keysMax ?? 0);
+  if (rule === 'owner_suspended') return `${texts.ownerSuspended} ${texts.contact(company)}`;
+  if (rule === 'quota_not_shared') {
+    const mayRenew = session.value?.rights.includes('rotate');
+    return `${texts.noFurtherKey} ${mayRenew ? texts.renewInstead : texts.contact(company)}`;
+  }
   if (rule === 'key_revoked') return texts.revoked;
   if (status === 0) return texts.noAnswer;
   if (status === 403) return texts.forbidden;

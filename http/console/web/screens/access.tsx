@@ -4,17 +4,18 @@ import { useState, type ReactElement, type ReactNode } from 'react';
 import { query as toQuery } from '../api';
 import { dayOf, endOf, fullDate, isDay, startOf, timeZone } from '../days';
 import { usePages } from '../pages';
-import { Who } from '../parts/change';
 import { More } from '../parts/more';
 import { Select } from '../parts/select';
 import { KeyLink } from '../parts/subject';
 import { Table } from '../parts/table';
 import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
+import { Who } from '../parts/who';
 import { Hint, When } from '../parts/words';
 import { useReading } from '../reading';
 import { address, pastMoment } from '../routes';
 import { expecting } from '../parts/fields';
+import { offeredScopes } from '../scopes';
 import * as text from '../text';
 import { clock } from '../text/formats';
 import type { Actor, Page, Workspace } from '../types';
@@ -88,7 +89,14 @@ function lastMoment(item: AccessItem): string | null {
   return end > Date.now() ? null : new Date(end - 1).toISOString();
 }
 
-function Answer({ path, day }: { path: string; day: string }): ReactElement {
+interface AnswerProperties {
+  path: string;
+  day: string;
+  // Some admin keys are sessions, whose names were typed: KeyLink finds out which.
+  ofAdmins: boolean;
+}
+
+function Answer({ path, day, ofAdmins }: AnswerProperties): ReactElement {
   const found = usePages<AccessItem>(path, 100);
   const keys = new Set(found.items.map((item) => item.keyId)).size;
   const owners = new Set(found.items.map((item) => item.owner)).size;
@@ -111,7 +119,11 @@ function Answer({ path, day }: { path: string; day: string }): ReactElement {
               'c2 wide',
               (item) => (
                 <>
-                  <KeyLink id={item.keyId} name={item.name} at={lastMoment(item)} />
+                  <KeyLink
+                    id={item.keyId}
+                    name={ofAdmins && item.owner ? null : item.name}
+                    at={lastMoment(item)}
+                  />
                   {item.hint !== undefined && <Hint hint={item.hint} />}
                 </>
               ),
@@ -174,7 +186,7 @@ function WhoCould({ query }: { query: URLSearchParams }): ReactElement {
   const day = query.get('day');
 
   if (!workspace) return <Trouble problem={workspaces.problem} again={workspaces.again} />;
-  const isListed = all.some(({ scopes }) => scopes.some(({ name }) => name === asked.scope));
+  const isListed = all.some((one) => offeredScopes(one).some(({ name }) => name === asked.scope));
   return (
     <>
       <form className="question" onSubmit={asker('')}>
@@ -190,7 +202,7 @@ function WhoCould({ query }: { query: URLSearchParams }): ReactElement {
             key={workspace.slug}
           />
           <datalist id="scopes">
-            {workspace.scopes.map(({ name, description }) => (
+            {offeredScopes(workspace).map(({ name, description }) => (
               <option key={name} value={name}>
                 {description}
               </option>
@@ -236,6 +248,7 @@ function WhoCould({ query }: { query: URLSearchParams }): ReactElement {
       {asked.scope && isDay(day) ? (
         <Answer
           day={day}
+          ofAdmins={(asked.workspace ?? 'system') === 'system'}
           path={`access${toQuery({
             ...asked,
             since: startOf(day),

@@ -20,6 +20,7 @@ import { AccountSearch, accountsPath } from './account_search';
 import { LimitFields } from './limit_fields';
 import { changedLimits, limitsOf } from './limit_form';
 import { quotaLimit } from './quota';
+import { SharedBy } from './shared_account';
 
 export function Accounts({ workspace }: { workspace: Workspace }): ReactElement {
   const [q, setQ] = useState('');
@@ -66,7 +67,12 @@ function AccountTable({ items }: { items: Key[] | null }): ReactElement {
         [
           text.keysName,
           'c2 wide',
-          (key) => <a href={address('keys', key.id)}>{key.name ?? text.keysErased}</a>,
+          (key) => (
+            <>
+              <a href={address('keys', key.id)}>{key.name ?? text.keysErased}</a>
+              <SharedBy account={key} />
+            </>
+          ),
         ],
         [text.keyQuota, '', ({ quota }) => (quota ? quotaLimit(quota) : text.newKeyNoLimit)],
         [text.quotaRemaining, 'named', ({ quota }) => (quota ? number(quota.remaining) : '–')],

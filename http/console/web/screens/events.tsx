@@ -3,7 +3,7 @@
 import { useEffect, useState, type ReactElement } from 'react';
 import { query as toQuery } from '../api';
 import { usePages } from '../pages';
-import { changeOf, Who } from '../parts/change';
+import { changeOf } from '../parts/change';
 import { CopyButton } from '../parts/copy';
 import { Icon } from '../parts/icons';
 import { More } from '../parts/more';
@@ -11,6 +11,7 @@ import { Subject } from '../parts/subject';
 import { Table } from '../parts/table';
 import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
+import { Who } from '../parts/who';
 import { announce } from '../store';
 import { useStream } from '../stream';
 import * as text from '../text';

@@ -3,7 +3,6 @@
 
 import { useEffect, useState, type ReactElement } from 'react';
 import { query } from '../api';
-import { Who } from '../parts/change';
 import { allowedOf } from '../parts/chart';
 import { Dialog } from '../parts/dialog';
 import { TextField } from '../parts/fields';
@@ -11,6 +10,7 @@ import { Icon } from '../parts/icons';
 import { SelectField } from '../parts/select';
 import { Table } from '../parts/table';
 import { Trouble } from '../parts/trouble';
+import { Who } from '../parts/who';
 import { When } from '../parts/words';
 import { useReading } from '../reading';
 import * as text from '../text';

@@ -2,6 +2,7 @@
 
 import { useEffect, useState, type ReactElement } from 'react';
 import { asProblem, call, type Problem } from '../api';
+import { useName } from '../names';
 import { Icon } from '../parts/icons';
 import { Trouble } from '../parts/trouble';
 import { Status } from '../parts/words';
@@ -45,6 +46,7 @@ interface Properties {
 export function FoundToken({ token, asOwner }: Properties): ReactElement | null {
   const [found, setFound] = useState<Found | null>(null);
   const [problem, setProblem] = useState<Problem | null>(null);
+  const name = useName(found?.key);
   useEffect(() => {
     const stop = new AbortController();
     setFound(null);
@@ -64,7 +66,7 @@ export function FoundToken({ token, asOwner }: Properties): ReactElement | null 
         <>
           <h2>
             {fill(replaced ? text.keysTokenReplaced : text.keysTokenFound, {
-              key: <a href={address('keys', key.id)}>{key.name ?? text.keysErased}</a>,
+              key: <a href={address('keys', key.id)}>{name ?? text.keysErased}</a>,
             })}
           </h2>
           {key.owner && (

@@ -4,11 +4,12 @@
 import { useState, type ReactElement, type ReactNode } from 'react';
 import { query } from '../api';
 import { usePages } from '../pages';
-import { changeOf, Who } from '../parts/change';
+import { changeOf } from '../parts/change';
 import { Opener } from '../parts/icons';
 import { More } from '../parts/more';
 import { ProofBadge } from '../parts/proof_badge';
 import { Trouble } from '../parts/trouble';
+import { Who } from '../parts/who';
 import { When } from '../parts/words';
 import { toLedgerEvent } from '../proof/facts';
 import { useKeyProof, type Verdict } from '../proof/reading';
@@ -23,17 +24,11 @@ interface Row {
   isSealed: boolean;
 }
 
-// What was verified comes from the proof. The server adds only who the actors are.
+// What was verified comes from the proof.
 function rowsOf(verdict: Verdict, listed: LedgerEvent[]): Row[] {
   if (verdict.state !== 'verified') return listed.map((event) => ({ event, isSealed: false }));
-  const actors = new Map(listed.map(({ actor }) => [actor.id, actor]));
   return verdict.history.events
-    .map((proved) => {
-      const event = toLedgerEvent(proved);
-      const { name, person } = actors.get(event.actor.id) ?? {};
-      const actor = { ...event.actor, name, person };
-      return { event: { ...event, actor }, isSealed: proved.isSealed };
-    })
+    .map((proved) => ({ event: toLedgerEvent(proved), isSealed: proved.isSealed }))
     .reverse();
 }
 

@@ -1,6 +1,7 @@
 // One key or account: what it may do, its secrets, how it was used, and its history.
 
 import { useState, type ReactElement } from 'react';
+import { useName } from '../names';
 import { Icon } from '../parts/icons';
 import { Reveal } from '../parts/reveal';
 import { Title } from '../parts/title';
@@ -9,6 +10,7 @@ import { Status } from '../parts/words';
 import { useReading, useRefresh, useWriting } from '../reading';
 import { address, pastMoment } from '../routes';
 import { may } from '../session';
+import { signInOf } from '../sign_ins';
 import { announce } from '../store';
 import * as text from '../text';
 import type { Key, KeyAndToken, Workspace } from '../types';
@@ -20,6 +22,7 @@ import { RevokeDialog, RotateDialog, SuspendDialog } from './key_dialogs';
 import { KeyFacts } from './key_facts';
 import { CreditDialog } from './quota';
 import { RetireDialog, Secrets } from './secrets';
+import { SharedBy } from './shared_account';
 import { UsageChart } from './usage';
 
 type Open = 'rotate' | 'retire' | 'suspend' | 'revoke' | 'edit' | 'credit' | null;
@@ -37,7 +40,7 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
   const isAdmin = key?.workspace === systemWorkspace;
   const isAccount = key?.origin === 'account';
   const list = address('keys', isAccount ? 'accounts' : '', { workspace: key?.workspace });
-  const name = key?.name ?? text.keysErased;
+  const name = useName(key) ?? text.keysErased;
   const close = (): void => {
     setOpen(null);
     again();
@@ -48,6 +51,9 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
     again();
   };
   const isOver = key?.status === 'revoked';
+  const mayRevoke = may('keys:write') && !isOver;
+  // Sessions and sign-in links can only be revoked.
+  const mayChange = mayRevoke && !signInOf(key);
   return (
     <main aria-busy={!key && !problem}>
       <a className="back" href={isAdmin ? address('admins') : list}>
@@ -65,19 +71,23 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
             {text.accountsKeys}
           </a>
         )}
-        {key && !isAccount && may('keys:write') && !isOver && (
+        {key && !isAccount && mayRevoke && (
           <div className="row end">
-            <button type="button" className="primary" onClick={() => setOpen('rotate')}>
-              {text.keyRotate}
-            </button>
-            {key.status === 'suspended' ? (
-              <button type="button" onClick={() => void resume()} disabled={resuming.busy}>
-                {text.keyResume}
-              </button>
-            ) : (
-              <button type="button" onClick={() => setOpen('suspend')}>
-                {text.keySuspend}
-              </button>
+            {mayChange && (
+              <>
+                <button type="button" className="primary" onClick={() => setOpen('rotate')}>
+                  {text.keyRotate}
+                </button>
+                {key.status === 'suspended' ? (
+                  <button type="button" onClick={() => void resume()} disabled={resuming.busy}>
+                    {text.keyResume}
+                  </button>
+                ) : (
+                  <button type="button" onClick={() => setOpen('suspend')}>
+                    {text.keySuspend}
+                  </button>
+                )}
+              </>
             )}
             <button type="button" className="danger" onClick={() => setOpen('revoke')}>
               {text.keyRevoke}
@@ -85,6 +95,7 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
           </div>
         )}
       </header>
+      {key && <SharedBy account={key} />}
       <Trouble problem={problem} again={again} />
       {key && (
         <>
@@ -95,7 +106,7 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
                 <Secrets
                   secrets={key.secrets}
                   isOver={isOver}
-                  onRetire={may('keys:write') && !isOver ? () => setOpen('retire') : undefined}
+                  onRetire={mayChange ? () => setOpen('retire') : undefined}
                 />
               )}
               {!isAccount && !pastMoment() && (
@@ -110,7 +121,7 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
             <KeyFacts
               item={key}
               workspace={workspace}
-              onOpen={may('keys:write') && !isOver ? setOpen : undefined}
+              onOpen={mayChange ? setOpen : undefined}
             />
           </div>
           {open === 'rotate' && (
@@ -127,7 +138,11 @@ export function KeyScreen({ id }: { id: string }): ReactElement {
           {whySince && <Why item={key} since={whySince} onClose={() => setWhySince('')} />}
           {open === 'suspend' && <SuspendDialog item={key} onClose={close} />}
           {open === 'revoke' && (
-            <RevokeDialog item={key} onClose={close} onSuspend={() => setOpen('suspend')} />
+            <RevokeDialog
+              item={{ ...key, name: key.name && name }}
+              onClose={close}
+              onSuspend={() => setOpen('suspend')}
+            />
           )}
           {open === 'edit' && <EditKey item={key} workspace={workspace} onClose={close} />}
           {open === 'credit' && <CreditDialog item={key} onClose={close} />}

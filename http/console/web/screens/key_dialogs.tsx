@@ -6,6 +6,7 @@ import { Facts } from '../parts/facts';
 import { Segments } from '../parts/fields';
 import { When } from '../parts/words';
 import { useReading, useWriting } from '../reading';
+import { signInOf } from '../sign_ins';
 import { announce, notice } from '../store';
 import * as text from '../text';
 import { fill, number, relative } from '../text/formats';
@@ -134,7 +135,7 @@ export function RevokeDialog({ item, onClose, onSuspend }: RevokeProperties): Re
     tellRevoked(answer.headers, name, (event) => text.keyRevoked(name, event));
     onClose();
   };
-  const instead = item.status !== 'suspended' && (
+  const instead = item.status !== 'suspended' && !signInOf(item) && (
     <button type="button" className="quiet flush" onClick={onSuspend}>
       {text.dialogsInstead}
     </button>

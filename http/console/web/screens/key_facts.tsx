@@ -1,10 +1,13 @@
 // What is set for a key, beside its history.
 
 import type { ReactElement } from 'react';
+import { useKey } from '../names';
 import { Facts } from '../parts/facts';
+import { KeyLink } from '../parts/subject';
 import { When } from '../parts/words';
 import { useReading } from '../reading';
 import { address } from '../routes';
+import { claimOf, signInOf } from '../sign_ins';
 import * as text from '../text';
 import { number } from '../text/formats';
 import type { Key, Window, Workspace } from '../types';
@@ -24,14 +27,18 @@ interface Properties {
 
 export function KeyFacts({ item, workspace, onOpen }: Properties): ReactElement {
   const environment = workspace?.environments.find((one) => one.name === item.environment);
-  const { quota, owner, account } = item;
+  const { quota, owner, account, resource } = item;
   const isKey = item.origin !== 'account';
   const hasAll = item.scopes.length === 0 && workspace?.emptyScopes === 'all';
+  const signIn = signInOf(item);
+  const claim = claimOf(item, useKey(signIn?.admin));
   return (
     <aside aria-label={text.historyDetails}>
       <Facts
         of={[
-          owner !== null && [
+          signIn && [text.signInKey, <KeyLink id={signIn.admin} />],
+          claim !== null && [text.sessionsWho, claim],
+          owner !== null && !signIn && [
             text.keysOwner,
             <a href={address('keys', '', { workspace: item.workspace, owner })}>{owner}</a>,
           ],
@@ -43,7 +50,7 @@ export function KeyFacts({ item, workspace, onOpen }: Properties): ReactElement 
           !!account && [text.barAccount, <Account key={account} id={account} />],
           isKey && [text.newKeyAddresses, item.allowedIps.join(', ') || text.keyAnywhere],
           item.allowedOrigins && [text.keyOrigins, item.allowedOrigins.join(', ')],
-          item.resource && [text.keyResource, `${item.resource.kind}/${item.resource.id}`],
+          isKey && resource && !signIn && [text.keyResource, `${resource.kind}/${resource.id}`],
           Object.keys(item.metadata ?? {}).length > 0 && [
             text.keyMetadata,
             <pre className="code">{JSON.stringify(item.metadata, null, 2)}</pre>,

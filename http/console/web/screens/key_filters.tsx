@@ -1,7 +1,7 @@
 // The search field and the filters above a list of keys. What is chosen stands in the address.
 
 import { useEffect, useRef, useState, type ReactElement } from 'react';
-import { useKeyNames } from '../names';
+import { useKeyName } from '../names';
 import { Icon } from '../parts/icons';
 import { Select } from '../parts/select';
 import * as text from '../text';
@@ -46,7 +46,7 @@ interface Properties {
 export function Filters(properties: Properties): ReactElement {
   const { filter, workspace, counts, busy, change, search } = properties;
   const chosen = filter.status.split(',').filter(Boolean);
-  const nameOf = useKeyNames(filter.account ? [filter.account] : []);
+  const account = useKeyName(filter.account);
   const toggle = (status: string): void => {
     const next = statuses.filter((one) => chosen.includes(one) !== (one === status));
     change({ status: next.join() });
@@ -77,7 +77,7 @@ export function Filters(properties: Properties): ReactElement {
         )}
         {filter.account && (
           <Removable
-            label={`${text.barAccount}: ${nameOf(filter.account)}`}
+            label={`${text.barAccount}: ${account}`}
             onClick={() => change({ account: '' })}
           />
         )}

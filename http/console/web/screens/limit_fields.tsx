@@ -9,6 +9,7 @@ import * as text from '../text';
 import type { Key, Page } from '../types';
 import { AccountSearch, accountsPath } from './account_search';
 import { isCalendar, type LimitForm } from './limit_form';
+import { sharedKeyOf } from './shared_account';
 
 // TypeScript 4.8 doesn't know this function yet.
 declare const Intl: { supportedValuesOf: (kind: 'timeZone') => string[] };
@@ -87,7 +88,9 @@ export function LimitFields({ workspace, ...field }: Properties): ReactElement {
 function AccountChoice({ form, change, workspace }: Properties): ReactElement {
   const [q, setQ] = useState('');
   const { body } = useReading<Page<Key>>(`${accountsPath(workspace ?? '', q)}&limit=100`);
-  const names = new Map(body?.items.map(({ id, name }) => [id, name ?? id]));
+  // An account that the portal created is for one customer's keys.
+  const offered = body?.items.filter((one) => one.id === form.account || !sharedKeyOf(one));
+  const names = new Map(offered?.map(({ id, name }) => [id, name ?? id]));
   if (form.account && !names.has(form.account)) names.set(form.account, form.account);
   return (
     <>

@@ -28,6 +28,8 @@ export function NewAdmin({ onClose, onMade }: Properties): ReactElement {
     if (!workspaces.value) readWorkspaces().catch(() => undefined);
   }, []);
   const role = roles.find((one) => one.name === form.role) ?? roles[0];
+  // Unbound, it could act for the customers of every product.
+  const mustBeBound = role.name === 'portal';
   const send = async (): Promise<void> => {
     const body = {
       name: form.name.trim(),
@@ -60,7 +62,8 @@ export function NewAdmin({ onClose, onMade }: Properties): ReactElement {
       />
       <SelectField
         label={text.adminsWorkspace}
-        any={text.adminsEverywhere}
+        any={mustBeBound ? text.adminsChoose : text.adminsEverywhere}
+        required={mustBeBound}
         options={all?.map((one) => [one.slug, one.name]) ?? []}
         value={form.workspace}
         onChange={(workspace) => change({ workspace })}

@@ -8,6 +8,7 @@ export const roles = [
   { name: 'support', scopes: ['keys:read', 'keys:write', 'workspaces:read', 'events:read'] },
   { name: 'auditor', scopes: ['keys:read', 'workspaces:read', 'events:read'] },
   { name: 'gateway', scopes: ['keys:verify'] },
+  { name: 'portal', scopes: ['portal:write'] },
 ] as const;
 
 export type RoleName = (typeof roles)[number]['name'];

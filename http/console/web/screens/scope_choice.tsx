@@ -4,6 +4,7 @@
 import { useState, type ReactElement } from 'react';
 import { Catalogue } from '../parts/catalogue';
 import { Segments } from '../parts/fields';
+import { offeredScopes } from '../scopes';
 import * as text from '../text';
 import type { Workspace } from '../types';
 import type { KeyForm } from './key_form';
@@ -17,6 +18,7 @@ interface Properties {
 }
 
 export function ScopeChoice({ workspace, form, change, lacksScope }: Properties): ReactElement {
+  const [held] = useState(form.scopes);
   return (
     <Segments
       legend={text.newKeyAccess}
@@ -30,7 +32,7 @@ export function ScopeChoice({ workspace, form, change, lacksScope }: Properties)
       {form.full && <p className="muted small beneath">{text.newKeyFullHelp}</p>}
       {!form.full && workspace.scopes.length > 0 && (
         <Catalogue
-          scopes={workspace.scopes}
+          scopes={offeredScopes(workspace, held)}
           chosen={form.scopes}
           onChoose={(scopes) => change({ scopes })}
           find={text.newKeyFind}

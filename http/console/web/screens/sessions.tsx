@@ -6,6 +6,7 @@ import { Trouble } from '../parts/trouble';
 import { When } from '../parts/words';
 import { useReading, useWriting } from '../reading';
 import { may, session } from '../session';
+import { claimOf, signInOf } from '../sign_ins';
 import { announce } from '../store';
 import * as text from '../text';
 import type { Key, Page } from '../types';
@@ -13,7 +14,7 @@ import { systemWorkspace } from '../workspaces';
 
 // Of links that nobody has used yet there is nothing to show.
 function isSession(key: Key): boolean {
-  return key.resource?.kind === 'session';
+  return signInOf(key)?.isLink === false;
 }
 
 export function Sessions({ admins }: { admins: Key[] }): ReactElement | null {
@@ -22,9 +23,12 @@ export function Sessions({ admins }: { admins: Key[] }): ReactElement | null {
   const { busy, problem, write } = useWriting();
   const open = body?.items.filter(isSession) ?? [];
   if (open.length === 0) return null;
+  const adminOf = (key: Key): Key | undefined =>
+    admins.find(({ id }) => id === signInOf(key)?.admin);
+  const nameOf = (key: Key): string => adminOf(key)?.name ?? signInOf(key)?.admin ?? '';
   const end = async (key: Key): Promise<void> => {
     if (!(await write(`keys/${key.id}:revoke`, { method: 'POST', body: {} }))) return;
-    announce(text.sessionsEnded(key.name ?? ''));
+    announce(text.sessionsEnded(nameOf(key)));
     again();
   };
   return (
@@ -36,12 +40,8 @@ export function Sessions({ admins }: { admins: Key[] }): ReactElement | null {
         items={open}
         keyOf={(key) => key.id}
         columns={[
-          [text.sessionsWho, 'c2 wide', (key) => key.name],
-          [
-            text.sessionsAdmin,
-            'c2 wide',
-            (key) => admins.find((one) => one.id === key.owner)?.name ?? key.owner,
-          ],
+          [text.signInKey, 'c2 wide', nameOf],
+          [text.sessionsWho, 'c2 wide named', (key) => claimOf(key, adminOf(key)) ?? '–'],
           [text.auditSince, 'c3 fit', (key) => <When at={key.createdAt} />],
           [text.sessionsUntil, 'c2 fit named', (key) => <When at={key.expiresAt} />],
           [
@@ -56,7 +56,7 @@ export function Sessions({ admins }: { admins: Key[] }): ReactElement | null {
                   <button
                     type="button"
                     className="danger"
-                    aria-label={text.sessionsEndOf(key.name ?? '')}
+                    aria-label={text.sessionsEndOf(nameOf(key))}
                     disabled={busy}
                     onClick={() => void end(key)}
                   >

@@ -6,6 +6,7 @@ import { asProblem, type Problem } from '../api';
 import { Languages } from '../parts/bar';
 import { Dialog } from '../parts/dialog';
 import { Brand } from '../parts/icons';
+import { KeyField } from '../parts/key_field';
 import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
 import { address, replace, useRoute } from '../routes';
@@ -31,32 +32,6 @@ function useSignIn(): {
     }
   };
   return { busy, problem, enter };
-}
-
-function KeyField({ problem }: { problem: Problem | null }): ReactElement {
-  const wrong = problem?.status === 401;
-  return (
-    <div className="field">
-      <label htmlFor="admin-key">{text.signInKey}</label>
-      {/* Password managers file a password under a name. */}
-      <input hidden readOnly autoComplete="username" value="keyledger" />
-      <input
-        id="admin-key"
-        name="password"
-        type="password"
-        autoComplete="current-password"
-        required
-        autoFocus
-        aria-invalid={wrong || undefined}
-        aria-describedby={wrong ? 'admin-key-error' : undefined}
-      />
-      {wrong && (
-        <p className="error small" id="admin-key-error" role="alert">
-          {text.signInWrong}
-        </p>
-      )}
-    </div>
-  );
 }
 
 const typedName = 'keyledger-person';
@@ -99,7 +74,7 @@ export function SignIn(): ReactElement {
           <Title>{text.signInSubmit}</Title>
           <p className="muted">{text.signInTo(location.host)}</p>
         </div>
-        {code ? <p>{text.signInByLink}</p> : <KeyField problem={problem} />}
+        {code ? <p>{text.signInByLink}</p> : <KeyField id="admin-key" problem={problem} />}
         <div className="field">
           <label htmlFor="person">
             {text.signInName} <span className="muted">{common().optional}</span>
@@ -150,7 +125,7 @@ export function SignInAgain(): ReactElement {
   return (
     <Dialog title={text.signInEnded} onClose={() => undefined} onSubmit={submit} firm>
       <p>{text.signInEndedHelp}</p>
-      <KeyField problem={problem} />
+      <KeyField id="admin-key" problem={problem} />
       {problem?.status !== 401 && <Trouble problem={problem} />}
       <div className="actions">
         <button type="button" className="quiet" onClick={() => location.reload()}>

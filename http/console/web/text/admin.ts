@@ -121,6 +121,7 @@ export const adminsOnlyHelp = say(
 export const adminsSecond = say('Create a second one', 'Crear otro');
 export const adminsRole = say('Role', 'Función');
 export const adminsEverywhere = say('All', 'Todos');
+export const adminsChoose = say('Choose one', 'Elegir uno');
 export const adminsNameHelp = say('Of the person or service', 'De la persona o del servicio');
 export const adminsWorkspace = say('Only in one workspace', 'Solo en un espacio');
 export const adminsRoles = say('What roles may do', 'Qué permite cada función');
@@ -131,6 +132,7 @@ export const adminsRoleNames = say(
     support: 'Support',
     auditor: 'Auditor',
     gateway: 'Gateway',
+    portal: 'Portal',
   },
   {
     administrator: 'Administrador',
@@ -138,6 +140,7 @@ export const adminsRoleNames = say(
     support: 'Soporte',
     auditor: 'Auditor',
     gateway: 'Pasarela',
+    portal: 'Portal',
   },
 );
 export const adminsRoleHelp = say(
@@ -147,6 +150,7 @@ export const adminsRoleHelp = say(
     support: 'Create, change and revoke keys; see workspaces and events',
     auditor: 'See keys, workspaces and events',
     gateway: 'Check keys, and nothing else',
+    portal: 'Open the customer portal of one workspace, and nothing else',
   },
   {
     administrator: 'Todo, también crear administradores',
@@ -154,11 +158,19 @@ export const adminsRoleHelp = say(
     support: 'Crear, cambiar y revocar claves; ver espacios y eventos',
     auditor: 'Ver claves, espacios y eventos',
     gateway: 'Comprobar claves y nada más',
+    portal: 'Abrir el portal de clientes de un espacio y nada más',
   },
 );
 export const sessionsTitle = say('Open sessions', 'Sesiones abiertas');
-export const sessionsWho = say('Name given', 'Nombre indicado');
-export const sessionsAdmin = say('Signed in with', 'Iniciada con');
+export const sessionsWho = say('Name given (not verified)', 'Nombre indicado (sin verificar)');
+export const sessionOf = say(
+  (admin: string) => `Session of ${admin}`,
+  (admin: string) => `Sesión de ${admin}`,
+);
+export const linkOf = say(
+  (admin: string) => `Sign-in link of ${admin}`,
+  (admin: string) => `Enlace de acceso de ${admin}`,
+);
 export const sessionsUntil = say('Until', 'Hasta');
 export const sessionsYou = say('This is you', 'Es esta sesión');
 export const sessionsEnd = say('End', 'Terminar');
@@ -169,4 +181,19 @@ export const sessionsEndOf = say(
 export const sessionsEnded = say(
   (name: string) => `The session of ${name} has ended.`,
   (name: string) => `Sesión terminada: ${name}.`,
+);
+export const confirmTitle = say(
+  'Confirm with your admin key',
+  'Confirmar con la clave de administración',
+);
+export const confirmHelp = say(
+  'This change gives access that outlasts your session. ' +
+    'Your key is sent with this request only, and is not stored.',
+  'Este cambio da un acceso que dura más que la sesión. ' +
+    'La clave se envía solo con esta solicitud y no se guarda.',
+);
+export const confirmSubmit = say('Confirm', 'Confirmar');
+export const confirmCanceled = say(
+  'This change needs your admin key.',
+  'Este cambio necesita la clave de administración.',
 );

@@ -58,8 +58,8 @@ export const signInTo = say((host: string) => `to ${host}`, (host: string) => `e
 export const signInKey = say('Admin key', 'Clave de administración');
 export const signInName = say('Your name', 'Nombre');
 export const signInNameHelp = say(
-  'Shown next to your changes in the history.',
-  'Aparece en el historial junto a los cambios.',
+  'Shown next to your admin key in the history, as not verified.',
+  'Aparece en el historial junto a la clave, sin verificar.',
 );
 export const signInSubmit = say('Sign in', 'Iniciar sesión');
 export const signInWrong = say('This key is not valid.', 'Esta clave no es válida.');
@@ -168,7 +168,15 @@ export const statusEnds = say(
 );
 export const countKeys = plural('key', 'keys', 'clave', 'claves');
 export const system = say('the server', 'el servidor');
-export const customerInPortal = say('a customer in the portal', 'un cliente en el portal');
+export const whoClaims = say(
+  (name: string) => `signed in as “${name}”, not verified`,
+  (name: string) => `sesión iniciada como «${name}», sin verificar`,
+);
+export const whoInPortal = say(
+  'for a customer in the portal, name not verified',
+  'para un cliente en el portal, nombre sin verificar',
+);
+export const whoUnknown = say('admin key or session', 'clave de administración o sesión');
 export const wholeNumber = say(
   'Enter a whole number without separators, such as 1000.',
   'Escribir un número entero sin separadores, como 1000.',

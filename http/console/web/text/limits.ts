@@ -40,6 +40,10 @@ export const accountsEmpty = say(
   'No accounts found. The keys of an account share its limits.',
   'No se encontraron cuentas. Las claves de una cuenta comparten sus límites.',
 );
+export const accountsShared = say(
+  (owner: string) => `Created by the portal for the keys of ${owner}`,
+  (owner: string) => `Creada por el portal para las claves de ${owner}`,
+);
 export const accountsKeys = say('Show its keys', 'Mostrar sus claves');
 export const keyOrigins = say('Allowed origins', 'Orígenes permitidos');
 export const keyOriginsHelp = say(

@@ -243,8 +243,8 @@ export const historyLedger = say('Ledger', 'Registro');
 export const historyEvents = plural('event', 'events', 'evento', 'eventos');
 export const historyNotCovered = say('Not covered', 'No incluye');
 export const historyNotCoveredHelp = say(
-  'How often the key was checked, and the names of the people who changed it',
-  'Cuántas veces se consultó la clave ni los nombres de quienes la cambiaron',
+  'How often the key was checked, and the names of the keys and people who changed it',
+  'Cuántas veces se consultó la clave ni los nombres de las claves y personas que la cambiaron',
 );
 export const historyTrusted = say(
   'Verifier key that you trust',

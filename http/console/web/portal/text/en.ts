@@ -152,7 +152,12 @@ export const en = {
     noAnswer: 'No connection to the server.',
     other: 'This did not work.',
     tooManyKeys: (most: number) =>
-      `This account can have ${count(most, 'key', 'keys')} at most. Revoke one first.`,
+      `This account can have ${count(most, 'key', 'keys')} at most. Revoke one first. ` +
+      'Keys that aren’t shown here count too.',
+    ownerSuspended: 'One of your keys is suspended, so you can’t get a new one.',
+    noFurtherKey: 'Your limits don’t allow another key.',
+    renewInstead: 'If you need a new one, renew the key you have.',
+    contact: (company: string) => `Contact ${company} for help.`,
     revoked: 'This key was already revoked.',
     broken: 'This page has stopped working.',
     brokenHelp: 'Nothing was lost. Load it again to continue.',

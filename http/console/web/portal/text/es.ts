@@ -153,7 +153,12 @@ export const es: typeof en = {
     noAnswer: 'No hay conexión con el servidor.',
     other: 'No se pudo hacer.',
     tooManyKeys: (most: number) =>
-      `Esta cuenta admite ${count(most, 'clave', 'claves')}: antes hay que revocar una.`,
+      `Esta cuenta admite ${count(most, 'clave', 'claves')}: antes hay que revocar una. ` +
+      'También cuentan las claves que no aparecen aquí.',
+    ownerSuspended: 'Una de sus claves está suspendida: no se puede obtener otra.',
+    noFurtherKey: 'Sus límites no permiten otra clave.',
+    renewInstead: 'Si necesita una nueva, renueve la que ya tiene.',
+    contact: (company: string) => `Para obtener ayuda, contacte con ${company}.`,
     revoked: 'Esta clave ya estaba revocada.',
     broken: 'Esta página dejó de funcionar.',
     brokenHelp: 'No se perdió nada. Para continuar, hay que cargarla de nuevo.',

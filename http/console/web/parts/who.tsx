@@ -1,0 +1,39 @@
+// Who acted: always the admin key. A name that somebody typed or stated is only a claim beside it.
+
+import type { ReactElement } from 'react';
+import { shortId, useKey } from '../names';
+import { claimOf, signInOf } from '../sign_ins';
+import * as text from '../text';
+import type { Actor } from '../types';
+
+interface Properties {
+  actor: Actor;
+  requestId?: string | null;
+}
+
+// A customer has no admin key: the actor is the key that opened their portal session, and the
+// event's reason has the name that the company's server stated.
+export function Who({ actor, requestId }: Properties): ReactElement {
+  const acting = useKey(actor.id, true);
+  const id = signInOf(acting)?.admin ?? actor.id;
+  const admin = useKey(id, true);
+  if (!id) return <span>{text.system}</span>;
+  const claim = admin !== undefined && claimOf(acting, admin);
+  const remarks = [
+    acting === null && text.whoUnknown,
+    requestId?.startsWith('portal:') && text.whoInPortal,
+    claim && text.whoClaims(claim),
+  ].filter(Boolean);
+  // Names aren't unique, so the ID is at hand. `bdi` keeps a name from reordering its neighbors.
+  return (
+    <span>
+      <bdi title={id}>{admin?.name || shortId(id)}</bdi>
+      {remarks.length > 0 && (
+        <i className="muted">
+          {' '}
+          <bdi>({remarks.join('; ')})</bdi>
+        </i>
+      )}
+    </span>
+  );
+}
