@@ -2360,7 +2360,8 @@ paths:
         customer to `url`, or shows it in a frame. The session reaches the keys of `owner`, and no others. It ends
         after `expiresIn`, with the credential that requested it, or with any change of that admin key. The routes
         that it can use are those of this API below `/portal/{workspace}`: listKeys, createKey, getKey, getKeyUsage,
-        rotateKey and revokeKey, with the token in `Authorization`.
+        rotateKey and revokeKey, with the token in `Authorization`; for example
+        `GET /portal/acme/v1/workspaces/acme/keys`.
 
         A customer can set only `name`, `environment`, `scopes`, `resource`, `expiresAt` and `notBefore` of a key,
         and no `grace`. A new key gets the session's `account`, `quota` and `rateLimit`. For each that is omitted,

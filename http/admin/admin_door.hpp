@@ -6,6 +6,7 @@
 #include "http/admin/reads.hpp"
 #include "http/requests/bodies.hpp"
 #include "http/requests/query.hpp"
+#include "http/responses/documents.hpp"
 #include "http/responses/exchange.hpp"
 #include "http/verify/authenticate.hpp"
 #include "ledger/base/clock.hpp"
@@ -128,6 +129,9 @@ public:
     std::optional<PastKey> key_after(const KeyId& key, std::uint64_t seq) const;
     // As it is now, with PastKey::is_last_charged.
     std::optional<PastKey> key_to_change(const KeyId& key) const;
+    // The key's counts as that reader sees them. Customers don't see accounts, so
+    // they get what is left of a quota that their keys share, where that is less.
+    KeyUse use_for(KeyReader reader, const KeyState& key, KeyUse use) const;
     // The key that a command created: `asked`, unless the request is a repeat.
     KeyId created_key(const KeyId& asked, const Receipt& receipt) const;
     // Without a moment: now. Not beyond what is applied; nothing before the first event.

@@ -1,6 +1,7 @@
 // Keys as of an event, for the answers of administrative routes (declared in admin_door.hpp).
 
 #include "http/admin/admin_door.hpp"
+#include "ledger/decide/shared_limits.hpp"
 #include "projections/indexes/index_rows.hpp"
 
 #include <algorithm>
@@ -57,6 +58,20 @@ std::optional<PastKey> AdminDoor::key_to_change(const KeyId& key) const {
     const auto* used = last ? std::get_if<KeysUsed>(&last->event.body) : nullptr;
     past->is_last_charged = used && used->is_charge();
     return past;
+}
+
+KeyUse AdminDoor::use_for(KeyReader reader, const KeyState& key, KeyUse use) const {
+    const auto& quota = key.settings.quota;
+    if (reader != KeyReader::customer || !quota || !key.settings.account) return use;
+    const std::optional<PastKey> account = key_at(*key.settings.account, no_end);
+    if (!account || !is_shared_account(account->state) || account->state.settings.quota != quota)
+        return use;
+    if (quota_remaining(*quota, account->use, now()) < quota_remaining(*quota, use, now())) {
+        use.quota_spent = account->use.quota_spent;
+        use.quota_window = account->use.quota_window;
+        use.credits = account->use.credits;
+    }
+    return use;
 }
 
 KeyId AdminDoor::created_key(const KeyId& asked, const Receipt& receipt) const {

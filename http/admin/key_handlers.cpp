@@ -52,7 +52,8 @@ void KeyHandlers::answer_key(Exchange& exchange, int status, const PastKey& key,
     std::string body;
     JsonWriter writer(body);
     writer.begin_object();
-    write_key_members(writer, key.state, key.use, at, secrets, reader_of(exchange));
+    const KeyUse use = door_.use_for(reader_of(exchange), key.state, key.use);
+    write_key_members(writer, key.state, use, at, secrets, reader_of(exchange));
     if (!key.has_all_uses) writer.field("usesAsOf", key.uses_as_of);
     writer.end_object();
     append_header(exchange.response.headers, "ETag", etag_of(key.state.revision));
@@ -66,7 +67,8 @@ void KeyHandlers::answer_key_and_token(Exchange& exchange, int status, const Pas
     body.reserve(key_answer_bytes_usual);
     JsonWriter writer(body);
     writer.begin_object().key("key").begin_object();
-    write_key_members(writer, key.state, key.use, door_.now(), secrets, reader_of(exchange));
+    const KeyUse use = door_.use_for(reader_of(exchange), key.state, key.use);
+    write_key_members(writer, key.state, use, door_.now(), secrets, reader_of(exchange));
     writer.end_object().key("token");
     token ? writer.value(*token) : writer.value(nullptr);
     if (access == Access::full) writer.field("fullAccess", true);

@@ -166,7 +166,8 @@ void list_key(const AdminDoor& door, const KeyState& state, const KeyUse& use, s
     if (!matches(listing.filter, state, use, listing.workspace, listing.then)) return;
     const SecretTimes secrets =
         secret_times_as_of(door.history(), door.tables().secret_uses(), PastKey{state, use}, until);
-    write_key_members(writer.begin_object(), state, use, listing.then, secrets, listing.reader);
+    const KeyUse shown = door.use_for(listing.reader, state, use);
+    write_key_members(writer.begin_object(), state, shown, listing.then, secrets, listing.reader);
     writer.end_object();
     --listing.left;
 }

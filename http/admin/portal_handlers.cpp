@@ -2,6 +2,7 @@
 
 #include "http/verify/session_cookie.hpp"
 #include "ledger/base/json_writer.hpp"
+#include "ledger/decide/shared_limits.hpp"
 #include "ledger/rules/scope.hpp"
 #include "projections/export/value_json.hpp"
 
@@ -37,9 +38,10 @@ std::optional<Rejection> impossible(const WorkspaceDocument& workspace, const Ow
     return {};
 }
 
-bool is_account_of(const AdminDoor& door, const KeyId& id, const std::string& workspace) {
+bool is_companys_account(const AdminDoor& door, const KeyId& id, const std::string& workspace) {
     const std::optional<PastKey> key = door.key_at(id, door.tables().applied());
-    return key && key->state.is_account() && key->state.workspace == workspace;
+    return key && key->state.is_account() && key->state.workspace == workspace &&
+           !is_shared_account(key->state);
 }
 
 // The address by which this request came, as its sender knows it.
@@ -141,7 +143,7 @@ asio::awaitable<void> PortalHandlers::open(Exchange& exchange) const {
     }
     std::optional<Rejection> rejection = impossible(workspace->document, session->bounds);
     if (const auto& account = session->bounds.account;
-        account && !is_account_of(door_, *account, slug))
+        account && !is_companys_account(door_, *account, slug))
         rejection = Rejection{Refusal::unknown_account, "/account"};
     // Keys of administrators have no customers.
     if (slug == system_slug) rejection = Rejection{Refusal::beyond_authority};
@@ -150,7 +152,6 @@ asio::awaitable<void> PortalHandlers::open(Exchange& exchange) const {
     session->revision = caller->authority.revision;
     session->ends =
         std::min(session->ends, caller->authority.restrictions.until.value_or(session->ends));
-    session->bounds.erasures_cleared = door_.tables().retention()->erased_until;
     const std::optional<std::string> token = sessions_.token_for(*session);
     if (token && token->size() > token_bytes_max) {
         rejection =

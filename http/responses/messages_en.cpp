@@ -71,13 +71,15 @@ std::string_view english(Refusal refusal) {
         case Refusal::too_many_webhooks:
             return "There can be at most {0} webhooks. Remove one first.";
         case Refusal::unknown_account:
-            return "This is not an account of the workspace.";
+            return "This is not an account of the workspace, or it holds limits shared in the "
+                   "portal, which only keys with such limits of their own can join.";
         case Refusal::is_account:
             return "An account has no token. Only its name, metadata, rate limit and quota can "
                    "be changed.";
         case Refusal::exceeds_caller:
-            return "The admin key would be less restricted than your own key or session in {0}. "
-                   "Restrict it likewise, or use an admin key without that restriction.";
+            return "An admin key can't get a wider {0} than you have. Your access ends with your "
+                   "key, your session, or the grace period of a replaced token. Restrict the key "
+                   "likewise, or use a current token of an unrestricted key.";
         case Refusal::credential_ended:
             return "Your API key or session has ended.";
         case Refusal::resource_reserved:

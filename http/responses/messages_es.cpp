@@ -74,14 +74,16 @@ std::string_view spanish(Refusal refusal) {
         case Refusal::too_many_webhooks:
             return "Puede haber {0} webhooks como máximo. Elimine uno primero.";
         case Refusal::unknown_account:
-            return "Esta no es una cuenta del espacio de trabajo.";
+            return "No es una cuenta del espacio de trabajo, o contiene límites compartidos en el "
+                   "portal, y solo admite claves que también tengan esos límites.";
         case Refusal::is_account:
             return "Una cuenta no tiene token. Solo se pueden cambiar su nombre, sus metadatos, "
                    "su límite de solicitudes y su cuota.";
         case Refusal::exceeds_caller:
-            return "La clave de administración tendría menos restricciones que su propia clave o "
-                   "sesión en {0}. Restrínjala igual, o use una clave de administración sin esa "
-                   "restricción.";
+            return "Una clave de administración no puede tener un {0} más amplio que el suyo. Su "
+                   "acceso termina con su clave, su sesión o el periodo de gracia de un token "
+                   "sustituido. Restrínjala igual, o use el token actual de una clave sin "
+                   "restricciones.";
         case Refusal::credential_ended:
             return "Su clave de API o su sesión ha terminado.";
         case Refusal::resource_reserved:

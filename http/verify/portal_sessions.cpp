@@ -20,7 +20,21 @@ constexpr RateLimit rate{.limit = 200, .window = 10s};
 
 }  // namespace
 
-std::optional<std::string> PortalSessions::token_for(const PortalSession& session) const {
+// Up to which event the erasures are surely older than the session, going by its end alone.
+std::uint64_t PortalSessions::erasures_before(const PortalSession& session) const {
+    const std::uint64_t end = checker_.tables().retention()->erased_until;
+    if (end == 0) return 0;
+    const Timestamp opened_after = session.ends - portal_session_lasts_max - Duration(1);
+    const std::optional<PastEvent> newest = checker_.history().event(end - 1);
+    if (newest && newest->event.envelope.time <= opened_after) return end;
+    const std::optional<std::uint64_t> last = checker_.history().seq_at(opened_after, end - 1);
+    return last ? *last + 1 : 0;
+}
+
+std::optional<std::string> PortalSessions::token_for(PortalSession session) const {
+    // Older nodes refuse a token with this number, so it is left out unless an erasure is recent.
+    const std::uint64_t erased_until = checker_.tables().retention()->erased_until;
+    if (erasures_before(session) < erased_until) session.bounds.erasures_cleared = erased_until;
     const auto keys = keys_.load();
     if (!keys->signing) return {};
     SignedNote note{.text = std::string(first_line) + to_json(session) + "\n", .signatures = {}};
@@ -41,6 +55,7 @@ std::optional<PortalSessions::Found> PortalSessions::find(std::string_view token
     auto session = portal_session_in(std::string_view(note->text).substr(first_line.size()));
     if (!session || session->workspace != workspace) return {};
     OwnerBounds& bounds = session->bounds;
+    if (bounds.erasures_cleared == 0) bounds.erasures_cleared = erasures_before(*session);
     if (checker_.tables().retention()->erased_until > bounds.erasures_cleared) {
         bounds.erasures_cleared =
             erasures_.cleared_for(bounds.owner, bounds.erasures_cleared, checker_.history().log());

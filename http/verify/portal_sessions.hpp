@@ -23,8 +23,8 @@ class PortalSessions {
 public:
     PortalSessions(const Checker& checker, const LogKeys& keys) : checker_(checker), keys_(keys) {}
 
-    // The token that says so. Nothing on an edge, which signs nothing.
-    std::optional<std::string> token_for(const PortalSession& session) const;
+    // The token of a session that opens now. Nothing on an edge, which signs nothing.
+    std::optional<std::string> token_for(PortalSession session) const;
 
     // The session of a token in that workspace, as long as it has an authority.
     struct Found {
@@ -39,6 +39,8 @@ public:
     bool take_rate(std::string_view token, Timestamp now) const;
 
 private:
+    std::uint64_t erasures_before(const PortalSession& session) const;
+
     const Checker& checker_;
     const LogKeys& keys_;
     mutable RecentErasures erasures_;

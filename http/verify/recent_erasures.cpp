@@ -32,7 +32,7 @@ std::uint64_t RecentErasures::cleared_for(std::string_view owner, std::uint64_t 
     for (const std::uint64_t seq : next) {
         if (seq < from) continue;  // a later part of the erasure before
         const auto known = by_first_event_.find(seq);
-        if (known == by_first_event_.end() || known->second.owner_hash == own_hash) break;
+        if (known == by_first_event_.end() || known->second.owner_hash == own_hash) return seq;
         from = known->second.end;
     }
     return from;

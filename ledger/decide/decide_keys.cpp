@@ -95,16 +95,19 @@ Result<void> require_readable(const Circumstances& given, const KeyChanged& chan
     return require_format(given, format_of(changed), std::move(field));
 }
 
-// Keys of `system` administer the ledger: they are neither public nor a customer's.
+// Keys of `system` administer the ledger: they are neither public nor a customer's. `settings` are
+// those that the command states, `whole` all that the key will have.
 Result<void> require_fit_for(const Circumstances& given, const std::string& workspace,
-                             const StatedSettings& settings) {
+                             const StatedSettings& settings, const KeySettings& whole) {
     if (workspace == system_slug && !settings.allowed_origins.empty())
         return Rejection{Refusal::workspace_reserved, "/allowedOrigins"};
     if (is_sign_in(workspace, settings.resource))
         return Rejection{Refusal::resource_reserved, "/resource"};
     if (!settings.account) return {};
     const KeyState* account = given.state.key(*settings.account);
-    if (account && account->is_account() && account->workspace == workspace) return {};
+    if (account && account->is_account() && account->workspace == workspace &&
+        admits(*account, whole))
+        return {};
     return Rejection{Refusal::unknown_account, "/account"};
 }
 
@@ -133,7 +136,7 @@ Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& works
         return Rejection{Refusal::workspace_reserved};
     TRY(require_lifetime(settings));
     TRY(require_room(command.settings, command.scopes));
-    TRY(require_fit_for(given, workspace.slug, settings));
+    TRY(require_fit_for(given, workspace.slug, settings, command.settings));
     TRY(require_readable(given, settings.quota));
     TRY(require_format(given, format_of(created), newer_field(settings)));
     if (given.state.key_of_digest(command.digest))
@@ -155,6 +158,7 @@ Result<Decision> create_customers_key(const Circumstances& given,
     decision.events = TRY(share_limits(given, owned, key));
     std::get<KeyCreated>(created.body).settings.account = key.settings.account;
     decision.events.push_back(std::move(created));
+    copy_shared_credits(given, key, decision.events);
     return decision;
 }
 
@@ -243,18 +247,22 @@ Result<Decision> change_key(const Circumstances& given, const ChangeKey& command
         changed = difference(key->settings, bounded.settings, bounded.changed);
     }
     if (changed.changed == 0) return Decision{};
-    TRY(require_fit_for(given, key->workspace, changed.after));
+    KeySettings after = changed_settings(key->settings, changed);
+    if (leaves_shared_account(given, key->settings, after)) {
+        after.account.reset();
+        changed = difference(key->settings, after);
+    }
+    TRY(require_fit_for(given, key->workspace, changed.after, after));
     TRY(require_readable(given, changed));
-    const KeySettings after = changed_settings(key->settings, changed);
     if (changed.has(Setting::expires_at))
         TRY(require_lifetime(after));
     else if (changed.has(Setting::not_before))
         TRY(require_lifetime(after, "/notBefore"));
     TRY(require_room(after, key->scopes));
     if (narrows(changed)) TRY(require_administrator_without(given, *key));
-    const bool sets_limit = changed.has(Setting::quota) || changed.has(Setting::rate_limit);
+    const std::uint32_t named = changed.changed;
     Decision decision = one_event(change_of(given, *key, std::move(changed)));
-    if (sets_limit) widen_shared_account(given, after, decision.events);
+    widen_shared_account(given, after, named, decision.events);
     return decision;
 }
 

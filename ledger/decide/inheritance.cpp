@@ -5,6 +5,8 @@
 #include "ledger/decide/spending.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <iterator>
 #include <limits>
 #include <tuple>
 #include <vector>
@@ -19,22 +21,24 @@ Timestamp end_of(const KeyState& key) {
                     key.settings.expires_at.value_or(Timestamp::max()));
 }
 
-// The key that ended last, and those that worked beside it. A key that the company has revoked
-// stands for an earlier plan, and counts only if the customer has had nothing else since.
-KeyList last_ended(const Circumstances& given, KeyList ended, bool has_working_keys) {
+// The key that ended last, then those that worked beside it.
+KeyList last_ended(KeyList ended) {
     if (ended.empty()) return {};
-    const KeyState* last = *std::ranges::max_element(
-        ended, {}, [](const KeyState* key) { return std::tuple(end_of(*key), key->seq); });
-    std::erase_if(ended, [&](const KeyState* key) {
-        if (key != last && end_of(*key) < last->created_at) return true;
-        return (key != last || has_working_keys) && is_revoked_by_company(given, *key);
-    });
+    std::ranges::sort(ended, std::greater(),
+                      [](const KeyState* key) { return std::tuple(end_of(*key), key->seq); });
+    const KeyState* last = ended.front();
+    std::erase_if(
+        ended, [&](const KeyState* key) { return key != last && end_of(*key) < last->created_at; });
     return ended;
 }
 
 // The keys that a new one inherits from.
 struct Donors {
-    KeyList working, ended;
+    const Circumstances& given;
+    KeyList working{}, ended{};
+    // A key that the company has revoked stands for an earlier plan, unless the company has left
+    // the customer no other.
+    bool has_later_plan = true;
 
     // The key for which `rank` gives the least, the newest among equals. `rank` gives nothing for a
     // key without the restriction. Null if no key has it.
@@ -42,25 +46,33 @@ struct Donors {
     const KeyState* strictest(const Rank& rank) const {
         for (KeyList keys : {working, ended}) {
             std::erase_if(keys, [&](const KeyState* key) { return !rank(*key); });
-            if (keys.empty()) continue;
-            return *std::ranges::min_element(keys, {}, [&](const KeyState* key) {
+            std::ranges::sort(keys, {}, [&](const KeyState* key) {
                 return std::tuple(*rank(*key), ~key->created_seq);
             });
+            // Asked last, since it reads the disk.
+            for (const KeyState* key : keys)
+                if (!has_later_plan || !is_revoked_by_company(given, *key)) return key;
         }
         return nullptr;
     }
 };
 
-// An unrestricted key in one environment doesn't lift the restrictions of another.
+// An unrestricted key in one environment doesn't lift the restrictions of another: without a
+// working key in its own, a new key also inherits from those that ended last there.
 Donors donors_for(const Circumstances& given, std::span<const KeyState> owned,
                   const std::string& environment) {
-    Donors donors;
+    Donors donors{given};
+    KeyList ended;
     for (const KeyState& key : owned)
-        (has_ended(key, given.now) ? donors.ended : donors.working).push_back(&key);
+        (has_ended(key, given.now) ? ended : donors.working).push_back(&key);
     const auto is_elsewhere = [&](const KeyState* key) { return key->environment != environment; };
-    if (!std::ranges::all_of(donors.working, is_elsewhere)) donors.ended.clear();
-    if (!donors.working.empty()) std::erase_if(donors.ended, is_elsewhere);
-    donors.ended = last_ended(given, std::move(donors.ended), !donors.working.empty());
+    if (!std::ranges::all_of(donors.working, is_elsewhere)) return donors;
+    if (donors.working.empty() && !ended.empty()) {
+        donors.ended = last_ended(ended);
+        donors.has_later_plan = !is_revoked_by_company(given, *donors.ended.front());
+    }
+    std::erase_if(ended, is_elsewhere);
+    std::ranges::copy(last_ended(std::move(ended)), std::back_inserter(donors.ended));
     return donors;
 }
 

@@ -61,8 +61,13 @@ std::vector<KeyState> customers_keys(const Circumstances& given) {
 
 Result<void> require_room_for_key(const Circumstances& given, std::span<const KeyState> owned) {
     const OwnerBounds& bounds = *given.customer();
-    // The ledger doesn't keep who was erased, but an erased owner has no keys.
-    if (owned.empty() && given.state.retention().erased_until > bounds.erasures_cleared)
+    // The ledger doesn't keep who was erased. But an erasure takes the names of all the owner's
+    // keys, so an older key with a name shows that it was somebody else's.
+    const auto has_survived = [&](const KeyState& key) {
+        return key.created_seq < bounds.erasures_cleared && !key.settings.name.empty();
+    };
+    const bool is_in_doubt = given.state.retention().erased_until > bounds.erasures_cleared;
+    if (is_in_doubt && std::ranges::none_of(owned, has_survived))
         return Rejection{Refusal::credential_ended};
     std::uint64_t newest_key = 0, working = 0;
     for (const KeyState& key : owned) {

@@ -26,9 +26,16 @@ bool has_same_limit(const KeySettings& one, const KeySettings& other) {
     return one.quota == other.quota && (one.quota || one.rate_limit == other.rate_limit);
 }
 
+// Whether neither limit is within the other, as with 10 a day and 20 a month.
+template <class Limit>
+bool are_unlike(const std::optional<Limit>& one, const std::optional<Limit>& other) {
+    return !is_within(one, other) && !is_within(other, one);
+}
+
+// Only ever widens, so that a change of one key takes nothing from the others.
 KeySettings widened_for(KeySettings account, const KeySettings& key) {
-    if (!is_within(key.quota, account.quota)) account.quota = key.quota;
-    if (!is_within(key.rate_limit, account.rate_limit)) account.rate_limit = key.rate_limit;
+    if (is_within(account.quota, key.quota)) account.quota = key.quota;
+    if (is_within(account.rate_limit, key.rate_limit)) account.rate_limit = key.rate_limit;
     return account;
 }
 
@@ -101,8 +108,9 @@ Result<void> require_bounded_sum(const Circumstances& given, std::span<const Key
                                  const KeySettings& settings) {
     const KeyState* account = given.state.key(*settings.account);
     if (!settings.quota || !account || account->settings.quota) return {};
-    const bool is_copy = std::ranges::any_of(
-        owned, [&](const KeyState& key) { return key.settings.quota == settings.quota; });
+    const bool is_copy = std::ranges::any_of(owned, [&](const KeyState& key) {
+        return key.settings.quota == settings.quota && !is_revoked_by_company(given, key);
+    });
     if (is_copy) return Rejection{Refusal::quota_not_shared};
     return {};
 }
@@ -111,6 +119,23 @@ Result<void> require_bounded_sum(const Circumstances& given, std::span<const Key
 
 bool is_shared_account(const KeyState& account) {
     return account.is_account() && account.settings.resource;
+}
+
+bool admits(const KeyState& account, const KeySettings& key) {
+    const KeySettings& shared = account.settings;
+    return !is_shared_account(account) ||
+           ((key.quota || !shared.quota) && (key.rate_limit || !shared.rate_limit));
+}
+
+bool leaves_shared_account(const Circumstances& given, const KeySettings& before,
+                           const KeySettings& after) {
+    const KeyState* account = shared_account_of(given, before);
+    if (!account || after.account != before.account) return false;
+    const KeySettings& shared = account->settings;
+    return after.owner != before.owner || !admits(*account, after) ||
+           (after.quota != before.quota && are_unlike(after.quota, shared.quota)) ||
+           (after.rate_limit != before.rate_limit &&
+            are_unlike(after.rate_limit, shared.rate_limit));
 }
 
 Result<std::vector<Draft>> share_limits(const Circumstances& given, std::span<const KeyState> owned,
@@ -124,9 +149,11 @@ Result<std::vector<Draft>> share_limits(const Circumstances& given, std::span<co
     const KeyState* partner = partner_for(given, owned, key.settings);
     if (!partner) return events;
     const KeyState* existing = shared_account_of(given, partner->settings);
-    if (existing && has_same_limit(existing->settings, key.settings)) {
+    if (existing && (key.settings.quota ? existing->settings.quota.has_value()
+                                        : existing->settings.rate_limit.has_value())) {
         key.settings.account = existing->id;
-        widen_shared_account(given, key.settings, events);
+        if (key.settings.quota && given.customer()->rate_limit)
+            widen_shared_account(given, key.settings, bit_of(Setting::rate_limit), events);
         return events;
     }
     TRY(require_format(given, limits_format));
@@ -144,11 +171,27 @@ Result<std::vector<Draft>> share_limits(const Circumstances& given, std::span<co
     return events;
 }
 
-void widen_shared_account(const Circumstances& given, const KeySettings& after,
+void copy_shared_credits(const Circumstances& given, const CreateKey& key,
+                         std::vector<Draft>& events) {
+    const KeyState* account = shared_account_of(given, key.settings);
+    std::int64_t credits = 0;
+    if (account && account->settings.quota)
+        credits = quota_balance(*account->settings.quota, given.state.use(account->id), given.now)
+                      .credits;
+    for (const Draft& event : events)  // of an account that is created with the key
+        if (const auto* credited = std::get_if<KeyCredited>(&event.body))
+            credits = static_cast<std::int64_t>(credited->units);
+    if (credits <= 0 || !key.settings.quota) return;
+    const KeyCredited credited{key.key, static_cast<std::uint64_t>(credits)};
+    events.push_back(with_own_reason({key.workspace, events.back().stream, credited}));
+}
+
+void widen_shared_account(const Circumstances& given, const KeySettings& after, std::uint32_t named,
                           std::vector<Draft>& events) {
     const KeyState* account = shared_account_of(given, after);
     if (!account) return;
-    KeyChanged changed = difference(account->settings, widened_for(account->settings, after));
+    KeyChanged changed =
+        difference(account->settings, widened_for(account->settings, after), named);
     if (changed.changed == 0) return;
     events.push_back(with_own_reason(change_of(given, *account, std::move(changed))));
 }

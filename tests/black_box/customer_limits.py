@@ -187,6 +187,17 @@ class CustomerLimits:
             shared = [named] if named else [self._account_of(each) for each in sources]
             if not due and not any(account and account[kind] for account in shared):
                 self.unlimited.add((key["id"], kind))
+        if not self._shares_rate_limit(step, key):
+            self._grant_limit_of(customer, "rateLimit", key, step.now)
+
+    def _shares_rate_limit(self, step, key):
+        """The manual's exceptions: the key's account lacks its rate limit or is new, or the key
+        has a quota that it shares with no other key yet."""
+        account = self._account_of(key)
+        if not account:
+            return not key["quota"]
+        is_new = any(not before and after["id"] == account["id"] for before, after in step.changes)
+        return not is_new and limit_within(account["rateLimit"], key["rateLimit"])
 
     def spend(self, customer, kind, since, everything=True):
         """Uses the customer's tokens, and judges all that they got: ever, and after `since`."""

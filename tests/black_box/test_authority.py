@@ -1,6 +1,7 @@
 """Whatever an admin key, a session or a link creates, changes or opens is no stronger than it is
 itself, and lasts no longer."""
 
+import contextlib
 import hashlib
 import http.client
 
@@ -142,11 +143,9 @@ class Sessions(AuthorityCase):
         )
         self.assertEqual(stream.status, 200)
         self.act(admin.id, "rotate")
-        try:
-            body = stream.read()
-        except http.client.IncompleteRead as cut:
-            body = cut.partial
-        self.assertNotIn(admin.id.encode(), body)
+        with contextlib.suppress(http.client.IncompleteRead):
+            for line in stream:
+                self.assertNotIn(admin.id.encode(), line)
 
     def test_a_session_manages_customers_keys_and_ends_admin_keys(self):
         session, made = self.session(self.root)
@@ -230,7 +229,9 @@ class AdminKeys(AuthorityCase):
 
     def test_the_portal_key_only_opens_portal_sessions_of_its_workspace(self):
         home, other = self.workspace(), self.workspace()
-        portal = self.client(self.admin(["portal:write"], resource={"kind": "workspace", "id": home}))
+        portal = self.client(
+            self.admin(["portal:write"], resource={"kind": "workspace", "id": home})
+        )
         body = {"name": "mine", "environment": "live", "scopes": []}
         opened = portal.post(f"/v1/workspaces/{home}/portal-sessions", {"owner": "customer-1"})
         customer = self.server.client(self.expect(opened, 201)["token"])
@@ -249,7 +250,9 @@ class Terminal(TerminalCase):
         support, strong = self.admin(SUPPORT), self.admin(["*"])
         customer = self.key(self.workspace())
         revoke = ("tokens", "revoke", "--yes")
-        self.cli(*revoke, token=support.token, text_in=digest_of(strong.token), status=NOT_AUTHORISED)
+        self.cli(
+            *revoke, token=support.token, text_in=digest_of(strong.token), status=NOT_AUTHORISED
+        )
         text = f"{digest_of(customer.token)}\nexport TOKEN={strong.token}\n"
         results = self.many(*revoke, token=support.token, text_in=text)
         self.assertEqual(

@@ -1,9 +1,13 @@
-"""A customer can't escape their limits, their suspension or their session's bounds in the portal."""
+"""A customer can't escape their limits, a suspension or their session's bounds in the portal."""
 
+import base64
 import json
+import os
+import unittest
 
-from cases import LedgerCase, wait_past, seconds_of
-from harness import in_threads, run_program
+from cases import LedgerCase, seconds_of, wait_past
+from harness import eventually, in_threads, run_program
+from moved_clock import HOUR, LIBRARY, MovedServer
 
 OWNER = "customer-42"
 
@@ -99,12 +103,25 @@ class Inheritance(PortalCase):
             self.expect(customer.act(key, "revoke"))
         self.assertEqual(customer.create()["account"], pro)
 
+    def test_keys_that_the_company_revokes_together_all_count(self):
+        self.owned(quota={"limit": 8})
+        self.owned()
+        self.expect(self.root.post(f"/v1/workspaces/{self.home}/keys:revoke", {"owner": OWNER}))
+        self.assertEqual(Customer(self, self.home).create()["quota"]["limit"], 8)
+
     def test_a_free_test_key_lifts_no_limit_of_live_keys(self):
         live = self.owned(quota={"limit": 2})
-        self.owned(environment="test")
+        free = self.owned(environment="test")
         self.assertEqual(self.spend(live.token), 2)
         customer = Customer(self, self.home)
         self.expect(customer.act(live.id, "revoke"))
+        later = customer.create(environment="test")
+        for key in (free.id, later["id"]):
+            self.expect(customer.act(key, "revoke"))
+        second = customer.create()
+        self.assertEqual(self.spend(second["token"]), 0)
+        self.owned(environment="test")
+        self.expect(customer.act(second["id"], "revoke"))
         self.assertEqual(self.spend(customer.create()["token"]), 0)
 
     def test_origins_are_inherited_only_if_all_keys_have_them(self):
@@ -156,6 +173,72 @@ class SharedLimits(PortalCase):
         self.act(second["id"], "credit", {"units": 2})
         self.assertEqual(self.spend(second["token"]), 2)
 
+    def test_a_new_key_does_not_undo_a_lowered_account(self):
+        self.owned(quota={"limit": 10})
+        customer = Customer(self, self.home)
+        account = customer.create()["account"]
+        self.expect(self.root.patch(f"/v1/keys/{account}", {"quota": {"limit": 2}}))
+        self.assertEqual(self.spend(customer.create()["token"], customer.create()["token"]), 2)
+
+    def test_only_keys_with_its_limits_join_the_account(self):
+        self.owned(quota={"limit": 10})
+        account = Customer(self, self.home).create()["account"]
+        self.owned(quota={"limit": 10}, account=account)
+        body = {"name": "other", "environment": "live", "scopes": [], "account": account}
+        session = {"owner": OWNER, "account": account}
+        for answer in (
+            self.root.post(f"/v1/workspaces/{self.home}/keys", body),
+            self.root.patch(f"/v1/keys/{self.owned().id}", {"account": account}),
+            self.root.post(f"/v1/workspaces/{self.home}/portal-sessions", session),
+        ):
+            self.blames(answer, "/account")
+
+    def test_prepaid_credits_move_to_a_replacement(self):
+        first = self.owned(quota={"limit": 0})
+        self.act(first.id, "credit", {"units": 9})
+        customer = Customer(self, self.home)
+        second = customer.create()
+        self.assertEqual(self.code(second["token"], cost=4), "valid")
+        for key in (first.id, second["id"]):
+            self.expect(customer.act(key, "revoke"))
+        self.assertEqual(self.spend(customer.create()["token"]), 5)
+
+    def test_the_customer_sees_what_is_left_to_share(self):
+        self.code(self.owned(quota={"limit": 10}).token, cost=4)
+        customer = Customer(self, self.home)
+        made = self.expect(customer.try_to_create(), 201)["key"]
+        shown = self.expect(customer.request("GET", f"/keys/{made['id']}"))
+        listed = self.expect(customer.request("GET", f"/workspaces/{self.home}/keys"))["items"]
+        self.assertEqual([key["quota"]["remaining"] for key in (made, shown, *listed)], [6] * 4)
+
+    def test_a_key_without_the_limit_or_with_another_owner_leaves(self):
+        first = self.owned(quota={"limit": 4})
+        customer = Customer(self, self.home)
+        keys = [customer.create() for _ in range(3)]
+        for key_id, patch in ((first.id, {"quota": None}), (keys[0]["id"], {"owner": "other"})):
+            self.assertNotIn("account", self.expect(self.root.patch(f"/v1/keys/{key_id}", patch)))
+        self.assertEqual(self.spend(keys[1]["token"], keys[2]["token"]), 4)
+
+    def test_spare_keys_bring_no_fresh_quota_after_a_raise(self):
+        first = self.owned(quota={"limit": 3})
+        customer = Customer(self, self.home)
+        spares = [customer.create() for _ in range(4)]
+        self.expect(self.root.patch(f"/v1/keys/{first.id}", {"quota": {"limit": 5}}))
+        allowed = 0
+        for spare in reversed(spares):
+            key = customer.create()
+            allowed += self.spend(key["token"])
+            for key_id in (key["id"], spare["id"]):
+                self.expect(customer.act(key_id, "revoke"))
+        self.assertEqual(allowed + self.spend(first.token), 5)
+
+    def test_a_change_of_one_key_takes_nothing_from_the_others(self):
+        first = self.owned(quota={"limit": 10, "window": "1d"})
+        account = Customer(self, self.home).create()["account"]
+        patch = {"quota": {"limit": 20, "window": "30d"}}
+        self.assertNotIn("account", self.expect(self.root.patch(f"/v1/keys/{first.id}", patch)))
+        self.assertEqual(self.document(account)["quota"]["limit"], 10)
+
     def test_invoices_count_each_unit_once(self):
         first = self.owned(quota={"limit": 10})
         self.code(first.token, cost=4)
@@ -205,7 +288,9 @@ class Suspension(PortalCase):
         customer = Customer(self, self.home)
         self.refused(customer.try_to_create(), 403, "owner_suspended")
         self.refused(customer.try_to_create(environment="test"), 403, "owner_suspended")
-        self.assertEqual(self.code(self.expect(customer.act(key.id, "rotate"))["token"]), "suspended")
+        self.assertEqual(
+            self.code(self.expect(customer.act(key.id, "rotate"))["token"]), "suspended"
+        )
         self.act(key.id, "resume")
         customer.create()
 
@@ -215,7 +300,9 @@ class Suspension(PortalCase):
 
         def as_its_holder(key):
             form = "application/x-www-form-urlencoded"
-            return self.anonymous.post("/v1/revoke", f"token={key.token}".encode(), content_type=form)
+            return self.anonymous.post(
+                "/v1/revoke", f"token={key.token}".encode(), content_type=form
+            )
 
         for revoke in (in_the_portal, as_its_holder):
             key = self.owned()
@@ -229,6 +316,38 @@ class Suspension(PortalCase):
         Customer(self, self.home).create()
 
 
+@unittest.skipUnless(LIBRARY and not os.environ.get("BLACK_BOX_SANITIZED"), "needs libfaketime")
+class AfterAnOldErasure(unittest.TestCase):
+    def test_tokens_say_nothing_that_older_nodes_would_refuse(self):
+        server = MovedServer()
+        self.addCleanup(server.close)
+        server.init()
+        root = server.start().client(server.root_token)
+        environments = [{"name": "live", "tag": "live"}]
+        root.post(
+            "/v1/workspaces",
+            {"slug": "acme", "name": "Acme", "prefix": "ac", "environments": environments},
+        )
+        key = {"name": "mine", "environment": "live", "scopes": []}
+        root.post("/v1/workspaces/acme/keys", key | {"owner": "gone"})
+        self.assertEqual(
+            root.post("/v1/erasures", {"owner": "gone", "keys": "revoke"}).json["keys"], 1
+        )
+        server.restart()
+        root = server.client(server.root_token)
+
+        def token_for(owner, is_marked):
+            token = root.post("/v1/workspaces/acme/portal-sessions", {"owner": owner}).json["token"]
+            return (b'"erasures"' in base64.urlsafe_b64decode(token + "==")) == is_marked and token
+
+        def creates(token):
+            return server.client(token).post("/portal/acme/v1/workspaces/acme/keys", key).status
+
+        self.assertEqual(creates(token_for("soon after", is_marked=True)), 201)
+        server.move_clock(HOUR)
+        self.assertEqual(creates(eventually(lambda: token_for("later", is_marked=False))), 201)
+
+
 class Bounds(PortalCase):
     def test_a_session_sees_only_keys_within_its_bounds(self):
         agent = {"kind": "agent", "id": "agent_1"}
@@ -238,7 +357,9 @@ class Bounds(PortalCase):
             self.owned(**inside | other)
             for other in ({"environment": "live"}, {"scopes": ["a:w"]}, {"resource": None})
         ]
-        customer = Customer(self, self.home, environments=["test"], scopes=["a:r"], resources=[agent])
+        customer = Customer(
+            self, self.home, environments=["test"], scopes=["a:r"], resources=[agent]
+        )
         listed = self.expect(customer.request("GET", f"/workspaces/{self.home}/keys"))["items"]
         self.assertEqual([key["id"] for key in listed], [visible.id])
         for key in outside:
@@ -274,7 +395,9 @@ class Bounds(PortalCase):
         silent = Customer(self, self.home, "silent")
         erased.create()
         regular.create()
-        self.assertLess(self.root.post("/v1/erasures", {"owner": "gone", "keys": "revoke"}).status, 300)
+        self.assertLess(
+            self.root.post("/v1/erasures", {"owner": "gone", "keys": "revoke"}).status, 300
+        )
         self.refused(erased.try_to_create(), 401, "credential_ended")
         newcomer.create()
         # After a restart nobody knows who was erased, so only an owner with keys is cleared.
@@ -283,6 +406,7 @@ class Bounds(PortalCase):
         self.refused(silent.try_to_create(), 401, "credential_ended")
         regular.create()
         Customer(self, self.home, "gone").create()
+        self.refused(erased.try_to_create(), 401, "credential_ended")
 
     def test_the_history_has_no_address_of_a_customer(self):
         key = Customer(self, self.home).create(headers={"X-Forwarded-For": "198.51.100.7"})

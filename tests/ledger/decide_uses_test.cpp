@@ -272,6 +272,9 @@ TEST_CASE("room in the rate window that another check takes meanwhile denies, an
             return view_.workspace(slug);
         }
         const KeyState* key(const KeyId& id) const override { return view_.key(id); }
+        std::optional<Envelope> envelope(std::uint64_t seq) const override {
+            return view_.envelope(seq);
+        }
         const KeyState* key_of_digest(const Digest& digest) const override {
             return view_.key_of_digest(digest);
         }

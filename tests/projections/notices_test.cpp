@@ -118,7 +118,7 @@ TEST_CASE("imports and sessions of the console cause no notices") {
     ledger.add(new_admin(9));
     CreateKey imported = new_key(1), session = new_admin(2), customer = new_key(3);
     imported.origin = Origin::imported;
-    session.settings.resource = Resource{std::string(session_resource_kind), "1"};
+    session.settings.resource = Resource{"session", "1"};
     customer.settings.resource = session.settings.resource;
     const std::uint64_t first = ledger.add(ImportKeys{"acme", {imported}});
     ledger.add(session);

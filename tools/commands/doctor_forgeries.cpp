@@ -12,9 +12,9 @@ namespace {
 constexpr std::chrono::seconds forgery_search_deadline{30};
 
 Finding unchecked_admin_keys(const HttpAnswer& answer) {
-    // A token for monitoring need not read admin keys.
     if (exit_code_of(answer.status) == ExitCode::not_authorised)
-        return {Health::ok, "admin keys", "not checked: this needs keys:read on system", {}};
+        return {Health::warn, "admin keys", "not checked",
+                "use a token with keys:read for all workspaces"};
     return {Health::warn, "admin keys", "not checked: " + failure_lines(answer).front(),
             answer.status == 400 ? "upgrade the server: its sessions can be forged" : ""};
 }
@@ -22,7 +22,7 @@ Finding unchecked_admin_keys(const HttpAnswer& answer) {
 }  // namespace
 
 std::vector<Finding> look_for_forged_keys(HttpClient& client, const std::string& token) {
-    if (token.empty()) return {};
+    if (token.empty()) return {{Health::ok, "admin keys", "not checked: this needs a token", {}}};
     HttpCall call;
     call.target =
         "/v1/workspaces/system/keys?forged=true&status=active,pending,suspended,expired&limit=1000";
@@ -34,7 +34,8 @@ std::vector<Finding> look_for_forged_keys(HttpClient& client, const std::string&
     for (const JsonValue& key : items_at(*page, "items")) {
         const std::string id = text_at(key, "id");
         findings.push_back({Health::fail, "admin keys",
-                            id + " is a forged session, or was created or changed through one",
+                            id + " (" + text_at(key, "name") +
+                                ") is a forged session, or was created or changed through one",
                             "see `keyledger keys events " + id + "`, then revoke it"});
     }
     if (findings.empty()) findings.push_back({Health::ok, "admin keys", "no forged session", {}});

@@ -9,8 +9,7 @@
 
 namespace keyledger::inline tools {
 
-// Fails for each such key that isn't revoked. Warns if the server couldn't be asked, and returns
-// nothing without a token.
+// Fails for each such key that isn't revoked. Warns if the server couldn't be asked.
 std::vector<Finding> look_for_forged_keys(HttpClient& client, const std::string& token);
 
 }  // namespace keyledger::inline tools
