@@ -90,12 +90,13 @@ class Attacks(LedgerCase):
         for raw in connections:
             raw.__exit__(None, None, None)
 
-    def test_me_believes_no_address_that_was_passed_on(self):
+    def test_me_believes_an_address_only_from_a_trusted_proxy(self):
         home = self.workspace()
         key = self.key(home, allowedIps=["203.0.113.0/24"])
-        answer = self.server.client(key.token).get(
-            "/v1/me", headers={"X-Forwarded-For": "203.0.113.7"})
-        self.assertEqual(answer.status, 403, answer)
+        # A client can write the header too; the proxy appends the address that it saw.
+        for hops, status in (("203.0.113.7", 200), ("203.0.113.7, 198.51.100.1", 403)):
+            answer = self.server.client(key.token).get("/v1/me", headers={"X-Forwarded-For": hops})
+            self.assertEqual(answer.status, status, answer)
 
     def test_the_last_administrator_is_not_shut_out_by_a_rate_limit(self):
         root = self.expect(self.root.get("/v1/me"))["id"]

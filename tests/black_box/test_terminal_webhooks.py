@@ -261,7 +261,8 @@ class RotatedLogKey(WebhookCase):
 class OtherAnswers(StandInCase):
     def doctor(self, status, body):
         ready = (200, {"X-Ledger-Seq": "1"}, "ok")
-        server = self.serve(ready, (403, {}, {}), (200, {}, ""), (status, {}, body))
+        no_keys = (200, {}, {"items": []})
+        server = self.serve(ready, (403, {}, {}), (200, {}, ""), (status, {}, body), no_keys)
         result = self.cli("doctor")
         self.assertEqual(server.asked[3][1], "/v1/webhooks")
         return webhook_lines(result)
