@@ -171,7 +171,10 @@ Result<void> authorize_command(const Circumstances& given) {
     TRY(require_reach(given, *key));
     if (is_sign_in(*key) && !std::holds_alternative<RevokeKey>(command))
         return Rejection{Refusal::is_session};
-    return {};
+    // Its event is checked too, but the command may be refused first with advice to force it.
+    const auto* scoping = std::get_if<ScopeKey>(&command);
+    if (!scoping || key->workspace != system_slug) return {};
+    return require_own_scopes(authority, scoping->scopes, "/scopes");
 }
 
 Result<void> authorize_events(const Circumstances& given, const Decision& decision) {

@@ -133,6 +133,12 @@ TEST_CASE("each refusal has the status that is published, and a name of its own"
                                                          {Refusal::no_quota, 409},
                                                          {Refusal::too_many_credits, 409},
                                                          {Refusal::expiry_too_late, 400},
+                                                         {Refusal::exceeds_caller, 403},
+                                                         {Refusal::credential_ended, 401},
+                                                         {Refusal::resource_reserved, 409},
+                                                         {Refusal::is_session, 409},
+                                                         {Refusal::owner_suspended, 403},
+                                                         {Refusal::quota_not_shared, 409},
                                                          {Refusal::disk_low, 507}};
     REQUIRE(published.size() == static_cast<std::size_t>(Refusal::disk_low) + 1);
     std::set<std::string_view> names;

@@ -299,7 +299,7 @@ TEST_CASE("a bound administrator reaches its own workspace alone, and system nev
     }
     given(made(document(sys)), made(document("other")))
         .when(asked_by(bound, ImportKeys{.workspace = "other", .keys = {new_key(9, "other")}}))
-        .then(Rejection{Refusal::beyond_authority, "/items/0"});
+        .then(Rejection{Refusal::beyond_authority});
 }
 
 TEST_CASE("a bound administrator does in its workspace what any other does") {
@@ -319,9 +319,11 @@ TEST_CASE("a bound administrator does in its workspace what any other does") {
                                      {DigestResult::Kind::revoked, key_id(1)}}));
 }
 
-TEST_CASE("who holds a token may revoke its key, whatever that key may") {
-    given(made(document(sys)), made(new_admin(1)), made(new_admin(2)))
-        .when(asked_by(authority(3, {"keys:write"}), RevokeDigests{{digest_of(1)}}))
+TEST_CASE("a token revokes its key whatever that key may, and a digest does not") {
+    Given ledger = given(made(document(sys)), made(new_admin(1)), made(new_admin(2)));
+    const Authority lesser = authority(3, {"keys:write"});
+    ledger.when(asked_by(lesser, RevokeDigests{{digest_of(1)}})).then(Refusal::beyond_authority);
+    ledger.when(asked_by(lesser, RevokeDigests{{digest_of(1)}, {}, Shown::tokens}))
         .then(KeyRevoked{key_id(1)});
 }
 

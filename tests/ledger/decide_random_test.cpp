@@ -146,10 +146,9 @@ private:
     void check_authority(const Submission& submission, const std::vector<Draft>& events,
                          const ModelView& before) {
         const auto& caller = submission.authority;
-        const bool by_token = std::holds_alternative<RevokeDigests>(submission.command);
-        const bool is_use = std::holds_alternative<UseKey>(submission.command) ||
-                            std::holds_alternative<RecordUses>(submission.command);
-        if (!caller || is_use) return;
+        const auto* leak = std::get_if<RevokeDigests>(&submission.command);
+        const bool by_token = leak && leak->shown == Shown::tokens;
+        if (!caller) return;
         const auto within = [&](const std::vector<std::string>& scopes) {
             return std::ranges::all_of(
                 scopes, [&](const std::string& scope) { return covers(caller->scopes, scope); });

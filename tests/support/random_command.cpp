@@ -113,7 +113,8 @@ Command CommandDraw::command_for_many() {
         case 2:
             return RevokeKeys{.workspace = slug(), .owner = {}, .keys = {key(), key()}};
         case 3:
-            return RevokeDigests{{token(), token(), token()}};
+            return RevokeDigests{
+                {token(), token(), token()}, {}, coin() ? Shown::tokens : Shown::digests};
         default: {
             const std::string name = slug();
             WorkspaceDocument drawn = document(name);
@@ -163,9 +164,11 @@ Submission CommandDraw::submission() {
     Submission drawn = asked(command());
     if (seldom()) drawn.if_match = 1 + up_to(2);
     if (seldom()) drawn.force = true;
-    if (coin()) return drawn;
+    const bool is_servers_own = std::holds_alternative<UseKey>(drawn.command) ||
+                                std::holds_alternative<RecordUses>(drawn.command);
+    if (coin() || is_servers_own) return drawn;
     drawn.authority = seldom() ? bound_authority(1, coin() ? "acme" : "other")
-                               : authority(1, {"keys:write", "leads:*"});
+                               : authority(1, {"keys:write", "leads:*", "workspaces:write"});
     return drawn;
 }
 
