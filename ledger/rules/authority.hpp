@@ -63,7 +63,11 @@ struct Authority {
 // The part of a ledger that credentials are resolved from.
 class KeyRecords {
 public:
+    KeyRecords() = default;
+    KeyRecords(const KeyRecords&) = default;
+    KeyRecords& operator=(const KeyRecords&) = default;
     virtual ~KeyRecords() = default;
+
     // Null if the key doesn't exist.
     virtual const KeyState* key(const KeyId& id) const = 0;
     // Nothing if the event isn't stored yet. Reads the disk.
