@@ -34,7 +34,6 @@ READY_LINE = re.compile(r"^ready http://([^/]+):(\d+)$")
 
 # The reserve may have a gibibyte, and tests read and copy whole data directories.
 NO_DISK_GUARD = ["--disk-low", "1"]
-OLDER_BINARY = os.environ.get("KEYLEDGER_OLDER_BINARY")  # which may not know that flag
 
 running = set()
 reserved_ports = []  # descriptors
@@ -339,7 +338,7 @@ class Server:
         self.start()
 
     def command(self, listen):
-        guard = [] if "--disk-low" in self.arguments or OLDER_BINARY else NO_DISK_GUARD
+        guard = [] if "--disk-low" in self.arguments else NO_DISK_GUARD
         return ["serve", "--data", self.data, "--listen", listen, *guard, *self.arguments]
 
     def client(self, token=None, source="127.0.0.1"):
