@@ -1,27 +1,20 @@
 """Nobody gets more than they were given, in random sequences of requests by every kind of caller.
 
-Operations and fields come from the server's own description. Needs libfaketime.
-
-    KEYLEDGER_TEST_SEED=N or N-M    other seeds
-    BLACK_BOX_MODEL_STEPS=N         requests for each seed
-    BLACK_BOX_MODEL_ALL=1           report each distinct violation, not only the first
+Operations and fields come from the server's own description. The long budget reports each distinct
+violation, the short one the first.
 """
 
 import contextlib
-import os
 import unittest
 
 from authority_walk import KINDS, ON_CUSTOMERS, Coverage, Walk, focus_of
-from moved_clock import LIBRARY
+from budget import LONG, SEED, budget
 
-FIRST, _, LAST = (os.environ.get("KEYLEDGER_TEST_SEED") or "1-4").partition("-")
-SEEDS = range(int(FIRST), int(LAST or FIRST) + 1)
-STEPS = int(os.environ.get("BLACK_BOX_MODEL_STEPS") or 1200)
-FIND_ALL = bool(os.environ.get("BLACK_BOX_MODEL_ALL"))
+# Two seeds in a row have both focuses.
+SEEDS = range(SEED, SEED + budget(2, 16))
+STEPS = budget(1200, 2000)
 
 
-@unittest.skipUnless(LIBRARY, "libfaketime is not installed")
-@unittest.skipIf(os.environ.get("BLACK_BOX_SANITIZED"), "sanitizers want to be loaded first")
 class AuthorityModel(unittest.TestCase):
     def test_nobody_gets_more_than_they_were_given(self):
         coverage, reports = Coverage(), {}
@@ -29,7 +22,7 @@ class AuthorityModel(unittest.TestCase):
             walk = Walk(seed)
             with contextlib.closing(walk.violations(STEPS)) as violations:
                 for invariant, how, operation, report in violations:
-                    if not FIND_ALL:
+                    if not LONG:
                         self.fail(report)
                     kind = invariant, how, operation
                     reports[kind] = min(report, reports.get(kind, report), key=len)

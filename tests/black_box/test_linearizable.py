@@ -7,6 +7,7 @@ import threading
 import time
 import unittest
 
+from budget import SEED
 from history_checks import late_checks, longest_without_leader
 from linearizable import NEVER, follow_register, order_of
 
@@ -147,7 +148,7 @@ class Recorded(unittest.TestCase):
         gate = threading.Barrier(threads)
 
         def ask(number):
-            choice = random.Random(number)
+            choice = random.Random(f"{SEED} {number}")
             gate.wait()
             for n in range(rounds):
                 value = f"{number}-{n}"

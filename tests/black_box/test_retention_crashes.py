@@ -1,13 +1,12 @@
 """kill -9 on the way through a summary, a removal and an erasure does no harm.
 
-A step is a write to a file, a rename or a deletion. The server is killed before every 16th, from a
-random one on; BLACK_BOX_KILL_EVERY=1 tries them all.
+A step is a write to a file, a rename or a deletion. The long budget kills the server before each
+step, the short one before steps at even distances from one that the seed chooses.
 """
 
 import contextlib
 import http.client
 import itertools
-import os
 import random
 import shutil
 import signal
@@ -15,16 +14,16 @@ import unittest
 
 import aged_ledger as aged
 from aged_ledger import BUNDLE, HOUR, KEYS
+from budget import SEED, budget
 from erased_data import PATH, files_with
 from faulty_host import Host
 from harness import Server, eventually
 
-EVERY = int(os.environ.get("BLACK_BOX_KILL_EVERY", "16"))
+EVERY = budget(16, 1)
 OLD_ADDRESS, NEW_ADDRESS = "203.0.113.41", "203.0.113.42"
 OWNER, OWNERS_ADDRESS = "used-7@example.com", "203.0.113.43"
 
 
-@unittest.skipIf(os.environ.get("BLACK_BOX_SANITIZED"), "sanitizers want to be loaded first")
 class Killed(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -49,7 +48,8 @@ class Killed(unittest.TestCase):
 
     def kill_at_each_step(self, work):
         """`work(server, host)` is cut short, and must succeed when it is done again."""
-        for step in itertools.count(random.randint(1, EVERY), EVERY):
+        first = random.Random(f"{SEED} {work.__name__}").randint(1, EVERY)
+        for step in itertools.count(first, EVERY):
             with self.subTest(step=step), contextlib.closing(Server(aged.ARGUMENTS)) as server:
                 was_killed = self.kill_at(step, work, server)
                 if was_killed:
