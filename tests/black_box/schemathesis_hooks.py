@@ -2,11 +2,15 @@
 
 import itertools
 import os
+import random
 
 import schemathesis
+from budget import SEED, budget
 
 numbers = itertools.count()
 EXAMPLE = "order-42"
+SHARE = budget(0.05, 1)
+choice, kinds_sent = random.Random(SEED), set()
 
 
 def pin_url(body):
@@ -28,6 +32,15 @@ def pin_limits(body):
         quota["timeZone"] = "Europe/Madrid"
         if quota.get("window") not in ("day", "week"):
             quota["window"] = "month"
+
+
+@schemathesis.hook
+def filter_case(context, case):
+    """Each operation gets each kind of valid and invalid request once, and a share of the rest."""
+    kind = case.operation.label, case.meta.generation.mode, case.meta.phase.data.scenario
+    is_new = kind not in kinds_sent
+    kinds_sent.add(kind)
+    return is_new or choice.random() < SHARE
 
 
 @schemathesis.hook

@@ -1,14 +1,14 @@
 """The server is what http/openapi.yaml says that it is."""
 
-import os
 import pathlib
 import subprocess
 
+from budget import LONG, SEED, budget
 from cases import LedgerCase
-from harness import PATIENCE, ROOT
+from harness import PATIENCE, ROOT, run_program
 from receiver import ALLOW_LOOPBACK, Receiver
 
-SECONDS = 300 * PATIENCE
+SECONDS = budget(300, 900) * PATIENCE
 ENDS_KEYS = ":(rotate|revoke|suspend)$"
 WEBHOOKS = "^/v1/webhooks"
 
@@ -119,28 +119,27 @@ class Schemathesis(LedgerCase):
 
     def ask_as(self, token, *operations):
         here = pathlib.Path(__file__).parent
-        ran = subprocess.run(
-            [
-                *(ROOT / "build" / "schemathesis" / "bin" / "schemathesis", "--no-color"),
-                *("--config-file", here / "schemathesis.toml"),
-                *("run", f"http://{self.server.host}:{self.server.port}/openapi.json"),
-                *("--phases", "coverage", "--seed", "1", "--continue-on-failure"),
-                *("--header", f"Authorization: Bearer {token}", "--warnings", "off"),
-                # Else it sends a second credential, and all is refused for that alone.
-                *("--generation-with-security-parameters", "false"),
-                *operations,
-            ],
+        ran = run_program(
+            *("--no-color", "--config-file", here / "schemathesis.toml"),
+            *("run", f"http://{self.server.host}:{self.server.port}/openapi.json"),
+            *("--phases", "coverage", "--seed", SEED, "--continue-on-failure"),
+            *("--header", f"Authorization: Bearer {token}", "--warnings", "off"),
+            # Else it sends a second credential, and all is refused for that alone.
+            *("--generation-with-security-parameters", "false"),
+            *("--request-timeout", SECONDS),
+            *operations,
+            binary=ROOT / "build" / "schemathesis" / "bin" / "schemathesis",
             cwd=self.server.directory,
-            env=os.environ
-            | self.variables
-            | {"PYTHONPATH": str(here), "SCHEMATHESIS_HOOKS": "schemathesis_hooks"},
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
+            environment={
+                **self.variables,
+                "PYTHONPATH": str(here),
+                "SCHEMATHESIS_HOOKS": "schemathesis_hooks",
+                "KEYLEDGER_TEST_SEED": str(SEED),
+                "KEYLEDGER_TEST_LONG": str(int(LONG)),
+            },
             timeout=SECONDS,
         )
-        self.assertEqual(ran.returncode, 0, ran.stdout)
+        self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
 
     def test_all_but_changes_of_keys(self):
         # A node that is added would be called at whatever address was made up.
