@@ -4,27 +4,21 @@ Every call is recorded. When the cluster is whole again the records are held to 
 no check accepts what was revoked before it began, on any node; no quota is overshot; what was read
 and written of a key has one order; nothing answered is lost. A table of it is printed, and written
 to build/test-logs/cluster-faults.txt.
-
-    BLACK_BOX_FAULT_SECONDS=600     any faults in any order, for so long; else three of them
-    BLACK_BOX_FAULT_SEED=N          the same faults once more
 """
 
 import collections
 import contextlib
-import os
 import random
-import time
 import unittest
 
 import process_faults as faults
+from budget import SEED, budget
 from faulty_cluster import FaultyCluster
-from faulty_host import COMPILER
 from harness import ROOT, eventually
 from history_checks import HistoryChecks, longest_without_leader
 from recorded_calls import Traffic
 
-SECONDS = float(os.environ.get("BLACK_BOX_FAULT_SECONDS", "1"))
-SEED = int(os.environ.get("BLACK_BOX_FAULT_SEED") or random.SystemRandom().randrange(1 << 32))
+RANDOM_ROUNDS = budget(1, 40)  # of three faults each
 TABLE = ROOT / "build" / "test-logs" / "cluster-faults.txt"
 HEAD = ("fault", "checks", "accepted", "revocations", "accepted after the answer",
         "refused as stale", "longest without a leader")
@@ -40,6 +34,13 @@ def row_of(name, traffic, late):
     return (name, len(checks), codes["valid"], revoked, accepted_late, stale, f"{gap:.2f} s")
 
 
+def has_an_old_answer(traffic):
+    """Whether a check was accepted that began after its key's revocation was answered."""
+    revoked = {call.key: call.end for call in traffic.calls("revoke") if call.end and call.answer}
+    return any(call.answer and call.answer["valid"] and call.begin > revoked[call.key]
+               for call in traffic.calls("check") if call.key in revoked)
+
+
 def table_of(rows):
     rows = [[str(cell) for cell in row] for row in [HEAD, *rows]]
     widths = [max(map(len, column)) for column in zip(*rows)]
@@ -48,8 +49,6 @@ def table_of(rows):
     return "\n".join(lines) + "\n"
 
 
-@unittest.skipUnless(COMPILER, "there is no C compiler, which bad disks and clocks need")
-@unittest.skipIf(os.environ.get("BLACK_BOX_SANITIZED"), "sanitizers want to be loaded first")
 class ClusterFaults(unittest.TestCase):
     cluster, rows = None, []
 
@@ -94,13 +93,16 @@ class ClusterFaults(unittest.TestCase):
             yield
         except BaseException:
             logs = [f"{node.address}:\n{node.log_tail()}" for node in self.cluster.nodes]
-            print(f"\nBLACK_BOX_FAULT_SEED={SEED}, {name}; the nodes logged:", *logs, sep="\n")
+            print(f"\nseed {SEED}, {name}; the nodes logged:", *logs, sep="\n")
             self.cluster.close()
             type(self).cluster = None
             raise
 
     def each(self, name, fault):
-        who = (self.leader, self.follower, self.edge)
+        """The leader always suffers it. In the short budget, follower and edge take turns."""
+        others = [self.follower, self.edge]
+        turn = (SEED + faults.ALL.index(fault)) % len(others)
+        who = [self.leader, *budget([others[turn]], others)]
         self.suffer(name, [(fault, victim) for victim in who])
 
     def test_nodes_that_are_killed(self):
@@ -132,8 +134,8 @@ class ClusterFaults(unittest.TestCase):
         self.each("removed and replaced", faults.replaced)
 
     def test_faults_in_any_order(self):
-        choice, end = random.Random(SEED), time.monotonic() + SECONDS
-        while time.monotonic() < end:
+        choice = random.Random(SEED)
+        for _ in range(RANDOM_ROUNDS):
             who = (self.leader, self.follower, self.edge)
             victims = [(choice.choice(faults.ALL), choice.choice(who)) for _ in range(3)]
             names = ", ".join(fault.__name__ for fault, _ in victims)
@@ -144,7 +146,7 @@ class ClusterFaults(unittest.TestCase):
         with self.showing_logs("old answers"):
             traffic = Traffic(self.cluster, SEED + 1000, onStale="serve")
             with traffic, self.cluster.cut_off(self.follower(), "both"):
-                eventually(lambda: len(traffic.calls("revoke")) > 10, 20, "revocations")
+                eventually(lambda: has_an_old_answer(traffic), 20, "an old answer")
             self.cluster.wait_until_whole()
             late = HistoryChecks(self.cluster, traffic).late()
             # Else revocations in other workspaces, too, promise less.

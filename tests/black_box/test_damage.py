@@ -1,11 +1,15 @@
 """Every file of a ledger, damaged in every way: `audit verify` finds it, and `serve` never hides it.
 
+Of files that are alike, the short budget takes one for each damage, which the seed chooses.
 What found what stands in build/damage-matrix.md after a run.
 """
 
+import collections
 import pathlib
+import random
 import shutil
 
+from budget import SEED, budget
 from cases import LedgerCase
 from harness import READY_LINE, ROOT, START_SECONDS, run_program
 from write_ahead_log import record_starts
@@ -172,8 +176,15 @@ class Damage(LedgerCase):
         names = sorted(str(p.relative_to(self.good)) for p in self.good.rglob("*") if p.is_file())
         self.assertTrue(any(name.endswith(".sst") for name in names))
         self.assertTrue(any(name.endswith(".log") for name in names))
+        alike = collections.defaultdict(list)
         for name in names:
+            is_empty = (self.good / name).stat().st_size == 0
+            kind = pathlib.Path(name).parent, kind_of(name), is_empty
             for damage, left in self.damages(name):
+                alike[kind, damage].append((name, damage, left))
+        choice = random.Random(SEED)
+        for cases in alike.values():
+            for name, damage, left in budget([choice.choice(cases)], cases):
                 with self.subTest(file=name, damage=damage):
                     self.restore()
                     path = self.server.data / name
