@@ -36,7 +36,8 @@ class BackupCase(LedgerCase):
         return result
 
     def restore(self, source, data, *arguments, status=SUCCESS):
-        result = run_program("restore", "--from", source, "--data", data, *arguments)
+        result = run_program("restore", "--from", source, "--data", data, *arguments,
+                             environment=self.clock and self.clock.environment)
         self.assertEqual(result.returncode, status, result.stderr)
         return result
 
@@ -47,7 +48,7 @@ class BackupCase(LedgerCase):
 
     def serve(self, data, *arguments):
         """A server on a restored directory, with the first server's root key."""
-        restored = Server(arguments)
+        restored = Server(arguments, environment=self.clock and self.clock.environment)
         self.addCleanup(restored.close)
         restored.data = pathlib.Path(data)
         restored.root_token = self.server.root_token

@@ -1,6 +1,7 @@
 """The test case that all tests share: a server for each class, and short words for common steps."""
 
 import collections
+import contextlib
 import datetime
 import itertools
 import secrets
@@ -10,7 +11,8 @@ import unittest
 import zlib
 
 from client import RawConnection
-from harness import DevServer, Server, eventually
+from harness import PATIENCE, DevServer, Server, eventually
+from moved_clock import DAY, QUIET_MOMENT, ServerClock
 
 ALPHABET = string.digits + string.ascii_uppercase + string.ascii_lowercase
 OUTCOMES = (
@@ -70,6 +72,14 @@ def away_from_turn(window, needed):
         wait_past(time.time() + left)
 
 
+def away_from_midnight():
+    """Days, weeks, months and windows of days all end at midnight in UTC.
+
+    For tests on the real clock. One whose subject is a window moves the clock instead.
+    """
+    away_from_turn(DAY, 30 * PATIENCE)
+
+
 def usage_counts(usage):
     """The sum of the buckets, by outcome. A bucket has its counts in an object or as own fields."""
     sums = collections.Counter()
@@ -81,6 +91,23 @@ def usage_counts(usage):
     return sums
 
 
+@contextlib.contextmanager
+def logs_on_failure(test, result, servers):
+    """If the test fails in the block, its report shows what the servers logged meanwhile."""
+    known = len(result.failures) + len(result.errors) if result is not None else 0
+    marks = {server: server.log_size() for server in servers}
+    yield
+    if result is None or len(result.failures) + len(result.errors) == known:
+        return
+    for failures in (result.failures, result.errors):
+        if failures and failures[-1][0].id().startswith(test.id()):
+            failed, text = failures[-1]
+            for server in servers:
+                log = server.log_tail(marks.get(server, 0)) or "nothing"
+                text += f"\nThe server on port {server.port} logged meanwhile:\n{log}\n"
+            failures[-1] = (failed, text)
+
+
 class LedgerCase(unittest.TestCase):
     """One server for the class; a failing test shows what the server logged meanwhile."""
 
@@ -88,7 +115,12 @@ class LedgerCase(unittest.TestCase):
     config = None
     profile = None  # of a throw-away ledger, which then has that workspace alone
     server = None
+    clock = None  # see MovedClockCase
     maxDiff = None
+
+    @classmethod
+    def prepare_server(cls):
+        """Before its ledger is made."""
 
     @classmethod
     def setUpClass(cls):
@@ -97,7 +129,8 @@ class LedgerCase(unittest.TestCase):
         else:
             cls.server = Server(cls.arguments, cls.config)
         cls.addClassCleanup(cls.server.close)
-        cls.server.init()
+        cls.prepare_server()
+        cls.server.init(cls.server.environment)
         cls.server.start()
         cls.connect()
 
@@ -120,16 +153,10 @@ class LedgerCase(unittest.TestCase):
         self.connect()
 
     def run(self, result=None):
-        known = len(result.failures) + len(result.errors) if result is not None else 0
-        mark = self.server.log_size() if self.server else 0
-        outcome = super().run(result)
-        if result is not None and len(result.failures) + len(result.errors) > known:
-            for failures in (result.failures, result.errors):
-                if failures and failures[-1][0].id().startswith(self.id()):
-                    test, text = failures[-1]
-                    log = self.server.log_tail(mark) or "nothing"
-                    failures[-1] = (test, f"{text}\nThe server logged meanwhile:\n{log}\n")
-        return outcome
+        if not self.clock:
+            away_from_midnight()
+        with logs_on_failure(self, result, [self.server] if self.server else []):
+            return super().run(result)
 
     def expect(self, answer, status=200):
         """The JSON of an answer that must have that status."""
@@ -228,3 +255,13 @@ class LedgerCase(unittest.TestCase):
             eventually(same, deadline)
         except AssertionError:
             self.assertEqual(seen[0], expected)
+
+
+class MovedClockCase(LedgerCase):
+    """The server goes by `clock`, which starts at the same moment in every run."""
+
+    @classmethod
+    def prepare_server(cls):
+        super().prepare_server()
+        cls.clock = ServerClock(cls.server, QUIET_MOMENT)
+        cls.server.environment = (cls.server.environment or {}) | cls.clock.environment

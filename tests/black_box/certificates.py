@@ -3,6 +3,8 @@
 import subprocess
 import time
 
+from harness import tool
+
 NEW_KEY = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
 
 
@@ -20,6 +22,10 @@ commonName = supplied
 """
 
 
+def openssl():
+    return tool("openssl", "openssl")
+
+
 class Certificates:
     """An authority in a directory, and what it signed."""
 
@@ -33,7 +39,7 @@ class Certificates:
         certificate, key = self.directory / f"{name}.pem", self.directory / f"{name}.key"
         subprocess.run(
             [
-                "openssl",
+                openssl(),
                 "req",
                 "-x509",
                 *NEW_KEY,
@@ -75,9 +81,9 @@ class Certificates:
         signed_by = ["-cert", self.authority, "-keyfile", self.directory / f"{self.name}.key"]
         end_text = time.strftime("%y%m%d%H%M%SZ", time.gmtime(end))
         for command in (
-            ["openssl", "req", *NEW_KEY, *asked],
+            [openssl(), "req", *NEW_KEY, *asked],
             [
-                "openssl",
+                openssl(),
                 "ca",
                 "-batch",
                 "-notext",

@@ -1,13 +1,11 @@
 """Installs client libraries and talks to their drivers. client_cases.py has the protocol."""
 
 import json
-import os
 import re
 import shutil
-import subprocess
 
 from client import PATIENCE, Client
-from harness import ROOT, START_SECONDS, Child
+from harness import ROOT, START_SECONDS, Child, run_program
 
 # The first run fetches build tools.
 INSTALL_SECONDS = 300 * PATIENCE
@@ -16,14 +14,11 @@ LISTENING = re.compile(r"^listening (\d+)$")
 
 def run(*command, cwd=None, environment=None):
     """The standard output of a command that must succeed."""
-    result = subprocess.run(
-        list(map(str, command)),
-        cwd=cwd,
-        env=os.environ | (environment or {}),
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        text=True,
-        timeout=INSTALL_SECONDS,
+    program, *arguments = command
+    if not shutil.which(program):
+        raise AssertionError(f"{program} is missing: install it")
+    result = run_program(
+        *arguments, binary=program, cwd=cwd, environment=environment, timeout=INSTALL_SECONDS
     )
     if result.returncode != 0:
         raise AssertionError(f"{command}: exit {result.returncode}\n{result.stdout}{result.stderr}")

@@ -3,6 +3,8 @@
 from harness import Server, eventually, free_port
 
 ELECTION = "300ms"
+# For tests in which no leader fails: a busy machine then causes no election, and ends no read lease.
+NO_ELECTION = ("--election-timeout", "5s")
 
 
 class Node(Server):
@@ -49,6 +51,11 @@ class Node(Server):
     def is_ready(self):
         return self.client().get("/readyz").status == 200
 
+    def is_up_to_date(self):
+        """Whether it is ready, and has applied all that any node has confirmed."""
+        latest = {"X-Ledger-At-Least": "latest"}
+        return self.is_ready() and self.client().get("/livez", headers=latest).status == 200
+
 
 class Cluster:
     """Nodes that found each other. Closes them all."""
@@ -65,6 +72,7 @@ class Cluster:
         for _ in range(edges):
             self.add("--edge")
         eventually(lambda: self.has(voters, edges), 20, "a cluster of all its nodes")
+        self.wait_until_applied()
 
     def make_node(self):
         return Node(self.arguments, self.tls and self.tls(f"node-{len(self.nodes) + 1}"))
@@ -72,7 +80,7 @@ class Cluster:
     def add_first(self):
         node = self.make_node()
         self.nodes.append(node)
-        node.init()
+        node.init(node.environment)
         node.start()
         return node
 
@@ -85,9 +93,10 @@ class Cluster:
     def has(self, voters, learners=0):
         """Whether the leader sees so many live nodes."""
         leader = self.leader()
-        if not leader:
+        status = leader and leader.status()
+        if not status:
             return False
-        live = [node["role"] for node in leader.status()["nodes"] if node["live"]]
+        live = [node["role"] for node in status["nodes"] if node["live"]]
         return (len(live) - live.count("learner"), live.count("learner")) == (voters, learners)
 
     def leader(self):
@@ -104,6 +113,14 @@ class Cluster:
             return leader if leader is not other_than else None
 
         return eventually(found, 15, "a leader")
+
+    def wait_until_applied(self, *nodes):
+        """Returns when all running nodes, or these, answer checks and show every write so far.
+
+        Without it, only the node that took a write is sure to show it.
+        """
+        for node in nodes or self.running():
+            eventually(node.is_up_to_date, 20, f"the newest write at {node.address}")
 
     def wait_for_format(self, number):
         """A node that has just joined says a moment later which formats it reads."""

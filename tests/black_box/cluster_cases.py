@@ -3,19 +3,24 @@
 import secrets
 import unittest
 
-from cases import Key, numbers
+from cases import Key, away_from_midnight, logs_on_failure, numbers
 from cluster import Cluster
-from harness import eventually
 
 
 class ClusterCase(unittest.TestCase):
     voters, edges = 3, 0
+    arguments = ()
     cluster = None
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster(cls.voters, cls.edges)
+        cls.cluster = Cluster(cls.voters, cls.edges, cls.arguments)
         cls.addClassCleanup(cls.cluster.close)
+
+    def run(self, result=None):
+        away_from_midnight()
+        with logs_on_failure(self, result, self.cluster.nodes if self.cluster else []):
+            return super().run(result)
 
     def expect(self, answer, status=200):
         self.assertEqual(answer.status, status, answer)
@@ -35,11 +40,3 @@ class ClusterCase(unittest.TestCase):
 
     def code(self, node, token, **fields):
         return self.expect(node.client().post("/v1/verify", {"token": token, **fields}))["code"]
-
-    def soon_valid(self, node, token):
-        """A node that has begun just now says that it can't know yet."""
-        def valid():
-            answer = node.client().post("/v1/verify", {"token": token})
-            return answer.status == 200 and answer.json["code"] == "valid"
-
-        eventually(valid, 10, f"the key at {node.address}")

@@ -8,6 +8,9 @@ import pathlib
 import subprocess
 import tempfile
 
+from harness import tool
+from privileges import needs_privilege
+
 CLONE_NEWNS = 0x00020000
 MIB = 1024 * 1024
 
@@ -16,7 +19,7 @@ MIB = 1024 * 1024
 def has_own_mounts():
     """Whether this process may mount something, which is gone when it and its children end."""
     unshared = os.geteuid() == 0 and ctypes.CDLL(None).unshare(CLONE_NEWNS) == 0
-    return unshared and run("mount", "--make-rprivate", "/").returncode == 0
+    return unshared and run(tool("mount", "mount"), "--make-rprivate", "/").returncode == 0
 
 
 def run(*command):
@@ -32,7 +35,7 @@ def small_disk(test, size):
         not has_own_mounts()
         or run("mount", "-t", "tmpfs", "-o", options, "tmpfs", made.name).returncode
     ):
-        test.skipTest("nothing can be mounted here")
+        test.skipTest(needs_privilege("mount a file system"))
     test.addCleanup(run, "umount", "--lazy", made.name)
     return pathlib.Path(made.name)
 

@@ -12,6 +12,8 @@ import struct
 import subprocess
 import tempfile
 
+from harness import missing_tool
+
 SOURCE = pathlib.Path(__file__).with_name("faulty_host.c")
 COMPILER = shutil.which("cc") or shutil.which("gcc") or shutil.which("clang")
 
@@ -21,6 +23,8 @@ _built = None
 def library():
     """The compiled library; gone when the tests end."""
     global _built
+    if not COMPILER:
+        raise missing_tool("cc", "gcc")
     if _built is None:
         directory = pathlib.Path(tempfile.mkdtemp(prefix="keyledger-black-box-host-"))
         atexit.register(shutil.rmtree, directory, ignore_errors=True)

@@ -26,8 +26,8 @@ BINARY = pathlib.Path(os.environ.get("KEYLEDGER_BINARY", ROOT / "build" / "relea
 START_SECONDS = 20 * PATIENCE
 STOP_SECONDS = 20 * PATIENCE
 PROGRAM_SECONDS = 30 * PATIENCE
-POLL_SECONDS = 0.01
-PRESSURE = pathlib.Path("/proc/pressure/cpu")
+POLL_SECONDS, POLL_SECONDS_MAX = 0.01, 0.25
+PRESSURES = [pathlib.Path("/proc/pressure", name) for name in ("cpu", "io")]
 LOG_BYTES_SHOWN = 6000
 
 READY_LINE = re.compile(r"^ready http://([^/]+):(\d+)$")
@@ -41,6 +41,19 @@ reserved_ports = []  # descriptors
 
 class HarnessError(AssertionError):
     """The program did not do what the harness needs; the text holds what it wrote."""
+
+
+def missing_tool(name, package):
+    return HarnessError(f"{name} is missing: it is in Debian's package {package}, "
+                        "which `tools/install-packages test` installs")
+
+
+def tool(name, package):
+    """The path of a program that a test needs. Without it the test fails."""
+    found = shutil.which(name)
+    if not found:
+        raise missing_tool(name, package)
+    return found
 
 
 def free_port():
@@ -62,20 +75,22 @@ def free_port():
 
 
 def contended_seconds():
-    """For how long, since the machine started, some process has waited for a processor.
+    """For how long, since the machine started, some process has waited for a processor or a disk.
 
     0 where the kernel does not count it.
     """
-    with contextlib.suppress(OSError, IndexError, ValueError):
-        return int(PRESSURE.read_text().split("total=")[1].split()[0]) / 1e6
-    return 0.0
+    seconds = 0.0
+    for pressure in PRESSURES:
+        with contextlib.suppress(OSError, IndexError, ValueError):
+            seconds += int(pressure.read_text().split("total=")[1].split()[0]) / 1e6
+    return seconds
 
 
 class Deadline:
     """How long the program may take, whatever else the machine does.
 
-    A wall clock alone would measure the machine. While processes wait for a processor, time counts
-    for a tenth, so a program that hangs is still found out.
+    A wall clock alone would measure the machine. While processes wait for a processor or a disk,
+    time counts for a tenth, so a program that hangs is still found out.
     """
 
     def __init__(self, seconds):
@@ -105,7 +120,18 @@ def eventually(condition, deadline=5.0, what="the condition"):
             return result
         if end.left() <= 0:
             raise AssertionError(f"{what} did not come true within {deadline * PATIENCE:g} s")
-        time.sleep(POLL_SECONDS)
+        # What has taken long is asked for less often: asking may start a process.
+        waited = time.monotonic() - end.began
+        time.sleep(min(max(POLL_SECONDS, waited / 10), POLL_SECONDS_MAX))
+
+
+@contextlib.contextmanager
+def within(seconds, what):
+    """Fails if the block takes longer, as a Deadline counts time."""
+    deadline = Deadline(seconds)
+    yield
+    if deadline.left() <= 0:
+        raise AssertionError(f"{what} took longer than {seconds:g} s")
 
 
 def in_threads(count, work):
@@ -245,8 +271,11 @@ class Child:
         tasks = pathlib.Path(f"/proc/{self.process.pid}/task")
 
         def stands_still():
-            states = [stat.read_text().rpartition(")")[2].split()[0]
-                      for stat in tasks.glob("*/stat")]
+            try:
+                states = [stat.read_text().rpartition(")")[2].split()[0]
+                          for stat in tasks.glob("*/stat")]
+            except (FileNotFoundError, ProcessLookupError):  # a thread has just ended
+                return False
             return all(state == "T" for state in states)
 
         eventually(stands_still, what="a pause of every thread")
@@ -277,9 +306,9 @@ class Server:
         self.root_token = None
         self.host = self.port = None
 
-    def init(self):
+    def init(self, environment=None):
         """Makes the ledger; returns the root key's token."""
-        result = run_program("init", "--data", self.data)
+        result = run_program("init", "--data", self.data, environment=environment)
         if result.returncode != 0 or len(result.stdout.split()) != 1:
             raise HarnessError(
                 f"init: exit {result.returncode}, standard output {result.stdout!r}, "
@@ -329,6 +358,18 @@ class Server:
     def is_running(self):
         return bool(self.child) and self.child.process.poll() is None
 
+    @contextlib.contextmanager
+    def paused(self):
+        """For a look at its files: a server that runs renames and deletes them at any time."""
+        if not self.is_running():
+            yield
+            return
+        self.child.pause()
+        try:
+            yield
+        finally:
+            self.child.signal(signal.SIGCONT)
+
     def restart(self):
         self.stop()
         self.start()
@@ -369,7 +410,7 @@ class DevServer(Server):
         self.profile = profile
         self.environment = {"TMPDIR": str(self.directory)}
 
-    def init(self):
+    def init(self, environment=None):
         """There is nothing to make before the start."""
 
     def command(self, listen):

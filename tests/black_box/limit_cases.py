@@ -2,11 +2,10 @@
 
 import re
 
-from cases import Key, LedgerCase, numbers
-from harness import Server
+from cases import Key, MovedClockCase, numbers
 from zone_files import Zones
 
-# A window that practically never ends during a test.
+# A window that does not end during a test.
 LONG = "30d"
 LONG_SECONDS = 30 * 86400
 
@@ -104,7 +103,7 @@ class LimitSteps:
             self.server.arguments.remove("--rebuild")
 
 
-class LimitCase(LimitSteps, LedgerCase):
+class LimitCase(LimitSteps, MovedClockCase):
     """Each test has a workspace of its own."""
 
     def setUp(self):
@@ -115,11 +114,7 @@ class ZoneCase(LimitCase):
     """The server knows only the time zones in `zones`."""
 
     @classmethod
-    def setUpClass(cls):
-        cls.server = Server(cls.arguments, cls.config)
-        cls.addClassCleanup(cls.server.close)
-        cls.zones = Zones(cls.server.directory / "zones")
-        cls.server.environment = cls.zones.environment
-        cls.server.init()
-        cls.server.start()
-        cls.connect()
+    def prepare_server(cls):
+        super().prepare_server()
+        cls.zones = Zones(cls.server.directory / "zones", cls.clock)
+        cls.server.environment |= cls.zones.environment

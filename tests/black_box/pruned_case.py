@@ -1,14 +1,12 @@
-"""A ledger from which a retention rule has removed old checks, two days after they were made.
-
-Needs libfaketime, as test_clock.py does.
-"""
+"""A ledger from which a retention rule has removed old checks, two days after they were made."""
 
 from auditor import AuditCase
+from cases import MovedClockCase
 from harness import eventually, run_program
-from test_clock import MovedClock
+from moved_clock import HOUR
 
 
-class PrunedCase(MovedClock, AuditCase):
+class PrunedCase(AuditCase, MovedClockCase):
     """`archive` is an export from before the removal; the key `checked` had five checks then."""
 
     @classmethod
@@ -47,8 +45,11 @@ class PrunedCase(MovedClock, AuditCase):
     def wait_for_removal(self):
         """Nothing is removed for an hour after a summary, or for a week after a jump of 2 days."""
         summary = self.retention()["summary"]
-        for hours in range(47, 59, 2):
-            self.move_clock(f"+{hours}h")
+        for hours in (47, *[2] * 5):
+            self.server.stop()
+            self.clock.move(hours * HOUR)
+            self.server.start()
+            self.connect()
 
             def settled(before=summary):
                 rule = self.retention()

@@ -243,7 +243,13 @@ class SharedLimits(LimitCase):
     def test_a_key_cannot_spend_from_its_accounts_lease_once_revoked_or_moved(self):
         account = self.account(quota=quota(100_000, lease=True))
         revoked, moved = self.members(account)
-        eventually(lambda: self.spend(moved) and self.events(account, "QuotaLeased"), 10, "a lease")
+
+        def is_leased():
+            # A node asks for a lease once ten units are wanted in a second: one check is enough.
+            self.spend(moved, 100)
+            return self.events(account, "QuotaLeased")
+
+        eventually(is_leased, 10, "a lease")
         self.spend(revoked)
         self.act(revoked.id, "revoke")
         self.patch(moved, account=self.account(quota=quota(0)).id)

@@ -2,7 +2,7 @@
 
 import time
 
-from cases import LedgerCase, rfc3339
+from cases import LedgerCase, MovedClockCase, rfc3339, seconds_of, wait_past
 from harness import eventually
 
 RULES = (
@@ -93,8 +93,7 @@ class Reads(LedgerCase):
             line = response.readline().decode()
             if line.startswith("id: "):
                 ids.append(int(line[4:]))
-        wait = time.monotonic() + 1  # ten flush intervals in which nobody asks anything
-        eventually(lambda: time.monotonic() > wait, 2)
+        wait_past(time.time() + 1)  # ten flush intervals in which nobody asks anything
         kinds = [e["type"] for e in self.expect(self.root.get(
             f"/v1/events?from={event['seq'] + 1}"))["items"]]  # fmt: skip
         self.assertLessEqual(len([k for k in kinds if k == "HistoryRead"]), 2, kinds)
@@ -291,12 +290,13 @@ class Explanations(LedgerCase):
                 self.problem(self.root.get(f"{path}?{query}"), 400, "invalid_request")
 
 
-class AsOf(LedgerCase):
+class AsOf(MovedClockCase):
     def test_status_is_as_of_then(self):
         home = self.workspace()
-        key = self.key(home, expiresAt=rfc3339(time.time() + 0.3))
+        key = self.key(home, expiresAt="1h")
         seq = key.document["seq"]
-        eventually(lambda: self.document(key.id)["status"] == "expired", 5)
+        self.clock.move_past(seconds_of(key.document["expiresAt"]))
+        self.assertEqual(self.document(key.id)["status"], "expired")
         self.assertEqual(self.document(key.id, f"?asOf={seq}")["status"], "active")
         expiry = key.document["expiresAt"]
         self.assertEqual(self.document(key.id, f"?asOf={expiry}")["status"], "expired")

@@ -6,6 +6,7 @@ import hashlib
 import http.client
 
 from cases import LedgerCase, seconds_of
+from cluster import NO_ELECTION
 from cluster_cases import ClusterCase
 from terminal import NOT_AUTHORISED, TerminalCase
 
@@ -301,13 +302,15 @@ class AuditTrail(AuthorityCase):
 
 
 class InACluster(ClusterCase):
+    arguments = NO_ELECTION
+
     def test_a_session_ends_on_every_node_with_the_one_that_opened_it(self):
         leader = self.cluster.wait_for_leader()
         first = token_in_cookie(leader.root().post("/v1/sessions", {}))
         second = token_in_cookie(leader.client(first).post("/v1/sessions", {}))
-        latest = {"X-Ledger-At-Least": "latest"}
+        self.cluster.wait_until_applied()
         for node in self.cluster.nodes:
-            self.expect(node.client(second).get("/v1/session", headers=latest))
+            self.expect(node.client(second).get("/v1/session"))
         self.expect(self.cluster.followers()[0].client(first).delete("/v1/session"), 204)
         for node in self.cluster.nodes:
             self.assertEqual(node.client(second).get("/v1/me").status, 401)

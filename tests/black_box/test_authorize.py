@@ -1,10 +1,9 @@
 """/v1/authorize: what a gateway asks before it lets a request through."""
 
 import re
-import time
 import urllib.parse
 
-from cases import LedgerCase, made_up_token, rfc3339, wait_past, with_wrong_checksum
+from cases import MovedClockCase, made_up_token, rfc3339, with_wrong_checksum
 
 IDENTITY = "X-Key-Id X-Key-Owner X-Key-Environment X-Key-Scopes X-Key-Name X-Key-Workspace".split()
 LIMITS = (
@@ -16,7 +15,7 @@ def bearer(token):
     return {"Authorization": "Bearer " + token}
 
 
-class Authorize(LedgerCase):
+class Authorize(MovedClockCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -73,14 +72,14 @@ class Authorize(LedgerCase):
         self.assertIn("100%20%25%20", answer.header("X-Key-Name"))
 
     def test_each_reason_has_its_status(self):
-        now = time.time()
+        now = self.clock.now()
         keys = {
             code: self.key(self.home, **fields)
             for code, fields in {
                 "revoked": {},
                 "suspended": {},
-                "pending": {"notBefore": rfc3339(now + 3600)},
-                "expired": {"expiresAt": rfc3339(now + 1.2)},
+                "pending": {"notBefore": rfc3339(now + 7200)},
+                "expired": {"expiresAt": rfc3339(now + 3600)},
                 "ip_not_allowed": {"allowedIps": ["192.0.2.1"]},
                 "wrong_resource": {"resource": {"kind": "agent", "id": "one"}},
                 "insufficient_scope": {},
@@ -92,7 +91,7 @@ class Authorize(LedgerCase):
         self.act(keys["suspended"].id, "suspend")
         for code in ("rate_limited", "quota_exceeded"):
             self.allowed(self.ask(keys[code].token))
-        wait_past(now + 1.2)
+        self.clock.move_past(now + 3600)
         tokens = {code: key.token for code, key in keys.items()}
         tokens |= {
             "missing": None,
@@ -154,19 +153,20 @@ class Authorize(LedgerCase):
     def test_limits_are_told_in_both_families_of_headers(self):
         key = self.key(self.home, rateLimit={"limit": 2, "window": "1d"})
         for remaining, status in (("1", 200), ("0", 200), ("0", 429)):
+            asked = self.clock.now()
             answer = self.ask(key.token)
             self.assertEqual(answer.status, status)
             self.assertEqual(answer.header("X-RateLimit-Limit"), "2")
             self.assertEqual(answer.header("X-RateLimit-Remaining"), remaining)
             reset = int(answer.header("X-RateLimit-Reset"))
             self.assertEqual(reset % 86400, 0)
-            self.assertLess(0, reset - time.time() + 1)
-            self.assertLess(reset - time.time(), 86400 + 1)
+            self.assertLess(0, reset - self.clock.now() + 1)
+            self.assertLess(reset - self.clock.now(), 86400 + 1)
             self.assertRegex(answer.header("RateLimit-Policy"), r"\b2\b.*w=86400\b")
             self.assertRegex(answer.header("RateLimit"), rf"(r|remaining)={remaining}\b")
             if status == 429:
-                left = reset - time.time()
-                self.assertLess(abs(int(answer.header("Retry-After")) - left), 3)
+                wait = int(answer.header("Retry-After"))
+                self.assertTrue(reset - self.clock.now() - 1 <= wait <= reset - asked + 1, wait)
 
     def test_a_quota_that_is_used_up_is_what_the_headers_tell(self):
         key = self.key(self.home, rateLimit={"limit": 300, "window": "1d"},

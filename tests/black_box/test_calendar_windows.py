@@ -1,11 +1,10 @@
 """Quotas by calendar day, week and month in a time zone."""
 
-import time
-
-from cases import rfc3339, seconds_of, wait_past
+from cases import rfc3339, seconds_of
 from harness import eventually
 from limit_cases import LimitCase, ZoneCase, quota
-from zone_files import DAY, HOUR, window_end
+from moved_clock import DAY, HOUR
+from zone_files import window_end
 
 # Offsets that aren't whole hours, both sides of the date line, and unusual daylight saving time.
 ZONES = (
@@ -17,7 +16,7 @@ ZONES = (
 
 class RealZones(LimitCase):
     def assert_ends(self, shown, unit, zone, since):
-        ends = {rfc3339(window_end(unit, zone, moment)) for moment in (since, time.time())}
+        ends = {rfc3339(window_end(unit, zone, moment)) for moment in (since, self.clock.now())}
         self.assertIn(shown["resetsAt"], ends)
         self.assertEqual((shown["window"], shown["timeZone"]), (unit, zone))
 
@@ -25,21 +24,21 @@ class RealZones(LimitCase):
         for zone in ZONES:
             for unit in ("day", "week", "month"):
                 with self.subTest(zone=zone, unit=unit):
-                    since = time.time()
+                    since = self.clock.now()
                     key = self.limited(10, unit, zone)
                     self.assert_ends(key.document["quota"], unit, zone, since)
                     self.assert_ends(self.spend(key)["quota"], unit, zone, since)
                     self.assert_ends(self.quota_of(key), unit, zone, since)
 
     def test_the_default_zone_is_utc_and_only_calendar_windows_have_one(self):
-        since = time.time()
+        since = self.clock.now()
         self.assert_ends(self.limited(5, "week").document["quota"], "week", "UTC", since)
         for window in ("24h", None):
             self.assertNotIn("timeZone", self.limited(5, window).document["quota"])
             self.blames(self.try_key(quota=quota(5, window, "UTC")), "/quota/timeZone")
 
     def test_an_imported_key_has_a_calendar_window(self):
-        since = time.time()
+        since = self.clock.now()
         shown = self.imported(quota=quota(5, "month", "Asia/Tokyo"))["quota"]
         self.assert_ends(shown, "month", "Asia/Tokyo", since)
 
@@ -64,7 +63,7 @@ class RealZones(LimitCase):
         self.blames(self.try_key(rateLimit={"limit": 5, "window": "day"}), "/rateLimit/window")
 
     def test_a_patch_merges_into_the_quota(self):
-        since = time.time()
+        since = self.clock.now()
         key = self.limited(5, "month", "Asia/Tokyo")
         for change, unit, zone in (
             ({"limit": 6}, "month", "Asia/Tokyo"),
@@ -84,12 +83,8 @@ class TestZones(ZoneCase):
         shown = self.quota_of(key)
         return shown["remaining"], shown["resetsAt"] and seconds_of(shown["resetsAt"])
 
-    def pass_midnight(self, midnight):
-        self.assertLess(time.time(), midnight, "the preparations took until after midnight")
-        wait_past(midnight)
-
     def test_midnight_refills_the_limit_forgives_debts_and_keeps_credits(self):
-        zone, midnight = self.zones.about_to_turn()
+        zone, midnight = self.zones.with_midnight_in(HOUR)
         used, indebted, credited, late = (self.limited(5, "day", zone) for _ in range(4))
         account = self.account(quota=quota(5, "day", zone))
         member = self.key(self.home, account=account.id)
@@ -102,7 +97,7 @@ class TestZones(ZoneCase):
         self.spend(credited, 7)
         self.assertEqual(self.state(used), (0, midnight))
         yesterday = f"?asOf={self.root.get('/livez').seq}"
-        self.pass_midnight(midnight)
+        self.clock.move_past(midnight)
 
         tomorrow = midnight + DAY
         self.assertEqual(self.credit(late, 2)["quota"]["remaining"], 7)
@@ -131,13 +126,13 @@ class TestZones(ZoneCase):
             self.assertEqual(self.state(self.limited(5, "day", zone)), (5, midnight + moved))
 
     def test_a_midnight_that_moved_by_an_hour_does_not_make_that_hour_a_window(self):
-        zone, midnight = self.zones.about_to_turn()
+        zone, midnight = self.zones.with_midnight_in(HOUR)
         key = self.limited(5, "day", zone)
         self.spend(key, 5)
         self.assertEqual(self.state(key), (0, midnight))
         self.zones.set_midnight(zone, midnight + HOUR)
         self.restart()
-        wait_past(midnight)
+        self.clock.move_past(midnight)
         self.spend(key)
         self.assertEqual(self.state(key), (4, midnight + HOUR + DAY))
 
@@ -153,9 +148,9 @@ class TestZones(ZoneCase):
         self.spend(opened)
         self.assertEqual(self.state(opened), (2, midnight))
         self.assertEqual([self.state(unopened), self.state(free)], [(5, None)] * 2)
-        since, mark = time.time(), self.server.log_size()
+        since, mark = self.clock.now(), self.server.log_size()
         resets = seconds_of(self.spend(unopened)["quota"]["resetsAt"])
-        self.assertIn(resets, {window_end("day", "UTC", at) for at in (since, time.time())})
+        self.assertIn(resets, {window_end("day", "UTC", at) for at in (since, self.clock.now())})
         self.assertEqual(self.quota_of(unopened)["timeZone"], zone)
         eventually(lambda: zone in self.server.log_tail(mark), what="a warning about the zone")
         self.blames(self.try_key(quota=quota(5, "day", zone)), "/quota/timeZone")

@@ -8,9 +8,11 @@ import tempfile
 import time
 import unittest
 
+from cases import away_from_midnight
 from certificates import Certificates
 from cluster import Node
 from harness import eventually, run_program
+from moved_clock import MovedClock
 
 ERROR = 1
 
@@ -19,9 +21,9 @@ def date_in(days):
     return time.strftime("%Y-%m-%d", time.gmtime(time.time() + days * 86400))
 
 
-@unittest.skipUnless(shutil.which("openssl"), "openssl is needed: install-packages test")
 class CertificatesInUse(unittest.TestCase):
     def setUp(self):
+        away_from_midnight()
         directory = tempfile.TemporaryDirectory(prefix="keyledger-certificates-")
         self.addCleanup(directory.cleanup)
         self.directory = pathlib.Path(directory.name)
@@ -96,13 +98,17 @@ class CertificatesInUse(unittest.TestCase):
         self.assertNotIn("still uses", self.doctor(node, "node-2"))
 
     def test_the_end_of_a_certificate_is_logged_when_it_comes(self):
-        certificate, key = self.cluster.signed_until("node-1", time.time() + 8)
+        end = time.time() + 3600
+        certificate, key = self.cluster.signed_until("node-1", end)
         node = Node(tls=["--peer-cert", certificate, "--peer-key", key, "--peer-ca", self.peer_ca])
         self.addCleanup(node.close)
+        clock = MovedClock(node.directory)
+        node.environment = clock.environment
         node.init()
         node.start()
         eventually(lambda: "certificate_ends_soon use=peer" in node.log_tail(), 5, "a warning")
         self.assertNotIn("certificate_ended", node.log_tail())
+        clock.move_past(end)
         eventually(lambda: "certificate_ended use=peer" in node.log_tail(), 15, "its end")
 
     def test_an_authority_that_was_taken_out_ends_links_and_is_named(self):

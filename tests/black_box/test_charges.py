@@ -2,7 +2,8 @@
 
 import random
 
-from cases import seconds_of, wait_past
+from budget import SEED
+from cases import seconds_of
 from harness import in_threads
 from limit_cases import LimitCase, once, quota, rate
 
@@ -73,7 +74,7 @@ class Charges(LimitCase):
         expired = self.limited(10, expiresAt="1s")
         self.act(revoked.id, "revoke")
         self.act(suspended.id, "suspend")
-        wait_past(seconds_of(expired.document["expiresAt"]))
+        self.clock.move_past(seconds_of(expired.document["expiresAt"]))
         for key in (revoked, suspended, expired):
             self.assertEqual(self.charge(key, 4)["quota"]["remaining"], 6)
 
@@ -94,7 +95,7 @@ class Charges(LimitCase):
         self.assertEqual(verdict["rateLimit"]["remaining"], 4)
         self.assertEqual(verdict["account"]["rateLimit"]["remaining"], 4)
         used = self.document(key.id)["lastUsedAt"]
-        wait_past(seconds_of(used) + 0.002)
+        self.clock.move_past(seconds_of(used))
         self.charge(key, 1)
         for query in ("", f"?asOf={self.root.get('/livez').seq}"):
             self.assertEqual(self.document(key.id, query)["lastUsedAt"], used)
@@ -199,7 +200,7 @@ class Credits(LimitCase):
     def test_random_steps_move_both_balances_by_exactly_their_units(self):
         account = self.account(quota=quota(60, "month"))
         key = self.limited(40, account=account.id)
-        own, shared, dice = 40, 60, random.Random(28)
+        own, shared, dice = 40, 60, random.Random(SEED)
         for _ in range(200):
             units, step = dice.randrange(1, 20), dice.choice(("check", "charge", "own", "shared"))
             if step == "check":

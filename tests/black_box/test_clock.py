@@ -1,59 +1,39 @@
 """A clock that is set back revives nothing, and one that goes on fills the next buckets. In a
-cluster a clock that is off decides nothing.
+cluster a clock that is off decides nothing."""
 
-Needs libfaketime, where Debian's package puts it or where BLACK_BOX_FAKETIME says; skipped without
-it, since the rule itself has tests of its own.
-"""
-
-import glob
-import os
 import re
 import signal
 import time
 import unittest
 
-from cases import LedgerCase, away_from_turn, rfc3339, seconds_of, wait_past
+from budget import budget
+from cases import LedgerCase, MovedClockCase, rfc3339, seconds_of
 from certificates import Certificates
 from cluster import Cluster, Node
 from cluster_cases import ClusterCase
 from harness import eventually, run_program
+from moved_clock import HOUR, MovedClock, clock_off_by
 
-LIBRARY = os.environ.get("BLACK_BOX_FAKETIME") or next(
-    iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None
-)
-HOUR = 3600
 WAY_BACK = re.compile(r"keyledger backup .* && keyledger restore .* --until [0-9T:.Z-]+")
 
 
-def moved(by):
-    """The environment of a server whose wall clock is so far ahead."""
-    return {"LD_PRELOAD": LIBRARY, "FAKETIME": by, "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
-
-
-@unittest.skipUnless(LIBRARY, "libfaketime is not installed")
-@unittest.skipIf(os.environ.get("BLACK_BOX_SANITIZED"), "sanitizers want to be loaded first")
-class MovedClock(LedgerCase):
-    def move_clock(self, by):
-        self.server.stop()
-        self.server.start(moved(by))
-        self.connect()
-
-
-class ClockSetBack(MovedClock):
+class ClockSetBack(MovedClockCase):
     def test_what_has_ended_stays_ended_when_the_clock_goes_back_an_hour(self):
-        away_from_turn(HOUR, 20)
-        home, ends = self.workspace(), time.time() + 1.5
+        home, ends = self.workspace(), self.clock.now() + 600
         expired = self.key(home, expiresAt=rfc3339(ends))
         spent = self.key(home, quota={"limit": 1, "window": "1h"})
         rotated = self.key(home)
-        older = self.act(rotated.id, "rotate", {"grace": "1s"})["key"]["secrets"][0]
+        older = self.act(rotated.id, "rotate", {"grace": "10m"})["key"]["secrets"][0]
         self.assertIsNotNone(older["validUntil"])
         self.assertEqual(self.code(spent.token), "valid")
-        wait_past(max(ends, seconds_of(older["validUntil"])) + 0.2)
+        self.clock.move_past(max(ends, seconds_of(older["validUntil"])))
         tokens = (expired.token, spent.token, rotated.token)
         wanted = ["expired", "quota_exceeded", "revoked"]
         self.assertEqual([self.code(token) for token in tokens], wanted)
-        self.move_clock("-1h")
+        self.server.stop()
+        self.clock.move(-HOUR)
+        self.server.start()
+        self.connect()
         self.assertEqual([self.code(token) for token in tokens], wanted)
         new = self.key(home)
         times = [e["time"] for e in self.expect(self.root.get("/v1/events?limit=1000"))["items"]]
@@ -61,15 +41,16 @@ class ClockSetBack(MovedClock):
         self.assertEqual(self.code(new.token), "valid")
 
 
-class ClockSetForward(MovedClock):
+class ClockSetForward(MovedClockCase):
     def test_uses_are_told_in_pages_of_buckets_and_summed_over_all_pages(self):
-        away_from_turn(HOUR, 20)
         key = self.key(self.workspace())
-        for by, uses in (("+0h", 1), ("+1h", 2), ("+2h", 4)):
-            self.move_clock(by)
+        for by, uses in ((0, 1), (HOUR, 2), (HOUR, 4)):
+            self.restart()
+            self.clock.move(by)
             for _ in range(uses):
                 self.assertEqual(self.code(key.token), "valid")
         self.server.stop()
+        self.clock.move(-2 * HOUR)
         self.server.start()
         self.connect()
         query = f"/v1/keys/{key.id}/usage?until=%2B3h&limit=1"
@@ -86,13 +67,18 @@ class ClockSetForward(MovedClock):
             self.problem(self.root.get(f"/v1/keys/{key.id}/usage?{wrong}"), 400, "invalid_request")
 
 
-class ClockThatRanAhead(MovedClock):
+class ClockThatRanAhead(LedgerCase):
+    def move_clock(self, hours):
+        self.server.stop()
+        self.server.start(clock_off_by(hours * HOUR))
+        self.connect()
+
     def test_log_and_doctor_name_the_way_back_and_it_leads_there(self):
         home = self.workspace()
         kept = self.key(home)
-        self.move_clock("+1h")
+        self.move_clock(1)
         late = self.key(home)
-        self.move_clock("+0h")
+        self.move_clock(0)
         url = f"http://{self.server.host}:{self.server.port}"
         self.assertRegex(run_program("doctor", "--url", url).stdout, WAY_BACK)
         said = eventually(lambda: WAY_BACK.search(self.server.log_tail()), 10, "the way back")
@@ -107,12 +93,11 @@ class ClockThatRanAhead(MovedClock):
         self.server.start()
         self.connect()
         self.assertEqual([self.code(key.token) for key in (kept, late)], ["valid", "unknown"])
-        created = seconds_of(self.key(home).document["createdAt"])
-        self.assertLess(abs(created - time.time()), 5)
+        before = rfc3339(time.time())
+        created = self.key(home).document["createdAt"]
+        self.assertTrue(before <= created <= rfc3339(time.time()), created)
 
 
-@unittest.skipUnless(LIBRARY, "libfaketime is not installed")
-@unittest.skipIf(os.environ.get("BLACK_BOX_SANITIZED"), "sanitizers want to be loaded first")
 class OneWrongClock(ClusterCase):
     def test_a_node_an_hour_ahead_answers_no_check_and_decides_nothing(self):
         leader = self.cluster.wait_for_leader()
@@ -120,7 +105,7 @@ class OneWrongClock(ClusterCase):
         key = self.key(leader, workspace, expiresAt=rfc3339(time.time() + HOUR / 2))
         wrong, right = self.cluster.followers()
         wrong.stop()
-        wrong.start(moved("+1h"))
+        wrong.start(clock_off_by(HOUR))
         eventually(lambda: "lease_refused" in wrong.log_tail(), 10, "a lease that is refused")
         self.assertFalse(wrong.is_ready())
         self.assertEqual(wrong.client().post("/v1/verify", {"token": key.token}).status, 503)
@@ -129,20 +114,21 @@ class OneWrongClock(ClusterCase):
         self.assertEqual((refused.status, refused.json["code"]), (409, "conflict"), refused)
         self.assertIs(self.cluster.leader(), leader)
         self.key(leader, workspace)
+        self.cluster.wait_until_applied(leader, right)
         for node in (leader, right):
-            self.soon_valid(node, key.token)
+            self.assertEqual(self.code(node, key.token), "valid")
 
     def test_a_node_an_hour_behind_is_told_to_set_its_clock_and_nothing_else(self):
         wrong = self.cluster.followers()[0]
         wrong.stop()
         since = wrong.log_size()
-        wrong.start(moved("-1h"))
+        wrong.start(clock_off_by(-HOUR))
         eventually(lambda: "own_clock_skew_detected" in wrong.log_tail(since), 10, "a node that knows it")
         authority = Certificates(wrong.directory, "cluster")
         certificate, key = authority.signed("node")
         where = {"KEYLEDGER_URL": f"http://{wrong.address}", "KEYLEDGER_TOKEN": self.cluster.token}
         said = run_program("doctor", "--peer-cert", certificate, "--peer-key", key, "--peer-ca",
-                           authority.authority, environment=where | moved("-1h")).stdout
+                           authority.authority, environment=where | clock_off_by(-HOUR)).stdout
         self.assertIn("its clock is wrong", said)
         self.assertIn("chronyc makestep", said)
         self.assertRegex(said, r"fail +peer_cert +is not valid before .* clock is wrong: correct it first")
@@ -155,8 +141,6 @@ class OneWrongClock(ClusterCase):
         eventually(lambda: self.cluster.has(3), 20, "a whole cluster")
 
 
-@unittest.skipUnless(LIBRARY, "libfaketime is not installed")
-@unittest.skipIf(os.environ.get("BLACK_BOX_SANITIZED"), "sanitizers want to be loaded first")
 class ClocksThatAreSet(unittest.TestCase):
     """Clocks of running nodes are set; then the node that leads is killed."""
 
@@ -175,10 +159,12 @@ class ClocksThatAreSet(unittest.TestCase):
         return seconds_of(made["key"]["createdAt"])
 
     def assert_right(self, node):
-        self.assertLess(abs(self.make_key(node) - time.time()), 5)
+        before = time.time()
+        created = self.make_key(node)
+        self.assertTrue(before - 1 < created < time.time() + 1, (before, created))
 
     def test_a_clock_that_is_off_never_leads_when_the_leader_is_killed(self):
-        for off in ("+3600", "+3600", "-3600"):
+        for off in (HOUR, -HOUR) * budget(1, 3):
             leader = self.cluster.wait_for_leader()
             wrong, right = self.cluster.followers()
             since = wrong.log_size()
@@ -195,7 +181,7 @@ class ClocksThatAreSet(unittest.TestCase):
             eventually(lambda: checks.get("/readyz?verbose").json.get("reason") == "clock_off", 5,
                        "the reason")
             since = wrong.log_size()
-            wrong.set_clock("+0")
+            wrong.set_clock(0)
             eventually(lambda: "own_clock_skew_resolved" in wrong.log_tail(since), 10, "a right clock")
             leader.start()
             eventually(lambda: self.cluster.has(3), 20, "a whole cluster")
@@ -213,10 +199,9 @@ class ClocksThatAreSet(unittest.TestCase):
         token = self.expect(leader.root().post(path, body), 201)["token"]
         for wrong in (*self.cluster.followers(), leader):
             checks = wrong.client()
-            eventually(lambda: checks.post("/v1/verify", {"token": token}).status == 200, 10,
-                       "a node that answers")
+            self.cluster.wait_until_applied()
             since = wrong.log_size()
-            wrong.set_clock("+3600")
+            wrong.set_clock(HOUR)
             codes = set()
             while "own_clock_skew_detected" not in wrong.log_tail(since) or wrong.is_ready():
                 answer = checks.post("/v1/verify", {"token": token})
@@ -224,7 +209,7 @@ class ClocksThatAreSet(unittest.TestCase):
             self.assertIn("valid", codes)
             self.assertNotIn("expired", codes)
             since = wrong.log_size()
-            wrong.set_clock("+0")
+            wrong.set_clock(0)
             eventually(lambda: "own_clock_skew_resolved" in wrong.log_tail(since), 10, "a right clock")
 
     def test_what_a_node_whose_clock_is_off_has_alone_comes_to_the_next_leader(self):
@@ -233,7 +218,7 @@ class ClocksThatAreSet(unittest.TestCase):
         right.child.pause()
         for _ in range(3):
             self.assert_right(leader)
-        wrong.set_clock("+3600")
+        wrong.set_clock(HOUR)
         eventually(lambda: "own_clock_skew_detected" in wrong.log_tail(), 10, "a clock that is off")
         last = leader.client().get("/livez").seq
         leader.kill()
@@ -243,22 +228,25 @@ class ClocksThatAreSet(unittest.TestCase):
         self.assertGreater(right.client().get("/livez").seq, last)
 
     def test_a_leader_whose_clock_is_set_hands_over_and_decides_nothing_by_it(self):
-        for off in ("+3600", "-3600"):
+        for off in (HOUR, -HOUR):
             leader = self.cluster.wait_for_leader()
             right = self.cluster.followers()[0]
             leader.set_clock(off)
-            end = time.monotonic() + 2
-            while time.monotonic() < end:
+
+            def has_handed_over():
                 self.assert_right(right)
-            self.assertIsNot(self.cluster.wait_for_leader(), leader)
-            leader.set_clock("+0")
+                return self.cluster.leader() not in (leader, None)
+
+            eventually(has_handed_over, 2, "another leader")
+            self.assert_right(right)
+            leader.set_clock(0)
             eventually(leader.is_ready, 10, "a node that answers again")
 
     def test_of_two_clocks_that_differ_and_that_no_third_decides_the_one_behind_leads(self):
         for node in self.cluster.nodes:
             node.stop()
         ahead, behind, _ = self.cluster.nodes
-        ahead.set_clock("+3600")
+        ahead.set_clock(HOUR)
         ahead.start()
         behind.start()
         self.assert_right(behind)
@@ -270,19 +258,15 @@ def made_by(answer):
 
 
 class SettableNode(Node):
-    """A node whose wall clock is set by a file, while it runs."""
+    """A node whose wall clock is set while it runs."""
 
     def __init__(self, arguments=()):
         super().__init__(arguments)
-        self.clock = self.directory / "clock"
-        self.set_clock("+0")
-        self.environment = {"LD_PRELOAD": LIBRARY, "FAKETIME_TIMESTAMP_FILE": str(self.clock),
-                            "FAKETIME_NO_CACHE": "1", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+        self.clock = MovedClock(self.directory)
+        self.environment = self.clock.environment
 
-    def set_clock(self, by):
-        new = self.clock.with_suffix(".new")
-        new.write_text(by + "\n")
-        new.replace(self.clock)  # never half written
+    def set_clock(self, ahead):
+        self.clock.move(ahead - self.clock.ahead)
 
 
 class SettableCluster(Cluster):

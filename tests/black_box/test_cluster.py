@@ -2,26 +2,27 @@
 
 import secrets
 import threading
-import time
 import unittest
 
 from auditor import cosigners, verify_export
-from cases import away_from_turn, usage_counts
-from cluster import Cluster
+from cases import usage_counts
+from cluster import NO_ELECTION, Cluster
 from cluster_cases import ClusterCase
 from harness import eventually, run_program
 
 
 class AnyNode(ClusterCase):
     edges = 1
+    arguments = NO_ELECTION
 
     def test_a_change_through_any_node_is_seen_there_at_once_and_everywhere_soon(self):
         for node in self.cluster.nodes:
             with self.subTest(node=node.address):
                 key = self.key(node, self.workspace(node))
                 self.assertEqual(self.code(node, key.token), "valid")
+                self.cluster.wait_until_applied()
                 for other in self.cluster.nodes:
-                    self.soon_valid(other, key.token)
+                    self.assertEqual(self.code(other, key.token), "valid")
 
     def test_a_refusal_of_the_leader_is_that_of_any_node(self):
         follower = self.cluster.followers()[0]
@@ -45,34 +46,26 @@ class AnyNode(ClusterCase):
     def test_uses_on_all_nodes_are_counted_once_each(self):
         leader = self.cluster.wait_for_leader()
         key = self.key(leader, self.workspace(leader))
-        for node in self.cluster.nodes:
-            self.soon_valid(node, key.token)
-        counted = self.uses(key)
+        self.cluster.wait_until_applied()
         for node in self.cluster.nodes:
             for _ in range(25):
                 self.assertEqual(self.code(node, key.token), "valid")
-        eventually(lambda: self.uses(key) >= counted + 100, 5, "the uses of all nodes")
-        self.assertEqual(self.uses(key) - counted, 100)
+        eventually(lambda: self.uses(key) >= 100, 5, "the uses of all nodes")
+        # A node reports in order: what it had counted twice would come before this denial.
+        for node in self.cluster.nodes:
+            self.assertEqual(self.code(node, key.token, scopes=["a:b"]), "insufficient_scope")
+        eventually(lambda: self.uses(key, "insufficient_scope") == 4, 5, "a denial of each node")
+        self.assertEqual(self.uses(key), 100)
 
-    def uses(self, key):
-        """As the ledger has them; asked again until they stand still."""
-        seen = []
-
-        def stands():
-            answer = self.cluster.wait_for_leader().root().get(f"/v1/keys/{key.id}/usage")
-            seen.append(usage_counts(self.expect(answer))["valid"])
-            time.sleep(0.15)  # longer than a flush
-            return len(seen) > 1 and seen[-1] == seen[-2]
-
-        eventually(stands, 10)
-        return seen[-1]
+    def uses(self, key, outcome="valid"):
+        answer = self.cluster.wait_for_leader().root().get(f"/v1/keys/{key.id}/usage")
+        return usage_counts(self.expect(answer))[outcome]
 
     def test_a_rate_window_takes_what_other_nodes_counted(self):
-        away_from_turn(3600, 20)
         first, second = self.cluster.nodes[:2]
-        rate = {"limit": 50, "window": "1h"}
+        rate = {"limit": 50, "window": "1d"}
         key = self.key(first, self.workspace(first), rateLimit=rate)
-        self.soon_valid(second, key.token)
+        self.cluster.wait_until_applied()
         while self.code(first, key.token) == "valid":
             pass
         # A second, and not more, in which the other one could let in as many again.
@@ -81,6 +74,7 @@ class AnyNode(ClusterCase):
     def test_an_exact_quota_is_not_overshot_by_asking_everywhere(self):
         leader = self.cluster.wait_for_leader()
         key = self.key(leader, self.workspace(leader), quota={"limit": 40, "window": None})
+        self.cluster.wait_until_applied()
         valid = []
 
         def spend(node):
@@ -102,8 +96,9 @@ class AnyNode(ClusterCase):
         key = self.key(leader, self.workspace(leader))
         path = f"/v1/keys/{key.id}/events?proof=true"
         eventually(lambda: leader.root().get(path).status == 200, 10, "a proof of the leader")
+        self.cluster.wait_until_applied()
         for node in self.cluster.nodes:
-            self.soon_valid(node, key.token)
+            eventually(lambda: node.root().get(path).status == 200, 10, "a checkpoint at the node")
             self.assertEqual(self.expect(node.root().get(path)).keys(),
                              self.expect(leader.root().get(path)).keys())
 
@@ -162,6 +157,7 @@ class Witnesses(ClusterCase):
         self.workspace(leader)
         eventually(lambda: len(self.policy(leader)[1]) == 3, 10, "three witnesses")
         self.cosigned_alike(self.cluster.nodes, 3)
+        self.cluster.wait_until_applied()
         policies = {str(self.policy(node)) for node in self.cluster.nodes}
         self.assertEqual(len(policies), 1, policies)
         self.assertEqual(self.policy(leader)[2], 2)
@@ -211,6 +207,7 @@ class Witnesses(ClusterCase):
         self.workspace(self.cluster.wait_for_leader())
         for key in before, after:  # for a while, both sign
             eventually(lambda: self.is_signed(key), 10, f"a checkpoint by {key}")
+        self.cluster.wait_until_applied()
         events = self.expect(rotated.root().get("/v1/events?type=LogKeyRotated"))["items"]
         self.assertEqual([event["data"]["after"] for event in events], [after])
 

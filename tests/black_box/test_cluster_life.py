@@ -7,9 +7,11 @@ import unittest
 
 from cases import usage_counts
 from client import Client
-from cluster import Cluster
+from cluster import NO_ELECTION, Cluster
 from cluster_cases import ClusterCase
-from harness import PATIENCE, Server, eventually, run_program
+from harness import PATIENCE, Server, eventually, run_program, within
+
+LEASE = 4 * 0.3 * 1.01  # four election timeouts, and what clocks may drift
 
 
 class Life(ClusterCase):
@@ -19,40 +21,23 @@ class Life(ClusterCase):
         keys = [self.key(node, workspace) for node in self.cluster.nodes for _ in range(5)]
         leader.kill()
         next_leader = self.cluster.wait_for_leader(other_than=leader)
+        self.cluster.wait_until_applied()
         for key in keys:
             self.assertEqual(self.code(next_leader, key.token), "valid")
         after = self.key(next_leader, workspace)
         leader.start()
-        self.soon_valid(leader, after.token)
+        self.cluster.wait_until_applied()
+        self.assertEqual(self.code(leader, after.token), "valid")
         eventually(lambda: self.cluster.has(3), 10)
 
     def test_a_change_that_is_asked_for_while_the_leader_dies_is_done_by_the_next_one(self):
         leader = self.cluster.wait_for_leader()
         workspace = self.workspace(leader)
         other = self.cluster.followers()[0]
+        self.cluster.wait_until_applied()
         leader.kill()
-        began = time.monotonic()
-        self.key(other, workspace)
-        self.assertLess(time.monotonic() - began, 5)
-        leader.start()
-        eventually(lambda: self.cluster.has(3), 10)
-
-    def test_all_nodes_are_said_to_be_there_as_long_as_they_are(self):
-        leader = self.cluster.wait_for_leader()
-        eventually(lambda: self.cluster.has(3), 10)
-        for _ in range(200):
-            nodes = leader.status()["nodes"]
-            self.assertEqual([node["live"] for node in nodes], [True] * 3, nodes)
-
-    def test_a_stop_hands_over_before_it_ends(self):
-        leader = self.cluster.wait_for_leader()
-        workspace = self.workspace(leader)
-        began = time.monotonic()
-        leader.stop()
-        next_leader = self.cluster.wait_for_leader(other_than=leader)
-        self.key(next_leader, workspace)
-        self.assertIn("leading", next_leader.log_tail())
-        self.assertLess(time.monotonic() - began, 10)
+        with within(5, "the change"):
+            self.key(other, workspace)
         leader.start()
         eventually(lambda: self.cluster.has(3), 10)
 
@@ -85,11 +70,10 @@ class Life(ClusterCase):
         eventually(lambda: self.cluster.has(3), 20)
         eventually(lambda: not node.is_ready(), 10)
         eventually(lambda: not node.status()["member"], 10, "a node that knows that it was removed")
-        began = time.monotonic()
-        refused = node.root().post("/v1/workspaces", {})
+        with within(5 * PATIENCE, "a refusal that needs no leader"):
+            refused = node.root().post("/v1/workspaces", {})
         self.assertEqual(refused.status, 503, refused)
         self.assertIn("this node was removed from its cluster", refused.json["detail"])
-        self.assertLess(time.monotonic() - began, 5 * PATIENCE, "it waits for no leader")
         node.kill()
 
 
@@ -126,11 +110,36 @@ class Life(ClusterCase):
         self.expect(leader.root().delete(f"/v1/cluster/nodes/{needed_id}"))
 
 
+class WithoutElections(ClusterCase):
+    arguments = NO_ELECTION
+
+    def test_all_nodes_are_said_to_be_there_as_long_as_they_are(self):
+        leader = self.cluster.wait_for_leader()
+        eventually(lambda: self.cluster.has(3), 10)
+        for _ in range(200):
+            nodes = leader.status()["nodes"]
+            self.assertEqual([node["live"] for node in nodes], [True] * 3, nodes)
+
+    def test_a_stop_hands_over_before_it_ends(self):
+        leader = self.cluster.wait_for_leader()
+        workspace = self.workspace(leader)
+        marks = {node: node.log_size() for node in self.cluster.nodes}
+        with within(5, "what must take less than an election timeout"):
+            leader.stop()
+            next_leader = self.cluster.wait_for_leader(other_than=leader)
+            self.key(next_leader, workspace)
+        self.assertRegex(leader.log_tail(marks[leader]), r"(?s) stopping .* following .* stopped ")
+        self.assertIn(" leading ", next_leader.log_tail(marks[next_leader]))
+        leader.start()
+        eventually(lambda: self.cluster.has(3), 10)
+
+
 class Askers:
     """Clients that ask about one key again and again, one at each node."""
 
     def __init__(self, nodes, token):
         self.accepted = []  # when a check was asked that was answered with yes
+        self._answered = {node: [] for node in nodes}  # the same, whatever the verdict
         self._stop = threading.Event()
         self._threads = [threading.Thread(target=self._ask, args=(n, token)) for n in nodes]
         for thread in self._threads:
@@ -138,11 +147,18 @@ class Askers:
 
     def _ask(self, node, token):
         client = node.client()
-        while not self._stop.is_set():
+        while not self._stop.wait(0.002):
             asked = time.monotonic()
             answer = client.post("/v1/verify", {"token": token})
-            if answer.status == 200 and answer.json["valid"]:
-                self.accepted.append(asked)
+            if answer.status == 200:
+                if answer.json["valid"]:
+                    self.accepted.append(asked)
+                self._answered[node].append(asked)
+
+    def all_have_verdicts(self, count, since):
+        """Whether each node has decided so many checks that were asked after that moment."""
+        return all(len(times) >= count and times[-count] > since
+                   for times in self._answered.values())
 
     def end(self):
         self._stop.set()
@@ -153,42 +169,41 @@ class Askers:
 class Revocation(ClusterCase):
     edges = 1
 
-    def revoked_while_asked(self, through, key, nodes):
-        """Revokes it; returns how long that took, and how many were let in after the answer."""
+    def revoked_while_asked(self, through, key, nodes, seconds):
+        """Revokes it within that time; nobody is let in after the answer."""
         askers = Askers(nodes, key.token)
-        eventually(lambda: len(askers.accepted) > 20, 10)
-        began = time.monotonic()
-        answer = through.root().post(f"/v1/keys/{key.id}:revoke", {})
-        answered = time.monotonic()
-        time.sleep(0.3)  # what a late node would still let in
-        askers.end()
+        try:
+            eventually(lambda: askers.all_have_verdicts(10, since=0), 10, "checks at all nodes")
+            self.assertGreater(len(askers.accepted), 20)
+            with within(seconds, "the revocation"):
+                answer = through.root().post(f"/v1/keys/{key.id}:revoke", {})
+            answered = time.monotonic()
+            eventually(lambda: askers.all_have_verdicts(20, since=answered), 10, "later checks")
+        finally:
+            askers.end()
         self.assertEqual(answer.status, 200, answer)
         self.assertEqual(answer.header("X-Ledger-Effective"), "cluster")
         late = [asked for asked in askers.accepted if asked > answered]
         self.assertEqual(late, [], "accepted after the revocation was answered")
-        return answered - began
 
     def test_revoked_means_revoked_on_every_node_when_the_answer_comes(self):
         workspace = self.workspace(self.cluster.wait_for_leader())
         for through in self.cluster.nodes:
             key = self.key(through, workspace)
-            for node in self.cluster.nodes:
-                self.soon_valid(node, key.token)
-            self.revoked_while_asked(through, key, self.cluster.nodes)
+            self.cluster.wait_until_applied()
+            self.revoked_while_asked(through, key, self.cluster.nodes, (LEASE + 2) * PATIENCE)
 
     def test_a_node_that_stands_still_is_waited_for_no_longer_than_its_lease(self):
         leader = self.cluster.wait_for_leader()
         still = self.cluster.followers()[0]
         others = [node for node in self.cluster.nodes if node is not still]
         key = self.key(leader, self.workspace(leader))
-        for node in self.cluster.nodes:
-            self.soon_valid(node, key.token)
+        self.cluster.wait_until_applied()
         still.child.pause()
         try:
-            took = self.revoked_while_asked(leader, key, others)
+            self.revoked_while_asked(leader, key, others, LEASE + 2)
         finally:
             still.child.signal(signal.SIGCONT)
-        self.assertLess(took, 4 * 0.3 * 1.01 + 2)
         answer = still.client().post("/v1/verify", {"token": key.token})
         self.assertFalse(answer.status == 200 and answer.json["valid"], answer)
 
@@ -197,13 +212,18 @@ class LastWords(ClusterCase):
     def test_uses_that_a_stop_left_unsaid_outlive_a_start_that_is_killed(self):
         follower = self.cluster.followers()[0]
         key = self.key(follower, self.workspace(follower))
-        self.soon_valid(follower, key.token)
+        self.cluster.wait_until_applied()
         others = [node for node in self.cluster.nodes if node is not follower]
         for node in others:
             node.kill()
-        client, answered = follower.client(), 1
-        while client.post("/v1/verify", {"token": key.token}).status == 200:  # until its lease is over
-            answered += 1
+        client, statuses = follower.client(), []
+
+        def has_no_lease():
+            statuses.append(client.post("/v1/verify", {"token": key.token}).status)
+            return statuses[-1] != 200
+
+        eventually(has_no_lease, 10, "the end of its lease")
+        answered = statuses.count(200)
         follower.stop()
         self.assertTrue((follower.data / "unsaid").exists())
         follower.start()
@@ -221,6 +241,8 @@ class LastWords(ClusterCase):
 
 
 class Copies(ClusterCase):
+    arguments = NO_ELECTION
+
     def test_a_backup_of_one_of_several_nodes_is_good_by_itself(self):
         """Its checkpoint may be older than a node that is alone can have come to."""
         for node in self.cluster.followers():
@@ -288,7 +310,7 @@ class Silence(unittest.TestCase):
 
 class OneNode(unittest.TestCase):
     def test_a_ledger_of_one_node_becomes_a_cluster_and_each_directory_is_good(self):
-        cluster = Cluster(2)
+        cluster = Cluster(2, arguments=NO_ELECTION)
         self.addCleanup(cluster.close)
         for node in reversed(cluster.nodes):
             node.stop()
@@ -300,7 +322,7 @@ class OneNode(unittest.TestCase):
 class Joining(unittest.TestCase):
     def test_who_votes_gets_the_key_to_sign_with_though_most_members_are_edges(self):
         """Edges have none; which member a new one asks first is by chance."""
-        cluster = Cluster(1, edges=3)
+        cluster = Cluster(1, edges=3, arguments=NO_ELECTION)
         self.addCleanup(cluster.close)
         for _ in range(2):
             cluster.add()
@@ -308,11 +330,13 @@ class Joining(unittest.TestCase):
 
 
 class LastResort(ClusterCase):
+    arguments = NO_ELECTION
+
     def test_one_node_goes_on_as_another_log_where_the_others_are_lost(self):
         leader = self.cluster.wait_for_leader()
         key = self.key(leader, self.workspace(leader))
         left = self.cluster.followers()[0]
-        self.soon_valid(left, key.token)
+        self.cluster.wait_until_applied()
         origin = left.client().get("/checkpoint").body.split(b"\n")[0]
         for node in self.cluster.nodes:
             node.kill()
@@ -333,6 +357,7 @@ class LastResort(ClusterCase):
         again = run_program("recover", "--force-new-cluster", "--data", left.data)
         self.assertEqual(again.returncode, 5, again)
         left.start()
+        self.cluster.wait_until_applied()
         self.assertEqual(self.code(left, key.token), "valid")
         self.assertEqual([node["id"] for node in left.status()["nodes"]], [left.status()["self"]])
         self.expect(left.root().post(f"/v1/keys/{key.id}:revoke", {}))

@@ -1,18 +1,15 @@
 """What an operator is told while a cluster is in trouble: the true cause, and the next step."""
 
 import signal
-import time
 import unittest
 
 from cluster_cases import ClusterCase
 from faulty_cluster import FaultyCluster
-from faulty_host import COMPILER
-from harness import eventually, run_program
+from harness import eventually, run_program, within
 
 ERROR = 1
 
 
-@unittest.skipUnless(COMPILER, "there is no C compiler, which bad clocks need")
 class Trouble(ClusterCase):
     @classmethod
     def setUpClass(cls):
@@ -55,7 +52,7 @@ class Trouble(ClusterCase):
         self.expect(leader.root().patch(f"/v1/workspaces/{slug}", {"onStale": "serve"}))
         key = self.key(leader, slug)
         gateway = self.key(leader, "system", environment="admin", scopes=["keys:verify"])
-        self.soon_valid(edge, key.token)
+        self.cluster.wait_until_applied()
         with self.cluster.cut_off(edge, "both"):
             self.soon(edge, "cut_off")
             said = self.doctor(edge)
@@ -73,7 +70,8 @@ class Trouble(ClusterCase):
             checked = edge.client(gateway.token).post("/v1/verify", {"token": key.token})
             self.assertEqual((checked.status, checked.json["code"]), (200, "valid"))
             self.assertGreater(int(checked.header("X-Ledger-Stale")), 0)
-        eventually(lambda: self.code(edge, key.token) == "revoked", 20, "the end of the key")
+        self.cluster.wait_until_applied()
+        self.assertEqual(self.code(edge, key.token), "revoked")
 
     def test_a_node_with_a_wrong_clock_is_told_so_and_not_that_the_network_is_bad(self):
         node = self.followers()[0]
@@ -93,9 +91,8 @@ class Trouble(ClusterCase):
         node = self.followers()[0]
         node.child.pause()
         try:
-            began = time.monotonic()
-            said = self.doctor(node)
-            self.assertLess(time.monotonic() - began, 10)
+            with within(10, "the doctor"):
+                said = self.doctor(node)
         finally:
             node.child.signal(signal.SIGCONT)
         self.assertIn("it does not respond: the process or its machine is hanging", said)
@@ -125,7 +122,7 @@ class Trouble(ClusterCase):
         try:
             self.soon(left, "no_majority")
             said = self.doctor(left)
-            edge = self.reason(self.cluster.edge)
+            self.soon(self.cluster.edge, "no_majority")
             status = self.cli(left, "cluster", "status", "-o", "table").stdout
         finally:
             for node in gone:
@@ -135,7 +132,6 @@ class Trouble(ClusterCase):
         self.assertIn("keyledger recover --data DIR --force-new-cluster", said)
         for node in gone:
             self.assertIn(f"node {node.id} at http://{node.address}", said)
-        self.assertEqual(edge, "no_majority")
         table = status.split("\n\n")[1].splitlines()[1:]
         live = {fields[0]: fields[2] for fields in map(str.split, table)}
         running = {left.id, self.cluster.edge.id}

@@ -3,7 +3,7 @@
 import time
 
 from cases import LedgerCase
-from harness import in_threads
+from harness import in_threads, within
 
 
 class Conventions(LedgerCase):
@@ -113,12 +113,12 @@ class Conventions(LedgerCase):
         ):
             with self.subTest(path):
                 start = time.monotonic()
-                answer = self.root.request(
-                    method, path, body, {"X-Ledger-At-Least": str(seq + 10**9)}
-                )
+                with within(5, "the refusal"):
+                    answer = self.root.request(
+                        method, path, body, {"X-Ledger-At-Least": str(seq + 10**9)}
+                    )
                 self.assertIn(self.problem(answer, 503)["code"], ("stale", "unavailable"))
                 self.assertGreater(time.monotonic() - start, 0.8)
-                self.assertLess(time.monotonic() - start, 5)
         for wrong in ("-1", "x", "1.5", "99999999999999999999999"):
             answer = self.root.get("/v1/workspaces", headers={"X-Ledger-At-Least": wrong})
             self.problem(answer, 400, "invalid_request")

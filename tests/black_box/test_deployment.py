@@ -4,7 +4,6 @@ before, a blank credential, private files and a manual."""
 import os
 import pathlib
 import re
-import shutil
 import subprocess
 import tempfile
 import unittest
@@ -18,6 +17,7 @@ from harness import (
     eventually,
     free_port,
     run_program,
+    tool,
 )
 
 SUCCESS, USAGE, CONFLICT, UNAVAILABLE, CONFIGURATION = 0, 2, 5, 7, 78
@@ -172,10 +172,8 @@ class Manual(unittest.TestCase):
     def test_it_is_a_page_without_mistakes(self):
         page = run_program("help", "--man").stdout
         self.assertTrue(page.startswith(".TH KEYLEDGER 1 "))
-        if not shutil.which("groff"):
-            self.skipTest("there is no groff")
         shown = subprocess.run(
-            ["groff", "-man", "-Tutf8", "-ww", "-P-cbou"],
+            [tool("groff", "groff-base"), "-man", "-Tutf8", "-ww", "-P-cbou"],
             input=page,
             capture_output=True,
             text=True,

@@ -2,7 +2,6 @@
 
 import hashlib
 import json
-import shutil
 import subprocess
 import unittest
 
@@ -10,11 +9,9 @@ from auditor import run_script
 from backups import CONFLICT, INTEGRITY, NOT_FOUND, USAGE, BackupCase
 from cluster import Cluster
 from cluster_cases import ClusterCase
-from erased_data import PATH, SST_DUMP, files_with, finished
-from harness import eventually, run_program
+from erased_data import PATH, files_of_server_with, files_with, finished
+from harness import eventually, run_program, tool
 from terminal import TerminalCase
-
-LDB = shutil.which("ldb")  # of Debian's rocksdb-tools
 
 
 class OneNode(BackupCase):
@@ -137,7 +134,7 @@ class OneNode(BackupCase):
         self.assertEqual((document["owner"], document["name"]), (None, None))
         again = self.expect(root.get(f"{PATH}?limit=1000"))["items"][-1]
         finished(root, again["seq"])
-        self.assertEqual(files_with(data, ["mary@home.example", "of Mary"]), [])
+        self.assertEqual(files_of_server_with(restored, ["mary@home.example", "of Mary"]), [])
         erasures.write_bytes(listed.body + b"12 key_\n")
         refused = self.restore(backup, self.place("refused"), "--erasures", erasures, status=USAGE)
         self.assertIn(f"line {len(listed.body.splitlines()) + 1} is not", refused.stderr)
@@ -179,7 +176,7 @@ class OneNode(BackupCase):
         self.restore(backup, data)
         subprocess.run(
             [
-                LDB,
+                tool("ldb", "rocksdb-tools"),
                 f"--db={data / 'ledger'}",
                 "--column_family=personal",
                 "--hex",
@@ -231,13 +228,14 @@ class ThreeNodes(ClusterCase):
         return [
             f"{node.address} {found}"
             for node in self.cluster.nodes
-            for found in files_with(node.data, words)
+            for found in files_of_server_with(node, words)
         ]
 
     def used_from(self, node, key, address):
         """A check whose address is in the ledger."""
         check = {"token": key.token, "ip": address}
-        eventually(lambda: node.client().post("/v1/verify", check).status == 200, 10, "a check")
+        self.cluster.wait_until_applied(node)
+        self.expect(node.client().post("/v1/verify", check))
 
         def recorded():
             answer = node.root().get(f"/v1/keys/{key.id}/events?uses=true&limit=1000")
@@ -246,7 +244,6 @@ class ThreeNodes(ClusterCase):
         eventually(recorded, 10, "the event of the check")
 
     def test_an_erased_address_is_in_no_file_of_any_node(self):
-        self.assertIsNotNone(SST_DUMP, "rocksdb-tools is missing")
         leader = self.cluster.wait_for_leader()
         home = self.workspace(leader)
         mail, name, address = "ada@cluster.example", "laptop of Ada", "203.0.113.77"

@@ -37,7 +37,8 @@ class FailingDisk(LedgerCase):
     def test_a_write_that_fails_ends_the_server_and_loses_nothing_that_was_answered(self):
         home = self.workspace()
         process = self.server.child.process
-        limit = largest_file(self.server.data) + ROOM_BYTES
+        with self.server.paused():
+            limit = largest_file(self.server.data) + ROOM_BYTES
         resource.prlimit(process.pid, resource.RLIMIT_FSIZE, (limit, resource.RLIM_INFINITY))
         answered = []
         for number in range(10_000):

@@ -5,10 +5,9 @@ Its connections stand, so that nothing but its silence tells.
 
 import secrets
 import signal
-import time
 
 from cluster_cases import ClusterCase
-from harness import PATIENCE, eventually, in_threads
+from harness import PATIENCE, Deadline, eventually, in_threads
 
 # An election takes less than twice its timeout of 0.3 s; a link is given up after more than three.
 SOON = 2.5 * PATIENCE
@@ -25,14 +24,15 @@ class FrozenLeader(ClusterCase):
         self.leader = self.cluster.wait_for_leader()
         self.follower = self.cluster.followers()[0]
         self.home = self.workspace(self.leader)
+        self.cluster.wait_until_applied()
 
     def frozen(self, *asks):
         """What a follower answers that is asked just after the leader froze, and in which time."""
 
         def ask(index):
-            began = time.monotonic()
+            deadline = Deadline(SOON)
             answer = asks[index](self.follower.root())
-            return answer, time.monotonic() - began
+            return answer, SOON - deadline.left()
 
         self.leader.child.pause()
         try:
@@ -49,8 +49,8 @@ class FrozenLeader(ClusterCase):
 
     def test_what_can_be_known_again_is_done_once_by_the_next_leader(self):
         key = self.key(self.leader, self.home)
-        spent = self.key(self.leader, self.home, quota={"limit": 100, "window": "1h"})
-        self.soon_valid(self.follower, key.token)
+        spent = self.key(self.leader, self.home, quota={"limit": 100, "window": None})
+        self.cluster.wait_until_applied()
         path = f"/v1/workspaces/{self.home}/keys"
         body = {"name": "once", "environment": "live", "scopes": []}
 
@@ -75,6 +75,7 @@ class FrozenLeader(ClusterCase):
         for index, (_, seconds) in enumerate(answers):
             self.assertLess(seconds, SOON + (lease if index == 1 else 0), answers)
         eventually(lambda: self.cluster.has(3), 20, "a whole cluster")
+        self.cluster.wait_until_applied()
         items = self.expect(self.follower.root().get(path))["items"]
         self.assertEqual(sum(item["name"] == "once" for item in items), 1)
         used = self.expect(self.follower.root().get(f"/v1/keys/{spent.id}"))

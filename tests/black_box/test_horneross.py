@@ -4,17 +4,10 @@ The ledger is the one of `serve --dev`, with the profile named by its file. What
 sent here to authorize, as a gateway does; what a person clicks is an administrator's request.
 """
 
-import glob
-import os
-import time
-import unittest
-
-from cases import LedgerCase, away_from_turn, made_up_token, random_part
+from cases import MovedClockCase, made_up_token, random_part
 from harness import ROOT, eventually
+from moved_clock import DAY
 
-FAKETIME = os.environ.get("BLACK_BOX_FAKETIME") or next(
-    iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None
-)
 MONTH_DAYS = 30
 
 PERMISSIONS = (
@@ -31,7 +24,7 @@ AGENT_KEY = {
 }
 
 
-class HorneroCase(LedgerCase):
+class HorneroCase(MovedClockCase):
     profile = ROOT / "tools" / "profiles" / "horneross.json"
 
     def make(self, **fields):
@@ -132,7 +125,7 @@ class Horneross(HorneroCase):
         self.denied(self.ask("agents:write", key.token), 403, FORBIDDEN)
 
     def test_the_limit_is_per_key_and_minute_and_told_with_each_answer(self):
-        away_from_turn(60, 15)
+        self.clock.begin_window(60)
         key, other = self.make(scopes=["*"]), self.make(scopes=["*"])
         for left in range(299, 274, -1):
             answer = self.allowed(self.ask("agents:read", key.token))
@@ -141,12 +134,12 @@ class Horneross(HorneroCase):
         self.assertEqual(answer.header("X-RateLimit-Remaining"), "275")
         reset = int(answer.header("X-RateLimit-Reset"))
         self.assertEqual(reset % 60, 0)
-        self.assertTrue(0 <= reset - time.time() <= 60, reset)
+        self.assertTrue(0 <= reset - self.clock.now() <= 60, reset)
         answer = self.ask("agents:read", other.token)
         self.assertEqual(answer.header("X-RateLimit-Remaining"), "299")
 
     def test_a_development_key_reaches_its_lower_limit(self):
-        away_from_turn(60, 15)
+        self.clock.begin_window(60)
         token = self.make(environment="dev", scopes=["*"]).token
         limit = int(self.ask("-", token).header("X-RateLimit-Limit"))
         for _ in range(limit - 1):
@@ -199,9 +192,7 @@ class Horneross(HorneroCase):
         self.assertEqual([event["reason"] for event in last], ["uso sospechoso"])
 
 
-@unittest.skipUnless(FAKETIME, "libfaketime is not installed")
-@unittest.skipIf(os.environ.get("BLACK_BOX_SANITIZED"), "sanitizers want to be loaded first")
-class OldKeys(LedgerCase):
+class OldKeys(MovedClockCase):
     """Keys that were last renewed some months ago, by a server whose clock has moved on."""
 
     def test_keys_older_than_some_months_are_listed_until_they_are_renewed(self):
@@ -209,15 +200,7 @@ class OldKeys(LedgerCase):
         old, renewed = (
             self.key("horneross", environment="production", scopes=["*"]) for _ in range(2)
         )
-        self.server.stop()
-        self.server.start(
-            {
-                "LD_PRELOAD": FAKETIME,
-                "FAKETIME": f"+{4 * MONTH_DAYS}d",
-                "FAKETIME_DONT_FAKE_MONOTONIC": "1",
-            }
-        )
-        self.connect()
+        self.clock.move(4 * MONTH_DAYS * DAY)
         self.key("horneross", environment="production", scopes=["*"])
         self.act(renewed.id, "rotate")
         for months, expected in ((3, [old.id]), (5, [])):

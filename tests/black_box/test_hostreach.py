@@ -4,16 +4,7 @@ The ledger is the one of `serve --dev --profile hostreach`. What a client of Hos
 here to authorize, as a gateway passes it on; what a person clicks is an administrator's request.
 """
 
-import time
-
-from cases import (
-    LedgerCase,
-    made_up_token,
-    random_part,
-    rfc3339,
-    wait_past,
-    with_wrong_checksum,
-)
+from cases import MovedClockCase, made_up_token, random_part, rfc3339, with_wrong_checksum
 
 AREAS = (
     "campaigns leads extractions messaging templates accounts valuations fichas scheduling webhooks"
@@ -22,7 +13,7 @@ SCOPES = [f"{area}:{action}" for area in AREAS for action in ("read", "write")] 
 UNAUTHORIZED = {"statusCode": 401, "message": "Invalid or missing API key"}
 
 
-class Hostreach(LedgerCase):
+class Hostreach(MovedClockCase):
     profile = "hostreach"
 
     def make(self, **fields):
@@ -142,11 +133,11 @@ class Hostreach(LedgerCase):
         self.assertIn("insufficient_scope", answer.header("WWW-Authenticate"))
 
     def test_401_says_the_same_for_all_that_is_no_good_key(self):
-        revoked, suspended, ends = self.make(), self.make(), time.time() + 1
+        revoked, suspended, ends = self.make(), self.make(), self.clock.now() + 3600
         expired = self.make(expiresAt=rfc3339(ends))
         self.act(revoked.id, "revoke")
         self.act(suspended.id, "suspend")
-        wait_past(ends)
+        self.clock.move_past(ends)
         for token in (
             None,
             "hr_live_nonsense",

@@ -12,9 +12,10 @@ import tempfile
 import threading
 import unittest
 
+from budget import budget
 from cases import usage_counts
 from certificates import Certificates
-from cluster import Cluster, Node
+from cluster import NO_ELECTION, Cluster, Node
 from cluster_cases import ClusterCase
 from harness import START_SECONDS, STOP_SECONDS, Server, eventually, free_port, run_program
 from stand_in import StandInCase
@@ -139,6 +140,7 @@ class NotLed(StandInCase):
 
 class Joined(ClusterCase):
     voters = 1
+    arguments = NO_ELECTION
 
     def test_of_two_one_can_leave_and_the_other_goes_on(self):
         self.cluster.add()
@@ -178,6 +180,7 @@ class Joined(ClusterCase):
         threads = [threading.Thread(target=repeat) for _ in range(4)]
         for thread in threads:
             thread.start()
+        eventually(lambda: codes, 10, "a first refusal")
         self.expect(leader.root().delete(f"/v1/cluster/nodes/{other.status()['self']}"))
         removed.set()
         for thread in threads:
@@ -217,7 +220,7 @@ class Joined(ClusterCase):
     def test_a_join_that_is_cut_short_at_any_moment_can_be_repeated(self):
         cluster = Cluster(voters=1)
         self.addCleanup(cluster.close)
-        for milliseconds in range(20, 320, 60):
+        for milliseconds in range(20, 320, budget(120, 20)):
             with self.subTest(milliseconds=milliseconds):
                 node = cluster.make_node()
                 cluster.nodes.append(node)
@@ -246,7 +249,8 @@ class Joined(ClusterCase):
         eventually(lambda: used(first), 10, "the uses in the ledger")
         joined = self.cluster.add()
         self.assertRegex(joined.log_tail(), r"tables_restored seq=\d+ replayed=0 ")
-        eventually(lambda: used(joined), 10, "the uses on the node that joined")
+        self.cluster.wait_until_applied(joined)
+        self.assertTrue(used(joined))
 
 
 class LostDisk(ClusterCase):

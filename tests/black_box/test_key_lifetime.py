@@ -2,9 +2,9 @@
 
 import re
 
-from cases import rfc3339, seconds_of, wait_past
+from cases import rfc3339, seconds_of
 from limit_cases import LimitCase, once
-from zone_files import DAY
+from moved_clock import DAY
 
 TIME = re.compile(r"\d{4}-\d\d-\d\dT[\d:.]+Z")
 
@@ -21,7 +21,7 @@ class MaxKeyLifetime(LimitCase):
         self.path = f"/v1/workspaces/{self.home}"
 
     def rotated(self, key):
-        wait_past(seconds_of(key.document["createdAt"]) + 0.002)
+        self.clock.move_past(seconds_of(key.document["createdAt"]))
         return self.act(key.id, "rotate")["key"]
 
     def test_the_setting_is_shown_changed_and_removed(self):
@@ -87,7 +87,7 @@ class MaxKeyLifetime(LimitCase):
 
     def test_a_repeated_rotation_gets_the_first_answer(self):
         key = self.key(self.home)
-        wait_past(seconds_of(key.document["createdAt"]) + 0.002)
+        self.clock.move_past(seconds_of(key.document["createdAt"]))
         path = f"/v1/keys/{key.id}:rotate"
         first, again = (self.expect(self.root.post(path, {}, headers=once("a"))) for _ in "12")
         self.assertEqual(again, first | {"token": None})
@@ -106,14 +106,14 @@ class MaxKeyLifetime(LimitCase):
     def test_a_null_expiry_does_not_end_a_key_that_is_older_than_the_lifetime(self):
         key = self.key(self.home)
         self.expect(self.root.patch(self.path, {"maxKeyLifetime": "1s"}))
-        wait_past(seconds_of(key.document["createdAt"]) + 1)
+        self.clock.move_past(seconds_of(key.document["createdAt"]) + 1)
         self.blames(self.try_patch(key, expiresAt=None), "/expiresAt")
         self.assertEqual(self.code(key.token), "valid")
 
     def test_a_grace_period_does_not_extend_the_life_of_the_old_token(self):
         self.expect(self.root.patch(self.path, {"maxKeyLifetime": "1h"}))
         key = self.key(self.home)
-        wait_past(seconds_of(key.document["createdAt"]) + 0.002)
+        self.clock.move_past(seconds_of(key.document["createdAt"]))
         secrets = self.act(key.id, "rotate", {"grace": "1d"})["key"]["secrets"]
         ends = {secret["version"]: secret["validUntil"] for secret in secrets}
         self.assertEqual(ends[1], key.document["expiresAt"])

@@ -24,6 +24,7 @@ class Keys(LedgerCase):
         return self.root.post(f"/v1/workspaces/{self.home}/keys", body, **named)
 
     def test_a_new_key_has_every_field_and_a_token_of_the_stated_shape(self):
+        before = rfc3339(time.time())
         answer = self.create({"name": "Plain", "environment": "live", "scopes": []})
         made = self.expect(answer, 201)
         key, token = made["key"], made["token"]
@@ -35,7 +36,7 @@ class Keys(LedgerCase):
         self.assertEqual(parts.group(3), base62_of_crc(token[:-6]))
         self.assertEqual(key["status"], "active")
         self.assertEqual(key["workspace"], self.home)
-        self.assertLess(abs(seconds_of(key["createdAt"]) - time.time()), 5)
+        self.assertTrue(before <= key["createdAt"] <= rfc3339(time.time()), key)
         self.assertRegex(key["createdAt"], r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$")
         for field in (
             "notBefore",

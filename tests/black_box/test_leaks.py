@@ -11,7 +11,7 @@ import urllib.parse
 
 from cases import LedgerCase, made_up_token, with_wrong_checksum
 from cluster import Cluster
-from harness import eventually
+from harness import eventually, tool
 from public_libraries import run_with_libraries
 
 FORM = "application/x-www-form-urlencoded"
@@ -26,7 +26,7 @@ print(json.dumps(client.prepare_token_revocation_request(given["url"], given["to
 
 
 def openssl(*arguments, given=b""):
-    command = ["openssl", *map(str, arguments)]
+    command = [tool("openssl", "openssl"), *map(str, arguments)]
     return subprocess.run(command, input=given, capture_output=True, check=True).stdout
 
 
@@ -265,7 +265,6 @@ class Github(LeakCase):
         cluster = Cluster(2, 0, [*self.arguments, "--election-timeout", "1s"])
         self.addCleanup(cluster.close)
         follower = cluster.followers()[0]
-        eventually(follower.is_ready, 20, "a follower that is ready")
         body = {"name": "a", "scopes": ["keys:read"]}
         system = follower.root().get("/v1/workspaces/system").json
         body["environment"] = system["environments"][0]["name"]

@@ -1,17 +1,38 @@
 """Quotas that nodes spend from leases: exact all the same, whoever spends and whoever dies."""
 
 import collections
-import time
 
-from cases import LedgerCase, usage_counts
+from budget import budget
+from cases import MovedClockCase, usage_counts
+from cluster import NO_ELECTION
 from cluster_cases import ClusterCase
 from harness import eventually, in_threads
 
-LIMIT = 2000
+LIMIT = budget(1200, 2000)
 
 
 def leased(limit=LIMIT, window=None):
     return {"limit": limit, "window": window, "lease": True}
+
+
+def events_of(root, key):
+    events, cursor = [], ""
+    while cursor is not None:
+        query = "uses=true&limit=1000" + (f"&cursor={cursor}" if cursor else "")
+        page = root.get(f"/v1/keys/{key.id}/events?{query}").json
+        events, cursor = events + page["items"], page["nextCursor"]
+    return events
+
+
+def wait_until_returned(root, key, since=0):
+    """Until no node holds units that were leased after that event: none can come back any more."""
+
+    def are_returned():
+        newest = {event["data"]["node"]: event["type"] for event in events_of(root, key)
+                  if event["type"] in ("QuotaLeased", "QuotaReturned") and event["seq"] > since}
+        return "QuotaLeased" not in newest.values()
+
+    eventually(are_returned, 15, "the return of all leases")
 
 
 class Spender:
@@ -36,7 +57,7 @@ class Spender:
             pass
 
 
-class OneServer(LedgerCase):
+class OneServer(MovedClockCase):
     def setUp(self):
         self.home = self.workspace()
 
@@ -69,13 +90,12 @@ class OneServer(LedgerCase):
         accepted = sum(in_threads(8, spend))
         last = Spender(self.server, key.token)
         eventually(lambda: last.spend(LIMIT) or accepted + last.accepted >= LIMIT, 10)
-        time.sleep(1.5)  # what a holder would still give back
+        wait_until_returned(self.root, key)
         last.spend(LIMIT)
         self.assertEqual(accepted + last.accepted, LIMIT)
         self.assertEqual(self.remaining(key), 0)
         eventually(lambda: self.usage(key.id)["valid"] == LIMIT, 5)
-        events = self.root.get(f"/v1/keys/{key.id}/events?uses=true&limit=1000").json["items"]
-        kinds = collections.Counter(event["type"] for event in events)
+        kinds = collections.Counter(event["type"] for event in events_of(self.root, key))
         self.assertGreater(kinds["QuotaLeased"], 0)
         self.assertLess(kinds["KeysUsed"], LIMIT / 2, "most checks should need no event each")
 
@@ -92,11 +112,11 @@ class OneServer(LedgerCase):
         spender = Spender(self.server, key.token)
         spender.spend(300)
         self.crash()
-        left = self.remaining(key)
+        left, crashed = self.remaining(key), self.root.get("/livez").seq
         self.assertLessEqual(left, LIMIT - 300)
         rest = Spender(self.server, key.token)
         eventually(lambda: rest.spend(LIMIT) or rest.accepted >= left, 10)
-        time.sleep(1.5)
+        wait_until_returned(self.root, key, since=crashed)
         rest.spend(LIMIT)
         self.assertEqual(rest.accepted, left)
 
@@ -117,13 +137,14 @@ class OneServer(LedgerCase):
         spender = Spender(self.server, key.token)
         for _ in range(150):
             spender.check()
-        self.assertIn(spender.accepted, (100, 150))  # an hour may have turned
+        self.assertEqual(spender.accepted, 100)
         self.restart()
         self.assertEqual(self.remaining(key), LIMIT - spender.accepted)
 
 
 class Everywhere(ClusterCase):
     edges = 1
+    arguments = NO_ELECTION
 
     def remaining(self, key):
         answer = self.cluster.wait_for_leader().root().get(f"/v1/keys/{key.id}")
@@ -132,11 +153,8 @@ class Everywhere(ClusterCase):
     def leased_key(self):
         leader = self.cluster.wait_for_leader()
         key = self.key(leader, self.workspace(leader), quota=leased())
-        eventually(lambda: all(self.knows(node, key) for node in self.cluster.nodes), 10)
+        self.cluster.wait_until_applied()
         return key
-
-    def knows(self, node, key):
-        return node.root().get(f"/v1/keys/{key.id}").status == 200
 
     def test_all_nodes_at_once_spend_all_of_it_and_no_more(self):
         key = self.leased_key()
@@ -152,7 +170,7 @@ class Everywhere(ClusterCase):
             return accepted() >= LIMIT
 
         eventually(all_is_spent, 15, "the last units, given back by who held them")
-        time.sleep(1.5)
+        wait_until_returned(self.cluster.wait_for_leader().root(), key)
         all_is_spent()
         self.assertEqual(accepted(), LIMIT)
         self.assertEqual(self.remaining(key), 0)
@@ -170,6 +188,7 @@ class Everywhere(ClusterCase):
         self.assertEqual(self.remaining(key), LIMIT - 300)
         stopped.start()
         eventually(lambda: self.cluster.has(3, 1), 15)
+        self.cluster.wait_until_applied()
 
         spender = Spender(killed, key.token)
         spender.spend(300)
@@ -178,7 +197,10 @@ class Everywhere(ClusterCase):
         self.assertLess(left, LIMIT - 600, "a lease was held")
         killed.start()
         eventually(lambda: self.cluster.has(3, 1), 15)
+        self.cluster.wait_until_applied()
         self.assertEqual(self.remaining(key), left)
+        root = self.cluster.wait_for_leader().root()
+        restarted = root.get("/livez").seq
         spenders = [Spender(node, key.token) for node in self.cluster.nodes]
 
         def the_rest():
@@ -187,5 +209,5 @@ class Everywhere(ClusterCase):
             return sum(one.accepted for one in spenders)
 
         eventually(lambda: the_rest() >= left, 15)
-        time.sleep(1.5)
+        wait_until_returned(root, key, since=restarted)
         self.assertEqual(the_rest(), left)

@@ -1,7 +1,5 @@
 """Several limits on one key: which of them denies, and what the headers say."""
 
-import time
-
 from cases import seconds_of
 from limit_cases import LONG_SECONDS, LimitCase, listed_limits, quota, rate
 
@@ -39,7 +37,7 @@ class SeveralLimits(LimitCase):
         )
         self.assertEqual(self.left(answer), dict(zip(NAMES, (9, 19, 29, 39), strict=True)))
         self.assertEqual(self.legacy(answer)[:2], ["10", "9"])
-        until_reset = seconds_of(self.quota_of(key)["resetsAt"]) - time.time()
+        until_reset = seconds_of(self.quota_of(key)["resetsAt"]) - self.clock.now()
         for name in ("quota", "account-quota"):
             shown = listed_limits(answer.header("RateLimit"))[name]["t"]
             self.assertAlmostEqual(shown, until_reset, delta=30)
@@ -60,7 +58,7 @@ class SeveralLimits(LimitCase):
                 self.assertEqual((limit, remaining), ("2", "0"))
                 wait = int(answer.header("Retry-After"))
                 self.assertEqual(wait, listed_limits(answer.header("RateLimit"))[name]["t"])
-                self.assertAlmostEqual(int(reset), time.time() + wait, delta=30)
+                self.assertAlmostEqual(int(reset), self.clock.now() + wait, delta=30)
 
     def test_rate_limits_come_before_quotas_and_the_key_before_its_account(self):
         for first, name in enumerate(NAMES):

@@ -4,6 +4,7 @@ import json
 
 from auditor import AuditCase, run_script
 from backups import BackupCase
+from cases import MovedClockCase
 from harness import run_program
 from limit_cases import LimitSteps, quota
 from pruned_case import PrunedCase
@@ -11,7 +12,7 @@ from pruned_case import PrunedCase
 ORIGIN = "https://shop.example.com"
 
 
-class StoryCase(LimitSteps, AuditCase, BackupCase):
+class StoryCase(LimitSteps, AuditCase, BackupCase, MovedClockCase):
     """A ledger in which every new kind of event and field occurs."""
 
     @classmethod

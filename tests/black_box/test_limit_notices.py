@@ -1,11 +1,9 @@
 """Webhook notices about calendar quotas, accounts, charges and credits."""
 
-import time
-
-from cases import rfc3339, wait_past
+from cases import rfc3339
 from limit_cases import ZoneCase, quota
+from moved_clock import DAY, HOUR
 from webhook_case import WebhookCase
-from zone_files import DAY
 
 
 class Notices(WebhookCase, ZoneCase):
@@ -15,16 +13,15 @@ class Notices(WebhookCase, ZoneCase):
 
     def test_a_calendar_quota_is_announced_once_in_each_window(self):
         self.webhook(types=["api_key.quota_reached"])
-        zone, midnight = self.zones.about_to_turn()
+        zone, midnight = self.zones.with_midnight_in(HOUR)
         key = self.limited(10, "day", zone)
         for cost in (8, 1, 1):
             self.spend(key, cost)
         self.assertEqual(self.code(key.token), "quota_exceeded")
         expected = [(key.id, percent, 10, rfc3339(midnight)) for percent in (80, 100)]
         self.assertEqual(self.notices(2, "percent", "limit", "resetsAt"), expected)
-        self.assertLess(time.time(), midnight, "the preparations took until after midnight")
         self.restart()
-        wait_past(midnight)
+        self.clock.move_past(midnight)
         self.spend(key, 8)
         expected.append((key.id, 80, 10, rfc3339(midnight + DAY)))
         self.assertEqual(self.notices(3, "percent", "limit", "resetsAt"), expected)

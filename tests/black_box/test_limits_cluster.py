@@ -9,26 +9,38 @@ import http.client
 import tempfile
 import time
 
-from cases import Key, seconds_of
+from budget import budget
+from cases import Key, seconds_of, wait_past
 from cluster import Cluster, Node
 from cluster_cases import ClusterCase
 from harness import PATIENCE, Deadline, eventually, in_threads
 from limit_cases import once, quota, rate
-from zone_files import DAY, Zones
+from moved_clock import DAY, HOUR, QUIET_MOMENT, MovedClock
+from zone_files import Zones
 
 THREADS = 6  # two for each node
-LATEST = {"X-Ledger-At-Least": "latest"}
+UNITS = budget(100, 500)
+LEASED_UNITS = budget(1000, 2000)  # no smaller quota is leased
 
 
 class ZonedCluster(Cluster):
     def __init__(self, zones):
         self.zones = zones
-        super().__init__()
+        super().__init__(arguments=("--election-timeout", "1s"))
 
     def make_node(self):
         node = super().make_node()
-        node.environment = self.zones.environment
+        node.environment = self.zones.environment | self.zones.clock.environment
         return node
+
+    def move_clock_to(self, moment):
+        """While the nodes are down: one that runs would take its clock for wrong at first."""
+        for node in self.nodes:
+            node.stop()
+        self.zones.clock.move_to(moment)
+        for node in self.nodes:
+            node.start()
+        self.wait_until_applied()
 
 
 def attempt(client, path, body, headers=()):
@@ -47,8 +59,8 @@ def attempt(client, path, body, headers=()):
 class Load:
     """Checks keys on all nodes at once, and keeps the verdicts."""
 
-    def __init__(self, nodes, keys):
-        self.nodes, self.keys = nodes, keys
+    def __init__(self, nodes, keys, now=time.time):
+        self.nodes, self.keys, self.now = nodes, keys, now
         self.allowed, self.denied, self.lost = [], [], []
 
     def run(self, is_done, meanwhile=lambda: None):
@@ -61,9 +73,9 @@ class Load:
             body = {"token": self.keys[index % len(self.keys)].token}
             while not is_done():
                 assert deadline.left() > 0, f"the load did not end: {self}"
-                sent, verdict = time.time(), attempt(client, "/v1/verify", body)
+                sent, verdict = self.now(), attempt(client, "/v1/verify", body)
                 if verdict:
-                    verdict |= {"sent": sent, "answered": time.time()}
+                    verdict |= {"sent": sent, "answered": self.now()}
                 kind = (
                     self.lost if not verdict else self.allowed if verdict["valid"] else self.denied
                 )
@@ -74,7 +86,7 @@ class Load:
         return self
 
     def until_denied(self, meanwhile=lambda: None):
-        enough = len(self.denied) + 100
+        enough = len(self.denied) + budget(30, 100)
         return self.run(lambda: len(self.denied) >= enough, meanwhile)
 
     def around(self, moment):
@@ -92,7 +104,9 @@ class Load:
 class UnderLoad(ClusterCase):
     @classmethod
     def setUpClass(cls):
-        cls.zones = Zones(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        directory = cls.enterClassContext(tempfile.TemporaryDirectory())
+        cls.clock = MovedClock(directory, QUIET_MOMENT)
+        cls.zones = Zones(directory, cls.clock)
         cls.cluster = ZonedCluster(cls.zones)
         cls.addClassCleanup(cls.cluster.close)
         cls.cluster.wait_for_format(3)
@@ -111,15 +125,16 @@ class UnderLoad(ClusterCase):
         """Keys that all nodes know."""
         leader = self.cluster.wait_for_leader()
         keys = [self.key(leader, self.home, **fields) for _ in range(count)]
-        self.remaining(keys[-1])
+        self.cluster.wait_until_applied()
         return keys
 
     def remaining(self, key):
         """As all running nodes state it."""
 
         def agreed():
+            self.cluster.wait_until_applied()
             path = f"/v1/keys/{key.id}"
-            answers = [node.root().get(path, headers=LATEST) for node in self.cluster.running()]
+            answers = [node.root().get(path) for node in self.cluster.running()]
             is_agreed = all(a.status == 200 and a.body == answers[0].body for a in answers)
             return is_agreed and answers[0].json
 
@@ -137,7 +152,8 @@ class UnderLoad(ClusterCase):
 
     def events(self, key, kind):
         path = f"/v1/keys/{key.id}/events?uses=true&limit=1000"
-        events = self.expect(self.nodes[0].root().get(path, headers=LATEST))["items"]
+        self.cluster.wait_until_applied(self.nodes[0])
+        events = self.expect(self.nodes[0].root().get(path))["items"]
         return [event for event in events if event["type"] == kind]
 
     def kill_leader_when(self, condition):
@@ -160,14 +176,22 @@ class UnderLoad(ClusterCase):
         self.assertIn(units - len(load.allowed), range(len(load.lost) + 1))
         self.assertEqual(self.remaining(key), 0)
 
+    def load_across(self, midnight, keys):
+        """Some checks are in the first day even if the machine is too slow for any more."""
+        load = Load(self.nodes, keys, self.clock.now)
+        load.run(lambda: load.allowed)
+        self.cluster.move_clock_to(midnight - 3 * PATIENCE)
+        wait_past(midnight - 0.5 - self.clock.ahead)
+        return load.run(lambda: self.clock.now() > midnight).until_denied()
+
     def note(self, what, limit, load):
         print(f"\n{what}: limit {limit}: {load}", end=" ", flush=True)
 
     def test_a_calendar_quota_across_the_end_of_its_window(self):
-        zone, midnight = self.zones.about_to_turn()
+        zone, midnight = self.zones.with_midnight_in(HOUR)
         account = self.account(quota=quota(150, "day", zone))
         keys = self.keys(2, account=account.id, quota=quota(100, "day", zone))
-        load = Load(self.nodes, keys).run(lambda: time.time() > midnight).until_denied()
+        load = self.load_across(midnight, keys)
         self.use_up(account, load)
         self.note("calendar quota", "150 a day", f"{load}; at midnight {load.around(midnight)}")
         days = collections.Counter()
@@ -184,14 +208,13 @@ class UnderLoad(ClusterCase):
         self.assertEqual(sum(days.values()), first + second)
 
     def test_a_leased_calendar_quota_across_the_end_of_its_window(self):
-        zone, midnight = self.zones.about_to_turn()
+        zone, midnight = self.zones.with_midnight_in(HOUR)
         account = self.account(quota=quota(1000, "day", zone, lease=True))
-        load = Load(self.nodes, self.keys(2, account=account.id))
-        load.run(lambda: time.time() > midnight).until_denied()
+        load = self.load_across(midnight, self.keys(2, account=account.id))
         before, _, after = counts = load.around(midnight)
         self.note("leased calendar quota", "1000 a day", f"{load}; at midnight {counts}")
         self.assertLessEqual(max(before, after), 1000)
-        self.assertLessEqual(len(load.allowed), 2000)
+        self.assertLessEqual(len(load.allowed), 2 * 1000)
 
     def test_a_quota_is_exact_beside_a_rate_limit(self):
         (key,) = self.keys(rateLimit={"limit": 100, "window": "1s"}, quota=quota(300, "month"))
@@ -207,58 +230,58 @@ class UnderLoad(ClusterCase):
 
     def test_a_rate_limit_is_exceeded_at_most_once_per_node(self):
         for what, keys in (
-            ("rate limit of a key", self.keys(rateLimit=rate(500))),
+            ("rate limit of a key", self.keys(rateLimit=rate(UNITS))),
             (
                 "rate limit of an account",
-                self.keys(2, account=self.account(rateLimit=rate(500)).id),
+                self.keys(2, account=self.account(rateLimit=rate(UNITS)).id),
             ),
         ):
             load = Load(self.nodes, keys).until_denied()
-            self.note(what, 500, load)
-            self.assertGreaterEqual(len(load.allowed), 500)
-            self.assertLessEqual(len(load.allowed), 500 * len(self.nodes))
+            self.note(what, UNITS, load)
+            self.assertGreaterEqual(len(load.allowed), UNITS)
+            self.assertLessEqual(len(load.allowed), UNITS * len(self.nodes))
 
     def test_the_nodes_share_an_accounts_rate_limit(self):
         one, other = self.keys(2, account=self.account(rateLimit=rate(5)).id)
         for _ in range(5):
             self.assertEqual(self.code(self.nodes[0], one.token, durable=True), "valid")
-        self.remaining(one)
+        self.cluster.wait_until_applied()
         for node in self.nodes:
             self.assertEqual(self.code(node, other.token), "rate_limited")
 
     def test_an_accounts_quota(self):
-        account = self.account(quota=quota(500))
+        account = self.account(quota=quota(UNITS))
         load = Load(self.nodes, self.keys(4, account=account.id)).until_denied()
-        self.note("account quota", 500, load)
+        self.note("account quota", UNITS, load)
         left = sorted(verdict["account"]["quota"]["remaining"] for verdict in load.allowed)
-        self.assertEqual((left, self.remaining(account)), (list(range(500)), 0))
+        self.assertEqual((left, self.remaining(account)), (list(range(UNITS)), 0))
 
     def test_an_accounts_quota_while_the_leader_is_killed(self):
-        account = self.account(quota=quota(500, "month"))
+        account = self.account(quota=quota(UNITS, "month"))
         keys = self.keys(4, account=account.id, quota=quota(1000))
         load = Load(self.nodes, keys)
-        load.until_denied(self.kill_leader_when(lambda: len(load.allowed) > 100))
-        self.note("account quota, leader killed", 500, load)
-        self.assertLessEqual(len(load.allowed), 500)
-        self.assertGreaterEqual(len(load.allowed) + len(load.lost), 500)
+        load.until_denied(self.kill_leader_when(lambda: len(load.allowed) > UNITS / 5))
+        self.note("account quota, leader killed", UNITS, load)
+        self.assertLessEqual(len(load.allowed), UNITS)
+        self.assertGreaterEqual(len(load.allowed) + len(load.lost), UNITS)
         self.assertEqual(self.remaining(account), 0)
-        self.assertEqual(sum(1000 - self.remaining(key) for key in keys), 500)
+        self.assertEqual(sum(1000 - self.remaining(key) for key in keys), UNITS)
 
     def test_an_accounts_leased_quota(self):
-        account = self.account(quota=quota(2000, lease=True))
+        account = self.account(quota=quota(LEASED_UNITS, lease=True))
         load = Load(self.nodes, self.keys(4, account=account.id))
-        load.run(lambda: len(load.allowed) >= 2000).until_denied()
-        self.note("leased account quota", 2000, load)
-        self.assertEqual((len(load.allowed), self.remaining(account)), (2000, 0))
+        load.run(lambda: len(load.allowed) >= LEASED_UNITS).until_denied()
+        self.note("leased account quota", LEASED_UNITS, load)
+        self.assertEqual((len(load.allowed), self.remaining(account)), (LEASED_UNITS, 0))
         self.assertTrue(self.events(account, "QuotaLeased"))
 
     def test_an_accounts_leased_quota_while_the_leader_is_killed(self):
-        account = self.account(quota=quota(2000, "month", lease=True))
+        account = self.account(quota=quota(LEASED_UNITS, "month", lease=True))
         load = Load(self.nodes, self.keys(4, account=account.id))
-        load.until_denied(self.kill_leader_when(lambda: len(load.allowed) > 500))
+        load.until_denied(self.kill_leader_when(lambda: len(load.allowed) > LEASED_UNITS / 4))
         self.use_up(account, load)
-        self.note("leased account quota, leader killed", 2000, load)
-        self.assertLessEqual(len(load.allowed), 2000)
+        self.note("leased account quota, leader killed", LEASED_UNITS, load)
+        self.assertLessEqual(len(load.allowed), LEASED_UNITS)
 
     def test_credits_that_arrive_through_all_nodes_during_the_load(self):
         (key,) = self.keys(quota=quota(1000, lease=True))
@@ -286,7 +309,7 @@ class UnderLoad(ClusterCase):
     def test_charges_repeated_through_all_nodes_count_once_while_the_leader_is_killed(self):
         account = self.account(quota=quota(1000, "month"))
         (key,) = self.keys(account=account.id, quota=quota(100))
-        jobs, done = 60, []
+        jobs, done = budget(25, 60), []
 
         def charge(job, clients):
             body, name = {"cost": 5}, once(f"job-{job}")
@@ -312,7 +335,9 @@ class UnderLoad(ClusterCase):
         self.assertEqual(left, expected[-1])
         for node in self.cluster.running():
             verdict = self.expect(node.client().post("/v1/verify", {"token": key.token}))
-            self.assertEqual((verdict["exceeded"], verdict["quota"]["remaining"]), ("quota", -200))
+            self.assertEqual(
+                (verdict["exceeded"], verdict["quota"]["remaining"]), ("quota", left[0])
+            )
 
     def test_a_node_that_joins_without_the_zone_has_the_same_counts(self):
         zone, midnight = self.zones.with_midnight_in(DAY / 4)
@@ -321,11 +346,14 @@ class UnderLoad(ClusterCase):
         root = self.nodes[0].root()
         self.expect(root.post(f"/v1/keys/{key.id}:credit", {"units": 5}))
         self.expect(root.post(f"/v1/keys/{key.id}:charge", {"cost": 12}))
-        edge = Node()
+        edge = Node(self.cluster.arguments)
+        edge.environment = self.clock.environment
         self.addCleanup(edge.close)
         edge.join(self.nodes[0], self.cluster.token, "--edge")
-        self.soon_valid(edge, key.token)
+        self.cluster.wait_until_applied(edge)
+        self.assertEqual(self.code(edge, key.token), "valid")
         self.addCleanup(root.delete, f"/v1/cluster/nodes/{edge.status()['self']}")
+        self.cluster.wait_until_applied(edge)
         for one, left in ((key, 2), (account, 37)):
-            shown = self.expect(edge.root().get(f"/v1/keys/{one.id}", headers=LATEST))["quota"]
+            shown = self.expect(edge.root().get(f"/v1/keys/{one.id}"))["quota"]
             self.assertEqual((shown["remaining"], seconds_of(shown["resetsAt"])), (left, midnight))

@@ -4,6 +4,7 @@ import re
 import shutil
 
 from backups import CONFLICT, INTEGRITY, SUCCESS, BackupCase
+from cluster import NO_ELECTION
 from cluster_cases import ClusterCase
 from harness import eventually, run_program
 
@@ -162,6 +163,8 @@ class LostFiles(BackupCase):
 
 
 class LostInCluster(ClusterCase):
+    arguments = NO_ELECTION
+
     def test_a_node_gets_its_signing_key_back_from_the_others(self):
         node = self.cluster.followers()[0]
         node.stop()

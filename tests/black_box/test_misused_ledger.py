@@ -10,7 +10,7 @@ import time
 import unittest
 
 from harness import ROOT, Server, run_program
-from moved_clock import LIBRARY
+from moved_clock import clock_off_by
 
 ARCHIVE = ROOT / "tests" / "golden" / "misused-ledger.tar.xz"
 FORGED_SESSIONS = {
@@ -27,7 +27,6 @@ FORGED_SESSIONS = {
 MADE_BY_FORGERY = {"back door", "unbound session"}
 
 
-@unittest.skipUnless(LIBRARY, "needs libfaketime")
 class MisusedLedger(unittest.TestCase):
     maxDiff = None
 
@@ -47,8 +46,7 @@ class MisusedLedger(unittest.TestCase):
         self.keys = note["keys"]
         self.names = {key["id"]: name for name, key in self.keys.items()}
         offset = note["madeAt"] + 2 + seconds_later - int(time.time())
-        clock = {"FAKETIME": f"{offset:+d}", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
-        self.server = server.start({"LD_PRELOAD": LIBRARY} | clock)
+        self.server = server.start(clock_off_by(offset))
         self.root = self.client("root")
 
     def client(self, name):

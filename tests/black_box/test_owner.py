@@ -6,7 +6,8 @@ import shutil
 import subprocess
 import unittest
 
-from harness import BINARY, Server, run_program
+from harness import BINARY, Server, eventually, run_program, tool
+from privileges import needs_privilege
 
 SUCCESS, ERROR = 0, 1
 SOMEBODY = 65534
@@ -16,7 +17,7 @@ def files_below(directory):
     return {path: path.lstat() for path in pathlib.Path(directory).rglob("*")}
 
 
-@unittest.skipUnless(os.geteuid() == 0, "only root can run the program as somebody else")
+@unittest.skipUnless(os.geteuid() == 0, needs_privilege("run a program as another user"))
 class Owner(unittest.TestCase):
     def setUp(self):
         self.server = Server()
@@ -49,7 +50,13 @@ class Owner(unittest.TestCase):
         )
 
     def assert_owned(self, directory):
-        found = files_below(directory)
+        def between_checkpoints():
+            """A file that root has just created is root's until the next system call."""
+            with self.server.paused():
+                found = files_below(directory)
+            return directory / "checkpoint.new" not in found and found
+
+        found = eventually(between_checkpoints, what="a directory without checkpoint.new")
         self.assertGreater(len(found), 8)
         for path, status in found.items():
             self.assertEqual((status.st_uid, status.st_mode & 0o077), (SOMEBODY, 0), path)
@@ -186,8 +193,8 @@ class Owner(unittest.TestCase):
     def test_a_directory_that_is_mounted_read_only_is_called_that(self):
         self.done("init", "--data", self.home)
         for mount in (("--bind", self.home, self.home), ("-o", "remount,bind,ro", self.home)):
-            if subprocess.run(["mount", *mount], capture_output=True).returncode != 0:
-                self.skipTest("nothing can be mounted here")
+            if subprocess.run([tool("mount", "mount"), *mount], capture_output=True).returncode:
+                self.skipTest(needs_privilege("mount a file system"))
             if mount[0] == "--bind":
                 self.addCleanup(subprocess.run, ["umount", "--lazy", self.home], check=True)
         for command in (

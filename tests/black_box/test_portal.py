@@ -3,6 +3,7 @@
 import re
 
 from cases import LedgerCase
+from cluster import NO_ELECTION
 from cluster_cases import ClusterCase
 from harness import ROOT, eventually, in_threads
 
@@ -313,6 +314,8 @@ class Portal(LedgerCase):
 
 
 class InACluster(ClusterCase):
+    arguments = NO_ELECTION
+
     def test_every_node_takes_the_session_until_its_company_is_out(self):
         leader = self.cluster.wait_for_leader()
         home = self.workspace(leader)
@@ -322,17 +325,18 @@ class InACluster(ClusterCase):
         )
         follower = next(node for node in self.cluster.nodes if node is not leader)
         asking = follower.client(company.token)
-        seen = {"X-Ledger-At-Least": "latest"}
-        # A node throws away the body of a caller that it does not know yet.
-        self.assertEqual(asking.get("/v1/workspaces", headers=seen).status, 403)
+        self.cluster.wait_until_applied()
+        self.assertEqual(asking.get("/v1/workspaces").status, 403)
         answer = asking.post(f"/v1/workspaces/{home}/portal-sessions", {"owner": "customer-42"})
         token = self.expect(answer, 201)["token"]
         path = f"/portal/{home}/v1/workspaces/{home}/keys"
         body = {"name": "mine", "environment": "live", "scopes": []}
+        self.cluster.wait_until_applied()
         for node in self.cluster.nodes:
             self.expect(node.client(token).post(path, body), 201)
+        self.cluster.wait_until_applied()
         for node in self.cluster.nodes:
-            listed = self.expect(node.client(token).get(path, headers=seen))["items"]
+            listed = self.expect(node.client(token).get(path))["items"]
             self.assertEqual(len(listed), 3)
         self.expect(leader.root().post(f"/v1/keys/{company.id}:revoke", {}))
         for node in self.cluster.nodes:

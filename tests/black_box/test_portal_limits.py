@@ -2,12 +2,11 @@
 
 import base64
 import json
-import os
 import unittest
 
-from cases import LedgerCase, seconds_of, wait_past
+from cases import MovedClockCase, seconds_of
 from harness import eventually, in_threads, run_program
-from moved_clock import HOUR, LIBRARY, MovedServer
+from moved_clock import HOUR, MovedServer
 
 OWNER = "customer-42"
 
@@ -37,7 +36,7 @@ class Customer:
         return self.request("POST", f"/keys/{key_id}:{verb}", body)
 
 
-class PortalCase(LedgerCase):
+class PortalCase(MovedClockCase):
     def setUp(self):
         self.home = self.workspace()
 
@@ -316,7 +315,6 @@ class Suspension(PortalCase):
         Customer(self, self.home).create()
 
 
-@unittest.skipUnless(LIBRARY and not os.environ.get("BLACK_BOX_SANITIZED"), "needs libfaketime")
 class AfterAnOldErasure(unittest.TestCase):
     def test_tokens_say_nothing_that_older_nodes_would_refuse(self):
         server = MovedServer()
@@ -376,12 +374,12 @@ class Bounds(PortalCase):
             self.assertEqual(self.problem(answer, 403)["errors"][0]["pointer"], pointer)
 
     def test_a_revived_key_counts(self):
-        self.home = self.workspace(maxKeyLifetime="1s")
+        self.home = self.workspace(maxKeyLifetime="1h")
         expired = self.owned()
         self.expect(self.root.patch(f"/v1/workspaces/{self.home}", {"maxKeyLifetime": None}))
         lasting = self.owned()
-        self.expect(self.root.patch(f"/v1/workspaces/{self.home}", {"maxKeyLifetime": "1s"}))
-        wait_past(seconds_of(expired.document["expiresAt"]))
+        self.expect(self.root.patch(f"/v1/workspaces/{self.home}", {"maxKeyLifetime": "1h"}))
+        self.clock.move_past(seconds_of(expired.document["expiresAt"]))
         customer = Customer(self, self.home, keysMax=1)
         self.refused(customer.act(expired.id, "rotate"), 409, "too_many_keys")
         self.expect(customer.act(lasting.id, "revoke"))

@@ -3,7 +3,6 @@
 import base64
 import hashlib
 import json
-import os
 import re
 import unittest
 
@@ -189,7 +188,7 @@ class Verdicts(ReportCase):
 
     def witness(self, name):
         """The verifier key of a witness that signs nothing."""
-        typed = b"\4" + os.urandom(32)
+        typed = b"\4" + hashlib.sha256(name.encode()).digest()
         key_id = hashlib.sha256(name.encode() + b"\n" + typed).hexdigest()[:8]
         return f"{name}+{key_id}+{base64.b64encode(typed).decode()}"
 

@@ -1,12 +1,10 @@
 """Exact quotas: never overshot, whatever happens."""
 
-import time
-
-from cases import LedgerCase, away_from_turn, seconds_of, wait_past
+from cases import MovedClockCase, seconds_of
 from harness import in_threads
 
 
-class Quotas(LedgerCase):
+class Quotas(MovedClockCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -122,14 +120,14 @@ class Quotas(LedgerCase):
         self.assertEqual(self.code(key.token), "quota_exceeded")
 
     def test_a_quota_with_a_window_is_full_again_in_the_next(self):
-        key = self.limited(2, "2s")
-        away_from_turn(2, 1)
+        key = self.limited(2, "1h")
+        self.clock.begin_window(3600)
         self.spend(key, 2)
         verdict = self.verify(key.token)
         self.assertEqual(verdict["code"], "quota_exceeded")
         resets = seconds_of(self.document(key.id)["quota"]["resetsAt"])
-        self.assertEqual(resets % 2, 0)
-        wait_past(resets)
+        self.assertEqual(resets % 3600, 0)
+        self.clock.move_past(resets)
         self.assertEqual(self.remaining(key), 2)
         self.spend(key, 2)
         self.assertEqual(self.code(key.token), "quota_exceeded")
@@ -145,8 +143,8 @@ class Quotas(LedgerCase):
         key = self.limited(5, "30d")
         resets = seconds_of(self.document(key.id)["quota"]["resetsAt"])
         self.assertEqual(resets % (30 * 86400), 0)
-        self.assertLess(0, resets - time.time() + 1)
-        self.assertLessEqual(resets - time.time(), 30 * 86400)
+        self.assertLess(0, resets - self.clock.now() + 1)
+        self.assertLessEqual(resets - self.clock.now(), 30 * 86400)
 
     def test_a_denied_check_spends_nothing(self):
         key = self.limited(2, scopes=["a:read"])

@@ -1,40 +1,15 @@
 """Notices that no other event gives: an expiry comes near, a quota fills, a dead key is used."""
 
-import os
-import tempfile
-import time
 import unittest
 
-from aged_ledger import HOUR, move_to_noon
-from cases import rfc3339
-from faulty_host import Host
-from harness import Server, eventually
-from receiver import ALLOW_LOOPBACK
+from cases import MovedClockCase, rfc3339
+from moved_clock import DAY, HOUR
 from webhook_case import WebhookCase
 
-DAY = 24 * HOUR
 
-
-@unittest.skipIf(os.environ.get("BLACK_BOX_SANITIZED"), "sanitizers want to be loaded first")
-class RaisedNotices(WebhookCase):
-    @classmethod
-    def setUpClass(cls):
-        cls.host = Host(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        move_to_noon(cls.host)
-        cls.server = Server(ALLOW_LOOPBACK, environment=cls.host.environment)
-        cls.addClassCleanup(cls.server.close)
-        cls.server.init()
-        cls.server.start()
-        cls.connect()
-
+class RaisedNotices(WebhookCase, MovedClockCase):
     def in_days(self, days):
-        return rfc3339(time.time() + self.host.clock_ahead + days * DAY)
-
-    def step_clock(self, seconds):
-        """Returns when checks go by the new time, which the server believes a moment later."""
-        probe = self.key(self.workspace(), expiresAt=self.in_days(30 / DAY))
-        self.host.step_clock(seconds)
-        eventually(lambda: self.code(probe.token) == "expired", 10, "the new time")
+        return rfc3339(self.clock.now() + days * DAY)
 
     def told(self, count, *fields):
         data = [message.json["data"] for message in self.receiver.wait_for(count)]
@@ -52,7 +27,7 @@ class RaisedNotices(WebhookCase):
         self.webhook(types=["api_key.expiring"])
         expected = [(soon.id, "7d")]
         self.assertEqual(self.told(1, "in"), expected)
-        self.step_clock(4 * DAY + HOUR)
+        self.clock.move(4 * DAY + HOUR)
         expected += [(soon.id, "1d"), (later.id, "7d")]
         self.assertEqual(self.told(3, "in"), expected)
         self.crash()
@@ -60,7 +35,7 @@ class RaisedNotices(WebhookCase):
         self.expect(self.root.patch(f"/v1/keys/{soon.id}", {"expiresAt": extended}))
         self.assertEqual(self.told(4, "in", "expiresAt")[-1], (soon.id, "7d", extended))
         self.assertEqual(len(self.raised()), 4)
-        self.step_clock(DAY - HOUR)
+        self.clock.move(DAY - HOUR)
 
     def test_each_threshold_of_a_quota_is_announced_once_a_window(self):
         self.webhook(types=["api_key.quota_reached"])
@@ -70,7 +45,7 @@ class RaisedNotices(WebhookCase):
         expected = [(key.id, 80, 10), (key.id, 100, 10)]
         self.assertEqual(self.told(2, "percent", "limit"), expected)
         self.restart()
-        self.step_clock(DAY)
+        self.clock.move(DAY)
         self.assertEqual(self.code(key.token, cost=8), "valid")
         self.assertEqual(self.told(3, "percent", "limit"), [*expected, (key.id, 80, 10)])
         first, _, third = (resets for _, resets in self.told(3, "resetsAt"))
@@ -87,12 +62,12 @@ class RaisedNotices(WebhookCase):
         self.assertEqual(self.code(revoked.token), "revoked")  # within the first minute
         self.used(revoked.id, {"revoked": 1})
         self.assertEqual(self.raised(), [])
-        self.step_clock(180)
+        self.clock.move(180)
         for token in (revoked.token, rotated.token, expired.token, current) * 3:
             self.code(token)
         causes = {(revoked.id, "revoked"), (rotated.id, "secret_ended"), (expired.id, "expired")}
         self.assertEqual(set(self.told(3, "cause")), causes)
-        self.step_clock(DAY)
+        self.clock.move(DAY)
         self.code(revoked.token)
         self.assertEqual(self.told(4, "day")[-1], (revoked.id, self.in_days(0)[:10]))
         self.assertEqual(len(self.raised()), 4)

@@ -1,14 +1,12 @@
 """Rate limits: fixed windows, aligned to the epoch."""
 
-import time
-
-from cases import LedgerCase, away_from_turn, wait_past
+from cases import MovedClockCase
 from harness import in_threads
 
 HOUR = 3600
 
 
-class RateWindows(LedgerCase):
+class RateWindows(MovedClockCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -19,7 +17,7 @@ class RateWindows(LedgerCase):
 
     def test_a_limit_is_met_exactly_under_eight_threads(self):
         key = self.key(self.home, rateLimit={"limit": 100, "window": "1h"})
-        away_from_turn(HOUR, 30)
+        self.clock.begin_window(HOUR)
 
         def check(_):
             client = self.server.client()
@@ -43,20 +41,20 @@ class RateWindows(LedgerCase):
         ):
             with self.subTest(window):
                 key = self.key(self.home, rateLimit={"limit": 5, "window": window})
-                before = time.time()
+                before = self.clock.now()
                 told = self.verify(key.token)["rateLimit"]
                 self.assertEqual(told["limit"], 5)
                 self.assertEqual(told["reset"] % seconds, 0)
                 self.assertGreaterEqual(told["reset"], int(before))
-                self.assertLessEqual(told["reset"], time.time() + seconds)
+                self.assertLessEqual(told["reset"], self.clock.now() + seconds)
 
     def test_a_new_window_is_empty(self):
-        key = self.key(self.home, rateLimit={"limit": 2, "window": "2s"})
-        away_from_turn(2, 1)
+        key = self.key(self.home, rateLimit={"limit": 2, "window": "1h"})
+        self.clock.begin_window(HOUR)
         self.assertEqual(self.codes(key.token, 3), ["valid", "valid", "rate_limited"])
         told = self.verify(key.token)
         self.assertEqual((told["code"], told["rateLimit"]["remaining"]), ("rate_limited", 0))
-        wait_past(told["rateLimit"]["reset"])
+        self.clock.move_past(told["rateLimit"]["reset"])
         self.assertEqual(self.codes(key.token, 3), ["valid", "valid", "rate_limited"])
 
     def test_a_denied_check_spends_nothing(self):

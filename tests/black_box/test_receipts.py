@@ -1,6 +1,6 @@
 """What proves something in a cluster satisfies the policy that the cluster publishes."""
 
-from cluster import Cluster
+from cluster import NO_ELECTION
 from cluster_cases import ClusterCase
 from harness import eventually, in_threads
 from witness_policy import Policy, checkpoint_of, size_of
@@ -9,10 +9,7 @@ CLIENTS, RECEIPTS_EACH = 8, 25
 
 
 class Receipts(ClusterCase):
-    @classmethod
-    def setUpClass(cls):
-        cls.cluster = Cluster(arguments=["--seal-interval", "500ms"])
-        cls.addClassCleanup(cls.cluster.close)
+    arguments = ("--seal-interval", "500ms", *NO_ELECTION)
 
     def receipt(self, node, seq):
         """Waits as a client does: 202 says that not enough nodes have cosigned yet."""
@@ -44,6 +41,7 @@ class Receipts(ClusterCase):
             return Policy.of(self.leader.client()).groups.get("nodes", (0,))[0] == 2
 
         eventually(names_all, 10, "a policy with three nodes")
+        self.cluster.wait_until_applied()
 
     def test_every_receipt_under_light_load_satisfies_the_published_policy(self):
         def ask(client):

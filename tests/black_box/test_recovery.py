@@ -297,6 +297,7 @@ class OldBackup(ClusterCase):
         self.addCleanup(new.close)
         new.data, new.root_token = data, leader.root_token
         new.start()
+        self.cluster.wait_until_applied(new)
         self.assertEqual(self.code(new, revoked[0].token), "valid")
         self.compared(new, leader.data, revoked, [suspended, rotated, moved, slowed], kept)
 

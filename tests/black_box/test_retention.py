@@ -1,15 +1,15 @@
 """The retention rule: details of old checks go, and what they had added up to stays."""
 
 import json
-import os
 import re
 import unittest
 
 from backups import CONFLICT, SUCCESS, USAGE, BackupCase
-from cases import away_from_turn, usage_counts
+from cases import MovedClockCase, usage_counts
+from cluster import NO_ELECTION
 from cluster_cases import ClusterCase
 from harness import HarnessError, eventually, run_program
-from moved_clock import HOUR, LIBRARY, MovedServer
+from moved_clock import HOUR
 from terminal import TerminalCase
 
 PATH = "/v1/ledger/retention"
@@ -81,6 +81,8 @@ class Rule(TerminalCase):
 
 
 class OnAFollower(ClusterCase):
+    arguments = NO_ELECTION
+
     def test_a_rule_and_an_archive_are_passed_on_to_the_leader(self):
         root = self.cluster.followers()[0].root()
         rule = root.get(PATH)
@@ -99,21 +101,14 @@ class OnAFollower(ClusterCase):
         self.assertEqual(self.expect(confirmed)["archivedUntil"], seq)
 
 
-@unittest.skipUnless(LIBRARY, "libfaketime is not installed")
-@unittest.skipIf(os.environ.get("BLACK_BOX_SANITIZED"), "sanitizers want to be loaded first")
-class RemovedDetails(BackupCase, TerminalCase):
+class RemovedDetails(BackupCase, TerminalCase, MovedClockCase):
     """A ledger whose first checks were removed, more than two days after they were made."""
 
     config = 'seal_interval = "200ms"\n'
 
     @classmethod
     def setUpClass(cls):
-        away_from_turn(24 * HOUR, 30)
-        cls.server = MovedServer(cls.arguments, cls.config)
-        cls.addClassCleanup(cls.server.close)
-        cls.server.init()
-        cls.server.start()
-        cls.connect()
+        super().setUpClass()
         case = cls("workspace")
         cls.home = case.workspace()
         cls.key_, cls.revoked, cls.used_again = (case.key(cls.home) for _ in range(3))
@@ -148,12 +143,17 @@ class RemovedDetails(BackupCase, TerminalCase):
         """Moves the clock on until the first day's details are removed, and returns what was."""
         # Larger steps would look like a wrong clock, after which nothing is removed for a week.
         for hours in (40, 12, *[2] * 6):
-            self.server.move_clock(hours * HOUR)
+            summary = self.expect(self.root.get(PATH))["summary"]
+            self.clock.move(hours * HOUR)
             self.expect(self.root.patch(f"/v1/workspaces/{self.home}", {"name": f"{hours} h"}))
-            try:
-                return eventually(self.removal, 4, "a removal")
-            except AssertionError:
-                continue  # a summary is made first, and an hour must pass after it
+
+            # A summary is made first, and an hour must pass after it.
+            def has_gone_on(before=summary):
+                return self.removal() or self.expect(self.root.get(PATH))["summary"] != before
+
+            eventually(has_gone_on, 20, "a removal or another summary")
+            if removed := self.removal():
+                return removed
         raise HarnessError(f"nothing was removed: {self.root.get(PATH).json}")
 
     def removal(self):

@@ -1,6 +1,5 @@
 """A cluster removes old checks: nodes that were away, or join later, come to the same numbers."""
 
-import os
 import tempfile
 import unittest
 
@@ -25,7 +24,6 @@ class ClusterOnOneHost(Cluster):
         return node
 
 
-@unittest.skipIf(os.environ.get("BLACK_BOX_SANITIZED"), "sanitizers want to be loaded first")
 class RemovedInACluster(unittest.TestCase):
     def setUp(self):
         self.host = Host(self.enterContext(tempfile.TemporaryDirectory()))
@@ -38,10 +36,7 @@ class RemovedInACluster(unittest.TestCase):
         return self.cluster.wait_for_leader().root()
 
     def check_at(self, node, address, total):
-        eventually(node.is_ready, 20, "a node that is ready")
-        # A follower learns of new keys a moment after the leader has confirmed them.
-        latest = {"X-Ledger-At-Least": "latest"}
-        eventually(lambda: node.client().get("/livez", headers=latest).status == 200, 20)
+        self.cluster.wait_until_applied(node)
         seq = aged.check_all(node.client(), address)
         aged.wait_for_checks(self.root(), total)
         return seq
@@ -85,8 +80,8 @@ class RemovedInACluster(unittest.TestCase):
             "keyledger_cluster_states_taken_total 1", away.client().get("/metrics").body.decode()
         )
 
+        self.cluster.wait_until_applied()
         for node in self.cluster.nodes:
-            eventually(node.is_ready, 20, "a node that is ready")
             eventually(lambda node=node: aged.is_removed(node.root(), missed), 30, "the removal")
             self.assertEqual(aged.numbers(node.root(), ids), numbers)
             self.assertEqual(aged.mismatches(node.client()), 0)

@@ -1,12 +1,10 @@
 """A key's life: rotated, suspended, resumed, revoked."""
 
-import time
-
-from cases import LedgerCase, made_up_token, rfc3339, seconds_of, wait_past
+from cases import MovedClockCase, made_up_token, rfc3339, seconds_of
 from harness import in_threads
 
 
-class Life(LedgerCase):
+class Life(MovedClockCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -33,13 +31,12 @@ class Life(LedgerCase):
 
     def test_in_grace_both_secrets_work_and_then_only_the_newer_one(self):
         key = self.key(self.home)
-        rotated = self.act(key.id, "rotate", {"grace": "1500ms"})
+        rotated = self.act(key.id, "rotate", {"grace": "1h"})
         older = next(s for s in rotated["key"]["secrets"] if s["version"] == 1)
         ends = seconds_of(older["validUntil"])
         self.assertEqual(self.code(rotated["token"]), "valid")
         self.assertEqual(self.code(key.token), "valid")
-        self.assertLess(time.time(), ends, "the grace was too short for this test")
-        wait_past(ends)
+        self.clock.move_past(ends)
         self.assertEqual(self.code(key.token), "revoked")
         self.assertEqual(self.code(rotated["token"]), "valid")
 
@@ -55,10 +52,10 @@ class Life(LedgerCase):
 
     def test_a_later_grace_never_lengthens_an_earlier_one(self):
         key = self.key(self.home)
-        second = self.act(key.id, "rotate", {"grace": "1500ms"})
+        second = self.act(key.id, "rotate", {"grace": "1h"})
         ends = seconds_of(second["key"]["secrets"][0]["validUntil"])
         third = self.act(key.id, "rotate", {"grace": "24h"})
-        wait_past(ends)
+        self.clock.move_past(ends)
         self.assertEqual(
             [self.code(token) for token in (key.token, second["token"], third["token"])],
             ["revoked", "valid", "valid"],
@@ -118,9 +115,11 @@ class Life(LedgerCase):
     def test_a_revocation_answers_when_the_key_was_last_used(self):
         key = self.key(self.home)
         for _ in range(3):
+            before = rfc3339(self.clock.now())
             self.assertEqual(self.code(key.token, durable=True), "valid")
+        after = rfc3339(self.clock.now())
         revoked = self.act(key.id, "revoke")
-        self.assertLess(abs(seconds_of(revoked["lastUsedAt"]) - time.time()), 5)
+        self.assertTrue(before <= revoked["lastUsedAt"] <= after, (before, revoked, after))
 
     def test_revoked_in_eight_threads_at_once_it_is_one_event(self):
         key = self.key(self.home)
@@ -145,18 +144,18 @@ class Life(LedgerCase):
         self.assertEqual([self.code(token) for token in tokens], ["revoked"] * 7 + ["valid"])
 
     def test_a_pending_key_begins_by_itself(self):
-        begins = time.time() + 1.2
+        begins = self.clock.now() + 3600
         key = self.key(self.home, notBefore=rfc3339(begins))
         self.assertEqual(self.code(key.token), "pending")
-        wait_past(begins)
+        self.clock.move_past(begins)
         self.assertEqual(self.code(key.token), "valid")
         self.assertEqual(self.document(key.id)["status"], "active")
 
     def test_an_expired_key_can_be_given_more_time(self):
-        ends = time.time() + 1.2
+        ends = self.clock.now() + 3600
         key = self.key(self.home, expiresAt=rfc3339(ends))
         self.assertEqual(self.code(key.token), "valid")
-        wait_past(ends)
+        self.clock.move_past(ends)
         self.assertEqual(self.code(key.token), "expired")
         self.expect(self.root.patch(f"/v1/keys/{key.id}", {"expiresAt": rfc3339(ends + 3600)}))
         self.assertEqual(self.code(key.token), "valid")

@@ -1,8 +1,8 @@
 """Signing in to the web console: sessions, their cookie, and links for signing in once."""
 
 from cases import LedgerCase
+from cluster import NO_ELECTION
 from cluster_cases import ClusterCase
-from harness import eventually
 
 CONSOLE = {"X-Keyledger-Console": "1", "Sec-Fetch-Site": "same-origin"}
 
@@ -124,16 +124,19 @@ class Sessions(LedgerCase):
 
 
 class InACluster(ClusterCase):
+    arguments = NO_ELECTION
+
     def test_a_session_holds_on_all_nodes_and_ends_on_all(self):
         leader = self.cluster.wait_for_leader()
         answer = leader.root().post("/v1/sessions", {})
         self.expect(answer, 201)
         headers = CONSOLE | {"Cookie": "__Host-keyledger=" + cookie_of(answer).split("=", 1)[1]}
-        seq = {"X-Ledger-At-Least": answer.header("X-Ledger-Seq")}
+        self.cluster.wait_until_applied()
         clients = [node.client() for node in self.cluster.nodes]
         for client in clients:
-            self.expect(client.get("/v1/session", headers=headers | seq))
+            self.expect(client.get("/v1/session", headers=headers))
         out = clients[-1].request("DELETE", "/v1/session", headers=headers)
         self.assertEqual(out.status, 204, out)
+        self.cluster.wait_until_applied()
         for client in clients:
-            eventually(lambda c=client: c.get("/v1/session", headers=headers).status == 401, 5)
+            self.assertEqual(client.get("/v1/session", headers=headers).status, 401)

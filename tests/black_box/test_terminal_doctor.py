@@ -9,15 +9,16 @@ import time
 import unittest
 
 from cases import LedgerCase
-from harness import BINARY, Server, free_port, run_program
+from harness import BINARY, Server, free_port, run_program, tool
+from privileges import needs_privilege
 from stand_in import StandInCase
 
 SUCCESS, ERROR, USAGE, CONFIGURATION = 0, 1, 2, 78
 
 
 def has_private_mounts():
-    mounts = ["unshare", "-m", "mount", "-t", "tmpfs", "tmpfs", "/mnt"]
-    return shutil.which("unshare") and subprocess.run(mounts, capture_output=True).returncode == 0
+    mounts = [tool("unshare", "util-linux"), "-m", "mount", "-t", "tmpfs", "tmpfs", "/mnt"]
+    return subprocess.run(mounts, capture_output=True).returncode == 0
 
 
 def findings(result):
@@ -117,7 +118,7 @@ class Doctor(LedgerCase):
         )
         self.assertEqual(rotated.returncode, SUCCESS, rotated)
 
-    @unittest.skipUnless(has_private_mounts(), "this user can't mount anything")
+    @unittest.skipUnless(has_private_mounts(), needs_privilege("mount a file system"))
     def test_a_credential_that_only_the_service_sees_is_not_missing(self):
         credentials = self.directory / "credentials"
         credentials.mkdir()
@@ -200,8 +201,7 @@ class Doctor(LedgerCase):
         self.assertIn("is not keyledger", server[1])
 
     def certificate(self, name, days):
-        openssl = shutil.which("openssl")
-        self.assertIsNotNone(openssl, "openssl is needed: install-packages test")
+        openssl = tool("openssl", "openssl")
         key, certificate = self.directory / f"{name}.key", self.directory / f"{name}.pem"
         subprocess.run(
             [openssl, "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",

@@ -210,8 +210,8 @@ class Reports(LimitCase):
 
 class Doctor(unittest.TestCase):
     def test_a_time_zone_that_the_server_cannot_read_is_a_warning(self):
-        zones = Zones(self.enterContext(tempfile.TemporaryDirectory()))
-        zone, _ = zones.with_midnight_in(3600)
+        zones, zone = Zones(self.enterContext(tempfile.TemporaryDirectory())), "Test/Zone"
+        zones.set_midnight(zone, 0)
         server = Server(environment=zones.environment)
         self.addCleanup(server.close)
         server.init()

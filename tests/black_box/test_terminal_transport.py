@@ -4,6 +4,7 @@ import re
 import subprocess
 import unittest
 
+from certificates import NEW_KEY, openssl
 from harness import START_SECONDS, Server, run_program
 from terminal import SUCCESS, UNAVAILABLE, USAGE
 
@@ -25,8 +26,8 @@ class Transport(unittest.TestCase):
     def certificate(self, *names):
         key, certificate = self.server.directory / "tls.key", self.server.directory / "tls.pem"
         subprocess.run(
-            ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
-             "-nodes", "-keyout", key, "-out", certificate, "-days", "30", "-subj", "/CN=test",
+            [openssl(), "req", "-x509", *NEW_KEY,
+             "-keyout", key, "-out", certificate, "-days", "30", "-subj", "/CN=test",
              "-addext", "subjectAltName=" + ",".join(names)],
             check=True, capture_output=True)
         return certificate, key

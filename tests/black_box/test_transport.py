@@ -4,11 +4,11 @@ import json
 import resource
 import signal
 import socket
-import time
 
 from cases import LedgerCase
 from client import RawConnection
-from harness import PATIENCE, eventually
+from harness import PATIENCE, eventually, within
+from privileges import needs_privilege
 
 IDLE_CONNECTIONS = 1000
 FEW_FILES = 150
@@ -213,12 +213,9 @@ class Transport(LedgerCase):
         data = request()
         for number, connection in enumerate(slow):
             connection.send(data[: 1 + number % (len(data) - 2)])
-        slowest = 0.0
         for _ in range(200):
-            start = time.monotonic()
-            self.checked(self.anonymous.post("/v1/verify", {"token": "x"}))
-            slowest = max(slowest, time.monotonic() - start)
-        self.assertLess(slowest, 0.5 * PATIENCE)
+            with within(0.5 * PATIENCE, "a check"):
+                self.checked(self.anonymous.post("/v1/verify", {"token": "x"}))
         for number, connection in enumerate(slow):
             with connection:
                 connection.send(data[1 + number % (len(data) - 2) :])
@@ -241,9 +238,8 @@ class Transport(LedgerCase):
             except BlockingIOError:
                 pass  # its answers wait unread, so that it stops reading more
         for _ in range(50):
-            start = time.monotonic()
-            self.checked(self.anonymous.post("/v1/verify", {"token": "x"}))
-            self.assertLess(time.monotonic() - start, 2 * PATIENCE)
+            with within(2 * PATIENCE, "a check"):
+                self.checked(self.anonymous.post("/v1/verify", {"token": "x"}))
 
 
 class ManyConnections(LedgerCase):
@@ -252,7 +248,7 @@ class ManyConnections(LedgerCase):
         soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
         wanted = 2 * IDLE_CONNECTIONS  # the server needs files beside its connections
         if soft < wanted and hard != resource.RLIM_INFINITY and hard < wanted:
-            cls.skipTest(cls("workspace"), f"only {hard} files may be open")
+            cls.skipTest(cls("workspace"), needs_privilege(f"open {wanted} files"))
         if soft < wanted:
             resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, hard))
             cls.addClassCleanup(resource.setrlimit, resource.RLIMIT_NOFILE, (soft, hard))

@@ -3,7 +3,7 @@
 import time
 
 from cases import LedgerCase, rfc3339, seconds_of, usage_counts
-from harness import PATIENCE, eventually, in_threads
+from harness import eventually, in_threads
 
 
 class Usage(LedgerCase):
@@ -74,10 +74,11 @@ class Usage(LedgerCase):
     def test_the_last_use_is_seen_within_a_second(self):
         key = self.key(self.home)
         self.assertIsNone(self.document(key.id)["lastUsedAt"])
-        before = time.time()
+        before = rfc3339(time.time())
         self.assertEqual(self.code(key.token), "valid")
+        after = rfc3339(time.time())
         used = eventually(lambda: self.document(key.id)["lastUsedAt"], 1, "the last use")
-        self.assertLess(abs(seconds_of(used) - before), 1)
+        self.assertTrue(before <= used <= after, (before, used, after))
         shown = self.expect(self.root.get(f"/v1/keys/{key.id}/usage"))
         self.assertEqual(shown["lastUsedAt"], used)
 
@@ -133,13 +134,16 @@ class Usage(LedgerCase):
         self.restart()
         self.assertEqual(len(self.gaps()), before)
         self.assertEqual(self.code(key.token), "valid")
-        killed = time.time()
-        self.crash()
+        alive = time.time()
+        self.server.kill()
+        dead = time.time()
+        self.server.start()
+        self.connect()
         gaps = self.gaps()
         self.assertEqual(len(gaps), before + 1)
         data = gaps[-1]["data"]
-        self.assertLessEqual(seconds_of(data["from"]), killed + 1)
-        self.assertGreaterEqual(seconds_of(data["until"]), killed - 1)
+        self.assertLessEqual(seconds_of(data["from"]), dead + 1)
+        self.assertGreaterEqual(seconds_of(data["until"]), alive - 1)
         self.restart()
         self.assertEqual(len(self.gaps()), before + 1)
 
@@ -149,15 +153,13 @@ class FlushInterval(LedgerCase):
 
     def test_an_interval_that_was_set_is_kept(self):
         key = self.key(self.workspace())
-        start = time.monotonic()
         self.assertEqual(self.code(key.token), "valid")
         path = "/v1/events?type=KeysUsed&limit=1000"
         eventually(
             lambda: key.id in str(self.expect(self.root.get(path))["items"]),
-            4,
+            3.5,
             "the event of the use",
         )
-        self.assertLess(time.monotonic() - start, 3.5 * PATIENCE)
         self.assertEqual(
             usage_counts(self.expect(self.root.get(f"/v1/keys/{key.id}/usage"))), {"valid": 1}
         )

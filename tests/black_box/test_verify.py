@@ -1,11 +1,9 @@
 """POST /v1/verify: what a check of a credential answers."""
 
-import time
-
-from cases import LedgerCase, made_up_token, rfc3339, wait_past, with_wrong_checksum
+from cases import MovedClockCase, made_up_token, rfc3339, seconds_of, wait_past, with_wrong_checksum
 
 
-class Verify(LedgerCase):
+class Verify(MovedClockCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -173,12 +171,18 @@ class Verify(LedgerCase):
         self.assertEqual(self.code(six.token, ip="2001:db8::1"), "valid")
 
     def test_a_key_works_from_its_beginning_until_its_end(self):
-        begins = time.time() + 1
-        key = self.key(self.home, notBefore=rfc3339(begins), expiresAt=rfc3339(begins + 1.5))
+        begins = self.clock.now() + 3600
+        key = self.key(self.home, notBefore=rfc3339(begins), expiresAt=rfc3339(begins + 3600))
         self.assertEqual(self.code(key.token), "pending")
-        wait_past(begins)
+        self.clock.move_past(begins)
         self.assertEqual(self.code(key.token), "valid")
-        wait_past(begins + 1.5)
+        self.clock.move_past(begins + 3600)
+        self.assertEqual(self.code(key.token), "expired")
+
+    def test_a_key_ends_though_no_event_is_recorded_meanwhile(self):
+        """Time really passes here, since each move of the clock records an event."""
+        key = self.key(self.home, expiresAt="500ms")
+        wait_past(seconds_of(key.document["expiresAt"]) - self.clock.ahead + 0.1)
         self.assertEqual(self.code(key.token), "expired")
 
     def test_wrong_requests_are_refused_with_the_field_to_blame(self):

@@ -1,6 +1,6 @@
 """POST /v1/verify with "answer": true returns what /v1/authorize would send."""
 
-from cases import made_up_token, seconds_of, wait_past, with_wrong_checksum
+from cases import made_up_token, seconds_of, with_wrong_checksum
 from harness import eventually
 from limit_cases import LimitCase, listed_limits, once, quota, rate
 from test_error_dialects import NESTED
@@ -45,7 +45,7 @@ class Answers(LimitCase):
         self.act(keys[1][1].id, "suspend")
         for _, limited in keys[-5:-1]:
             self.spend(limited)
-        wait_past(seconds_of(keys[-1][1].document["expiresAt"]))
+        self.clock.move_past(seconds_of(keys[-1][1].document["expiresAt"]))
         return [(code, key.token) for code, key in keys] + [
             ("missing", ""),
             ("malformed", with_wrong_checksum(made_up_token())),

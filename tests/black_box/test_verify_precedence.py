@@ -1,10 +1,8 @@
 """A key with two reasons to be denied shows the first, whichever two they are."""
 
 import itertools
-import time
 
-from cases import LedgerCase, made_up_token, rfc3339, wait_past, with_wrong_checksum
-from harness import PATIENCE
+from cases import MovedClockCase, made_up_token, rfc3339, with_wrong_checksum
 
 ORDER = (
     "malformed unknown revoked suspended pending expired wrong_workspace wrong_environment "
@@ -18,7 +16,7 @@ OF_THE_KEY = ORDER[2:]
 IMPOSSIBLE = {("pending", "expired"), ("pending", "rate_limited")}
 
 
-class Precedence(LedgerCase):
+class Precedence(MovedClockCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -46,7 +44,7 @@ class Precedence(LedgerCase):
             "scopes": ["a:read"],
         }
         if "pending" in reasons:
-            fields["notBefore"] = rfc3339(time.time() + 3600)
+            fields["notBefore"] = rfc3339(self.clock.now() + 7200)
         if "expired" in reasons:
             fields["expiresAt"] = rfc3339(ends)
         if "rate_limited" in reasons:
@@ -65,12 +63,9 @@ class Precedence(LedgerCase):
     def test_every_reason_alone_and_every_pair_of_a_key(self):
         cases = [(reason,) for reason in OF_THE_KEY]
         cases += [pair for pair in itertools.combinations(OF_THE_KEY, 2) if pair not in IMPOSSIBLE]
-        ends = time.time() + 3 * PATIENCE
-        ending = [case for case in cases if "expired" in case]
-        keys = {case: self.key_with(case, ends) for case in ending}
-        self.assertLess(time.time(), ends, "making the keys took longer than they were to live")
-        keys |= {case: self.key_with(case, ends) for case in cases if case not in keys}
-        wait_past(ends)
+        ends = self.clock.now() + 3600
+        keys = {case: self.key_with(case, ends) for case in cases}
+        self.clock.move_past(ends)
         for case in cases:
             with self.subTest(case):
                 verdict = self.verify(keys[case].token, **self.request_for(case))

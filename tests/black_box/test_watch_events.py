@@ -1,7 +1,7 @@
 """keyledger audit watch with an API key: it reads the events, and says which one does not fit."""
 
 from auditor import INTEGRITY
-from cases import away_from_turn
+from cases import MovedClockCase
 from forged_log import ForgedLog
 from forgery import verifier
 from harness import eventually, run_program
@@ -180,9 +180,9 @@ class Hidden(EventsCase):
         self.watch()
 
 
-class Idle(EventsCase):
+class Idle(EventsCase, MovedClockCase):
     def test_a_watch_does_not_feed_itself(self):
-        away_from_turn(3600, 30)  # readings are summed up when their hour is over
+        self.clock.begin_window(3600)  # readings are summed up when their hour is over
         self.log.url = f"http://{self.server.host}:{self.server.port}"
         root = {"KEYLEDGER_TOKEN": self.server.root_token}
         self.assertIn(" newest_event=", self.watch(environment=root).stdout)

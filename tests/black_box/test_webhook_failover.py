@@ -33,6 +33,7 @@ class Failover(unittest.TestCase):
         follower = self.cluster.followers()[0].root()
         webhook = aged.ok(follower.post("/v1/webhooks", {"url": self.receiver.url}))
         path = f"/v1/webhooks/{webhook['id']}"
+        self.cluster.wait_until_applied()
         self.assertTrue(follower.post(f"{path}:test").json["delivered"])
         ids = aged.import_keys(self.root(), "key", NOTICES)
         killed = threading.Event()

@@ -1,6 +1,7 @@
 """Outside witnesses sign the checkpoints, and what becomes of receipts when they are away."""
 
 import re
+import threading
 import time
 import unittest
 
@@ -8,7 +9,7 @@ from auditor import cosigners
 from cases import LedgerCase
 from cluster import Cluster
 from cluster_cases import ClusterCase
-from harness import Server, eventually, run_program
+from harness import Server, eventually, run_program, within
 from witness import Witness
 from witness_policy import Policy, checkpoint_of, size_of
 
@@ -155,15 +156,14 @@ class OneWitness(WitnessCase):
 
     def test_one_that_never_answers_does_not_delay_a_stop(self):
         self.signed_over(self.change())
-        released = []
-        self.witness.instead = lambda _: eventually(lambda: released, 60, "the end")
+        released = threading.Event()
+        self.addCleanup(released.set)
+        self.witness.instead = lambda _: released.wait()
         seen = len(self.witness.statuses)
         self.change()
         eventually(lambda: len(self.witness.statuses) > seen, 10, "a request that hangs")
-        began = time.monotonic()
-        self.server.stop()
-        self.assertLess(time.monotonic() - began, 5)
-        released.append(True)
+        with within(5, "the stop"):
+            self.server.stop()
 
 
 class RequiredWitness(WitnessCase):

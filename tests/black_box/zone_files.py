@@ -1,17 +1,14 @@
-"""Time zones made by a test, so that a calendar window ends within seconds on the real clock."""
+"""Time zones made by a test, so that it decides when a calendar window ends."""
 
 import datetime
 import itertools
 import math
 import pathlib
 import struct
-import time
 import zoneinfo
 
-from harness import PATIENCE
+from moved_clock import DAY, HOUR
 
-HOUR = 3600
-DAY = 24 * HOUR
 _numbers = itertools.count(1)
 
 
@@ -40,8 +37,8 @@ def fixed_zone(offset):
 class Zones:
     """A directory to use as TZDIR. A server reads each zone once, when it first needs it."""
 
-    def __init__(self, directory):
-        self.directory = pathlib.Path(directory)
+    def __init__(self, directory, clock=None):
+        self.directory, self.clock = pathlib.Path(directory), clock
         self.environment = {"TZDIR": str(self.directory)}
         (self.directory / "Test").mkdir(parents=True)
 
@@ -50,14 +47,10 @@ class Zones:
         (self.directory / name).write_bytes(fixed_zone(offset))
 
     def with_midnight_in(self, seconds):
-        """A new zone's name, and its next midnight in seconds since the epoch."""
-        name, midnight = f"Test/Zone{next(_numbers)}", math.ceil(time.time() + seconds)
+        """A new zone's name, and its next midnight by `clock`, in seconds since the epoch."""
+        name, midnight = f"Test/Zone{next(_numbers)}", math.ceil(self.clock.now() + seconds)
         self.set_midnight(name, midnight)
         return name, midnight
-
-    def about_to_turn(self, seconds=2):
-        """A zone whose day leaves a slow build the time for a few requests."""
-        return self.with_midnight_in(seconds * PATIENCE)
 
     def remove(self, name):
         (self.directory / name).unlink()
