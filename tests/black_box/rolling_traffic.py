@@ -7,16 +7,20 @@ Idempotency-Key, as the API says. Nothing else is put up with: any other answer 
 import collections
 import hashlib
 import http.client
+import itertools
 import secrets
 import threading
 import time
 
 from cases import made_up_token
-from client import Client
+from client import PATIENCE, Client
 from harness import Deadline
 
-DEADLINE_SECONDS = 30
-PAUSE_SECONDS = 0.02  # before a call is made again, and between two steps of a client
+DEADLINE_SECONDS = 60 * PATIENCE
+PAUSE_SECONDS = 0.05  # before a call is made again, and between two steps of a client
+COST = 10  # of a check; a node asks for a lease once a second has wanted so many units
+
+Key = collections.namedtuple("Key", "id token seq")
 
 
 class Persistent:
@@ -40,6 +44,15 @@ class Persistent:
                 return answer
             time.sleep(PAUSE_SECONDS)
         raise AssertionError(f"{method} {path} had no answer; asked again: {self.retries}")
+
+    def make_key(self, workspace, **fields):
+        """Its id, its token and its event. Imported, since a repeated call shows no new token."""
+        token = made_up_token()
+        digest = "sha256:" + hashlib.sha256(token.encode()).hexdigest()
+        item = {"digest": digest, "name": "k", "environment": "live", "scopes": [], **fields}
+        path = f"/v1/workspaces/{workspace}/keys:import"
+        made = self.ask("POST", path, {"items": [item]}, (200, 201))
+        return Key(made.json["items"][0]["id"], token, made.seq)
 
     def _next_node(self):
         self.turn += 1
@@ -69,6 +82,7 @@ class Worker:
     def __init__(self, cluster, number):
         self.root = Persistent(cluster.nodes, cluster.token, number)
         self.guest = Persistent(cluster.nodes, None, number)
+        self.steps = 0
         self.ended, self.failure = threading.Event(), None
         self.thread = threading.Thread(target=self._run)
 
@@ -76,6 +90,7 @@ class Worker:
         try:
             while not self.ended.wait(PAUSE_SECONDS):
                 self.step()
+                self.steps += 1
         except BaseException as failure:
             self.failure = failure
 
@@ -89,24 +104,16 @@ class Writer(Worker):
         self.alive, self.revoked = {}, {}  # tokens by id
         self.written = []  # when each change was answered
 
-    def write(self, path, body, expected):
-        answer = self.root.ask("POST", path, body, expected)
-        self.written.append(time.monotonic())
-        return answer
-
     def step(self):
-        token = made_up_token()
-        digest = "sha256:" + hashlib.sha256(token.encode()).hexdigest()
-        item = {"digest": digest, "name": "k", "environment": "live", "scopes": []}
-        made = self.write(f"/v1/workspaces/{self.workspace}/keys:import", {"items": [item]},
-                          (200, 201))
-        key = made.json["items"][0]["id"]
-        checked = self.guest.ask("POST", "/v1/verify", {"token": token}, at_least=made.seq)
+        key, token, seq = self.root.make_key(self.workspace)
+        self.written.append(time.monotonic())
+        checked = self.guest.ask("POST", "/v1/verify", {"token": token}, at_least=seq)
         assert checked.json["code"] == "valid", checked
-        self.alive[key] = token
-        if len(self.alive) > len(self.revoked):
-            del self.alive[key]
-            self.write(f"/v1/keys/{key}:revoke", {}, (200,))
+        if len(self.alive) <= len(self.revoked):
+            self.alive[key] = token
+        else:
+            self.root.ask("POST", f"/v1/keys/{key}:revoke", {})
+            self.written.append(time.monotonic())
             self.revoked[key] = token
             for _ in self.guest.nodes:  # each of them, but for one that is down just now
                 checked = self.guest.ask("POST", "/v1/verify", {"token": token})
@@ -114,19 +121,20 @@ class Writer(Worker):
 
 
 class Spender(Worker):
-    """Spends one quota, which others spend too. What had no answer may have been spent."""
+    """Spends units of a quota, as others do. What had no answer may have been spent."""
 
     def __init__(self, cluster, number, token):
         super().__init__(cluster, number)
         self.token, self.accepted, self.last = token, 0, None
 
     def step(self):
-        self.last = self.guest.ask("POST", "/v1/verify", {"token": self.token}).json["code"]
+        check = {"token": self.token, "cost": COST}
+        self.last = self.guest.ask("POST", "/v1/verify", check).json["code"]
         assert self.last in ("valid", "quota_exceeded"), self.last
-        self.accepted += self.last == "valid"
+        self.accepted += COST if self.last == "valid" else 0
 
     def maybe_spent(self):
-        return self.guest.retries["no answer"] + self.guest.retries["outcome_unknown"]
+        return COST * (self.guest.retries["no answer"] + self.guest.retries["outcome_unknown"])
 
 
 class Traffic:
@@ -145,6 +153,17 @@ class Traffic:
             worker.ended.set()
         for worker in self.workers:
             worker.thread.join()
+        self._raise_failure()
+
+    def go_on(self, steps):
+        """Returns when each worker has taken so many more steps; raises what one has raised."""
+        goals = {worker: worker.steps + steps for worker in self.workers}
+        # Each call of a worker has a deadline of its own.
+        while any(worker.steps < goal for worker, goal in goals.items()):
+            self._raise_failure()
+            time.sleep(PAUSE_SECONDS)
+
+    def _raise_failure(self):
         for worker in self.workers:
             if worker.failure:
                 raise worker.failure
@@ -154,6 +173,8 @@ class Traffic:
         asking = [client for worker in self.workers for client in (worker.root, worker.guest)]
         again = sum((client.retries for client in asking), collections.Counter())
         written = sorted(when for worker in self.workers for when in getattr(worker, "written", ()))
-        gap = max((after - before for before, after in zip(written, written[1:])), default=0)
-        return (f"{sum(client.calls for client in asking)} calls, {len(written)} of them writes; "
-                f"asked again {dict(again)}; longest without a write {gap:.2f} s")
+        gap = max((after - before for before, after in itertools.pairwise(written)), default=0)
+        return (
+            f"{sum(client.calls for client in asking)} calls, {len(written)} of them writes; "
+            f"asked again {dict(again)}; longest without a write {gap:.2f} s"
+        )
