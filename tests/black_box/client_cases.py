@@ -7,6 +7,7 @@ A driver is a small application built on the installed library. It reads JSON se
 environment variable DRIVER, serves HTTP on 127.0.0.1 and prints `listening PORT`:
 
     url, token      of the client
+    timeout         seconds for each attempt
     retries         optional; absent means the library's default
     check           the middleware's verify options: workspace, scopes, cost, environment...
     onUnavailable   optional: "deny" or "allow"
@@ -46,6 +47,8 @@ from preflights import PERMISSION, PREFLIGHT, cors_headers
 SCOPES = ["leads:read"]
 NEW_KEY = {"name": "first", "environment": "live", "scopes": SCOPES}
 SHOP = "https://shop.example.com"
+# Scenarios count attempts and connections, so none may time out because the machine is busy.
+ATTEMPT_SECONDS = 30
 
 
 class DriverCase:
@@ -72,6 +75,7 @@ class DriverCase:
         defaults = {
             "url": self.proxy.url,
             "token": self.server.root_token,
+            "timeout": ATTEMPT_SECONDS,
             "check": {"workspace": "acme", "scopes": SCOPES},
         }
         log = self.server.directory / "driver.log"

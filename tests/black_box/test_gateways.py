@@ -6,7 +6,6 @@ to the same tests; what a gateway can't do is an attribute of its class.
 
 import json
 import signal
-import subprocess
 import time
 import urllib.parse
 
@@ -15,12 +14,12 @@ from browser_gateway_cases import WebPages
 from cases import LedgerCase, made_up_token
 from client import Client, RawConnection
 from forged_requests import forged_headers
-from harness import PATIENCE, ROOT
+from harness import PATIENCE, ROOT, run_program, within
 from hostile_gateway_cases import HostileClients
 from limit_gateway_cases import SharedLimits
 
 CLIENT = "127.0.0.9"  # where the gateways' clients are; keyledger believes 127.0.0.1 alone
-CLOSED_SECONDS = 2 * PATIENCE  # a recipe says "a second"; the machine may be busy
+CLOSED_SECONDS = 2 * PATIENCE  # a recipe says "a second"
 BODY_BYTES = 300_000
 OWNER = "ñandú & Cía, 100 %"
 LIMITS = (
@@ -44,9 +43,7 @@ HORNEROSS_404 = '{"error":{"code":"not_found","message":"No encontrado"}}'
 
 def setUpModule():
     """The gateways themselves; without them nothing here can be shown, so that it fails."""
-    fetched = subprocess.run(
-        [ROOT / "tools" / "gateways" / "fetch"], capture_output=True, text=True, timeout=300
-    )
+    fetched = run_program(binary=ROOT / "tools" / "gateways" / "fetch", timeout=300 * PATIENCE)
     if fetched.returncode != 0:
         raise AssertionError(f"tools/gateways/fetch failed:\n{fetched.stderr}")
 
@@ -118,9 +115,8 @@ class Recipe(HostileClients, WebPages, SharedLimits):
         """Both APIs fail closed in their own dialect, and in time."""
         apis = [(self.client, "/leads", "statusCode"), (self.spanish, "/agents", "error")]
         for client, path, key in apis if self.has_horneross else apis[:1]:
-            began = time.monotonic()
-            answer = client.get(path, headers=bearer(made_up_token()))
-            self.assertLess(time.monotonic() - began, CLOSED_SECONDS)
+            with within(CLOSED_SECONDS, "the refusal"):
+                answer = client.get(path, headers=bearer(made_up_token()))
             if answer.status == 401 and not self.hides_distrust:
                 continue
             if not self.has_own_words:
@@ -213,6 +209,7 @@ class Recipe(HostileClients, WebPages, SharedLimits):
             self.assertEqual(answer.header("X-RateLimit-Limit"), "2")
             self.assertEqual(answer.header("X-RateLimit-Remaining"), left)
         before = answer.header("X-RateLimit-Reset")
+        asked = time.time()
         answer = self.client.get("/leads", headers=bearer(key.token))
         self.refused(answer, 429, HOSTREACH_429)
         self.assertEqual(answer.header("X-RateLimit-Remaining"), "0")
@@ -220,9 +217,8 @@ class Recipe(HostileClients, WebPages, SharedLimits):
         self.assertEqual(int(reset) % 86_400, 0)
         if self.shows_limits_of_what_passed:
             self.assertEqual(reset, before)
-        self.assertAlmostEqual(
-            int(answer.header("Retry-After")), int(reset) - time.time(), delta=5 * PATIENCE
-        )
+        answered = int(reset) - int(answer.header("Retry-After"))  # in whole seconds
+        self.assertTrue(asked - 2 <= answered <= time.time() + 1, (asked, answered))
         unlimited = self.client.get("/leads", headers=bearer(self.hostreach().token))
         for name in LIMITS:
             self.assertIsNone(unlimited.header(name), name)
@@ -369,9 +365,8 @@ class Nginx(Recipe, LedgerCase):
         self.addCleanup(keyledger.close)
         nginx = gateways.Nginx(keyledger.port, self.app.port)
         self.addCleanup(nginx.close)
-        began = time.monotonic()
-        answer = Client("127.0.0.1", nginx.hostreach).get("/leads", headers=bearer("any"))
-        self.assertLess(time.monotonic() - began, CLOSED_SECONDS)
+        with within(CLOSED_SECONDS, "the refusal"):
+            answer = Client("127.0.0.1", nginx.hostreach).get("/leads", headers=bearer("any"))
         self.assertEqual((answer.status, answer.json["statusCode"]), (503, 503))
 
 

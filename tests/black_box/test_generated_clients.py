@@ -1,10 +1,7 @@
 """Clients that five generators make from http/openapi.yaml compile, and do what is asked."""
 
-import os
-import subprocess
-
 from cases import LedgerCase
-from harness import PATIENCE, ROOT
+from harness import PATIENCE, ROOT, run_program
 
 # The first run fetches the generators.
 SECONDS = 600 * PATIENCE
@@ -32,12 +29,10 @@ class GeneratedClients(LedgerCase):
     def calls_of(self, generator):
         """The id of the key that the client made."""
         url = f"http://{self.server.host}:{self.server.port}"
-        ran = subprocess.run(
-            [ROOT / "tests" / "generated_clients" / "run", generator],
-            env=os.environ | {"KEYLEDGER_URL": url, "KEYLEDGER_TOKEN": self.server.root_token},
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
+        ran = run_program(
+            generator,
+            binary=ROOT / "tests" / "generated_clients" / "run",
+            environment={"KEYLEDGER_URL": url, "KEYLEDGER_TOKEN": self.server.root_token},
             timeout=SECONDS,
         )
         self.assertEqual(ran.returncode, 0, ran.stderr)

@@ -44,8 +44,9 @@ class Examples(unittest.TestCase):
         for block, following in itertools.pairwise([*blocks, Block(0, "", {}, "")]):
             if not runs(block):
                 continue
-            if block.language != "sh" and not shutil.which(INTERPRETERS[block.language].split()[0]):
-                continue  # Node.js is in no set of packages
+            if block.language != "sh":
+                interpreter = INTERPRETERS[block.language].split()[0]
+                self.assertTrue(shutil.which(interpreter), f"{interpreter} is missing: install it")
             outcome = reader.run(block)
             where = f"{page.relative_to(ROOT)}:{block.line}\n{block.text}"
             wanted = int(block.marks.get("exit", 0))

@@ -4,8 +4,9 @@ import pathlib
 import subprocess
 
 from backups import CONFLICT, BackupCase
-from cluster import Cluster
+from cluster import NO_ELECTION, Cluster
 from harness import Server, eventually, run_program
+from privileges import needs_privilege
 from write_ahead_log import record_starts
 
 
@@ -13,7 +14,7 @@ class PowerLoss(BackupCase):
     def setUp(self):
         super().setUp()
         # A node that votes alone has both in one write.
-        self.cluster = Cluster(voters=2)
+        self.cluster = Cluster(voters=2, arguments=NO_ELECTION)
         self.addCleanup(self.cluster.close)
         self.lost = self.cluster.wait_for_leader()
 
@@ -52,7 +53,7 @@ class PowerLoss(BackupCase):
         data = self.lost.data
         for mount in (("--bind", data, data), ("-o", "remount,bind,ro", data)):
             if subprocess.run(["mount", *mount], capture_output=True).returncode != 0:
-                self.skipTest("nothing can be mounted here")
+                self.skipTest(needs_privilege("mount a file system"))
             if mount[0] == "--bind":
                 self.addCleanup(subprocess.run, ["umount", "--lazy", data], check=True)
         backup = self.place("backup")

@@ -1,17 +1,14 @@
 """Two witnesses that others wrote sign the checkpoints: torchwood's litewitness and omniwitness."""
 
 import base64
-import os
 import pathlib
 import re
 import secrets
-import shutil
-import subprocess
 
 from auditor import cosigners
 from cases import LedgerCase
 from forgery import Signer
-from harness import PATIENCE, ROOT, Child, eventually, free_port
+from harness import PATIENCE, ROOT, Child, eventually, free_port, run_program, tool
 from witness import Cosigner
 from witness_policy import Policy, checkpoint_of, size_of
 
@@ -23,28 +20,15 @@ class RealWitnesses(LedgerCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        built = subprocess.run(
-            [ROOT / "tests" / "witnesses" / "build"],
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            timeout=BUILD_SECONDS,
-        )
+        built = run_program(binary=ROOT / "tests" / "witnesses" / "build", timeout=BUILD_SECONDS)
         assert built.returncode == 0, built.stderr
         cls.programs = pathlib.Path(built.stdout.strip())
         cls.place = cls.server.directory
         cls.log_key = cls.anonymous.get("/v1/ledger/key").body.decode().strip()
         cls.log_name = cls.log_key.split("+")[0]
 
-    def run_program(self, *command, **named):
-        ran = subprocess.run(
-            [str(word) for word in command],
-            cwd=self.place,
-            capture_output=True,
-            text=True,
-            timeout=30 * PATIENCE,
-            **named,
-        )
+    def run_program(self, program, *arguments, environment=None):
+        ran = run_program(*arguments, binary=program, cwd=self.place, environment=environment)
         self.assertEqual(ran.returncode, 0, ran)
         return ran.stdout
 
@@ -58,12 +42,10 @@ class RealWitnesses(LedgerCase):
         """Its key is in an ssh-agent."""
         name = "witness.example/lite"
         socket = self.place / "agent"
-        self.child(shutil.which("ssh-agent"), "-D", "-a", socket)
+        self.child(tool("ssh-agent", "openssh-client"), "-D", "-a", socket)
         eventually(socket.exists, 10, "the ssh-agent's socket")
         self.run_program("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "lite.key")
-        self.run_program(
-            "ssh-add", "-q", "lite.key", env=os.environ | {"SSH_AUTH_SOCK": str(socket)}
-        )
+        self.run_program("ssh-add", "-q", "lite.key", environment={"SSH_AUTH_SOCK": str(socket)})
         fingerprint = self.run_program("ssh-keygen", "-l", "-f", "lite.key").split()[1]
         control = self.programs / "witnessctl"
         self.run_program(control, "add-log", "-db", "lite.db", "-origin", self.log_name)

@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"os"
 	"sync/atomic"
+	"time"
 
 	"keyledger.example/keyledger"
 )
@@ -114,10 +115,11 @@ func main() {
 		Preflight                 string
 		EarlierHeaders            map[string]string
 		Retries                   *int
-		Proxies                   int
+		Proxies, Timeout          int
 		Check                     keyledger.VerifyOptions
 	}]([]byte(os.Getenv("DRIVER")))
 	kl := keyledger.New(settings.URL, settings.Token)
+	kl.Timeout = time.Duration(settings.Timeout) * time.Second
 	if settings.Retries != nil {
 		kl.Retries = *settings.Retries
 	}

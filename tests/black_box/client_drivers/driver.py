@@ -13,7 +13,7 @@ from keyledger import ASGIMiddleware, Keyledger, KeyledgerError, Unavailable, WS
 
 settings = json.loads(os.environ["DRIVER"])
 retries = {"retries": settings["retries"]} if "retries" in settings else {}
-kl = Keyledger(settings["url"], settings["token"], **retries)
+kl = Keyledger(settings["url"], settings["token"], timeout=settings["timeout"], **retries)
 errors, handled = [], []
 options = settings["check"] | {
     "on_error": errors.append,

@@ -10,7 +10,7 @@ import type { GuardOptions } from "keyledger";
 const settings = JSON.parse(process.env.DRIVER!);
 const { url, token, retries, check, onUnavailable, proxies, preflight } = settings;
 const earlierHeaders = Object.entries<string>(settings.earlierHeaders ?? {});
-const client = new Keyledger({ url, token, retries });
+const client = new Keyledger({ url, token, retries, timeout: 1000 * settings.timeout });
 let hookCalls = 0;
 const onError = () => hookCalls++;
 const options: GuardOptions<unknown> = { ...check, onUnavailable, proxies, preflight, onError };
