@@ -17,7 +17,7 @@ from client import PATIENCE, Client
 from harness import Deadline
 
 DEADLINE_SECONDS = 60 * PATIENCE
-PAUSE_SECONDS = 0.05  # before a call is made again, and between two steps of a client
+PAUSE_SECONDS = 0.1  # before a call is made again, and between two steps of a client
 COST = 10  # of a check; a node asks for a lease once a second has wanted so many units
 
 Key = collections.namedtuple("Key", "id token seq")

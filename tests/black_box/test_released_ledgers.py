@@ -109,7 +109,6 @@ class History:
         self.write_workspace()
         self.write_keys()
         self.write_changes()
-        self.write_bulk()
         if self.format >= 2:
             self.key("leased", quota={"limit": 100_000, "window": None, "lease": True})
         if self.format >= 3:
@@ -252,7 +251,7 @@ class History:
             f"/v1/keys/{self.ids['changed']}?asOf={size // 2}",
         ]
         for key in self.ids.values():
-            paths += [f"/v1/keys/{key}", f"/v1/keys/{key}/events?limit=1000"]
+            paths += [f"/v1/keys/{key}", f"/v1/keys/{key}/events?limit=1000&uses=true"]
             paths.append(f"/v1/keys/{key}/usage?bucket=1d&since=-9d")
         return paths
 
@@ -309,6 +308,7 @@ class ReleasedLedger:
         old.init()
         old.start()
         cls.history.write()
+        cls.history.write_bulk()
         cls.history.check_all()
         old.stop()
         old.run("audit", "rotate-key", "--data", old.data)
@@ -467,7 +467,9 @@ class ReleasedLedgerOfFormat3(ReleasedLedger):
     @classmethod
     def write_removal(cls):
         old = cls.old
-        History(old, 1, "filler").write()  # the checks are now in whole bundles
+        filler = History(old, 1, "filler")
+        filler.write_workspace()
+        filler.write_bulk()  # the checks are now in whole bundles
         old.ask("PUT", RETENTION, {"details": "1d", "archive": "required"})
         cls.wait_for_summary()
         old.move_clock(DAY)

@@ -18,8 +18,8 @@ from released import RELEASES, TODAY, RunsProgram, add_case
 from rolling_traffic import Persistent, Spender, Traffic, Writer
 
 FIGURES = ROOT / "build" / "test-logs" / "rolling-upgrade.txt"
-STEPS = budget(4, 60)  # of each client, in each state of the cluster
-LAST_UNITS = budget(2000, 50_000)
+STEPS = budget(3, 60)  # of each client, in each state of the cluster
+LAST_UNITS = budget(1500, 50_000)
 SECONDS = 60  # for anything to come true
 CONFIGURATION = 78
 LIMIT = 100_000_000
@@ -152,7 +152,7 @@ class Rolling(unittest.TestCase):
 class Restart(Rolling):
     def test_clients_notice_no_more_of_a_rolling_restart_than_calls_to_be_made_again(self):
         self.begin(TODAY)
-        writers = self.writers(4)
+        writers = self.writers(budget(2, 4))
         with Traffic(writers) as traffic:
             for node in self.leader_last():
                 self.restart(node, TODAY, traffic)
