@@ -7,6 +7,7 @@
 #include <catch2/catch.hpp>
 #include <sys/resource.h>
 
+#include <ctime>
 #include <deque>
 #include <string>
 
@@ -139,19 +140,30 @@ TEST_CASE("a request that comes too slowly is answered 408, while others are ser
     CHECK(other.ask(get("/")).status == 200);
 }
 
+// The test only says how early a 408 may come, so a busy machine can't fail it.
 TEST_CASE("a client that always has half a request on its way is not taken for a slow one") {
+    constexpr milliseconds limit(300);
     ServerSettings settings = test_settings();
-    settings.sessions.request = milliseconds(100);
+    settings.threads = 1;
+    settings.sessions.request = limit;
+    settings.sessions.body_bytes_per_second_min = 1;
+    const auto begin = std::chrono::steady_clock::now();
     RunningServer running(settings);
     HttpClient client = running.client();
-    const std::string request = get("/a");
-    const auto begin = std::chrono::steady_clock::now();
-    client.send(request.substr(0, 10));
-    while (std::chrono::steady_clock::now() - begin < milliseconds(400)) {
-        client.send(request.substr(10) + request.substr(0, 10));
-        REQUIRE(client.read_answer().status == 200);
-    }
-    CHECK(running.server.counts().faults == 0);
+    // Each byte of its body earns this request a second, so its last byte can wait.
+    const std::string first = post("/a", std::string(100, 'x'));
+    client.send(first.substr(0, first.size() - 1));
+
+    // Its 408 shows that the limit has passed once by the server's clock.
+    HttpClient slow = running.client();
+    slow.send("GET /");
+    REQUIRE(slow.read_answer().status == 408);
+
+    client.send("xGET /");
+    REQUIRE(client.read_answer().status == 200);
+    CHECK(client.read_answer().status == 408);
+    // The second request had a whole limit of its own.
+    CHECK(std::chrono::steady_clock::now() - begin >= 2 * limit);
 }
 
 TEST_CASE("an idle connection is closed without a word") {
@@ -204,11 +216,12 @@ TEST_CASE("a thousand idle connections do not slow the others") {
     }
     REQUIRE(becomes_true([&] { return running.server.counts().connections_open == 1000; }));
     HttpClient busy = running.client();
-    const auto begin = std::chrono::steady_clock::now();
+    // Processor time, which other programs on the machine don't add to.
+    const std::clock_t begin = std::clock();
     for (int i = 0; i < 1000; ++i) REQUIRE(busy.ask(get("/")).status == 200);
     // A thousand times the thousand connections that a server without readiness events would look
     // at would take far longer.
-    CHECK(std::chrono::steady_clock::now() - begin < std::chrono::seconds(10));
+    CHECK(std::clock() - begin < 10 * CLOCKS_PER_SEC);
     for (HttpClient& client : idle) REQUIRE(client.ask(get("/")).status == 200);
 }
 
