@@ -1,6 +1,8 @@
-"""What the browser tests of the console share: one server and one browser, and for each test a new
-context, which is like a browser that somebody has just installed."""
+"""What the browser tests of the console share: one browser, a server for each class, and for each
+test a new context, which is like a browser that somebody has just installed."""
 
+import atexit
+import functools
 import json
 import pathlib
 import shutil
@@ -9,19 +11,66 @@ import unittest
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "black_box"))
 
-from axe_playwright_python.sync_playwright import Axe
-from harness import PATIENCE, DevServer
-from playwright.sync_api import expect, sync_playwright
+from axe_playwright_python.base import AXE_SCRIPT
+from budget import budget
+from harness import PATIENCE, Deadline, DevServer
+from playwright import sync_api
 
-WAIT_MS = 10_000 * PATIENCE
-# Nothing but the page is asked for.
-FLAGS = ("--no-sandbox", "--disable-background-networking", "--no-first-run")
+WAIT_SECONDS = 10 * PATIENCE
+# An action can't be tried twice, so it gets what a Deadline gives on the busiest machine.
+ACTION_MS = 10 * WAIT_SECONDS * 1000
+# The same engine, but the shell builds no costly window around each context.
+BROWSERS = ("chromium-headless-shell", "chromium")
+FLAGS = (
+    *("--no-sandbox", "--no-first-run"),
+    "--disable-background-networking",  # nothing but the page is asked for
+    *("--disable-gpu", "--disable-software-rasterizer"),  # else a graphics card is emulated
+)
+FROM_THE_CONSOLE = {"X-Keyledger-Console": "1", "Sec-Fetch-Site": "same-origin"}
+MARK_AS_SIGNED_IN = "if (location.host) localStorage.setItem('keyledger-signed-in', '1')"
+# The schemes differ in nothing but colours.
+DARK_RULES = budget({"runOnly": ["color-contrast", "link-in-text-block"]}, {})
+VIOLATIONS = """async (options) => {
+    const { violations } = await axe.run({ resultTypes: ["violations"], ...options });
+    return violations.map(({ id, nodes }) => [id, nodes.map(({ html }) => html.slice(0, 200))]);
+}"""
 
-expect.set_options(timeout=WAIT_MS)
+
+class Expectation:
+    """Playwright's assertions, which wait until a Deadline and not by the wall clock."""
+
+    def __init__(self, subject, seconds=WAIT_SECONDS):
+        self.assertions, self.seconds = sync_api.expect(subject), seconds
+
+    def __getattr__(self, name):
+        return functools.partial(self._wait, getattr(self.assertions, name))
+
+    def _wait(self, assertion, *arguments, **named):
+        deadline = Deadline(self.seconds)
+        while True:
+            try:
+                return assertion(*arguments, **named, timeout=1000 * max(deadline.left(), 1))
+            except AssertionError as failure:
+                # Others, such as a locator that fits two elements, must not be waited out.
+                if "with timeout" not in str(failure) or "strict mode" in str(failure):
+                    raise
+                if deadline.left() <= 0:
+                    raise
 
 
-def start_server():
-    return DevServer("hostreach").start()
+expect = Expectation
+
+
+@functools.cache
+def browser():
+    program = next(filter(None, map(shutil.which, BROWSERS)), None)
+    if not program:
+        raise AssertionError(f"Chromium is missing: install {' or '.join(BROWSERS)}")
+    playwright = sync_api.sync_playwright().start()
+    atexit.register(playwright.stop)
+    launched = playwright.chromium.launch(executable_path=program, args=FLAGS)
+    atexit.register(launched.close)
+    return launched
 
 
 def console_of(server):
@@ -31,17 +80,14 @@ def console_of(server):
 class BrowserCase(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        playwright = sync_playwright().start()
-        cls.addClassCleanup(playwright.stop)
-        cls.browser = playwright.chromium.launch(
-            executable_path=shutil.which("chromium"), args=FLAGS
-        )
-        cls.addClassCleanup(cls.browser.close)
+        cls.browser = browser()
         cls.start()
 
     @classmethod
-    def start(cls):
-        cls.server = start_server()
+    def start(cls, *arguments):
+        cls.server = DevServer("hostreach", arguments)
+        cls.addClassCleanup(cls.server.close)
+        cls.server.start()
         cls.addClassCleanup(cls.server.stop)
         cls.root = cls.server.client(cls.server.root_token)
         cls.anonymous = cls.server.client()
@@ -52,8 +98,9 @@ class BrowserCase(unittest.TestCase):
         self.asked = []
 
     def context(self, **options):
-        context = self.browser.new_context(**{"locale": "en-GB", **options})
-        context.set_default_timeout(WAIT_MS)
+        usual = {"locale": "en-GB", "reduced_motion": budget("reduce", "no-preference")}
+        context = self.browser.new_context(**usual | options)
+        context.set_default_timeout(ACTION_MS)
         self.addCleanup(context.close)
         return context
 
@@ -65,11 +112,17 @@ class BrowserCase(unittest.TestCase):
         return page
 
     def signed_in(self, screen="#/keys", person="Ana", token=None, context=None):
+        """With what the form leaves in a browser. test_signing_in.py goes through the form."""
         page = self.page(context)
+        opened = page.request.post(
+            self.url.replace("/console/", "/v1/sessions"),
+            headers=FROM_THE_CONSOLE
+            | {"Authorization": f"Bearer {token or self.server.root_token}"},
+            data={"person": person} if person else {},
+        )
+        self.assertEqual(opened.status, 201, opened.text())
+        page.add_init_script(MARK_AS_SIGNED_IN)
         page.goto(self.url + screen)
-        page.get_by_label("Admin key").fill(token or self.server.root_token)
-        page.get_by_label("Your name").fill(person)
-        page.get_by_role("button", name="Sign in").click()
         expect(page.get_by_role("button", name="Account:")).to_be_visible()
         return page
 
@@ -90,12 +143,24 @@ class BrowserCase(unittest.TestCase):
     def verify(self, token):
         return self.anonymous.post("/v1/verify", {"token": token}).json
 
+    def copy_key(self, page):
+        """The button says "Copied" for two seconds, which a test on a busy machine would miss."""
+        button = page.get_by_role("button", name="Copy key")
+        button.evaluate(
+            """(button) => new MutationObserver(() => {
+                if (button.textContent.includes("Copied")) button.dataset.saidCopied = "";
+            }).observe(button, { subtree: true, childList: true, characterData: true })"""
+        )
+        button.click()
+        expect(page.locator("button[data-said-copied]")).to_be_visible()
+
     def assert_accessible(self, page):
         """No rule of axe is broken, in either colour scheme."""
-        for scheme in ("light", "dark"):
+        if not page.evaluate("'axe' in window"):
+            page.evaluate(AXE_SCRIPT)
+        for scheme, options in (("light", {}), ("dark", DARK_RULES)):
             page.emulate_media(color_scheme=scheme, reduced_motion="reduce")
-            found = Axe().run(page).response["violations"]
-            broken = [(one["id"], [node["html"][:200] for node in one["nodes"]]) for one in found]
+            broken = page.evaluate(VIOLATIONS, options)
             self.assertEqual(broken, [], f"{scheme}: {json.dumps(broken, indent=2)}")
 
     def assert_quiet(self, *expected):

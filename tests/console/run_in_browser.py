@@ -9,4 +9,4 @@ from run import Counting
 suite = unittest.TestLoader().loadTestsFromNames(sys.argv[1:])
 result = unittest.TextTestRunner(resultclass=Counting, verbosity=2).run(suite)
 print(f"{result.passed} passed, {len(result.wrong)} failed")
-sys.exit(bool(result.wrong))
+sys.exit(0 if result.passed and not result.wrong else 1)

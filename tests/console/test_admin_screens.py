@@ -3,8 +3,7 @@
 import re
 import unittest
 
-from browser_case import BrowserCase
-from playwright.sync_api import expect
+from browser_case import BrowserCase, expect
 
 SUPPORT = ["keys:read", "keys:write", "workspaces:read", "events:read"]
 BOUND = {"kind": "workspace", "id": "hostreach"}

@@ -3,16 +3,19 @@
 import re
 import unittest
 
-from browser_case import BrowserCase, console_of
+from browser_case import BrowserCase, console_of, expect
 from cluster import Cluster
-from harness import eventually
-from playwright.sync_api import expect
+from harness import PATIENCE, eventually
+
+# With the usual timeout, a busy machine may hold an election in the middle of a change.
+STEADY = ("--election-timeout", "2s")
+SLOW_SECONDS = 30 * PATIENCE
 
 
 class OnAFollower(BrowserCase):
     @classmethod
     def start(cls):
-        cls.cluster = Cluster()
+        cls.cluster = Cluster(arguments=STEADY)
         cls.addClassCleanup(cls.cluster.close)
         cls.cluster.wait_for_format(3)
         cls.leader = cls.cluster.wait_for_leader()
@@ -24,9 +27,16 @@ class OnAFollower(BrowserCase):
             "environments": [{"name": "live", "tag": "live"}],
             "scopes": [{"name": "leads:read"}],
         }
-        cls.root.post("/v1/workspaces", document)
-        cls.server, cls.other = cls.cluster.followers()[:2]
-        cls.url = console_of(cls.server)
+        made = cls.root.post("/v1/workspaces", document)
+        assert made.status == 201, made
+
+    def setUp(self):
+        """Who follows depends on the nodes that earlier tests have stopped."""
+        super().setUp()
+        eventually(lambda: self.cluster.has(3), 30, "a whole cluster")
+        eventually(lambda: all(node.is_ready() for node in self.cluster.nodes), 30, "all answers")
+        self.server, self.other = self.cluster.followers()
+        self.url = console_of(self.server)
 
     def verify_there(self, token):
         return self.other.client().post("/v1/verify", {"token": token}).json["code"]
@@ -61,7 +71,7 @@ class OnAFollower(BrowserCase):
 
         later = self.page(page.context)
         later.goto(self.url)
-        expect(later.get_by_role("heading", name="API keys")).to_be_visible()
+        expect(later.get_by_role("heading", name="API keys"), SLOW_SECONDS).to_be_visible()
         expect(later.get_by_text(re.compile("^(No keys yet|[0-9]+ keys?)$"))).to_be_visible()
 
         # The last node alone can't save anything. What was typed stays until there are two.
@@ -71,13 +81,14 @@ class OnAFollower(BrowserCase):
         create.click()
         # The node may wait 10 seconds for a leader before it answers.
         alerts = page.get_by_role("alert").filter(has_text=re.compile("\\w"))
-        expect(alerts).not_to_have_count(0, timeout=30_000)
+        expect(alerts, SLOW_SECONDS).not_to_have_count(0)
         self.assert_accessible(page)
         later.reload()
-        expect(later.get_by_text("This node has no contact with the cluster.")).to_be_visible()
+        lost = later.get_by_text("This node has no contact with the cluster.")
+        expect(lost, SLOW_SECONDS).to_be_visible()
         last.start()
         self.cluster.wait_for_leader()
-        expect(later.get_by_role("heading", name="API keys")).to_be_visible()
+        expect(later.get_by_role("heading", name="API keys"), SLOW_SECONDS).to_be_visible()
         page.get_by_role("button", name="Send it again").or_(create).first.click()
         # The nodes may have agreed on the first request after all: then its secret is lost.
         made = page.get_by_label("The new key")
@@ -105,7 +116,7 @@ class OnAFollower(BrowserCase):
         self.assert_accessible(page)
         self.other.stop()
         self.addCleanup(self.other.start)
-        expect(page.get_by_text("2 of 3 voting nodes are available.")).to_be_visible(timeout=30_000)
+        expect(page.get_by_text("2 of 3 voting nodes are available."), SLOW_SECONDS).to_be_visible()
         expect(page.get_by_role("heading", name="does not respond")).to_be_visible()
         self.assert_accessible(page)
 

@@ -7,9 +7,7 @@ import threading
 import unittest
 import urllib.parse
 
-from browser_case import BrowserCase
-from harness import DevServer
-from playwright.sync_api import expect
+from browser_case import BrowserCase, expect
 
 AGENTS = [{"kind": "agent", "id": "agent_123", "label": "Soporte"}, None]
 
@@ -38,10 +36,7 @@ class CompanyPage(http.server.BaseHTTPRequestHandler):
 class PortalCase(BrowserCase):
     @classmethod
     def start(cls):
-        cls.server = DevServer("hostreach", ["--profile", "horneross"]).start()
-        cls.addClassCleanup(cls.server.stop)
-        cls.root = cls.server.client(cls.server.root_token)
-        cls.anonymous = cls.server.client()
+        super().start("--profile", "horneross")
         company = http.server.ThreadingHTTPServer(("127.0.0.1", 0), CompanyPage)
         threading.Thread(target=company.serve_forever, daemon=True).start()
         cls.addClassCleanup(company.server_close)
@@ -99,8 +94,7 @@ class Products(PortalCase):
         self.assertTrue(self.verify(token)["valid"])
 
         # The frame has no permission for the clipboard.
-        portal.get_by_role("button", name="Copy key").click()
-        expect(portal.get_by_role("button", name="Copied")).to_be_visible()
+        self.copy_key(portal)
         portal.get_by_role("button", name="I have stored the key").click()
         page.get_by_label("Paste here").press("Control+V")
         expect(page.get_by_label("Paste here")).to_have_value(token)

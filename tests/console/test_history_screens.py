@@ -6,8 +6,7 @@ import subprocess
 import sys
 import unittest
 
-from browser_case import BrowserCase
-from playwright.sync_api import expect
+from browser_case import BrowserCase, expect
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 AUDITOR = ["events:read", "keys:read", "workspaces:read"]

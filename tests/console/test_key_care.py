@@ -3,8 +3,10 @@
 import hashlib
 import unittest
 
-from browser_case import BrowserCase
-from playwright.sync_api import expect
+from browser_case import BrowserCase, expect
+from budget import budget
+
+MANY = budget(10_000, 200_000)
 
 
 class Care(BrowserCase):
@@ -137,8 +139,8 @@ class Care(BrowserCase):
 
 
 class ManyKeys(BrowserCase):
-    def test_one_key_is_found_among_200_000(self):
-        for start in range(0, 200_000, 10_000):
+    def test_one_key_is_found_among_many(self):
+        for start in range(0, MANY, 10_000):
             items = [
                 {
                     "digest": "sha256:" + hashlib.sha256(str(number).encode()).hexdigest(),
@@ -156,7 +158,7 @@ class ManyKeys(BrowserCase):
         page.get_by_role("button", name="Show more").click()
         expect(page.get_by_text("The first 100 keys")).to_be_visible()
         names = page.get_by_role("table").get_by_role("rowheader")
-        expect(names.last).to_have_text("Café 199900")
+        expect(names.last).to_have_text(f"Café {MANY - 100:06}")
         page.get_by_label("Search keys").fill("cafe 001234")
         expect(names).to_have_text(["Café 001234"])
 

@@ -3,8 +3,7 @@
 import re
 import unittest
 
-from browser_case import BrowserCase
-from playwright.sync_api import expect
+from browser_case import BrowserCase, expect
 
 
 class Keys(BrowserCase):
@@ -35,8 +34,7 @@ class Keys(BrowserCase):
         page.once("dialog", lambda dialog: dialog.dismiss())
         page.evaluate("history.back()")
         expect(shown).to_have_text(token)
-        page.get_by_role("button", name="Copy key").click()
-        expect(page.get_by_role("button", name="Copied")).to_be_visible()
+        self.copy_key(page)
         self.assertEqual(page.evaluate("navigator.clipboard.readText()"), token)
 
         self.assertTrue(self.verify(token)["valid"])

@@ -2,8 +2,7 @@
 
 import unittest
 
-from browser_case import BrowserCase
-from playwright.sync_api import expect
+from browser_case import BrowserCase, expect
 
 MADRID = {"limit": 100, "window": "month", "timeZone": "Europe/Madrid"}
 SHOP = "https://shop.example.com"

@@ -2,14 +2,21 @@
 
 import unittest
 
-from browser_case import BrowserCase
-from playwright.sync_api import expect
+from browser_case import BrowserCase, expect
+from budget import LONG, SEED
 
 
 class SigningIn(BrowserCase):
     def test_a_session_outlives_a_reload_and_ends_in_all_tabs(self):
         context = self.context()
-        page = self.signed_in(context=context)
+        page = self.page(context)
+        page.goto(self.url)
+        page.get_by_label("Admin key").fill(self.server.root_token)
+        page.get_by_label("Your name").fill("Ana")
+        page.get_by_role("button", name="Sign in").click()
+        expect(page.get_by_role("button", name="Account:")).to_be_visible()
+        (session,) = (one for one in self.asked if one.method == "POST")
+        self.assertEqual(session.post_data_json, {"person": "Ana"})
         other = self.page(context)
         other.goto(self.url)
         expect(other.get_by_role("heading", name="API keys")).to_be_visible()
@@ -71,23 +78,23 @@ class SigningIn(BrowserCase):
         self.assertEqual(len(found), 1)
 
     def test_all_screens_are_accessible_in_both_languages(self):
-        for language, account in (("en-GB", "Account"), ("es-ES", "Cuenta")):
-            context = self.browser.new_context(
-                locale=language, viewport={"width": 320, "height": 700}
-            )
-            self.addCleanup(context.close)
-            page = self.page(context)
+        # In the short budget axe sees each screen in one language, and the two take turns.
+        for turn, (language, account) in enumerate((("en-GB", "Account"), ("es-ES", "Cuenta"))):
+            page = self.page(self.context(locale=language, viewport={"width": 320, "height": 700}))
             page.goto(self.url)
             page.locator("#admin-key").fill(self.server.root_token)
             page.keyboard.press("Enter")
             expect(page.get_by_role("button", name=account)).to_be_visible()
-            for link in page.get_by_role("navigation").first.get_by_role("link").all():
+            links = page.get_by_role("navigation").first.get_by_role("link").all()
+            for number, link in enumerate(links, SEED):
                 with self.subTest(language=language, screen=link.inner_text()):
                     if not link.get_attribute("aria-current"):
                         link.click()
                         expect(page.locator("h1")).to_be_focused()
                     page.wait_for_load_state("networkidle")
-                    self.assert_accessible(page)
+                    expect(page.locator("[aria-busy=true]")).to_have_count(0)
+                    if LONG or number % 2 == turn:
+                        self.assert_accessible(page)
                     wide = "document.documentElement.scrollWidth - innerWidth"
                     self.assertEqual(page.evaluate(wide), 0)
         self.assert_quiet()

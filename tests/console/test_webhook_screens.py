@@ -4,9 +4,8 @@ import datetime
 import re
 import unittest
 
-from browser_case import BrowserCase, console_of
-from harness import DevServer, eventually
-from playwright.sync_api import expect
+from browser_case import BrowserCase, expect
+from harness import eventually
 from receiver import ALLOW_LOOPBACK, Receiver
 
 TOO_WIDE = "document.documentElement.scrollWidth - innerWidth"
@@ -20,10 +19,7 @@ def press(page, name):
 class Webhooks(BrowserCase):
     @classmethod
     def start(cls):
-        cls.server = DevServer("hostreach", ALLOW_LOOPBACK).start()
-        cls.addClassCleanup(cls.server.stop)
-        cls.root = cls.server.client(cls.server.root_token)
-        cls.url = console_of(cls.server)
+        super().start(*ALLOW_LOOPBACK)
 
     def setUp(self):
         super().setUp()

@@ -3,8 +3,8 @@
 import re
 import unittest
 
-from browser_case import BrowserCase
-from playwright.sync_api import expect
+from browser_case import BrowserCase, expect
+from budget import SEED, budget
 
 TABS_MAX = 80
 TOO_WIDE = "document.documentElement.scrollWidth - innerWidth"
@@ -91,7 +91,8 @@ class LittleRoom(BrowserCase):
         key, token = self.key(name="N" * 200, owner="o" * 200)
         self.verify(token)
         # A window of 1280 x 720 at 200 % has 640 x 360 CSS pixels.
-        for locale, width, height in (("es-ES", 320, 700), ("en-GB", 640, 360)):
+        windows = [("es-ES", 320, 700), ("en-GB", 640, 360)]
+        for turn, (locale, width, height) in enumerate(windows):
             with self.subTest(locale=locale, width=width):
                 size = {"width": width, "height": height}
                 page = self.page(self.context(locale=locale, viewport=size))
@@ -101,11 +102,12 @@ class LittleRoom(BrowserCase):
                 expect(page.locator("[data-state=verified]")).to_be_visible()
                 expect(page.locator("svg.bars")).to_be_visible()
                 self.assert_fits(page)
-                for button in page.locator("header.head button").all():
+                for number, button in enumerate(page.locator("header.head button").all(), SEED):
                     button.click()
                     dialog = page.get_by_role("dialog")
                     self.assertEqual(dialog.evaluate("one => one.scrollWidth - one.clientWidth"), 0)
-                    self.assert_accessible(page)
+                    if budget(number % 2 == turn, True):  # each dialog in one window at least
+                        self.assert_accessible(page)
                     page.keyboard.press("Escape")
                 page.goto(f"{self.url}#/keys/new")
                 page.locator("form summary").first.click()
