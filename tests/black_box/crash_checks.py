@@ -6,7 +6,7 @@ from cases import usage_counts
 from crash_writers import QUOTAS, KeyWriter, PlainChecker, QuotaSpender
 from harness import PATIENCE
 
-# A plain use is committed within 100 ms of its answer; a busy machine gets more time.
+# A plain use is committed within 100 ms of its answer, and the time that a write takes.
 COMMITTED_SECONDS = 0.6 * PATIENCE
 LIFE_CYCLE = {
     "create": "KeyCreated",
@@ -219,10 +219,12 @@ class Checks:
 
     def check_uses(self, root, killed):
         """What was answered long enough before the kill is there, and nothing beyond it."""
+        slowest_write = max(max(writer.waits) for writer in self.key_writers)
+        committed = killed - COMMITTED_SECONDS - slowest_write
         for checker in self.checkers:
             for key_id, when in checker.answered:
                 self.at_most[key_id] += 1
-                self.at_least[key_id] += when < killed - COMMITTED_SECONDS
+                self.at_least[key_id] += when < committed
             checker.answered.clear()
             self.at_most.update(checker.cut_off)
             checker.cut_off.clear()

@@ -8,7 +8,7 @@ import uuid
 
 BROKEN = (OSError, EOFError, http.client.HTTPException)
 # Of the quota keys in use at once, shared by all spenders: some are used up soon, some never.
-QUOTAS = (30, 120, 500, 100_000)
+QUOTAS = (5, 30, 120, 500, 100_000)
 CHECKED_KEYS = 3  # plain keys, shared by all checkers
 
 
@@ -52,13 +52,18 @@ class Writer:
         self.counts = collections.Counter()
         self.failure = None  # something that no crash explains
         self.pending = None  # what was asked for when the connection broke
+        self.waits = []  # the seconds that each request of this round took, the last one too
 
     def run(self):
         self.pending = None
         client = self.shared.server.client(self.token())
         try:
             while True:
-                self.step(client)
+                began = time.monotonic()
+                try:
+                    self.step(client)
+                finally:
+                    self.waits.append(time.monotonic() - began)
         except BROKEN:
             self.counts["answers cut off"] += self.pending is not None
         except BaseException as failure:
