@@ -3,14 +3,14 @@
 import json
 import re
 import shutil
-import subprocess
 import unittest
 
 from cases import LedgerCase
-from harness import ROOT
+from harness import PATIENCE, ROOT, run_program
 
 RULES = ROOT / "docs" / "keyledger.rules.yml"
 DASHBOARD = ROOT / "docs" / "grafana-dashboard.json"
+SECONDS = 300 * PATIENCE
 METRIC = re.compile(r"\bkeyledger_[a-z_]+\b")
 # Only there with a certificate, a witness or a webhook, and while a node of another ledger calls.
 SOMETIMES = {
@@ -51,32 +51,21 @@ class Metrics(LedgerCase):
 class Prometheus(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        unpacked = subprocess.run(
-            [
-                "bash",
-                "-c",
-                'source tools/common.sh; [ "${SKIP_PACKAGES:-}" = 1 ] || '
-                "unpack_packages monitoring",
-            ],
-            cwd=ROOT,
-            capture_output=True,
-            text=True,
-            timeout=300,
-        )
+        unpack = '[ "${SKIP_PACKAGES:-}" = 1 ] || unpack_packages monitoring'
+        script = f"source tools/common.sh; {unpack}"
+        unpacked = run_program("-c", script, binary="bash", cwd=ROOT, timeout=SECONDS)
         program = ROOT / "build" / "monitoring" / "root" / "usr" / "bin" / "promtool"
         cls.promtool = program if program.exists() else shutil.which("promtool")
         if not cls.promtool:
             raise AssertionError(f"promtool is missing:\n{unpacked.stderr}")
 
     def accepts(self, *arguments):
-        said = subprocess.run(
-            [self.promtool, *arguments], cwd=ROOT, capture_output=True, text=True, timeout=240
-        )
+        said = run_program(*arguments, binary=self.promtool, cwd=ROOT, timeout=SECONDS)
         self.assertEqual(said.returncode, 0, said.stdout + said.stderr)
 
     def test_alerts_fire_when_they_should(self):
         self.accepts("check", "rules", RULES)
-        self.accepts("test", "rules", "tests/monitoring/rules_test.yml")
+        self.accepts("test", "rules", *sorted((ROOT / "tests" / "monitoring").glob("*_test.yml")))
 
     def test_the_dashboard_asks_what_prometheus_understands(self):
         rules = [
