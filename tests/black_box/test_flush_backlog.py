@@ -1,5 +1,7 @@
 """Checks are recorded even if more of them wait than one Raft entry holds."""
 
+import json
+
 from cases import usage_counts
 from cluster import Cluster
 from cluster_cases import ClusterCase
@@ -22,8 +24,9 @@ class FlushBacklog(ClusterCase):
         workspace = self.workspace(node)
         key = self.key(node, workspace, scopes=SCOPES)
         client = node.client()
+        body = json.dumps({"token": key.token, "scopes": SCOPES}).encode()
         for _ in range(CHECKS):
-            answer = client.post("/v1/verify", {"token": key.token, "scopes": SCOPES})
+            answer = client.post("/v1/verify", body)
             self.assertEqual(answer.json["code"], "valid")
 
         def counted():
