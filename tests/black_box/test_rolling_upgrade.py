@@ -30,7 +30,7 @@ OF_FORMAT_3 = {"allowedOrigins": ["https://app.example.com"]}
 
 class AgedNode(RunsProgram, Node):
     def __init__(self, program):
-        super().__init__(["--election-timeout", "1s"])
+        super().__init__(["--election-timeout", "500ms"])  # the default
         self.program = program
 
 
