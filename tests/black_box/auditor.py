@@ -2,13 +2,11 @@
 
 import base64
 import hashlib
-import os
 import pathlib
-import subprocess
 import sys
 
 from cases import LedgerCase
-from harness import ROOT, eventually
+from harness import ROOT, eventually, run_program
 
 sys.path.insert(0, str(ROOT / "tools"))
 import verify_export  # noqa: E402
@@ -27,7 +25,6 @@ def contents(directory):
 
 
 def run_script(*arguments, hide_cryptography=False):
-    environment = dict(os.environ)
     command = [sys.executable]
     if hide_cryptography:
         command += ["-c", "import sys, runpy; sys.modules['cryptography'] = None; "
@@ -36,8 +33,7 @@ def run_script(*arguments, hide_cryptography=False):
         arguments = (SCRIPT, *arguments)
     else:
         command.append(str(SCRIPT))
-    return subprocess.run(command + [str(a) for a in arguments], env=environment,
-                          capture_output=True, text=True, timeout=60)
+    return run_program(*command[1:], *arguments, binary=command[0], timeout=60)
 
 
 def cosigners(note, vkeys):

@@ -1,11 +1,12 @@
 """What proves something in a cluster satisfies the policy that the cluster publishes."""
 
+from budget import budget
 from cluster import NO_ELECTION
 from cluster_cases import ClusterCase
 from harness import eventually, in_threads
 from witness_policy import Policy, checkpoint_of, size_of
 
-CLIENTS, RECEIPTS_EACH = 8, 25
+CLIENTS, RECEIPTS_EACH = 8, budget(8, 25)
 
 
 class Receipts(ClusterCase):

@@ -2,12 +2,14 @@
 
 import fcntl
 import hashlib
+import itertools
 import os
 import shutil
 import time
 import uuid
 
 from backups import (CONFLICT, INTEGRITY, NOT_FOUND, UNAVAILABLE, USAGE, BackupCase)
+from budget import budget
 from cases import rfc3339, wait_past
 from harness import HarnessError, eventually, run_program
 from write_ahead_log import replaced
@@ -138,6 +140,7 @@ class Restore(BackupCase):
         copy = self.changed_copy()
         files = [path for path in copy.rglob("*") if path.is_file()]
         self.assertGreater(len(files), 6)
+        ways = itertools.cycle(((), ("--until", self.before_revocation, "--origin", "o")))
         for path in files:
             whole = path.read_bytes()
             if not whole:
@@ -149,7 +152,7 @@ class Restore(BackupCase):
                     path.unlink()
                     if damage is not None:
                         path.write_bytes(damage)
-                    for more in ((), ("--until", self.before_revocation, "--origin", "o")):
+                    for more in itertools.islice(ways, budget(1, 2)):
                         data = self.place("restored")
                         missing = damage is None and path.name == "manifest"
                         result = self.restore(copy, data, *more,

@@ -3,6 +3,7 @@
 import json
 import unicodedata
 
+from budget import SEED, budget
 from stand_in import StandInCase
 from terminal import CONFLICT, ERROR, NOT_FOUND, SUCCESS, on_terminal
 
@@ -119,8 +120,9 @@ class HostileServer(StandInCase):
         ]
         answers = [(204, ""), (200, ""), (200, "{}"), (200, "[]"), (200, "null"), (200, "<html>"),
                    (200, {"items": None}), (200, {"items": [1], "nextCursor": None})]
-        for arguments in commands:
-            for status, body in answers:
+        step = budget(4, 1)  # each command gets some of the answers, and each answer some commands
+        for number, arguments in enumerate(commands, SEED):
+            for status, body in answers[number % step :: step]:
                 with self.subTest(arguments=arguments, status=status, body=body):
                     self.serve((status, {}, body))
                     result = self.cli(*arguments, text_in="x\n", status=ERROR)

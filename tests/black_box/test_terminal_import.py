@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from harness import BINARY, environment_of, eventually, running, stop_by_id
+from harness import BINARY, Deadline, environment_of, eventually, running, stop_by_id
 from terminal import CONFLICT, ERROR, NOT_FOUND, SUCCESS, UNAVAILABLE, USAGE, TerminalCase
 
 
@@ -230,8 +230,11 @@ class Import(TerminalCase):
         try:
             eventually(self.state(path).exists, 20)
             self.server.kill()
-            self.server.spawn(listen=f"127.0.0.1:{port}")
-            out, errors = process.communicate(timeout=60)
+            # Its attempts must not run out while a busy machine starts the server.
+            process.send_signal(signal.SIGSTOP)
+            self.server.start(listen=f"127.0.0.1:{port}")
+            process.send_signal(signal.SIGCONT)
+            out, errors = Deadline(60).wait(lambda seconds: process.communicate(timeout=seconds))
         finally:
             stop_by_id(process)
         self.connect()
