@@ -121,3 +121,10 @@ int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,
     const struct timespec by = is_wall ? moved(*deadline, -host->clock_milliseconds) : *deadline;
     return real(condition, mutex, &by);
 }
+
+// The thread sanitizer asks for this version by name, and would pass over the function above.
+#ifdef __x86_64__
+extern __typeof__(pthread_cond_timedwait) versioned_timedwait
+    __attribute__((alias("pthread_cond_timedwait"), nonnull));
+__asm__(".symver versioned_timedwait, pthread_cond_timedwait@GLIBC_2.3.2");
+#endif

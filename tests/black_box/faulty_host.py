@@ -29,8 +29,10 @@ def library():
         directory = pathlib.Path(tempfile.mkdtemp(prefix="keyledger-black-box-host-"))
         atexit.register(shutil.rmtree, directory, ignore_errors=True)
         _built = directory / "faulty_host.so"
+        versions = directory / "versions"
+        versions.write_text("GLIBC_2.3.2 {};\n")
         subprocess.run([COMPILER, "-shared", "-fPIC", "-O1", "-Wall", "-Werror", "-o", _built,
-                        SOURCE, "-ldl"], check=True)
+                        SOURCE, "-ldl", f"-Wl,--version-script={versions}"], check=True)
     return _built
 
 
