@@ -65,14 +65,24 @@ class HistoryChecks:
         self.cluster, self.traffic = cluster, traffic
         self.leader = cluster.wait_for_leader()
         self.root = self.leader.root()
-        answer = self.root.get("/v1/workspaces?limit=1", headers={"X-Ledger-At-Least": "latest"})
-        need(answer.status == 200, "no linearizable read of a whole cluster", answer)
+        answer = self.read("/v1/workspaces?limit=1")
         self.events = events_of(self.leader, traffic.first_seq, answer.seq)
         self.newest = answer.seq
         self.by_request = collections.defaultdict(list)
         for event in self.events:
             if event["type"] in EVENT_OF.values():
                 self.by_request[event["requestId"]].append(event)
+
+    def read(self, path):
+        """A linearizable read. A busy machine causes elections, during which a node says 503."""
+
+        def answered():
+            answer = self.root.get(path, headers={"X-Ledger-At-Least": "latest"})
+            return answer if answer.status != 503 else None
+
+        answer = eventually(answered, 20, "a linearizable read of a whole cluster")
+        need(answer.status == 200, f"GET {path} answered", answer)
+        return answer
 
     def all(self):
         self.check_one_history()
@@ -153,7 +163,7 @@ class HistoryChecks:
             spends[call.key][code] += 1
         for key, limit in self.traffic.quotas.items():
             told, unknown = spends[key]["valid"], spends[key]["unknown"]
-            quota = self.root.get(f"/v1/keys/{key.id}").json["quota"]
+            quota = self.read(f"/v1/keys/{key.id}").json["quota"]
             spent = limit - quota["remaining"]
             need(told <= spent <= limit, "overshot, or a spend is lost", key.id, told, quota)
             need(spent <= told + unknown, "spent by nobody", key.id, told, unknown, quota)
@@ -169,7 +179,7 @@ class HistoryChecks:
         may_miss = any(event["type"] == "UsageGap" for event in self.events)
 
         def counted(key):
-            return usage_counts(self.root.get(f"/v1/keys/{key}/usage?until=%2B1d").json)
+            return usage_counts(self.read(f"/v1/keys/{key}/usage?until=%2B1d").json)
 
         for key, codes in told.items():
             if not may_miss:

@@ -1,6 +1,7 @@
 """Clients of a cluster under faults, a thread each, that record every call and what came of it."""
 
 import collections
+import contextlib
 import dataclasses
 import hashlib
 import http.client
@@ -116,8 +117,9 @@ class Revoker(Caller):
 
     def step(self):
         if self.key is None:
-            self.key = self.traffic.keys.pop()
-            self.traffic.watched.append(self.key)
+            with contextlib.suppress(IndexError):  # where faults take long, keys run out
+                self.key = self.traffic.keys.pop()
+                self.traffic.watched.append(self.key)
             return
         call = self.ask(self.any_node(), "revoke", self.key, "POST",
                         f"/v1/keys/{self.key.id}:revoke", {})
@@ -210,8 +212,11 @@ class Traffic:
         return answer.json
 
     def change_workspace(self, **fields):
-        answer = self.cluster.wait_for_leader().root().patch(f"/v1/workspaces/{self.workspace}",
-                                                             fields)
+        def patch():
+            answer = self.root.patch(f"/v1/workspaces/{self.workspace}", fields)
+            return answer if answer.status != 503 else None
+
+        answer = eventually(patch, 20, "a leader that writes")
         assert answer.status == 200, answer
 
     def _make(self, count, **fields):
