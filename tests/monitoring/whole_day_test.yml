@@ -1,0 +1,15 @@
+# Cases that span a day. promtool evaluates every rule at every interval, so theirs is longer.
+rule_files: [../../docs/keyledger.rules.yml]
+evaluation_interval: 5m
+tests:
+  - name: tokens are guessed after a quiet day, and the disk fills up
+    interval: 1m
+    input_series:
+      - {series: 'keyledger_checks_total{job="keyledger", outcome="unknown"}', values: 0+6x1440 8640+6000x20}
+      - {series: 'keyledger_disk_free_bytes{instance="a"}', values: 1000000-600x1460}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1455m
+        exp_samples:
+          - {labels: '{alertname="KeyledgerTokensTried"}', value: 1}
+          - {labels: '{alertname="KeyledgerDiskFull"}', value: 1}
