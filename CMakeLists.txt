@@ -5,13 +5,13 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 option(KEYLEDGER_TESTS "Build the tests" ON)
 option(KEYLEDGER_FUZZERS "Build the fuzzers (Clang)" OFF)
-option(KEYLEDGER_MODELS "Check models of protocols as a test (spin)" OFF)
+option(KEYLEDGER_FUZZ_COMPARISONS "Let the fuzzers see the operands of comparisons" OFF)
 option(KEYLEDGER_CONSOLE "Build the web console (esbuild, react)" ON)
 option(KEYLEDGER_TCMALLOC "Give the program tcmalloc for its memory; not with a sanitizer" OFF)
-option(KEYLEDGER_PRECOMPILE "Read the headers that most files include once a target, not once a file" OFF)
 option(KEYLEDGER_COMMIT_STAMP "Have the program name its commit: each one links it anew" ON)
 set(KEYLEDGER_CORE_OPTIONS "" CACHE STRING
     "More options for the compiler in ledger and projections, where tests spend most of their time")
+set(KEYLEDGER_TEST_OPTIONS "" CACHE STRING "More options for the compiler in the code of tests")
 set(KEYLEDGER_TOOLS_OPTIONS "" CACHE STRING
     "More options for the compiler in tools, where no time is spent but its own")
 
@@ -52,39 +52,25 @@ target_compile_options(project_options INTERFACE -Wall -Wextra -Wpedantic -Wconv
     "$<$<BOOL:${CMAKE_UNITY_BUILD}>:${batch_warnings}>")
 target_include_directories(project_options INTERFACE ${PROJECT_SOURCE_DIR})
 
-# For folders and targets that no fuzzer tries: they need not count their branches.
-set(unfuzzed $<$<BOOL:${KEYLEDGER_FUZZERS}>:-fno-sanitize=fuzzer-no-link>)
-
-# Headers that most files of a target include: those of other projects, and of ours those that it is
-# built on. A build without it (dev) finds an include that is missing.
-function(precompile target)
-    if(KEYLEDGER_PRECOMPILE)
-        target_precompile_headers(${target} PRIVATE ${ARGN})
-        # Without it ccache can't tell what a precompiled header was made from.
-        target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
+# Fuzzers are guided by branch counters. Tracing comparisons as well finds more in a long run, but slows
+# down every other test of the same build, so it is an option.
+if(KEYLEDGER_FUZZERS)
+    set(coverage inline-8bit-counters,pc-table,trace-cmp)
+    add_compile_options(-fsanitize-coverage=${coverage})
+    if(NOT KEYLEDGER_FUZZ_COMPARISONS)
+        add_compile_options(-fno-sanitize-coverage=trace-cmp)
     endif()
-endfunction()
-function(precompile_as other)
-    if(KEYLEDGER_PRECOMPILE)
-        foreach(target IN LISTS ARGN)
-            target_precompile_headers(${target} REUSE_FROM ${other})
-            target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
-        endforeach()
-    endif()
-endfunction()
+    set(unfuzzed -fno-sanitize-coverage=${coverage})  # for folders that no fuzzer reaches
+endif()
 
-# All presets but dev compile the files of a target in batches (CMAKE_UNITY_BUILD), which read each header and
-# instantiate each template once. This takes files out of the batches whose names in anonymous namespaces
-# clash with those of others.
+# All presets but dev compile the files of a target in batches (CMAKE_UNITY_BUILD). Most of a file's time goes
+# into headers and templates, which a batch pays for once. Larger batches would need more than 2 GB of memory.
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
+
+# Takes files out of the batches.
 function(compile_alone)
     set_source_files_properties(${ARGN} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endfunction()
-set(standard_headers
-    <algorithm> <array> <chrono> <functional> <map> <memory> <mutex> <optional> <string> <string_view>
-    <unordered_map> <utility> <variant> <vector>)
-set(net_headers
-    <boost/asio/awaitable.hpp> <boost/asio/co_spawn.hpp> <boost/asio/io_context.hpp> <boost/asio/post.hpp>
-    <boost/asio/steady_timer.hpp> <boost/asio/use_awaitable.hpp> <spdlog/spdlog.h>)
 
 # In the order of the layers: each may use those before it.
 add_subdirectory(ledger)

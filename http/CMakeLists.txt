@@ -25,7 +25,6 @@ add_library(http_transport STATIC
 target_link_libraries(http_transport
     PUBLIC http_messages net_base
     PRIVATE ledger spdlog::spdlog)
-precompile(http_transport ${standard_headers} ${net_headers})
 
 # For commands that ask a server, and for nodes that tell others.
 add_library(http_client STATIC
@@ -75,7 +74,6 @@ add_library(http_documents STATIC
 target_link_libraries(http_documents
     PUBLIC projections http_messages
     PRIVATE Boost::json simdjson::simdjson)
-precompile(http_documents ${standard_headers} <boost/json.hpp>)
 
 # Reports of leaked tokens: their bodies and signatures.
 add_library(http_leaks STATIC leaks/github_keys.cpp leaks/leak_bodies.cpp)
@@ -183,4 +181,3 @@ target_link_libraries(http
 # GCC 12 at -O2 inlines Asio's operator new for coroutines, not its operator delete, and takes them for a
 # pair that does not match.
 target_compile_options(http PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
-precompile(http ${standard_headers} ${net_headers} <http/responses/exchange.hpp>)

@@ -143,7 +143,6 @@ target_link_libraries(ledger
     PUBLIC project_options Boost::headers
     PRIVATE event_schema RocksDB::rocksdb-shared OpenSSL::Crypto ZLIB::ZLIB
         PkgConfig::sodium PkgConfig::utf8proc simdjson::simdjson ${cctz_library})
-precompile(ledger ${standard_headers} <ledger/rules/command.hpp> <ledger/rules/event.hpp>)
 
 # Runs in every build, and changes the header only where there is another commit.
 set(version_header ${PROJECT_BINARY_DIR}/generated/ledger/base/version_stamp.hpp)

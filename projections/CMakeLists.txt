@@ -59,4 +59,3 @@ add_library(projections STATIC
     integrity/verify.cpp
     integrity/verify_export.cpp)
 target_link_libraries(projections PUBLIC ledger)
-precompile(projections ${standard_headers} <projections/tables/tables.hpp>)

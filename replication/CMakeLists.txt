@@ -40,7 +40,6 @@ add_library(peer_net STATIC
     net/peer_outbox.cpp
     net/peer_stream.cpp)
 target_link_libraries(peer_net PUBLIC peer_format net_base PRIVATE spdlog::spdlog)
-precompile(peer_net ${standard_headers} ${net_headers})
 
 add_library(replication STATIC
     sequencer/callback_batch.cpp
@@ -120,4 +119,3 @@ set_source_files_properties(sequencer/sequencer.cpp PROPERTIES
 target_link_libraries(replication
     PUBLIC projections boost_net peer_net
     PRIVATE entry_schema raft_engine spdlog::spdlog)
-precompile(replication ${standard_headers} ${net_headers} <replication/commit/growing_batch.hpp>)

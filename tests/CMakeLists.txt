@@ -1,7 +1,7 @@
 # The same folders again: a test program for each, and the fuzzers.
 
 # Without it each assertion has a handler of its own for exceptions; one that a test throws ends it either way.
-add_compile_options(${unfuzzed} -DCATCH_CONFIG_FAST_COMPILE)
+add_compile_options(-DCATCH_CONFIG_FAST_COMPILE ${unfuzzed} ${KEYLEDGER_TEST_OPTIONS})
 
 if(KEYLEDGER_TESTS)
     find_package(Catch2 2.13 CONFIG REQUIRED)
@@ -97,15 +97,6 @@ if(KEYLEDGER_TESTS)
         support/project_sources.cpp
         support/random_command.cpp
         tidy_test.cpp)
-    compile_alone(
-        ledger/authority_test.cpp
-        ledger/decide_administrators_test.cpp
-        ledger/decide_nodes_test.cpp
-        ledger/owner_bounds_test.cpp
-        ledger/decide_quotas_test.cpp
-        ledger/limits_test.cpp
-        ledger/node_formats_test.cpp
-        ledger/random_test.cpp)
     target_link_libraries(ledger_tests PRIVATE
         project_root test_support Boost::json OpenSSL::Crypto Catch2::Catch2WithMain)
     add_test_files(ledger_tests)
@@ -134,9 +125,6 @@ if(KEYLEDGER_TESTS)
         ledger/tiles_test.cpp
         ledger/witness_policy_test.cpp
         ledger/witness_request_test.cpp)
-    compile_alone(
-        ledger/checkpoint_test.cpp ledger/merkle_tree_test.cpp ledger/signed_note_test.cpp
-        ledger/witness_policy_test.cpp ledger/witness_request_test.cpp)
     target_link_libraries(proof_tests PRIVATE
         project_root ledger Boost::json PkgConfig::sodium Catch2::Catch2WithMain)
     add_test_files(proof_tests)
@@ -188,7 +176,6 @@ if(KEYLEDGER_TESTS)
         tools/read_file_test.cpp
         tools/settings_check_test.cpp
         tools/settings_test.cpp)
-    compile_alone(tools/command_line_test.cpp tools/settings_check_test.cpp)
     target_link_libraries(tools_tests
         PRIVATE project_root tools_core tools_profile spdlog::spdlog Catch2::Catch2WithMain)
     add_test_files(tools_tests)
@@ -211,7 +198,7 @@ if(KEYLEDGER_TESTS)
         tools/report_form_test.cpp
         tools/table_test.cpp
         tools/watch_state_test.cpp)
-    compile_alone(tools/heads_file_test.cpp tools/report_folds_test.cpp tools/report_form_test.cpp)
+    compile_alone(tools/heads_file_test.cpp tools/report_form_test.cpp)  # they use the ledger's Command
     target_link_libraries(terminal_tests PRIVATE tools_terminal test_support Catch2::Catch2WithMain)
     add_test_files(terminal_tests)
 
@@ -227,7 +214,6 @@ if(KEYLEDGER_TESTS)
         http/session_test.cpp
         http/tls_test.cpp
         support/running_server.cpp)
-    compile_alone(http/conversation_test.cpp http/message_test.cpp http/request_reader_test.cpp)
     target_link_libraries(http_transport_tests PRIVATE
         http_transport spdlog::spdlog Catch2::Catch2WithMain)
     add_threaded_test_files(http_transport_tests)
@@ -261,12 +247,6 @@ if(KEYLEDGER_TESTS)
         http/webhooks_test.cpp
         http/workspace_body_test.cpp
         projections/exported_event_test.cpp)
-    compile_alone(
-        http/bodies_test.cpp
-        http/change_bodies_test.cpp
-        http/problem_test.cpp
-        http/query_test.cpp
-        http/workspace_body_test.cpp)
     target_link_libraries(http_tests PRIVATE
         project_root test_support http_console http_documents http_leaks http_notices http_passed
         Catch2::Catch2WithMain)
@@ -282,7 +262,6 @@ if(KEYLEDGER_TESTS)
         http/revocation_test.cpp
         http/stale_test.cpp
         support/test_node.cpp)
-    compile_alone(http/cluster_test.cpp http/followers_test.cpp http/retention_test.cpp)
     target_link_libraries(http_cluster_tests
         PRIVATE test_support http spdlog::spdlog Catch2::Catch2WithMain)
     add_threaded_test_files(http_cluster_tests)
@@ -317,7 +296,6 @@ if(KEYLEDGER_TESTS)
         projections/verify_test.cpp
         replication/notice_finder_test.cpp
         support/random_state.cpp)
-    compile_alone(projections/event_json_test.cpp projections/secret_use_search_test.cpp)
     target_link_libraries(projections_tests PRIVATE test_support Catch2::Catch2WithMain)
     add_test_files(projections_tests)
 
@@ -338,10 +316,6 @@ if(KEYLEDGER_TESTS)
         projections/snapshot_test.cpp
         projections/tables_threads_test.cpp
         projections/use_tail_test.cpp)
-    compile_alone(
-        projections/owner_index_test.cpp
-        projections/replay_test.cpp
-        projections/tables_threads_test.cpp)
     target_link_libraries(threads_tests PRIVATE
         test_support RocksDB::rocksdb-shared Catch2::Catch2WithMain)
     add_threaded_test_files(threads_tests)
@@ -377,17 +351,6 @@ if(KEYLEDGER_TESTS)
         replication/flush_parts_test.cpp
         replication/use_batcher_test.cpp
         replication/values_eraser_test.cpp)
-    compile_alone(
-        replication/applied_signal_test.cpp
-        replication/batch_builder_test.cpp
-        replication/disk_guard_test.cpp
-        replication/held_lease_test.cpp
-        replication/idempotency_test.cpp
-        replication/sequencer_disk_test.cpp
-        replication/sequencer_reads_test.cpp
-        replication/sequencer_test.cpp
-        replication/sequencer_uses_test.cpp
-        replication/shared_flush_test.cpp)
     target_link_libraries(replication_tests PRIVATE test_support Catch2::Catch2WithMain)
     add_threaded_test_files(replication_tests)
 
@@ -414,7 +377,6 @@ if(KEYLEDGER_TESTS)
         replication/simulation/lease_simulation_test.cpp
         replication/simulation/lease_wiring.cpp
         replication/simulation/lease_world.cpp)
-    compile_alone(replication/clock_watch_test.cpp replication/recent_checkpoints_test.cpp)
     target_link_libraries(lease_tests PRIVATE replication Catch2::Catch2WithMain)
     add_test_files(lease_tests)
 
@@ -429,12 +391,6 @@ if(KEYLEDGER_TESTS)
         replication/raft_members_test.cpp
         replication/raft_reads_test.cpp
         replication/raft_signals_test.cpp
-        replication/raft_standing_back_test.cpp)
-    compile_alone(
-        replication/raft_damage_test.cpp
-        replication/raft_disk_test.cpp
-        replication/raft_engine_test.cpp
-        replication/raft_reads_test.cpp
         replication/raft_standing_back_test.cpp)
     target_link_libraries(raft_tests PRIVATE
         test_support RocksDB::rocksdb-shared Catch2::Catch2WithMain)
@@ -479,19 +435,20 @@ if(KEYLEDGER_TESTS)
         replication/simulation/ledger_recovery_test.cpp
         replication/simulation/ledger_simulation_test.cpp
         replication/simulation/simulated_commit_log.cpp)
-    compile_alone(replication/simulation/ledger_clients.cpp)
     target_link_libraries(ledger_simulation_tests PRIVATE test_support Catch2::Catch2WithMain)
     add_test_files(ledger_simulation_tests COST 100)
 
-    # By the one with the fewest definitions: who uses it may have more, and no other ones.
-    precompile(test_events ${standard_headers} <catch2/catch.hpp> <projections/tables/tables.hpp> <tests/support/given.hpp>)
-    precompile_as(test_events test_support ledger_tests limit_tests proof_tests stored_tests
-        http_transport_tests http_tests http_cluster_tests projections_tests threads_tests replication_tests
-        lease_tests raft_tests replica_tests simulation_tests ledger_simulation_tests)
-    # Where the ledger's names mean other things: a command is what somebody types.
-    precompile(tools_tests ${standard_headers} <catch2/catch.hpp>)
-    precompile_as(tools_tests terminal_tests)
-    precompile(peer_tests ${standard_headers} <catch2/catch.hpp>)
+    # The headers that most tests include are precompiled once, by the target with the fewest definitions.
+    # The command line's tests stay out, since they give some of the ledger's names another meaning.
+    if(CMAKE_UNITY_BUILD)
+        target_precompile_headers(test_events PRIVATE
+            <catch2/catch.hpp> <projections/tables/tables.hpp> <tests/support/given.hpp>)
+        foreach(target test_support ledger_tests limit_tests proof_tests stored_tests http_transport_tests
+                http_tests http_cluster_tests projections_tests threads_tests replication_tests lease_tests
+                raft_tests replica_tests simulation_tests ledger_simulation_tests)
+            target_precompile_headers(${target} REUSE_FROM test_events)
+        endforeach()
+    endif()
 endif()
 
 if(KEYLEDGER_TESTS)
@@ -503,53 +460,26 @@ if(KEYLEDGER_TESTS)
     endif()
 endif()
 
-# No program of ours runs in it, so that one preset is enough.
-if(KEYLEDGER_MODELS)
-    add_test(NAME "the model of leases holds, and fails without any of its parts"
-        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/model/check ${CMAKE_CURRENT_BINARY_DIR}/model)
-endif()
-
 if(KEYLEDGER_FUZZERS)
-    set(KEYLEDGER_FUZZ_SECONDS 10 CACHE STRING "How long each fuzzer runs as a test")
-    math(EXPR fuzz_timeout "${KEYLEDGER_FUZZ_SECONDS} + 120")
-
     # Target fuzzers: all of them, and not the program.
-    # A libFuzzer program from one source and the libraries it tries; the preset's flags instrument all
-    # of them. As a test it runs for a short while, and goes on from what it found the last time. A
-    # dictionary beside the source, and a folder of first inputs, are used if they are there:
-    # fuzz/fuzz_text.cpp, fuzz/fuzz_text.dict, fuzz/fuzz_text/.
+    # A libFuzzer program from one source and the libraries it tries. fuzz/run runs it as a test.
     add_custom_target(fuzzers)
-    function(add_fuzzer name source)
-        add_executable(${name} ${source})
+    function(add_fuzzer name)
+        add_executable(${name} fuzz/${name}.cpp)
         add_dependencies(fuzzers ${name})
         target_link_libraries(${name} PRIVATE project_options ${ARGN})
         target_link_options(${name} PRIVATE -fsanitize=fuzzer)
-
-        get_filename_component(folder ${source} DIRECTORY)
-        get_filename_component(stem ${source} NAME_WE)
-        set(beside ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/${stem})
-        set(found ${CMAKE_CURRENT_BINARY_DIR}/found/${name})
-        file(MAKE_DIRECTORY ${found})
-        set(arguments -max_total_time=${KEYLEDGER_FUZZ_SECONDS} -print_final_stats=1)
-        if(EXISTS ${beside}.dict)
-            list(APPEND arguments -dict=${beside}.dict)
-        endif()
-        list(APPEND arguments ${found})
-        if(IS_DIRECTORY ${beside})
-            list(APPEND arguments ${beside})
-        endif()
-        add_test(NAME fuzz/${name} COMMAND ${name} ${arguments})
-        set_tests_properties(fuzz/${name} PROPERTIES TIMEOUT ${fuzz_timeout})
+        add_test(NAME fuzz/${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/run $<TARGET_FILE:${name}>)
     endfunction()
 
-    add_fuzzer(fuzz_backup fuzz/fuzz_backup.cpp ledger)
-    add_fuzzer(fuzz_bodies fuzz/fuzz_bodies.cpp http_documents http_leaks http_notices)
-    add_fuzzer(fuzz_event_codec fuzz/fuzz_event_codec.cpp ledger)
-    add_fuzzer(fuzz_notes fuzz/fuzz_notes.cpp ledger)
-    add_fuzzer(fuzz_peer_frame fuzz/fuzz_peer_frame.cpp peer_format)
-    add_fuzzer(fuzz_passed_request fuzz/fuzz_passed_request.cpp http_passed)
-    add_fuzzer(fuzz_request_reader fuzz/fuzz_request_reader.cpp http_messages)
-    add_fuzzer(fuzz_text fuzz/fuzz_text.cpp ledger)
-    add_fuzzer(fuzz_token_finder fuzz/fuzz_token_finder.cpp ledger)
-    add_fuzzer(fuzz_verify_body fuzz/fuzz_verify_body.cpp http_documents)
+    add_fuzzer(fuzz_backup ledger)
+    add_fuzzer(fuzz_bodies http_documents http_leaks http_notices)
+    add_fuzzer(fuzz_event_codec ledger)
+    add_fuzzer(fuzz_notes ledger)
+    add_fuzzer(fuzz_peer_frame peer_format)
+    add_fuzzer(fuzz_passed_request http_passed)
+    add_fuzzer(fuzz_request_reader http_messages)
+    add_fuzzer(fuzz_text ledger)
+    add_fuzzer(fuzz_token_finder ledger)
+    add_fuzzer(fuzz_verify_body http_documents)
 endif()

@@ -9,6 +9,7 @@
 #include <cctype>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -163,6 +164,21 @@ Offences offences_of_first_include(const std::string& path, const std::string& t
     return {path + " does not include its own header first"};
 }
 
+// The constants that a file defines outside of its functions and classes.
+std::vector<std::string> constants_of(const std::string& text) {
+    std::vector<std::string> names;
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);) {
+        if (!line.starts_with("const") && !line.starts_with("inline const")) continue;
+        const std::size_t end = line.find_first_of("(={[");
+        if (end == line.npos || line[end] == '(') continue;
+        const std::size_t last = line.find_last_not_of(' ', end - 1);
+        const std::size_t first = line.rfind(' ', last) + 1;
+        names.push_back(line.substr(first, last + 1 - first));
+    }
+    return names;
+}
+
 const std::filesystem::path root = project_root();
 
 }  // namespace
@@ -181,6 +197,27 @@ TEST_CASE("the project's sources keep the habits of the house") {
                  offences_of_first_include(path, text, std::filesystem::exists(header))) {
                 FAIL_CHECK(offence);
             }
+        }
+    }
+}
+
+// In a batch of files, the later ones would silently get that file's constant, not the header's.
+TEST_CASE("no file's constant has the name of a header's") {
+    REQUIRE(constants_of("constexpr int a = 1;\nconst B b{2};\nconstexpr int c() {\n") ==
+            std::vector<std::string>{"a", "b"});
+    std::set<std::string> of_headers;
+    for (const std::string& layer : layers) {
+        const auto sources = sources_of(layer);
+        for (const auto& source : sources) {
+            if (!is_header(source.string())) continue;
+            for (const auto& name : constants_of(contents_of(source))) of_headers.insert(name);
+        }
+        for (const auto& source : sources) {
+            const std::string text = contents_of(source);
+            const std::string own_namespace = "::" + source.stem().string() + " {";
+            if (is_header(source.string()) || text.find(own_namespace) != text.npos) continue;
+            for (const auto& name : constants_of(text))
+                if (of_headers.contains(name)) FAIL_CHECK(source << " hides " << name);
         }
     }
 }

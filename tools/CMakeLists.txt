@@ -38,15 +38,14 @@ add_library(tools_core STATIC
     settings/witness_setting.cpp
     datadir/directory_access.cpp
     cli/token_inspect.cpp)
+# Each table of commands has its own `rows` and flags, and includes little.
 compile_alone(
-    cli/audit_commands.cpp cli/backup_commands.cpp cli/client_commands.cpp datadir/directory_access.cpp cli/commands_table.cpp
-    cli/erasure_commands.cpp cli/key_commands.cpp cli/retention_commands.cpp settings/log_line.cpp
-    cli/completion_fish.cpp cli/completion_parts.cpp cli/completion_zsh.cpp cli/man_page.cpp
-    cli/limit_commands.cpp cli/webhook_commands.cpp)
+    cli/audit_commands.cpp cli/backup_commands.cpp cli/client_commands.cpp cli/commands_table.cpp
+    cli/erasure_commands.cpp cli/key_commands.cpp cli/retention_commands.cpp cli/limit_commands.cpp
+    cli/webhook_commands.cpp cli/completion_fish.cpp)
 target_link_libraries(tools_core
     PUBLIC ledger
     PRIVATE http_client spdlog::spdlog tomlplusplus::tomlplusplus CLI11::CLI11)
-precompile(tools_core ${standard_headers} <spdlog/spdlog.h>)
 
 # The program has the published contracts in it, so that it finds them wherever it is installed.
 set(profiles horneross hostreach)
@@ -125,11 +124,9 @@ add_library(tools_terminal STATIC
     terminal/table.cpp
     terminal/terminal.cpp
     terminal/text_width.cpp)
-compile_alone(commands/events.cpp)
 target_link_libraries(tools_terminal
     PUBLIC tools_core http_documents http_client
     PRIVATE http_transport PkgConfig::utf8proc)
-precompile(tools_terminal ${standard_headers} <boost/json.hpp> <http/requests/json_document.hpp>)
 
 # A ledger's directory, for the program and for what fills one for the benchmarks.
 add_library(tools_directory STATIC
@@ -222,10 +219,8 @@ add_executable(keyledger
     server/join.cpp
     server/served_ledger.cpp
     keyledger.cpp)
-compile_alone(audit/audit.cpp commands/doctor.cpp server/join.cpp keyledger.cpp)
 target_link_libraries(keyledger PRIVATE
     tools_node tools_demo tools_profile tools_terminal spdlog::spdlog)
-precompile(keyledger ${standard_headers} <spdlog/spdlog.h>)
 set_target_properties(keyledger PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
 # For the benchmarks alone.

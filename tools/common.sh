@@ -5,10 +5,10 @@ export LC_ALL=C.UTF-8
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
-# One compiler a core, but no more than one for each GiB that is free: a large file takes 0.8.
+# One compiler a core, but no more than one for every 2 GiB that are free: a batch of files takes nearly that.
 jobs=$(nproc)
-gibibytes=$(awk '/^MemAvailable/ { print int($2 / 1024 / 1024) }' /proc/meminfo 2>/dev/null || true)
-if [ -n "$gibibytes" ] && [ "$gibibytes" -lt "$jobs" ]; then jobs=$gibibytes; fi
+room=$(awk '/^MemAvailable/ { print int($2 / 1024 / 1024 / 2) }' /proc/meminfo 2>/dev/null || true)
+if [ -n "$room" ] && [ "$room" -lt "$jobs" ]; then jobs=$room; fi
 if [ "$jobs" -lt 1 ]; then jobs=1; fi
 
 # ccache keeps its files in the home directory, where there is one that can be written to.

@@ -20,7 +20,7 @@ namespace asio = boost::asio;
 namespace {
 
 // Proxies take headers of 8 kB, with some room for others.
-constexpr std::size_t token_bytes_max = 7 * 1024;
+constexpr std::size_t link_bytes_max = 7 * 1024;
 
 // What can't be given in that workspace at all.
 std::optional<Rejection> impossible(const WorkspaceDocument& workspace, const OwnerBounds& bounds) {
@@ -153,11 +153,11 @@ asio::awaitable<void> PortalHandlers::open(Exchange& exchange) const {
     session->ends =
         std::min(session->ends, caller->authority.restrictions.until.value_or(session->ends));
     const std::optional<std::string> token = sessions_.token_for(*session);
-    if (token && token->size() > token_bytes_max) {
+    if (token && token->size() > link_bytes_max) {
         rejection =
             Rejection{Refusal::document_too_large,
                       "",
-                      {std::to_string(token->size()) + " > " + std::to_string(token_bytes_max)}};
+                      {std::to_string(token->size()) + " > " + std::to_string(link_bytes_max)}};
     }
     if (rejection) {
         answer_problem(exchange, *rejection);

@@ -28,12 +28,12 @@ std::string encode(std::string_view bytes, int variant) {
 }
 
 // libsodium 1.0.18 takes some bytes above 0x7f for digits.
-bool is_ascii(std::string_view text) {
+bool is_7_bit(std::string_view text) {
     return std::ranges::all_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x80; });
 }
 
 std::optional<std::string> decode(std::string_view text, int variant) {
-    if (!is_ascii(text)) return std::nullopt;
+    if (!is_7_bit(text)) return std::nullopt;
     std::string bytes(text.size() / 4 * 3 + 2, '\0');
     std::size_t size = 0;
     if (sodium_base642bin(data_of(bytes), bytes.size(), text.data(), text.size(), nullptr, &size,

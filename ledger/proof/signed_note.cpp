@@ -46,7 +46,7 @@ std::string_view bytes_of(std::span<const std::uint8_t> bytes) {
     return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
-const std::uint8_t* data_of(std::string_view bytes) {
+const std::uint8_t* octets(std::string_view bytes) {
     return reinterpret_cast<const std::uint8_t*>(bytes.data());
 }
 
@@ -107,7 +107,7 @@ std::optional<NoteSignature> parse_signature(std::string_view line) {
 bool is_ed25519_good(const VerifierKey& key, std::string_view message, std::string_view signature) {
     prepare_libsodium();
     return signature.size() == crypto_sign_BYTES &&
-           crypto_sign_verify_detached(data_of(signature), data_of(message), message.size(),
+           crypto_sign_verify_detached(octets(signature), octets(message), message.size(),
                                        key.public_key.data()) == 0;
 }
 
@@ -286,7 +286,7 @@ std::string SignerKey::secret_text() const {
 NoteSignature SignerKey::sign(std::string_view text) const {
     assert(is_note_text(text));
     std::string bytes(crypto_sign_BYTES, '\0');
-    crypto_sign_detached(reinterpret_cast<std::uint8_t*>(bytes.data()), nullptr, data_of(text),
+    crypto_sign_detached(reinterpret_cast<std::uint8_t*>(bytes.data()), nullptr, octets(text),
                          text.size(), secret_key_.data());
     return {.name = verifier_.name, .key_id = verifier_.key_id(), .bytes = std::move(bytes)};
 }
@@ -309,7 +309,7 @@ NoteSignature SignerKey::cosign(std::string_view text, Timestamp now) const {
     const std::string message = cosigned_message(time, text);
     std::string signature(crypto_sign_BYTES, '\0');
     crypto_sign_detached(reinterpret_cast<std::uint8_t*>(signature.data()), nullptr,
-                         data_of(message), message.size(), secret_key_.data());
+                         octets(message), message.size(), secret_key_.data());
     NoteSignature made{.name = verifier_.name, .key_id = cosigner().key_id(), .bytes = {}};
     append_u64(made.bytes, time);
     made.bytes += signature;

@@ -18,7 +18,7 @@ using asio::ip::tcp;
 using boost::system::error_code;
 
 // Without descriptors or memory for another connection, until it is tried again.
-constexpr std::chrono::milliseconds accept_pause{100};
+constexpr std::chrono::milliseconds door_pause{100};
 
 bool is_known(PeerSubject subject) {
     switch (subject) {
@@ -107,7 +107,7 @@ NetTask<void> PeerDoor::accept_for_ever() {
         // again at once would only burn the processor.
         if (!std::exchange(told, true))
             hub_.log.error("peer_accept_failed error={}", log_value(error.message()));
-        pause.expires_after(accept_pause);
+        pause.expires_after(door_pause);
         co_await pause.async_wait(as_result);
     }
 }

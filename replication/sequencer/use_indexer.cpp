@@ -9,7 +9,7 @@
 namespace keyledger::inline replication {
 namespace {
 
-constexpr std::chrono::seconds look_every{1};
+constexpr std::chrono::seconds index_every{1};
 constexpr std::chrono::seconds write_every{60};
 // In all families together, before compression.
 constexpr std::uint64_t use_bytes = 192;
@@ -43,7 +43,7 @@ void UseIndexer::run() {
     while (!last) {
         {
             std::unique_lock lock(mutex_);
-            last = wake_.wait_for(lock, look_every, [&] { return stopping_; });
+            last = wake_.wait_for(lock, index_every, [&] { return stopping_; });
         }
         const auto now = std::chrono::steady_clock::now();
         const bool due = last || now - written >= write_every;

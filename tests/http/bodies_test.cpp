@@ -3,7 +3,7 @@
 #include "http/admin/key_patch.hpp"
 #include "tests/http/faults.hpp"
 
-namespace keyledger {
+namespace keyledger::bodies_test {
 namespace {
 
 using Problem = FieldProblem;
@@ -311,4 +311,4 @@ TEST_CASE("a wrong item of an import is blamed by its place") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::bodies_test

@@ -6,7 +6,7 @@
 
 #include <set>
 
-namespace keyledger {
+namespace keyledger::change_bodies_test {
 namespace {
 
 using Problem = FieldProblem;
@@ -337,4 +337,4 @@ TEST_CASE("an owner is stored without what nobody sees") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::change_bodies_test

@@ -5,7 +5,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::cluster_test {
 namespace {
 
 bool says(const Answer& answer, std::string_view text) {
@@ -262,4 +262,4 @@ TEST_CASE("metrics tell of the others only where they are known") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::cluster_test

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger {
+namespace keyledger::conversation_test {
 
 namespace {
 
@@ -225,4 +225,4 @@ TEST_CASE("a route without a body is told that there was one") {
     CHECK(talk.heard() == ok("POST /discard discarded") + ok("GET /2 "));
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::conversation_test

@@ -10,7 +10,7 @@
 #include <future>
 #include <memory>
 
-namespace keyledger {
+namespace keyledger::followers_test {
 namespace {
 
 const std::string acme_key = R"("name": "first", "environment": "live", "scopes": ["leads:read"])";
@@ -271,4 +271,4 @@ TEST_CASE("a node that stops answers what it has taken from others, and takes no
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::followers_test

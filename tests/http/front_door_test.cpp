@@ -6,7 +6,7 @@
 
 #include <string>
 
-namespace keyledger {
+namespace keyledger::front_door_test {
 namespace {
 
 Request get(std::string_view path, std::string_view query = "") {
@@ -69,4 +69,4 @@ TEST_CASE("once it has started its application answers") {
     CHECK(refused.status == 205);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::front_door_test

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger {
+namespace keyledger::if_match_test {
 namespace {
 
 std::optional<IfMatch> parsed(const std::vector<std::string_view>& fields) {
@@ -61,4 +61,4 @@ TEST_CASE("of several revisions the current one is held to") {
     CHECK(condition.revision_for({}) == 1);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::if_match_test

@@ -55,7 +55,9 @@ TEST_CASE("what a body may hold can be read in an answer, however deep and often
     CHECK_FALSE(parse_json(answer, faults));
     REQUIRE(parse_answer(answer));
     CHECK(to_json(*parse_answer(answer)) == answer);
-    const std::string many = "[0" + replaced(std::string(json_values_max, ' '), " ", ",0") + "]";
+    std::string many = "[0";
+    for (std::size_t i = 0; i < json_values_max; ++i) many += ",0";
+    many += "]";
     CHECK_FALSE(parse_json(many, faults));
     CHECK(parse_answer(many).value().items.size() == json_values_max + 1);
     for (const char* wrong : {"", "{", "{}x", "\xff"}) CHECK_FALSE(parse_answer(wrong));

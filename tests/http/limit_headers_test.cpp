@@ -9,7 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Timestamp noon{Duration(1'800'000'000'000)};  // 2027-01-15T08:00:00Z
+constexpr Timestamp morning{Duration(1'800'000'000'000)};  // 2027-01-15T08:00:00Z
 
 // A check of a key with these limits, of which so much is left.
 struct Case {
@@ -25,14 +25,14 @@ struct Case {
         Check made;
         made.outcome = outcome;
         made.state = &state;
-        made.now = noon;
+        made.now = morning;
         if (rate) made.rate = &*rate;
         made.rate_remaining = rate_left;
         if (!quota) return made;
         made.quota_remaining = quota_left;
         if (is_refilled) return made;
         made.use.quota_spent = quota->limit;
-        if (quota->window) made.use.quota_window = window_index(noon, *quota->window);
+        if (quota->window) made.use.quota_window = window_index(morning, *quota->window);
         return made;
     }
     std::string headers() const {

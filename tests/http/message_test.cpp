@@ -8,7 +8,7 @@
 #include <memory>
 #include <string>
 
-namespace keyledger {
+namespace keyledger::message_test {
 
 TEST_CASE("names of fields are compared without regard to case, in ASCII alone") {
     CHECK(equal_ignoring_case("Content-Type", "content-TYPE"));
@@ -63,4 +63,4 @@ TEST_CASE("a cleared answer is as new, and keeps its memory") {
     CHECK_FALSE(response.close);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::message_test

@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-namespace keyledger {
+namespace keyledger::portal_session_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -97,4 +97,4 @@ TEST_CASE("a portal has those routes of the API that are about one's own keys") 
     }
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::portal_session_test

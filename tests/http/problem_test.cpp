@@ -7,7 +7,7 @@
 
 #include <set>
 
-namespace keyledger {
+namespace keyledger::problem_test {
 namespace {
 
 const ProblemContext english{.locale = Locale::en, .request_id = "r-1"};
@@ -227,4 +227,4 @@ TEST_CASE("each fault of the transport has its status") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::problem_test

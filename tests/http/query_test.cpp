@@ -4,7 +4,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::query_test {
 namespace {
 
 using Problem = FieldProblem;
@@ -216,4 +216,4 @@ TEST_CASE("scopes are split at commas, and each must be one") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::query_test

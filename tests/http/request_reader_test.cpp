@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger {
+namespace keyledger::request_reader_test {
 
 namespace {
 
@@ -273,4 +273,4 @@ TEST_CASE("a request says who sent it") {
     }
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::request_reader_test

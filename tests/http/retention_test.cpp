@@ -10,7 +10,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger {
+namespace keyledger::retention_test {
 namespace {
 
 const std::string acme_key = R"("name": "first", "environment": "live", "scopes": ["leads:read"])";
@@ -180,4 +180,4 @@ TEST_CASE("a key's past and its usage say how far they can tell") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::retention_test

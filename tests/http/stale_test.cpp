@@ -4,7 +4,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::stale_test {
 namespace {
 
 const std::string a_key = R"("name": "first", "environment": "live", "scopes": [])";
@@ -153,4 +153,4 @@ TEST_CASE("a read that wants the latest waits until the node has caught up") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::stale_test

@@ -4,7 +4,7 @@
 #include "http/responses/error_dialect.hpp"
 #include "tests/http/faults.hpp"
 
-namespace keyledger {
+namespace keyledger::workspace_body_test {
 namespace {
 
 using Problem = FieldProblem;
@@ -302,4 +302,4 @@ TEST_CASE("a patch that would not leave a document is refused") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::workspace_body_test

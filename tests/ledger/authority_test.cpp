@@ -5,7 +5,7 @@
 
 #include <utility>
 
-namespace keyledger {
+namespace keyledger::authority_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -124,4 +124,4 @@ TEST_CASE("a link whose bound was erased opens a session that ends with the link
     CHECK(session_end_of(link) == noon + link_lasts);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::authority_test

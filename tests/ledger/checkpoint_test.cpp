@@ -5,7 +5,7 @@
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::checkpoint_test {
 namespace {
 
 namespace json = boost::json;
@@ -207,4 +207,4 @@ TEST_CASE("a checkpoint keeps the witnesses' lines that it came with") {
     CHECK(opened->note == note);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::checkpoint_test

@@ -6,7 +6,7 @@
 
 #include <functional>
 
-namespace keyledger {
+namespace keyledger::decide_administrators_test {
 
 namespace {
 
@@ -327,4 +327,4 @@ TEST_CASE("a token revokes its key whatever that key may, and a digest does not"
         .then(KeyRevoked{key_id(1)});
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::decide_administrators_test

@@ -2,7 +2,7 @@
 
 #include "tests/support/given.hpp"
 
-namespace keyledger {
+namespace keyledger::decide_nodes_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -156,4 +156,4 @@ TEST_CASE("who is bound to a workspace has no say in the cluster") {
     ledger.when(asked_by(bound, RemoveNode{8})).then(Refusal::beyond_authority);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::decide_nodes_test

@@ -8,7 +8,7 @@
 #include <map>
 #include <random>
 
-namespace keyledger {
+namespace keyledger::decide_quotas_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -282,4 +282,4 @@ TEST_CASE("however leases are asked for, given back and told of again, no quota 
     }
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::decide_quotas_test

@@ -95,7 +95,7 @@ TEST_CASE("a leaf that was cut or has grown is refused") {
 }
 
 TEST_CASE("a flipped bit in a leaf is refused, or makes another event") {
-    for_random_events(3, [](const Event&, const StoredEvent& stored) {
+    for_random_events(budget(1, 6), [](const Event&, const StoredEvent& stored) {
         for (std::size_t bit = 0; bit < stored.leaf.size() * 8; ++bit) {
             std::string flipped = stored.leaf;
             flipped[bit / 8] = static_cast<char>(flipped[bit / 8] ^ (1 << bit % 8));

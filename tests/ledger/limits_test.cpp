@@ -4,7 +4,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::limits_test {
 
 namespace {
 
@@ -59,4 +59,4 @@ TEST_CASE("every moment is inside of its window") {
     }
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::limits_test

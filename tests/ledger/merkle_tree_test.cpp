@@ -12,7 +12,7 @@
 #include <random>
 #include <span>
 
-namespace keyledger {
+namespace keyledger::merkle_tree_test {
 namespace {
 
 namespace json = boost::json;
@@ -167,4 +167,4 @@ TEST_CASE("a compact range is read again as it was written, and from its subtree
     CHECK_FALSE(CompactRange::from_bytes(too_large + std::string(64, 'h')));
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::merkle_tree_test

@@ -2,7 +2,7 @@
 
 #include "tests/support/given.hpp"
 
-namespace keyledger {
+namespace keyledger::node_formats_test {
 namespace {
 
 NodeAdded node(std::uint64_t id, bool edge = false) {
@@ -176,4 +176,4 @@ TEST_CASE("a quota that may be leased is spent as any other while older nodes ar
     CHECK(ledger.when(asked(use)).result()->use.quota_remaining == 4999);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::node_formats_test

@@ -7,7 +7,7 @@
 
 #include <utility>
 
-namespace keyledger {
+namespace keyledger::note_key_test {
 namespace {
 
 namespace json = boost::json;
@@ -185,4 +185,4 @@ TEST_CASE("a name of a key has no space, plus or control character, and a length
     }
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::note_key_test

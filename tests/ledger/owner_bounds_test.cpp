@@ -2,7 +2,7 @@
 
 #include "tests/support/given.hpp"
 
-namespace keyledger {
+namespace keyledger::owner_bounds_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -119,4 +119,4 @@ TEST_CASE("an owner has no more keys than the session allows, revoked and expire
     CHECK(succeeds(ledger.when(asked_for(bounds, mine(10)), noon + 1h)));
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::owner_bounds_test

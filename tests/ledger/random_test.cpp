@@ -20,7 +20,7 @@
 #include <memory>
 #include <string>
 
-namespace keyledger {
+namespace keyledger::random_test {
 namespace {
 
 // Like a snapshot, a fork has all the memory of the original, but not the kernel's next bytes.
@@ -38,7 +38,7 @@ std::string drawn_in_fork(const std::function<std::string()>& draw_value) {
     REQUIRE(waitpid(child, &status, 0) == child);
     REQUIRE(status == 0);
     std::string value(PIPE_BUF, '\0');
-    const ssize_t size = read(ends[0], value.data(), value.size());
+    const ssize_t size = ::read(ends[0], value.data(), value.size());
     close(ends[0]);
     REQUIRE(size > 0);
     value.resize(static_cast<std::size_t>(size));
@@ -96,4 +96,4 @@ TEST_CASE("OpenSSL makes its keys from the randomness that it is given, and no o
     CHECK(handshake_key_from(1) != handshake_key_from(2));
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::random_test

@@ -59,7 +59,7 @@ TEST_CASE("all that was acknowledged before a kill is there, and nothing is out 
     const TemporaryDirectory directory;
     const std::string path = directory.file("log");
     std::uint64_t checked = 0;
-    for (int round = 0; round < 25; ++round) {
+    for (int round = 0; round < budget(8, 50); ++round) {
         INFO("round " << round);
         const std::uint64_t acknowledged =
             append_and_kill(path, round == 0 ? "create" : "existing",

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger {
+namespace keyledger::saved_note_test {
 namespace {
 
 SignerKey key_of(std::uint64_t seed, const std::string& name) {
@@ -98,4 +98,4 @@ TEST_CASE("verifier keys are the same however they were saved") {
     CHECK_FALSE(parse_verifier_keys(verifier_key_lines(keys) + "x"));
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::saved_note_test

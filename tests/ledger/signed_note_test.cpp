@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <numeric>
 
-namespace keyledger {
+namespace keyledger::signed_note_test {
 namespace {
 
 namespace json = boost::json;
@@ -219,4 +219,4 @@ TEST_CASE("a note holds as many signatures and bytes as the limits say, and no m
     CHECK_FALSE(parse_note("x" + full));
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::signed_note_test

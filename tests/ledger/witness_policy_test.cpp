@@ -5,7 +5,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::witness_policy_test {
 namespace {
 
 SignerKey key_named(const std::string& name, std::uint64_t seed) {
@@ -86,4 +86,4 @@ TEST_CASE("a signature twice, a bad one, or one by another log meets no policy")
     CHECK_FALSE(standing_under({{log_key.verifier()}, inside(0), {}}, note).is_met);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::witness_policy_test

@@ -7,7 +7,7 @@
 
 #include <array>
 
-namespace keyledger {
+namespace keyledger::witness_request_test {
 namespace {
 
 SignerKey key_for(const std::string& name, std::uint64_t seed) {
@@ -101,4 +101,4 @@ TEST_CASE("no changed byte of an answer passes for a signature") {
     }
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::witness_request_test

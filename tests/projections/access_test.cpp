@@ -196,7 +196,7 @@ TEST_CASE("who could use what is what a replay of the whole history says") {
             std::optional<Resource> resource;
             if (resources == 1) resource = Resource{"agent", "2"};
             Replay replay(history, scope, resource);
-            for (int draws = 0; draws < 12; ++draws) {
+            for (int draws = 0; draws < budget(4, 24); ++draws) {
                 const std::uint64_t as_of =
                     draw<std::uint64_t>(engine, 1, history.tables.applied());
                 const Timestamp at = History(history.log, history.tables.use_tail())
@@ -225,7 +225,7 @@ TEST_CASE("who could at any time in a range is who could at one of its moments")
     std::mt19937_64 engine(seed);
     for (const char* scope : {"leads:read", "leads:*"}) {
         Replay replay(history, scope, {});
-        for (int draws = 0; draws < 6; ++draws) {
+        for (int draws = 0; draws < budget(1, 12); ++draws) {
             const std::uint64_t first = draw<std::uint64_t>(engine, 1, history.tables.applied());
             const std::uint64_t last = std::min(first + 30, history.tables.applied());
             const Timestamp from = past.event(first)->event.envelope.time - 1ms;

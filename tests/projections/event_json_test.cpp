@@ -2,7 +2,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::event_json_test {
 namespace {
 
 Timestamp at(std::string_view text) {
@@ -318,4 +318,4 @@ TEST_CASE("texts in an event can't break out") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::event_json_test

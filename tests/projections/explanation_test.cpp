@@ -179,7 +179,7 @@ TEST_CASE("an explanation comes to what the check itself comes to") {
     const History past(history.log, history.tables.use_tail());
     std::mt19937_64 engine(seed);
     std::size_t valid = 0, denied = 0;
-    for (int rounds = 0; rounds < 60; ++rounds) {
+    for (int rounds = 0; rounds < budget(30, 120); ++rounds) {
         history.steps(5);
         const std::uint64_t seq = history.tables.applied();
         for (const KeyEntry& entry : history.tables.keys()) {

@@ -14,7 +14,7 @@
 #include <set>
 #include <string>
 
-namespace keyledger {
+namespace keyledger::exported_event_test {
 
 namespace {
 
@@ -240,4 +240,4 @@ TEST_CASE("an unknown format is none") {
     CHECK_FALSE(parse_export_format(""));
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::exported_event_test

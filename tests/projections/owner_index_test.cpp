@@ -12,7 +12,7 @@
 #include <thread>
 #include <vector>
 
-namespace keyledger {
+namespace keyledger::owner_index_test {
 namespace {
 
 // Two of them are the same owner.
@@ -136,4 +136,4 @@ TEST_CASE("an owner's keys are found while others change hands") {
           scanned(workspace, "ana"));
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::owner_index_test

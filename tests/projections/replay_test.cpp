@@ -13,7 +13,7 @@
 #include <algorithm>
 #include <functional>
 
-namespace keyledger {
+namespace keyledger::replay_test {
 
 namespace {
 
@@ -270,4 +270,4 @@ TEST_CASE("an event that is not the one which the tree beside it was made of is 
     CHECK_FALSE(problem_of(restore(live.log, whole, Rebuild::never)));
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::replay_test

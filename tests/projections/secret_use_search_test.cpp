@@ -11,7 +11,7 @@
 #include <map>
 #include <utility>
 
-namespace keyledger {
+namespace keyledger::secret_use_search_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -139,4 +139,4 @@ TEST_CASE("a key remembers the uses of as many secrets as it has") {
     CHECK(std::ranges::count(times, std::optional<Timestamp>()) == 1);  // the newest
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::secret_use_search_test

@@ -12,7 +12,7 @@
 #include <thread>
 #include <vector>
 
-namespace keyledger {
+namespace keyledger::tables_threads_test {
 
 namespace {
 
@@ -201,4 +201,4 @@ TEST_CASE("a workspace is never seen without its document") {
     CHECK(wrong == 0);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::tables_threads_test

@@ -12,7 +12,7 @@
 #include <exception>
 #include <thread>
 
-namespace keyledger {
+namespace keyledger::applied_signal_test {
 
 namespace asio = boost::asio;
 
@@ -167,4 +167,4 @@ TEST_CASE("no wake-up is lost between threads") {
     CHECK(wrong == 0);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::applied_signal_test

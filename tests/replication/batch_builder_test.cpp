@@ -11,7 +11,7 @@
 #include <map>
 #include <set>
 
-namespace keyledger {
+namespace keyledger::batch_builder_test {
 
 namespace {
 
@@ -344,4 +344,4 @@ TEST_CASE("a use that is committed before its answer names the start that counte
     CHECK(used.flush == FlushTag{.node = 7, .boot = 3, .number = 0});
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::batch_builder_test

@@ -4,7 +4,7 @@
 
 #include <map>
 
-namespace keyledger {
+namespace keyledger::clock_watch_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -200,4 +200,4 @@ TEST_CASE("a node of an older program tells its wall clock alone") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::clock_watch_test

@@ -15,7 +15,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger {
+namespace keyledger::disk_guard_test {
 namespace {
 
 using Reserve = DiskGuard::Reserve;
@@ -182,4 +182,4 @@ TEST_CASE("a report survives its way, and what a later version adds is ignored")
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::disk_guard_test

@@ -9,7 +9,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::going_alone_test {
 
 namespace {
 
@@ -91,4 +91,4 @@ TEST_CASE("a node goes on alone only where no other member runs or may run") {
     CHECK(may_go_alone({runs, unknown}) == GoingAlone::refused);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::going_alone_test

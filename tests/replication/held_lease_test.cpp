@@ -10,7 +10,7 @@
 #include <chrono>
 #include <thread>
 
-namespace keyledger {
+namespace keyledger::held_lease_test {
 
 namespace {
 
@@ -232,4 +232,4 @@ TEST_CASE("the clock of leases counts on") {
     CHECK(clock.now() - before < test_patience);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::held_lease_test

@@ -4,7 +4,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::idempotency_test {
 
 namespace {
 
@@ -174,4 +174,4 @@ TEST_CASE("other slots have nothing to do with each other") {
     check_repeats(running.ask(keyed(new_key(4), 1, 2)), second);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::idempotency_test

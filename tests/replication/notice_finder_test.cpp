@@ -6,7 +6,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::notice_finder_test {
 namespace {
 
 constexpr Duration a_day = std::chrono::days(1), an_hour = std::chrono::hours(1);
@@ -202,4 +202,4 @@ TEST_CASE("a finder looks back across events that were removed") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::notice_finder_test

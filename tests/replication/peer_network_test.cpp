@@ -223,33 +223,4 @@ TEST_CASE("when a network stops each question ends once, and nobody is called af
     CHECK_FALSE(first.network.say(second.node, PeerSubject::raft, ""));
 }
 
-TEST_CASE("how long a small question takes over TLS", "[.][speed]") {
-    Authority authority;
-    TestPeer first(test_peer_settings(1, authority.nodes));
-    TestPeer second(test_peer_settings(2, authority.nodes));
-    first.link_with(second);
-    constexpr int questions = 20'000;
-    const std::string question(100, 'x');
-    const auto took = [&](auto ask_all) {
-        const auto began = std::chrono::steady_clock::now();
-        ask_all();
-        return std::chrono::duration<double, std::micro>(std::chrono::steady_clock::now() - began)
-                   .count() /
-               questions;
-    };
-    const double one_by_one = took([&] {
-        for (int i = 0; i < questions; ++i) REQUIRE(first.ask(second.node, question).index() == 0);
-    });
-    std::atomic<int> answers = 0;
-    const double at_once = took([&] {
-        for (int i = 0; i < questions; ++i) {
-            while (i - answers > 1'000) continue;
-            first.network.ask(second.node, PeerSubject::request, question, test_patience,
-                              [&](const PeerAnswer&) { ++answers; });
-        }
-        REQUIRE(becomes_true([&] { return answers == questions; }));
-    });
-    WARN("one by one " << one_by_one << " us each, a thousand at once " << at_once << " us each");
-}
-
 }  // namespace keyledger

@@ -9,7 +9,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::raft_damage_test {
 
 namespace {
 
@@ -204,4 +204,4 @@ TEST_CASE("a write that fails is a fault, and nothing of it is there afterwards"
     CHECK(shown(directory.file("log")) == writes);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::raft_damage_test

@@ -9,7 +9,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::raft_disk_test {
 
 namespace {
 
@@ -208,4 +208,4 @@ TEST_CASE("any history of writes reads as a plain list does") {
     }
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::raft_disk_test

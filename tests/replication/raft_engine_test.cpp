@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <thread>
 
-namespace keyledger {
+namespace keyledger::raft_engine_test {
 
 namespace {
 
@@ -324,4 +324,4 @@ TEST_CASE("an engine whose disk lost what it had acknowledged is broken, and sta
     CHECK(follower().failure().empty());
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::raft_engine_test

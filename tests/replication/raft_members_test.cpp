@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-namespace keyledger {
+namespace keyledger::raft_members_test {
 
 namespace {
 
@@ -205,4 +205,4 @@ TEST_CASE("a new learner is sent a snapshot that names it") {
     CHECK(learner.status().applied == leader.status().applied);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::raft_members_test

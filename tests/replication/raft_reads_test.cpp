@@ -5,7 +5,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::raft_reads_test {
 namespace {
 
 constexpr NodeId one{1}, two{2}, three{3};
@@ -93,4 +93,4 @@ TEST_CASE("a removed leader confirms no read in place of the only voter that is 
     CHECK(engines.reads(one).empty());
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::raft_reads_test

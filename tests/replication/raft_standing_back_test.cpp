@@ -1,6 +1,6 @@
 #include "tests/support/engines.hpp"
 
-namespace keyledger {
+namespace keyledger::raft_standing_back_test {
 namespace {
 
 constexpr NodeId one{1}, two{2}, three{3};
@@ -41,4 +41,4 @@ TEST_CASE("a node that stands back leaves elections to others, for a while") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::raft_standing_back_test

@@ -7,7 +7,7 @@
 
 #include <chrono>
 
-namespace keyledger {
+namespace keyledger::recent_checkpoints_test {
 namespace {
 
 SignerKey new_key(const std::string& name, std::uint64_t seed) {
@@ -183,4 +183,4 @@ TEST_CASE("when witnesses are away, readers see a new checkpoint after a while a
     CHECK(published.witnessed() == 4);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::recent_checkpoints_test

@@ -8,7 +8,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::sequencer_disk_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -108,4 +108,4 @@ TEST_CASE("uses of other nodes, and checks that must be committed, are to be sen
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::sequencer_disk_test

@@ -6,7 +6,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::sequencer_reads_test {
 
 namespace {
 
@@ -97,4 +97,4 @@ TEST_CASE("reads that are said again are known again, and others are not taken f
     CHECK(leader.events().size() == 2);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::sequencer_reads_test

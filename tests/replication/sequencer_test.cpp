@@ -14,7 +14,7 @@
 #include <numeric>
 #include <utility>
 
-namespace keyledger {
+namespace keyledger::sequencer_test {
 
 namespace {
 
@@ -278,4 +278,4 @@ TEST_CASE("a ledger that is often started still has its snapshots") {
     CHECK(newest_snapshot(given.log) >= 20);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::sequencer_test

@@ -7,7 +7,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::sequencer_uses_test {
 
 namespace {
 
@@ -341,4 +341,4 @@ TEST_CASE("uses with the longest texts, and very many of one key, find room in t
     CHECK(total_of(running) == 1500);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::sequencer_uses_test

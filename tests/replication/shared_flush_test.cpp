@@ -21,7 +21,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger {
+namespace keyledger::shared_flush_test {
 namespace {
 
 constexpr std::uint32_t flushed_keys = 600;
@@ -247,4 +247,4 @@ TEST_CASE("workers fold the checks of several threads as one thread does") {
     CHECK(checks == 2 * flushed_rows);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::shared_flush_test

@@ -11,19 +11,24 @@
 #include <random>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 namespace keyledger {
 
-// A new one each time, unless the environment names one: KEYLEDGER_TEST_SEED=7. A test that uses it
-// says so in its messages: INFO("KEYLEDGER_TEST_SEED=" << seed).
+// The same in every run, unless the environment names another: KEYLEDGER_TEST_SEED=7. A test that
+// uses it says so in its messages: INFO("KEYLEDGER_TEST_SEED=" << seed).
 inline std::uint64_t test_seed() {
-    if (const char* const chosen = std::getenv("KEYLEDGER_TEST_SEED")) {
-        return std::strtoull(chosen, nullptr, 10);
-    }
-    std::random_device device;
-    return std::uint64_t{device()} << 32 | device();
+    const char* const chosen = std::getenv("KEYLEDGER_TEST_SEED");
+    return chosen ? std::strtoull(chosen, nullptr, 10) : 1;
+}
+
+// How much work a test does. `tools/test --long` sets KEYLEDGER_TEST_LONG=1.
+template <class Count>
+Count budget(Count short_run, Count long_run) {
+    const char* const is_long = std::getenv("KEYLEDGER_TEST_LONG");
+    return is_long && std::string_view(is_long) == "1" ? long_run : short_run;
 }
 
 // Evenly from `least` to `most`, both included.

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <sstream>
 
-namespace keyledger {
+namespace keyledger::command_line_test {
 namespace {
 
 using Texts = std::vector<std::string>;
@@ -347,4 +347,4 @@ TEST_CASE("what has not the shape of a token has no report") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::command_line_test

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <string>
 
-namespace keyledger {
+namespace keyledger::completion_test {
 
 namespace {
 
@@ -64,4 +64,4 @@ TEST_CASE("the manual has every command, flag and setting") {
 
 }  // namespace
 
-}  // namespace keyledger
+}  // namespace keyledger::completion_test

@@ -6,7 +6,7 @@
 
 #include <utility>
 
-namespace keyledger {
+namespace keyledger::heads_file_test {
 namespace {
 
 // A ledger whose keys' histories are sealed now and then, as of some events before.
@@ -138,4 +138,4 @@ TEST_CASE("whatever the bytes of a check are, reading them ends") {
     }
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::heads_file_test

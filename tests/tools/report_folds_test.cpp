@@ -6,7 +6,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::report_folds_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -226,4 +226,4 @@ TEST_CASE("what a server shows agrees with the proved bytes but for what may be 
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::report_folds_test

@@ -8,7 +8,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::report_form_test {
 namespace {
 
 JsonValue json(std::string_view text) {
@@ -152,4 +152,4 @@ TEST_CASE("references to members are written like the object that has them") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::report_form_test

@@ -4,7 +4,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
+namespace keyledger::settings_check_test {
 namespace {
 
 using Texts = std::vector<std::string>;
@@ -81,4 +81,4 @@ TEST_CASE("to serve or make a ledger without naming it is wrong usage") {
 }
 
 }  // namespace
-}  // namespace keyledger
+}  // namespace keyledger::settings_check_test

@@ -27,8 +27,8 @@ constexpr std::size_t batch_bytes = 4 * 1024 * 1024;
 // What is asked here is in the events alone.
 const UseTail no_tail;
 
-std::variant<std::unique_ptr<RocksdbLog>, LogFault> open(const std::string& directory,
-                                                         OpenOptions::Mode mode) {
+std::variant<std::unique_ptr<RocksdbLog>, LogFault> open_in(const std::string& directory,
+                                                            OpenOptions::Mode mode) {
     OpenOptions options;
     options.directory = directory;
     options.mode = mode;
@@ -81,7 +81,7 @@ std::optional<std::string> make_shorter_ledger(const EventLog& from, std::uint64
                                                const std::vector<DetailsRemoved>& removals,
                                                const std::string& directory,
                                                const EventProgress& progress) {
-    auto made = open(directory, OpenOptions::Mode::create);
+    auto made = open_in(directory, OpenOptions::Mode::create);
     if (const auto* fault = std::get_if<LogFault>(&made)) return fault->what;
     RocksdbLog& log = *std::get<std::unique_ptr<RocksdbLog>>(made);
     if (const auto fault = copy_events(from, end, log, progress)) return fault->what;
@@ -101,7 +101,7 @@ std::optional<std::string> make_shorter_ledger(const EventLog& from, std::uint64
 std::variant<TreeHead, std::string> make_other_log(const std::string& directory,
                                                    const VerifierKey& before,
                                                    const VerifierKey& after) {
-    auto opened = open(directory, OpenOptions::Mode::existing);
+    auto opened = open_in(directory, OpenOptions::Mode::existing);
     if (const auto* fault = std::get_if<LogFault>(&opened)) return fault->what;
     RocksdbLog& log = *std::get<std::unique_ptr<RocksdbLog>>(opened);
     Tables tables;

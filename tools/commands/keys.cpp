@@ -21,7 +21,7 @@ constexpr Column key_columns[] = {
     {"SCOPES", "scopes"},
     {"NAME", "name"},
 };
-constexpr Column event_columns[] = {
+constexpr Column history_columns[] = {
     {"SEQ", "seq"},     {"TIME", "time"},     {"TYPE", "type"},
     {"ACTOR", "actor"}, {"REASON", "reason"}, {"DETAIL", "data", event_detail},
 };
@@ -217,7 +217,7 @@ ExitCode resume_key(Api& api) {
 ExitCode list_key_events(Api& api) {
     Parameters parameters = parameters_of(api.line(), {{"order", "order"}});
     if (api.line().has("uses")) parameters.emplace_back("uses", "true");
-    return api.list(path_of(api, "/events"), parameters, event_columns);
+    return api.list(path_of(api, "/events"), parameters, history_columns);
 }
 
 ExitCode show_key_usage(Api& api) {

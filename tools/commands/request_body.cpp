@@ -13,7 +13,7 @@ namespace keyledger::inline tools {
 
 namespace {
 
-constexpr std::size_t document_bytes_max = 8u * 1024 * 1024;
+constexpr std::size_t body_file_max = 8u * 1024 * 1024;
 
 bool is_whole_number(std::string_view text) {
     return !text.empty() && text.size() < 20 && (text.size() == 1 || text.front() != '0') &&
@@ -68,8 +68,8 @@ std::optional<JsonValue> RequestBody::parsed(const std::string& place, const std
 void RequestBody::start_from_file() {
     const std::optional<std::string> file = line_.value("file");
     if (!file) return;
-    const FileText read = *file == "-" ? read_descriptor(STDIN_FILENO, document_bytes_max)
-                                       : read_file(*file, document_bytes_max);
+    const FileText read = *file == "-" ? read_descriptor(STDIN_FILENO, body_file_max)
+                                       : read_file(*file, body_file_max);
     if (!read.problem.empty()) return refuse(*file, "can't be read: " + read.problem);
     std::optional<JsonValue> value = parsed(*file, read.text);
     if (!value) return;

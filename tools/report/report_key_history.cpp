@@ -84,7 +84,7 @@ private:
         // The first version does not know `covers`.
         bool knows_covers = true;
         for (int look = 0; look < seal_looks_max; ++look) {
-            if (look > 0) run_.api.client().pause(between_looks);
+            if (look > 0) run_.api.client().pause(report_pause);
             std::string query = uses_are_too_many_ ? "?proof=true" : "?proof=true&uses=true";
             if (knows_covers) query += "&covers=" + std::to_string(run_.source.seq);
             HttpAnswer answer = run_.api.ask_patiently(run_.api.call("GET", path_ + query));

@@ -143,7 +143,7 @@ private:
     ExitCode settle_time(Timestamp time) {
         if (time - date_ > ahead_max) return settle_time_to_come(time);
         while (date_ <= time) {
-            api_.client().pause(between_looks);
+            api_.client().pause(report_pause);
             const HttpAnswer answer = api_.ask_patiently(api_.call("GET", "/livez"));
             if (answer.status == 0 || !answer.date()) return api_.fail(answer);
             date_ = *answer.date();
@@ -203,7 +203,7 @@ private:
 
     ExitCode wait_for_checkpoint() {
         for (int look = 0; look < checkpoint_looks_max; ++look) {
-            if (look > 0) api_.client().pause(between_looks);
+            if (look > 0) api_.client().pause(report_pause);
             HttpAnswer answer = api_.ask_patiently(api_.call("GET", "/checkpoint"));
             if (answer.status != 200) return api_.fail(answer);
             auto checkpoint = open_checkpoint(answer.body, source_.keys);

@@ -15,7 +15,7 @@
 namespace keyledger::inline tools {
 
 // A server that has not yet signed or sealed what a report needs is asked again after this.
-inline constexpr std::chrono::milliseconds between_looks{200};
+inline constexpr std::chrono::milliseconds report_pause{200};
 
 struct ReportSource {
     std::uint64_t seq = 0;  // the last event that is looked at

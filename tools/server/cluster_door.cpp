@@ -15,7 +15,7 @@ namespace keyledger::inline tools {
 namespace {
 
 constexpr std::chrono::seconds call_deadline{30};
-constexpr std::chrono::seconds leader_deadline{30};
+constexpr std::chrono::seconds leader_wait{30};
 constexpr std::chrono::milliseconds between_calls{200};
 
 std::uint64_t number_of(std::string_view text) {
@@ -26,7 +26,7 @@ std::uint64_t number_of(std::string_view text) {
 
 // While nobody leads, nobody can let the node in: the last leader may just have been removed.
 HttpAnswer call_until_led(HttpClient& client, const HttpCall& call, spdlog::logger& logger) {
-    const auto end = std::chrono::steady_clock::now() + leader_deadline;
+    const auto end = std::chrono::steady_clock::now() + leader_wait;
     for (bool told = false;; told = true) {
         HttpAnswer answer = client.call(call, {.time = call_deadline});
         if (answer.status != 503 || std::chrono::steady_clock::now() >= end) return answer;

@@ -25,7 +25,7 @@
 namespace keyledger::inline tools {
 namespace {
 
-std::uint64_t number_of(std::string_view text) {
+std::uint64_t decimal_of(std::string_view text) {
     std::uint64_t number = 0;
     std::from_chars(text.data(), text.data() + text.size(), number);
     return number;
@@ -143,7 +143,7 @@ PeerSettings peer_settings(const Settings& settings, std::uint64_t node,
     peers.listen_host = cluster.peer_listen.substr(0, colon);
     if (peers.listen_host.starts_with('['))
         peers.listen_host = peers.listen_host.substr(1, peers.listen_host.size() - 2);
-    peers.port = static_cast<std::uint16_t>(number_of(cluster.peer_listen.substr(colon + 1)));
+    peers.port = static_cast<std::uint16_t>(decimal_of(cluster.peer_listen.substr(colon + 1)));
     peers.certificate = cluster.peer_cert;
     peers.key = cluster.peer_key;
     peers.authority = cluster.peer_ca;

@@ -14,7 +14,7 @@ namespace keyledger::inline tools {
 
 namespace {
 
-struct Field {
+struct LogField {
     std::string name;
     std::string value;
 };
@@ -94,8 +94,8 @@ std::string take_until_space(std::string_view& text) {
 }
 
 // The first has no name: it is the event.
-std::vector<Field> fields_of(std::string_view message) {
-    std::vector<Field> fields{{}};
+std::vector<LogField> fields_of(std::string_view message) {
+    std::vector<LogField> fields{{}};
     while (!message.empty()) {
         if (const std::size_t length = name_length(message); length > 0) {
             fields.push_back({std::string(message.substr(0, length - 1)), {}});
@@ -116,7 +116,7 @@ std::string json_line(Timestamp time, std::string_view level, std::string_view m
     std::string out;
     JsonWriter json(out);
     json.begin_object().field("time", time).field("level", level);
-    for (Field& field : fields_of(message)) {
+    for (LogField& field : fields_of(message)) {
         if (field.name.empty()) {
             field.name = "event";
         } else if (field.name == "time" || field.name == "level" || field.name == "event") {

@@ -11,7 +11,7 @@ namespace keyledger::inline tools {
 namespace {
 
 constexpr std::string_view inner_apostrophe = "’";
-constexpr std::size_t words_max = 10'000, high_bytes = 128;
+constexpr std::size_t sample_max = 10'000, high_bytes = 128;
 
 struct EncodingTable {
     std::string_view name;
@@ -225,7 +225,7 @@ void EncodingGuess::add(std::string_view bytes) {
     const auto is_of_word = [&](char c) {
         return is_high(c) || (is_in(ascii_letters, c) && !is_digit(c));
     };
-    for (auto begin = bytes.begin(); begin != bytes.end() && words_.size() < words_max;) {
+    for (auto begin = bytes.begin(); begin != bytes.end() && words_.size() < sample_max;) {
         begin = std::find_if(begin, bytes.end(), is_of_word);
         const auto end = std::find_if_not(begin, bytes.end(), is_of_word);
         if (std::any_of(begin, end, is_high)) {

@@ -1,22 +1,15 @@
 #pragma once
-// How many lives a test lives through, and what they had to stand: the summary of a simulation.
+// The summary of a simulation: its simulated time, and its faults.
 
 #include "tests/replication/simulation/simulated_time.hpp"
 
 #include <cstdint>
-#include <cstdlib>
 #include <iomanip>
 #include <map>
 #include <ostream>
 #include <string_view>
 
 namespace keyledger {
-
-// KEYLEDGER_SIMULATION_LIVES, or the few of a usual run.
-inline std::uint64_t lives_to_live(std::uint64_t usual) {
-    const char* const chosen = std::getenv("KEYLEDGER_SIMULATION_LIVES");
-    return chosen ? std::strtoull(chosen, nullptr, 10) : usual;
-}
 
 struct Endured {
     Millis time{0};                                    // on the simulated clock

@@ -1,10 +1,10 @@
 // "Revoked means revoked, everywhere, when the answer comes": many short lives under random faults,
 // and that they notice what is done wrongly on purpose.
 //
-// KEYLEDGER_SIMULATION_LIVES says how many, in place of the few of a usual run, and
-// KEYLEDGER_TEST_SEED where to begin: a life has the seed that is printed if it goes wrong.
+// KEYLEDGER_TEST_SEED is the seed of the first life. A life that goes wrong prints its own.
 
 #include "tests/replication/simulation/lease_life.hpp"
+#include "tests/support/randomness.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -16,7 +16,7 @@ namespace keyledger {
 using namespace std::chrono_literals;
 
 TEST_CASE("a change that was answered is known to every check from then on, whatever fails") {
-    const std::uint64_t lives = lives_to_live(60);
+    const std::uint64_t lives = budget(20U, 600U);
     const std::uint64_t first = test_seed();
     LeaseLife all;
     for (std::uint64_t seed = first; seed < first + lives; ++seed) {

@@ -10,7 +10,7 @@ namespace keyledger {
 
 namespace {
 
-constexpr Millis no_answer_after{2'000};
+constexpr Millis give_up_after{2'000};
 
 // No member of the cluster has such an id.
 std::uint64_t node_of(std::size_t number) {
@@ -69,7 +69,7 @@ void LedgerCounters::say(std::size_t number) {
     const auto leader = cluster_.leader();
     if (!leader || !cluster_.is_up(*leader)) return say_again(number, Millis(20));
     const std::uint64_t tried = ++counter.tries;
-    cluster_.time().after(no_answer_after, [this, number, tried] {
+    cluster_.time().after(give_up_after, [this, number, tried] {
         if (counters_[number].tries == tried && counters_[number].saying) say(number);
     });
     cluster_.submit(
