@@ -45,7 +45,7 @@ class HarnessError(AssertionError):
 
 def missing_tool(name, package):
     return HarnessError(f"{name} is missing: it is in Debian's package {package}, "
-                        "which `tools/install-packages test` installs")
+                        "which `tools/install-packages black-box test` installs")
 
 
 def tool(name, package):

@@ -4,7 +4,8 @@ all that a pattern fits, as in `'terminal*'`.
 
 The program under test is build/release/keyledger, or what KEYLEDGER_BINARY names. Several files run at
 a time, each in a process of its own, since most tests wait for most of their time. The last line is
-"N passed, N failed"; the exit status is 0 only if something passed and nothing failed.
+"N passed, N failed"; the exit status is 0 only if something passed and nothing failed. A skipped
+test has failed, unless it lacks a privilege (privileges.py).
 """
 
 import argparse
@@ -20,8 +21,10 @@ import threading
 import time
 import unittest
 
+import privileges
+from suites import LONGEST, SUITES
+
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
 
 
 class Counting(unittest.TextTestResult):
@@ -40,6 +43,14 @@ class Counting(unittest.TextTestResult):
         super().addUnexpectedSuccess(test)
         self.wrong.add(test.id())
 
+    def addSkip(self, test, reason):
+        if reason.startswith(privileges.PREFIX):
+            super().addSkip(test, reason)
+            self.stream.writeln(f"\nSKIPPED: {test.id()} {reason}")
+        else:
+            error = AssertionError(f"skipped, and not for a privilege: {reason}")
+            self.addFailure(test, (AssertionError, error, None))
+
     def addFailure(self, test, error):
         super().addFailure(test, error)
         self.wrong.add(test.id())
@@ -52,12 +63,6 @@ class Counting(unittest.TextTestResult):
         super().addSubTest(test, part, error)
         if error is not None:
             self.wrong.add(test.id())
-
-
-# Those that take longest come first, so that none of them is left alone at the end.
-LONGEST = ("crash_test", "test_cluster_faults", "test_cluster", "test_cluster_life",
-           "test_rolling_upgrade", "test_generated_clients", "test_real_witnesses",
-           "test_client_typescript", "test_client_python", "test_limits_cluster")
 
 
 def named(files, names):
@@ -75,10 +80,10 @@ def named(files, names):
 
 def chosen(names, excepted):
     """The files to run, in a fixed order."""
-    files = [HERE / f"{name}.py" for name in LONGEST]
-    files += sorted(set(HERE.glob("test_*.py")) - set(files))
+    files = sorted([*HERE.glob("test_*.py"), *HERE.glob("*_test.py")])
     wanted = (named(files, names) or set(files)) - named(files, excepted)
-    return [path for path in files if path in wanted]
+    first = [path for name in LONGEST for path in sorted(named(files, [name]))]
+    return [path for path in dict.fromkeys(first + files) if path in wanted]
 
 
 def run_here(files, options):
@@ -136,6 +141,8 @@ class Processes:
                     passed, failed = passed + counts[0], failed + counts[1]
                     if counts[1]:
                         reports.append(said)
+                    else:
+                        reports += re.findall(r"^SKIPPED: .*", said, re.MULTILINE)
                     print(f"{path.stem}: {counts[0]} passed, {counts[1]} failed ({seconds:.0f} s)", flush=True)
             finally:
                 self.end()
@@ -157,6 +164,7 @@ def main():
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("file", nargs="*", help="a file, or a pattern for several; all without any")
+    parser.add_argument("--suite", choices=SUITES, help="the files of one step of tools/test")
     parser.add_argument(
         "-x", "--except", metavar="FILE", action="append", default=[], dest="excepted",
         help="leave out a file, or what a pattern fits"
@@ -180,7 +188,8 @@ def main():
 
     if not BINARY.is_file():
         sys.exit(f"{BINARY} is missing: build it, or name another in KEYLEDGER_BINARY")
-    files = chosen(options.file, options.excepted)
+    names, excepted = SUITES.get(options.suite, ((), ()))
+    files = chosen([*names, *options.file], [*excepted, *options.excepted])
 
     if options.jobs == 1 or len(files) == 1:
         passed, failed = run_here(files, options)

@@ -1,0 +1,112 @@
+"""Which black-box files each step of tools/test runs. A file that isn't named here is in `quick`."""
+
+from budget import budget
+
+# They take long or need more than Debian's small tools. The longest come first and start first.
+FULL = (
+    "crash_test",
+    "cluster_faults",
+    "client_typescript",
+    "description",
+    "client_python",
+    "authority_model",
+    "damage",
+    "retention_crashes",
+    "gateways",
+    "client_go",
+    "linearizable",
+    "flush_backlog",
+    "large_flush",
+    "power_loss",
+    "monitoring",
+    "pages",
+    "verify_export",
+    "saved_files",
+    "terminal_hostile",
+)
+
+# They need the released programs, which tests/released/build makes.
+UPGRADE = ("rolling_upgrade", "released_*")
+
+# They download whole toolchains.
+LONG = ("generated_clients", "real_witnesses")
+
+# Each reaches code of the server that the others don't.
+ASAN = (
+    "accounts",
+    "administration",
+    "attacks",
+    "authority",
+    "authorize",
+    "bodies",
+    "callers",
+    "charges",
+    "cluster",
+    "conventions",
+    "erasure",
+    "ext_authz",
+    "feed",
+    "health",
+    "history",
+    "idempotency",
+    "import",
+    "key_lists",
+    "key_proofs",
+    "keys",
+    "leaks",
+    "leased_quotas",
+    "portal",
+    "portal_limits",
+    "proofs",
+    "quarantine",
+    "quotas",
+    "rate_windows",
+    "retention",
+    "rotation_and_revocation",
+    "transport",
+    "usage",
+    "verify_precedence",
+    "webhooks",
+    "workspaces",
+)
+
+# In these, several threads of the server work at once.
+TSAN = (
+    "authorize",
+    "cluster",
+    "feed",
+    "idempotency",
+    "keys",
+    "programs",
+    "quotas",
+    "rate_windows",
+    "usage",
+    "verify",
+    "webhooks",
+)
+
+# Too slow under a sanitizer for every run.
+SLOW_ASAN = budget((), ("cluster_life", "crash_test", "joining", "retention_cluster"))
+SLOW_TSAN = budget((), ("cluster_life", "large_flush", "leased_quotas"))
+
+# The files to run (none means all), and those to leave out.
+SUITES = {
+    "quick": ((), FULL + UPGRADE + LONG),
+    "full": ((), UPGRADE + LONG),
+    "long": ((), UPGRADE),
+    "upgrade": (UPGRADE, ()),
+    "asan": (ASAN + SLOW_ASAN, ()),
+    "tsan": (TSAN + SLOW_TSAN, ()),
+}
+
+# Started before the others, so that none of them is left running alone at the end.
+LONGEST = (
+    *LONG,
+    "cluster_life",
+    *FULL,
+    "joining",
+    "erasure",
+    "leased_quotas",
+    "retention*",
+    "cluster",
+)
