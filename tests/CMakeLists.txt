@@ -334,8 +334,6 @@ if(KEYLEDGER_TESTS)
         replication/membership_test.cpp
         replication/passed_command_test.cpp
         replication/pending_view_test.cpp
-        replication/quarter_test.cpp
-        replication/quota_purses_test.cpp
         replication/read_batcher_test.cpp
         replication/read_rounds_test.cpp
         replication/retention_plan_test.cpp
@@ -402,6 +400,8 @@ if(KEYLEDGER_TESTS)
     add_executable(replica_tests
         replication/entry_codec_test.cpp
         replication/going_alone_test.cpp
+        replication/quarter_test.cpp
+        replication/quota_purses_test.cpp
         replication/raft_commit_log_test.cpp
         replication/raft_tail_test.cpp
         replication/replica_of_two_test.cpp

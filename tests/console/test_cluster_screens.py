@@ -83,6 +83,8 @@ class OnAFollower(BrowserCase):
         alerts = page.get_by_role("alert").filter(has_text=re.compile("\\w"))
         expect(alerts, SLOW_SECONDS).not_to_have_count(0)
         self.assert_accessible(page)
+        # A leader refuses the change as it steps down, which may be before its read lease ends.
+        eventually(lambda: not self.server.is_ready(), 30, "the end of the read lease")
         later.reload()
         lost = later.get_by_text("This node has no contact with the cluster.")
         expect(lost, SLOW_SECONDS).to_be_visible()

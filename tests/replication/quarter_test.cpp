@@ -18,7 +18,7 @@
 
 #include <filesystem>
 
-namespace keyledger {
+namespace keyledger::quarter_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -153,4 +153,4 @@ TEST_CASE("with a rule of a week, a ledger of three months is hardly larger than
     CHECK(wrong_with_derived(*quarter.log).value_or("") == "");
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::quarter_test

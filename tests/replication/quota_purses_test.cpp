@@ -5,6 +5,7 @@
 #include "ledger/stored/event_codec.hpp"
 #include "tests/support/given.hpp"
 #include "tests/support/random_history.hpp"
+#include "tests/support/randomness.hpp"
 #include "tests/support/test_boot_clock.hpp"
 
 #include <catch2/catch.hpp>
@@ -14,7 +15,7 @@
 #include <memory>
 #include <optional>
 
-namespace keyledger {
+namespace keyledger::quota_purses_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -235,7 +236,7 @@ TEST_CASE("a node that ends without a word leaves its units spent, and never ove
 
 // Every accepted check is held to the limit of the moment at which it is accepted.
 TEST_CASE("no schedule overshoots a quota, and without a crash all of it comes back") {
-    const std::uint32_t seed = GENERATE(range(0U, 100U));
+    const std::uint32_t seed = GENERATE(range(0U, budget(30U, 500U)));
     INFO(seed);
     std::mt19937_64 engine(seed);
     const auto up_to = [&](std::uint64_t most) { return draw<std::uint64_t>(engine, 0, most); };
@@ -316,4 +317,4 @@ TEST_CASE("no schedule overshoots a quota, and without a crash all of it comes b
     if (!is_lost) CHECK(world.remaining() == quota.limit - spent[window]);
 }
 
-}  // namespace keyledger
+}  // namespace keyledger::quota_purses_test
