@@ -1,4 +1,4 @@
-"""Which black-box files each step of tools/test runs. A file that isn't named here is in `quick`."""
+"""Which black-box files each step of tools/test runs. Any other file is in `quick`."""
 
 from budget import budget
 
