@@ -49,7 +49,7 @@ std::optional<std::string> parse_frame_origin(std::string_view text) {
     constexpr std::string_view https = "https://", http = "http://", any = "*.";
     // As an address bar has it.
     if (text.ends_with('/')) text.remove_suffix(1);
-    const std::string origin = in_small_letters(text);
+    std::string origin = in_small_letters(text);
     std::string_view rest = origin;
     const bool is_plain = rest.starts_with(http);
     if (!is_plain && !rest.starts_with(https)) return {};

@@ -60,7 +60,7 @@ struct ErasedLedger {
     }
 
     ErasureHelp help() {
-        return {.write = [](auto work) { REQUIRE_FALSE(work()); },
+        return {.write = [](const auto& work) { REQUIRE_FALSE(work()); },
                 .forget_entries = [this](std::uint64_t seq) { return seq > erased && leads; },
                 .renew_snapshots = [](const auto& renewed) { renewed(); },
                 .running_backup = [this] { return backup; }};
