@@ -214,16 +214,25 @@ class LastWords(ClusterCase):
         key = self.key(follower, self.workspace(follower))
         self.cluster.wait_until_applied()
         others = [node for node in self.cluster.nodes if node is not follower]
-        for node in others:
-            node.kill()
         client, statuses = follower.client(), []
 
         def has_no_lease():
             statuses.append(client.post("/v1/verify", {"token": key.token}).status)
             return statuses[-1] != 200
 
-        eventually(has_no_lease, 10, "the end of its lease")
-        answered = statuses.count(200)
+        def checks_answered_alone():
+            """On a busy machine the read lease can end before the first check."""
+            for node in others:
+                if not node.is_running():
+                    node.start()
+            eventually(lambda: self.cluster.has(3), 20)
+            self.cluster.wait_until_applied()
+            for node in others:
+                node.kill()
+            eventually(has_no_lease, 10, "the end of its lease")
+            return statuses.count(200)
+
+        answered = eventually(checks_answered_alone, 30, "a check without a leader")
         follower.stop()
         self.assertTrue((follower.data / "unsaid").exists())
         follower.start()

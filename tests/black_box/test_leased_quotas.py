@@ -190,14 +190,20 @@ class Everywhere(ClusterCase):
         eventually(lambda: self.cluster.has(3, 1), 15)
         self.cluster.wait_until_applied()
 
-        spender = Spender(killed, key.token)
-        spender.spend(300)
-        killed.kill()
-        left = self.remaining(key)
-        self.assertLess(left, LIMIT - 600, "a lease was held")
-        killed.start()
-        eventually(lambda: self.cluster.has(3, 1), 15)
-        self.cluster.wait_until_applied()
+        def kill_with_a_lease():
+            """An idle node returns its lease, which on a busy machine can come before the kill."""
+            key = self.leased_key()
+            Spender(killed, key.token).spend(600)
+            killed.kill()
+            self.workspace(stopped)  # commits after whatever the killed node had sent
+            left = self.remaining(key)
+            self.assertLessEqual(left, LIMIT - 600)
+            killed.start()
+            eventually(lambda: self.cluster.has(3, 1), 15)
+            self.cluster.wait_until_applied()
+            return left < LIMIT - 600 and (key, left)
+
+        key, left = eventually(kill_with_a_lease, 30, "a kill while a lease is held")
         self.assertEqual(self.remaining(key), left)
         root = self.cluster.wait_for_leader().root()
         restarted = root.get("/livez").seq

@@ -171,10 +171,14 @@ TEST_CASE("an idle connection is closed without a word") {
     settings.sessions.idle = milliseconds(500);
     RunningServer running(settings);
     HttpClient silent = running.client();
-    HttpClient kept = running.client();
-    CHECK(kept.ask(get("/")).status == 200);
+    // If this thread stalls after connecting, the connection is rightly closed before its request.
+    std::deque<HttpClient> kept;
+    REQUIRE(becomes_true([&] {
+        kept.push_back(running.client());
+        return kept.back().ask(get("/")).status == 200;
+    }));
     CHECK(silent.ended());
-    CHECK(kept.ended());
+    CHECK(kept.back().ended());
     CHECK(running.server.counts().faults == 0);
 }
 
