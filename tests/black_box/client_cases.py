@@ -226,6 +226,13 @@ class GuardCases(DriverCase):
         self.denied(behind.visit(remote, forged), 403, "ip_not_allowed")
         self.denied(behind.visit(local), 403, "ip_not_allowed")
 
+    def test_forwarded_addresses_on_several_lines_are_one_list(self):
+        token = self.customer(allowedIps=["203.0.113.0/24"]).token
+        lines = [("X-Forwarded-For", "192.0.2.1"), ("X-Forwarded-For", "203.0.113.9")]
+        behind = self.driver(proxies=1)
+        self.denied(behind.visit(token, lines[::-1]), 403, "ip_not_allowed")
+        self.expect(behind.visit(token, lines))
+
     def test_a_check_whose_answer_is_lost_spends_once(self):
         key = self.customer(quota={"limit": 10})
         self.proxy.to_lose = 1

@@ -240,6 +240,15 @@ class SharedLimits(LimitCase):
         self.assertEqual((sum(rest), self.remaining(account)), (370, 0))
         self.assertEqual(self.denial(keys[0]), ("quota_exceeded", "account-quota"))
 
+    def test_a_check_that_no_lease_pays_for_counts_once_or_if_denied_not_at_all(self):
+        account = self.account(quota=quota(1000, lease=True), rateLimit=rate(10))
+        key = self.key(self.home, account=account.id, rateLimit=rate(10))
+        for remaining in (9, 8):
+            verdict = self.spend(key)
+            self.assertEqual(verdict["rateLimit"]["remaining"], remaining)
+            self.assertEqual(verdict["account"]["rateLimit"]["remaining"], remaining)
+            self.assertEqual(self.denial(key, cost=1001), ("quota_exceeded", "account-quota"))
+
     def test_a_key_cannot_spend_from_its_accounts_lease_once_revoked_or_moved(self):
         account = self.account(quota=quota(100_000, lease=True))
         revoked, moved = self.members(account)

@@ -47,6 +47,15 @@ class Charges(LimitCase):
         self.credit(key, 100)
         self.assertEqual(self.expect(self.charge_once(key, "job-7")), first)
 
+    def test_a_repeat_gets_the_first_answer_after_the_quotas_have_changed(self):
+        account = self.account(quota=quota(500, "month"))
+        key = self.limited(100, "month", account=account.id)
+        first = self.expect(self.charge_once(key, "job-7"))
+        for changed in (quota(70, "day"), None):
+            self.patch(key, quota=changed)
+            self.patch(account, quota=changed)
+            self.assertEqual(self.expect(self.charge_once(key, "job-7")), first)
+
     def test_concurrent_repeats_take_once(self):
         key = self.limited(1000)
 

@@ -106,6 +106,17 @@ class Verdicts(ReportCase):
         for wrong in (["--max-age", "soon"], ["--id", "nonsense"]):
             self.both(old, *wrong, code=USAGE)
 
+    def test_an_old_seal_under_a_new_checkpoint_does_not_cover_that_checkpoint(self):
+        sealed = self.proof(self.key_, self.newest())["seal"]["atSeq"]
+        revoked = self.act(self.key_.id, "revoke")["seq"]
+        self.checkpoint_over(revoked)
+        proof = self.proof(self.key_, sealed)
+        self.assertLess(proof["seal"]["atSeq"], revoked)
+        self.assertGreater(proof["size"], revoked)
+        file, checkpoint = self.kept("old", proof), self.kept("checkpoint", proof["checkpoint"])
+        self.both(file)
+        self.refused(file, "--checkpoint", checkpoint, words=["covers events only up to"])
+
     def test_a_proof_of_another_key_is_none_of_this_one(self):
         other = self.key(self.home)
         file = self.kept("other", self.proof(other, self.newest()))

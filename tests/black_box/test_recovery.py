@@ -10,10 +10,11 @@ import threading
 import unittest
 
 from certificates import Certificates
-from cluster import Cluster
+from cluster import NO_ELECTION, Cluster
 from cluster_cases import ClusterCase
 from harness import eventually, run_program
 from terminal import CONFIGURATION, CONFLICT, ERROR, SUCCESS
+from write_ahead_log import record_starts
 
 
 def files_in(directory):
@@ -344,6 +345,38 @@ class OldBackup(ClusterCase):
             "keys", "compare", "--with", new.directory / "nothing", environment=environment
         )
         self.assertNotEqual(wrong.returncode, SUCCESS)
+
+
+class KilledNode(ClusterCase):
+    voters = 2  # a node that votes alone stores an entry and its events in one write
+    arguments = NO_ELECTION
+
+    def succeed(self, node, *arguments):
+        cli = {"KEYLEDGER_URL": f"http://{node.address}", "KEYLEDGER_TOKEN": node.root_token}
+        result = run_program(*arguments, environment=cli)
+        self.assertEqual(result.returncode, SUCCESS, result)
+        return result.stdout
+
+    def test_a_revocation_that_is_only_in_the_raft_log_is_found(self):
+        old, new = self.cluster.wait_for_leader(), self.cluster.make_node()
+        self.addCleanup(new.close)
+        key, backup = self.key(old, self.workspace(old)), old.directory / "backup"
+        self.succeed(old, "backup", "--to", backup)
+        self.expect(old.root().post(f"/v1/keys/{key.id}:revoke", {}))
+        for node in self.cluster.nodes:
+            node.kill()
+        # Undo the last writes, up to the one that copied the revocation from the Raft log.
+        log = max((old.data / "ledger").glob("*.log"))
+        while "KeyRevoked" in run_program("audit", "export", "--data", old.data).stdout:
+            written = log.read_bytes()
+            log.write_bytes(written[: record_starts(written)[-1]])
+        new.root_token = old.root_token
+        self.succeed(new, "restore", "--from", backup, "--data", new.data, "--origin", "another")
+        new.start()
+        self.cluster.wait_until_applied(new)
+        found = self.succeed(new, "keys", "compare", "--with", old.data, "-o", "ndjson")
+        missing = {item["id"]: item["missing"] for item in map(json.loads, found.splitlines())}
+        self.assertEqual(missing, {key.id: ["revoked"]})
 
 
 if __name__ == "__main__":

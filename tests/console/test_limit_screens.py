@@ -75,6 +75,18 @@ class Limits(BrowserCase):
         self.assert_accessible(page)
         self.assert_quiet("400")
 
+    def test_a_quota_without_a_window_gets_none_when_its_limit_is_edited(self):
+        key, _ = self.key(name="Trial", quota={"limit": 100, "window": None})
+        page = self.signed_in(f"#/keys/{key['id']}")
+        page.get_by_role("button", name="Edit", exact=True).click()
+        dialog = page.get_by_role("dialog")
+        dialog.get_by_label("Quota", exact=True).fill("250")
+        dialog.get_by_role("button", name="Save changes").click()
+        expect(dialog).to_have_count(0)
+        quota = self.root.get(f"/v1/keys/{key['id']}").json["quota"]
+        self.assertEqual((quota["limit"], quota["window"]), (250, None))
+        self.assert_quiet()
+
     def test_a_new_key_gets_the_maximum_lifetime_of_its_workspace(self):
         self.addCleanup(self.root.patch, "/v1/workspaces/hostreach", {"maxKeyLifetime": None})
         page = self.signed_in("#/workspaces/hostreach")
