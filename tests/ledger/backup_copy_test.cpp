@@ -229,6 +229,29 @@ TEST_CASE("a backup that does not become whole leaves nothing, and takes no othe
     CHECK_FALSE(fs::exists(to + ".partial"));
 }
 
+TEST_CASE("a backup is not finished unless each of its files is synced") {
+    const std::vector<std::string> names{"ledger/CURRENT", "checkpoint", "manifest"};
+    for (const std::string& failing : names) {
+        INFO(failing);
+        const TemporaryDirectory parent;
+        const std::string to = parent.file("backup");
+        const auto directory = directory_at(to);
+        for (const std::string& name : names) {
+            REQUIRE_FALSE(directory->begin({.name = name, .bytes = 1}));
+            REQUIRE_FALSE(directory->write("a"));
+            REQUIRE_FALSE(directory->end());
+        }
+        // /dev/null can be opened, but not synced.
+        const std::string file = to + ".partial/" + failing;
+        REQUIRE(fs::remove(file));
+        fs::create_symlink("/dev/null", file);
+        const auto fault = directory->finish();
+        REQUIRE(fault);
+        CHECK(fault->what.starts_with("sync " + file));
+        CHECK_FALSE(fs::exists(to));
+    }
+}
+
 TEST_CASE("a file of a backup is copied if it is what the manifest says, and named if not") {
     SignedLog source;
     source.append(3);

@@ -143,6 +143,20 @@ TEST_CASE("a maximum key lifetime bounds expiries as the model does") {
     CHECK(renewed > 0);
 }
 
+TEST_CASE("every rotation renews an expiry that was the latest allowed") {
+    WorkspaceDocument acme = document("acme");
+    acme.max_key_lifetime = 24h;
+    Given ledger = given(started_newest(), made(acme));
+    Timestamp now = noon;
+    REQUIRE(ledger.when(new_key(1), now).result());
+    for (const std::uint32_t token : {2U, 3U, 4U}) {
+        CAPTURE(token);
+        now += 1h;
+        REQUIRE(ledger.when(RotateKey{key_id(1), digest_of(token), "", 0ms}, now).result());
+        CHECK((ledger.ledger().view.key(key_id(1))->settings.expires_at == now + 24h));
+    }
+}
+
 TEST_CASE("accounts never expire, and the system workspace has no maximum") {
     WorkspaceDocument acme = document("acme"), system = document("system");
     Given ledger = given(started_newest(), made(system));

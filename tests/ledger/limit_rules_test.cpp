@@ -61,6 +61,17 @@ TEST_CASE("a new window or time zone refills nothing, and ends the leases") {
     CHECK(ledger.counts(1, *parse_rfc3339(end)) == Counts(1'000, 0));
 }
 
+TEST_CASE("credits are never leased") {
+    QuotaLimit quota = daily(1'000);
+    quota.lease = true;
+    LimitedLedger ledger({key_with(1, quota)});
+    ledger.apply(CreditKey{key_id(1), 5'000});
+    ledger.apply(LeaseQuota{key_id(1), {1, 1, 1}, 6'000});
+    CHECK(ledger.counts(1) == Counts(5'500, 5'000));  // a node gets half of the window's units
+    ledger.apply(check_of(1, 500));
+    ledger.when(LeaseQuota{key_id(1), {1, 1, 2}, 100}).then_nothing();
+}
+
 TEST_CASE("removing a quota drops what was spent and debts, but not credits") {
     LimitedLedger ledger({key_with(1, daily(10)), key_with(2, daily(10))});
     ledger.apply(ChargeKey{key_id(1), 15});

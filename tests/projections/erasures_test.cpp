@@ -26,6 +26,11 @@ public:
         ledger_.commit({asked(command)});
         return ledger_.tables.applied();
     }
+    void give_to(std::uint32_t number, std::string owner) {
+        ChangeKey change{.key = key_id(number), .changed = bit_of(Setting::owner), .settings = {}};
+        change.settings.owner = std::move(owner);
+        ledger_.commit({asked(change)});
+    }
     void erase(std::uint32_t number, const std::string& owner) {
         const KeyState key = ledger_.tables.find_key(key_id(number))->state();
         const auto owned =
@@ -62,6 +67,20 @@ TEST_CASE("a missing personal value is damage, unless an event says that it was 
     ledger.lose_values(of_bob);
     REQUIRE(ledger.verify().wrong);
     CHECK(ledger.verify().wrong->seq == of_bob);
+}
+
+TEST_CASE("an erasure does not explain the missing values of a key's earlier owner") {
+    LedgerOfOwners ledger;
+    const std::uint64_t of_ada = ledger.create(1, "ada");
+    ledger.give_to(1, "bob");
+    ledger.erase(1, "bob");
+    REQUIRE_FALSE(ledger.verify().wrong);
+
+    ledger.lose_values(of_ada);
+    const auto damage = ledger.verify().wrong;
+    REQUIRE(damage);
+    CHECK(damage->seq == of_ada);
+    CHECK(damage->what.starts_with("lacks personal data"));
 }
 
 }  // namespace

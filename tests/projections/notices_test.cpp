@@ -112,6 +112,15 @@ TEST_CASE("a notice has no name, owner or token, and the same bytes whatever hap
     CHECK(notice_body_at(ledger, first + 1) == changed);
 }
 
+TEST_CASE("a notice does not show what the very next event did to its key") {
+    WebhookHistory ledger;
+    const std::uint64_t seq = ledger.add(new_key(1));
+    const std::string created = notice_body_at(ledger, seq);
+    ledger.add(RotateKey{key_id(1), digest_of(2), "NewHint8", {}});
+    CHECK_THAT(notice_body_at(ledger, seq + 1), Catch::Contains("NewHint8"));
+    CHECK(notice_body_at(ledger, seq) == created);
+}
+
 TEST_CASE("imports and sessions of the console cause no notices") {
     WebhookHistory ledger;
     ledger.add(CreateWorkspace{document(std::string(system_slug))});

@@ -13,7 +13,7 @@
 namespace keyledger {
 namespace {
 
-constexpr std::uint32_t name_bit = 1, owner_bit = 2;
+constexpr std::uint32_t name_bit = 1, owner_bit = 2, metadata_bit = 4;
 
 // One key, whose events are numbered from 1 on here.
 class OneKey {
@@ -33,6 +33,12 @@ public:
     OneKey& rename(std::string name) {
         ChangeKey change{.key = key_id(1), .changed = name_bit, .settings = {}};
         change.settings.name = std::move(name);
+        ledger_.commit({asked(change)});
+        return *this;
+    }
+    OneKey& set_metadata(std::string metadata) {
+        ChangeKey change{.key = key_id(1), .changed = metadata_bit, .settings = {}};
+        change.settings.metadata = std::move(metadata);
         ledger_.commit({asked(change)});
         return *this;
     }
@@ -86,6 +92,14 @@ TEST_CASE("a later change that repeats an owner's value is found") {
     OneKey key("ada's laptop", "ada");
     key.give_to("bob").rename("bob's laptop").rename("laptop");
     CHECK(key.times_of("ada") == Times{time_of(1, 2), time_of(3, 3)});
+}
+
+TEST_CASE("an owner's metadata is found in the next owner's change that replaces it") {
+    OneKey key("laptop", "ada");
+    key.set_metadata(R"({"of":"ada"})").give_to("bob");
+    CHECK(key.times_of("ada") == Times{time_of(1, 3, name_bit | metadata_bit)});
+    key.set_metadata(R"({"of":"bob"})").set_metadata(R"({"of":"sales"})");
+    CHECK(key.times_of("ada") == Times{time_of(1, 3, name_bit), time_of(4, 4)});
 }
 
 }  // namespace

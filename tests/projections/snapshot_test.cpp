@@ -145,6 +145,17 @@ TEST_CASE("rate windows go on from a snapshot") {
     CHECK(restored.find_key(key_id(1))->rate.remaining(limit, now) == 9);
 }
 
+TEST_CASE("a snapshot remembers when the ledger's time jumped ahead") {
+    RandomHistory history(1);
+    history.clock.advance(time_jump_min);
+    history.commit({asked(new_key(1, "w0"))});
+    REQUIRE((history.tables.retention()->jumped_at == history.clock.now()));
+    write_snapshot(history.log, history.tables);
+    Tables restored;
+    REQUIRE(load_newest_snapshot(history.log, restored) == history.log.next_seq());
+    CHECK((restored.retention()->jumped_at == history.clock.now()));
+}
+
 TEST_CASE("a snapshot that was cut short at any chunk is passed over") {
     RandomHistory history(3);
     create_large_keys(history);

@@ -13,6 +13,7 @@
 #include <array>
 #include <memory>
 #include <optional>
+#include <thread>
 #include <vector>
 
 namespace keyledger::disk_guard_test {
@@ -130,6 +131,25 @@ TEST_CASE("the levels work without a reserve, which is tried again after a while
     CHECK(watched.disk.attempts == 2);
     watched.disk.is_known = false;
     CHECK(watched.level_at(0) == DiskLevel::ok);
+}
+
+TEST_CASE("any thread may ask for the free space and how long it lasts, during a look") {
+    Watched watched;
+    watched.disk.reserve = 8 * mib;
+    watched.level_at(150 * mib);
+    watched.now += std::chrono::hours(1);
+    // A thread for each call, so that one call's lock can't hide a race in the other.
+    std::optional<std::chrono::seconds> full_in;
+    std::uint64_t free_bytes = 0;
+    std::thread forecast_reader([&] { full_in = watched.watch.full_in(); });
+    std::thread space_reader([&] { free_bytes = watched.watch.space().free_bytes; });
+    watched.level_at(100 * mib);
+    forecast_reader.join();
+    space_reader.join();
+    const std::chrono::seconds two_hours = std::chrono::hours(2);
+    CHECK(full_in.value_or(two_hours) == two_hours);
+    CHECK((free_bytes == 150 * mib || free_bytes == 100 * mib));
+    CHECK(watched.watch.full_in().value_or(std::chrono::seconds(0)) == two_hours);
 }
 
 TEST_CASE("limits follow from the size of the disk, as far as they are not set") {

@@ -167,6 +167,17 @@ TEST_CASE("only what a ready wants synced is") {
     CHECK(disk.store(ready_with({entry(7, 3)})).durability == Durability::synced);
 }
 
+TEST_CASE("a new term or vote is synced even without entries") {
+    MemoryLog log;
+    fill(log);
+    RaftDisk disk = open(log);
+    RaftReady ready = ready_with({});
+    ready.hard_state = HardState{.term = 4, .vote = no_node, .commit = 4};
+    CHECK(disk.store(ready).durability == Durability::synced);
+    ready.hard_state->vote = three;
+    CHECK(disk.store(ready).durability == Durability::synced);
+}
+
 TEST_CASE("any history of writes reads as a plain list does") {
     const std::uint64_t seed = test_seed();
     INFO("KEYLEDGER_TEST_SEED=" << seed);
