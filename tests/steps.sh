@@ -59,7 +59,12 @@ step() {
 
 # side_by_side FIRST SECOND: runs two functions at once. The second can wait for steps of the first.
 side_by_side() {
-    { exec {announcements}>&1; "$1"; } | "$2"
+    local lane
+    rm -f "$logs"/*.ended
+    { exec {announcements}>&1; "$1"; : >"$logs/$1.ended"; } | { "$2"; : >"$logs/$2.ended"; }
+    for lane in "$@"; do
+        [ -e "$logs/$lane.ended" ] || record "$lane" 0 1 0 "ended before its last step"
+    done
 }
 
 # after OTHER NAME COMMAND...: a step that waits for another one, and fails if that one has failed.

@@ -44,8 +44,7 @@ class HarnessError(AssertionError):
 
 
 def missing_tool(name, package):
-    return HarnessError(f"{name} is missing: it is in Debian's package {package}, "
-                        "which `tools/install-packages black-box test` installs")
+    return HarnessError(f"{name} is missing: it is in Debian's package {package}")
 
 
 def tool(name, package):

@@ -5,7 +5,8 @@ all that a pattern fits, as in `'terminal*'`.
 The program under test is build/release/keyledger, or what KEYLEDGER_BINARY names. Several files run at
 a time, each in a process of its own, since most tests wait for most of their time. The last line is
 "N passed, N failed"; the exit status is 0 only if something passed and nothing failed. A skipped
-test has failed, unless it lacks a privilege (privileges.py).
+test has failed, unless it lacks a privilege (privileges.py). So has a file without tests, and each report
+of a sanitizer counts as a failure.
 """
 
 import argparse
@@ -22,6 +23,8 @@ import time
 import unittest
 
 import privileges
+import sanitizers
+from budget import LONG, SEED
 from suites import LONGEST, SUITES
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -91,12 +94,17 @@ def run_here(files, options):
     loader = unittest.TestLoader()
     if options.k:
         loader.testNamePatterns = [k if "*" in k else f"*{k}*" for k in options.k]
-    suite = unittest.TestSuite(loader.loadTestsFromName(path.stem) for path in files)
     runner = unittest.TextTestRunner(
         resultclass=Counting, failfast=options.failfast, verbosity=2 if options.verbose else 1
     )
-    result = runner.run(suite)
-    return result.passed, len(result.wrong)
+    with sanitizers.reports() as problems:
+        suites = {path.name: loader.loadTestsFromName(path.stem) for path in files}
+        if not options.k:
+            problems += [f"it has no tests: {name}" for name in suites if not suites[name].countTestCases()]
+        result = runner.run(unittest.TestSuite(suites.values()))
+    for problem in problems:
+        print(f"FAIL: {' '.join(suites)}\n{problem}")
+    return result.passed, len(result.wrong) + len(problems)
 
 
 class Processes:
@@ -139,7 +147,7 @@ class Processes:
                 for future in concurrent.futures.as_completed(futures):
                     path, said, counts, seconds = future.result()
                     passed, failed = passed + counts[0], failed + counts[1]
-                    if counts[1]:
+                    if counts[1] or "--verbose" in self.arguments:
                         reports.append(said)
                     else:
                         reports += re.findall(r"^SKIPPED: .*", said, re.MULTILINE)
@@ -172,7 +180,7 @@ def main():
     parser.add_argument(
         "-k", metavar="PATTERN", action="append", help="only tests with such a name"
     )
-    parser.add_argument("-f", "--failfast", action="store_true", help="stop at the first failure")
+    parser.add_argument("-f", "--failfast", action="store_true", help="stop a file at its first failure")
     parser.add_argument(
         "-j",
         "--jobs",
@@ -191,13 +199,16 @@ def main():
     names, excepted = SUITES.get(options.suite, ((), ()))
     files = chosen([*names, *options.file], [*excepted, *options.excepted])
 
-    if options.jobs == 1 or len(files) == 1:
+    if options.jobs <= 1 or len(files) == 1:
         passed, failed = run_here(files, options)
     else:
         arguments = ["--verbose"] * options.verbose + [f"-k{name}" for name in options.k or ()]
+        arguments += ["--failfast"] * options.failfast
         passed, failed = Processes(options.jobs, arguments).run(files)
     if options.k and not passed + failed:
-        print(f"no test has a name like {' or '.join(options.k)}")
+        print(f"no test with a name like {' or '.join(options.k)} has run")
+    if failed:
+        print(f"to repeat: KEYLEDGER_TEST_SEED={SEED} KEYLEDGER_TEST_LONG={int(LONG)}")
     print(f"{passed} passed, {failed} failed")
     sys.exit(0 if passed and not failed else 1)
 
