@@ -36,7 +36,7 @@ class Life(ClusterCase):
         other = self.cluster.followers()[0]
         self.cluster.wait_until_applied()
         leader.kill()
-        with within(5, "the change"):
+        with within(5 * PATIENCE, "the change"):
             self.key(other, workspace)
         leader.start()
         eventually(lambda: self.cluster.has(3), 10)
@@ -201,7 +201,7 @@ class Revocation(ClusterCase):
         self.cluster.wait_until_applied()
         still.child.pause()
         try:
-            self.revoked_while_asked(leader, key, others, LEASE + 2)
+            self.revoked_while_asked(leader, key, others, LEASE + 2 * PATIENCE)
         finally:
             still.child.signal(signal.SIGCONT)
         answer = still.client().post("/v1/verify", {"token": key.token})

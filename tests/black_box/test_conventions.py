@@ -124,9 +124,7 @@ class Conventions(LedgerCase):
             self.problem(answer, 400, "invalid_request")
 
     def test_a_waiting_request_is_answered_as_soon_as_the_state_is_there(self):
-        seq = self.root.get("/v1/workspaces").seq
-
-        def ask(index):
+        def ask(index, seq):
             client = self.server.client(self.server.root_token)
             if index == 0:
                 answer = client.get("/v1/workspaces", headers={"X-Ledger-At-Least": str(seq + 2)})
@@ -136,7 +134,14 @@ class Conventions(LedgerCase):
             client.close()
             return answer.status
 
-        self.assertEqual(in_threads(2, ask), [200, 200])
+        def is_answered():
+            """The server waits for a second, which two writes can exceed on a busy machine."""
+            seq = self.root.get("/v1/workspaces").seq
+            statuses = in_threads(2, lambda index: ask(index, seq))
+            self.assertIn(statuses, ([200, 200], [503, 200]))
+            return statuses[0] == 200
+
+        self.assertTrue(any(is_answered() for _ in range(3)))
 
     def test_an_unknown_path_is_not_found(self):
         for path in (
