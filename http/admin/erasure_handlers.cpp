@@ -55,6 +55,7 @@ constexpr std::array<std::string_view, 11> not_erased{"administrator_addresses",
 std::vector<std::string> all_workspaces(const Tables& tables) {
     const ReadGuard reading = tables.read();
     std::vector<std::string> slugs;
+    slugs.reserve(tables.workspaces().size());
     for (std::size_t i = 0; i < tables.workspaces().size(); ++i)
         slugs.push_back(tables.workspaces()[i].slug);
     return slugs;

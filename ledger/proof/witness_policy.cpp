@@ -12,6 +12,7 @@ struct Signers {
 
 Signers signers_of(const WitnessGroup& group, const SignedNote& checkpoint) {
     std::vector<VerifierKey> keys;
+    keys.reserve(group.witnesses.size());
     for (const PolicyWitness& witness : group.witnesses) keys.push_back(witness.key);
     const NoteCheck check = check_signatures(checkpoint, keys);
     return {.count = check.signers.size(),

@@ -51,6 +51,7 @@ TEST_CASE("an owner's keys are revoked in parts, if that is asked for") {
     ModelLedger ledger;
     ledger.append({made(document("acme"))}, {}, dawn);
     std::vector<Draft> keys;
+    keys.reserve(count);
     for (std::uint32_t number = 0; number < count; ++number)
         keys.push_back(made(owned(number, "ada")));
     ledger.append(keys, {}, dawn);

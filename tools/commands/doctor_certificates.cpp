@@ -42,6 +42,7 @@ std::vector<CertificateInUse> certificates_in(const CertificateSetting& setting,
     CertificateFile read = read_certificates(setting.file);
     problem = std::move(read.problem);
     std::vector<CertificateInUse> found;
+    found.reserve(read.certificates.size());
     for (const Certificate& one : read.certificates) found.push_back(describe(*one, setting.use));
     return found;
 }
