@@ -230,10 +230,10 @@ class Verdicts(ReportCase):
         self.assertIn("covers events only up to", result.stderr)
 
     def test_a_report_proves_leases_too(self):
-        key = self.key(self.home, quota={"limit": 5000, "window": None, "lease": True})
+        key = self.key(self.home, quota={"limit": 100_000, "window": None, "lease": True})
         path = f"/v1/keys/{key.id}/events?uses=true&limit=1000"
         for _ in range(300):
-            self.verify(key.token)
+            self.verify(key.token, cost=10)  # enough for a lease, however slowly the checks come
         self.used(key.id, {"valid": 300})
         leased = {event["type"] for event in self.root.get(path).json["items"]}
         self.assertIn("QuotaLeased", leased)

@@ -54,12 +54,13 @@ class Changes(LimitCase):
         checks = []
 
         def has_lease():
-            checks.append(self.spend(key))
+            # A node asks for a lease once ten units are wanted in a second: one check is enough.
+            checks.append(self.spend(key, 10))
             return self.events(key, "QuotaLeased")
 
         eventually(has_lease, 10, "a lease")
         changed = self.patch(key, quota={"window": "month"})["quota"]["remaining"]
-        self.assertLessEqual(changed, 100_000 - len(checks))
+        self.assertLessEqual(changed, 100_000 - 10 * len(checks))
         self.spend(key)
         self.restart()
         self.assertEqual(self.remaining(key), changed - 1)
