@@ -114,7 +114,8 @@ class Quarantine(LedgerCase):
         key = self.key(home)
         # The tree hashes events in pairs, fours and eights: this ends the eight that made the key,
         # so that no doubt about what comes next falls on it.
-        eventually(lambda: self.key(home).document["seq"] % 8 == 7, 5, "the end of an eight")
+        while self.key(home).document["seq"] < key.document["seq"] | 7:
+            pass
         suspended = self.act(key.id, "suspend")
         event = self.root.get(f"/v1/events?from={suspended['seq']}&limit=1").json["items"][0]
         other = self.key(home)
