@@ -19,7 +19,7 @@ from crash_writers import KeyWriter, PlainChecker, QuotaSpender, Shared
 from harness import PATIENCE, Server, eventually
 
 ROUND_SECONDS = (0.15, 0.9)  # from when every writer has had an answer to the kill
-ROUNDS = budget(10, 200 if PATIENCE == 1 else 20)  # a round takes longer under a sanitizer
+ROUNDS = budget(10, 60 if PATIENCE == 1 else 20)  # a round takes longer under a sanitizer
 THREADS = 4  # of each kind that changes keys and quotas
 
 

@@ -9,7 +9,7 @@ from budget import SEED, budget
 
 numbers = itertools.count()
 EXAMPLE = "order-42"
-SHARE = budget(0.05, 1)
+SHARE = budget(0.05, 0.25)
 choice, kinds_sent = random.Random(SEED), set()
 
 

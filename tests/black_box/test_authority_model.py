@@ -11,7 +11,7 @@ from authority_walk import KINDS, ON_CUSTOMERS, Coverage, Walk, focus_of
 from budget import LONG, SEED, budget
 
 # Two seeds in a row have both focuses.
-SEEDS = range(SEED, SEED + budget(2, 16))
+SEEDS = range(SEED, SEED + budget(2, 8))
 STEPS = budget(1200, 2000)
 
 

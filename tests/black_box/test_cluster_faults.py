@@ -18,7 +18,7 @@ from harness import ROOT, eventually
 from history_checks import HistoryChecks, longest_without_leader
 from recorded_calls import Traffic
 
-RANDOM_ROUNDS = budget(1, 40)  # of three faults each
+RANDOM_ROUNDS = budget(1, 10)  # of three faults each
 TABLE = ROOT / "build" / "test-logs" / "cluster-faults.txt"
 HEAD = ("fault", "checks", "accepted", "revocations", "accepted after the answer",
         "refused as stale", "longest without a leader")

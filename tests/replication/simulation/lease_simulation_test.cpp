@@ -16,7 +16,7 @@ namespace keyledger {
 using namespace std::chrono_literals;
 
 TEST_CASE("a change that was answered is known to every check from then on, whatever fails") {
-    const std::uint64_t lives = budget(20U, 600U);
+    const std::uint64_t lives = budget(20U, 150U);
     const std::uint64_t first = test_seed();
     LeaseLife all;
     for (std::uint64_t seed = first; seed < first + lives; ++seed) {

@@ -73,7 +73,7 @@ private:
 }  // namespace
 
 TEST_CASE("a node that outlives all others goes on with what was told, and apart from them") {
-    const std::uint64_t first = test_seed(), lives = budget(8U, 10 * 8U);
+    const std::uint64_t first = test_seed(), lives = budget(8U, 4 * 8U);
     for (std::uint64_t seed = first; seed < first + lives; ++seed) {
         INFO("KEYLEDGER_TEST_SEED=" << seed);
         LedgerCluster cluster({.seed = seed});

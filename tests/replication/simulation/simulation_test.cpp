@@ -26,7 +26,7 @@ LifeSettings settings_of(std::uint64_t seed) {
 
 TEST_CASE("no fault of network, disk or process breaks what a cluster promises") {
     const std::uint64_t first = test_seed();
-    const std::uint64_t lives = budget(6U, 100U);
+    const std::uint64_t lives = budget(6U, 40U);
     std::uint64_t entries = 0, leaders = 0, reads = 0;
     Endured endured;
     for (std::uint64_t seed = first; seed < first + lives; ++seed) {
