@@ -15,7 +15,7 @@
 #include <optional>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 namespace asio = boost::asio;
@@ -263,4 +263,4 @@ void Application::refuse(TransportFault fault, const Request& request, Response&
     finish(now);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -27,7 +27,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // ?proof=true, which asks for another form of the same history.
 bool asks_for_proof(const Request& request);
@@ -128,4 +128,4 @@ private:
     std::atomic<bool> stopping_{false};
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -10,7 +10,7 @@
 #include "http/audit/explanation_handler.hpp"
 #include "http/requests/query.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -161,4 +161,4 @@ asio::awaitable<void> Application::answer_page_later(Action action, Exchange& ex
     co_return;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -14,7 +14,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // What lets others prove the ledger and needs no credential.
 bool Application::answer_proof(Action action, Exchange& exchange) const {
@@ -154,4 +154,4 @@ bool Application::answer_page(Action action, Exchange& exchange) const {
     }
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 Exchange exchange_of(const Request& request, Response& response) {
@@ -81,4 +81,4 @@ void FrontDoor::refuse(TransportFault fault, const Request& request, Response& r
     finish(now);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

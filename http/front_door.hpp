@@ -7,7 +7,7 @@
 #include <atomic>
 #include <cstddef>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Outlives the server's threads.
 class FrontDoor final : public Service {
@@ -26,4 +26,4 @@ private:
     std::atomic<Service*> inside_{nullptr};
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

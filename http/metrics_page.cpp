@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 using prometheus::ClientMetric;
@@ -338,4 +338,4 @@ std::string metrics_page(const MetricsSources& sources) {
     return page.text();
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

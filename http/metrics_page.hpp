@@ -16,11 +16,11 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 class Cluster;
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // An outside witness, as the node that leads sees it.
 struct WitnessState {
@@ -50,4 +50,4 @@ struct MetricsSources {
 // Text format 0.0.4. Never a key id as a label. Any thread.
 std::string metrics_page(const MetricsSources& sources);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -3,8 +3,8 @@
 
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 std::string_view openapi_json();
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

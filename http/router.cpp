@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <optional>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 struct ActionRoute {
@@ -260,4 +260,4 @@ Routed route(Method method, std::string_view path) {
     return routed;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // The routes of administration, health and metrics, in the order of the table in router.cpp.
 enum class Action : std::uint8_t {
@@ -113,4 +113,4 @@ struct Routed {
 // without a body. Below "/portal/{workspace}" stand those routes of the API that customers may use.
 Routed route(Method method, std::string_view path);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -49,19 +49,19 @@ add_library(ledger STATIC
     log/format_row.cpp
     log/idempotency_row.cpp
     log/memory_log.cpp
-    log/rocksdb_check.cpp
-    log/rocksdb_compact.cpp
-    log/rocksdb_copy.cpp
-    log/rocksdb_files.cpp
-    log/rocksdb_ingest.cpp
-    log/rocksdb_leaves.cpp
-    log/rocksdb_log.cpp
-    log/rocksdb_notes.cpp
-    log/rocksdb_options.cpp
-    log/rocksdb_order.cpp
-    log/rocksdb_room.cpp
-    log/rocksdb_scan.cpp
-    log/rocksdb_writes.cpp
+    rocksdb/rocksdb_check.cpp
+    rocksdb/rocksdb_compact.cpp
+    rocksdb/rocksdb_copy.cpp
+    rocksdb/rocksdb_files.cpp
+    rocksdb/rocksdb_ingest.cpp
+    rocksdb/rocksdb_leaves.cpp
+    rocksdb/rocksdb_log.cpp
+    rocksdb/rocksdb_notes.cpp
+    rocksdb/rocksdb_options.cpp
+    rocksdb/rocksdb_order.cpp
+    rocksdb/rocksdb_room.cpp
+    rocksdb/rocksdb_scan.cpp
+    rocksdb/rocksdb_writes.cpp
     log/tree_reader.cpp
     log/tree_rows.cpp
     log/unfinished_directory.cpp
@@ -74,7 +74,7 @@ add_library(ledger STATIC
     proof/tiles.cpp
     proof/witness_policy.cpp
     proof/witness_request.cpp
-    rules/address.cpp
+    values/address.cpp
     rules/authority.cpp
     rules/restrictions.cpp
     rules/sign_in.cpp
@@ -101,21 +101,21 @@ add_library(ledger STATIC
     rules/erasure.cpp
     rules/event.cpp
     rules/evolve.cpp
-    rules/identifiers.cpp
+    values/identifiers.cpp
     rules/judge.cpp
     rules/key_state.cpp
     rules/ledger_format.cpp
-    rules/limits.cpp
+    values/limits.cpp
     rules/node_formats.cpp
     rules/outcome.cpp
-    rules/calendar.cpp
+    values/calendar.cpp
     rules/quota.cpp
     rules/quota_lease.cpp
-    rules/web_origin.cpp
+    values/web_origin.cpp
     rules/retention.cpp
-    rules/scope.cpp
-    rules/secret.cpp
-    rules/token_finder.cpp
+    values/scope.cpp
+    values/secret.cpp
+    values/token_finder.cpp
     rules/webhook.cpp
     rules/workspace.cpp
     stored/erased_value.cpp

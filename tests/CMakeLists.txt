@@ -52,47 +52,47 @@ if(KEYLEDGER_TESTS)
         PUBLIC test_events replication RocksDB::rocksdb-shared spdlog::spdlog)
 
     add_executable(ledger_tests
-        ledger/address_test.cpp
-        ledger/base62_test.cpp
-        ledger/bytes_test.cpp
-        ledger/authority_test.cpp
-        ledger/crc_test.cpp
-        ledger/restrictions_test.cpp
-        ledger/decide_administrators_test.cpp
-        ledger/decide_erasures_test.cpp
-        ledger/decide_import_test.cpp
-        ledger/decide_keys_test.cpp
-        ledger/decide_nodes_test.cpp
-        ledger/owner_bounds_test.cpp
-        ledger/decide_quotas_test.cpp
-        ledger/decide_random_test.cpp
-        ledger/decide_revocations_test.cpp
-        ledger/decide_sizes_test.cpp
-        ledger/decide_uses_test.cpp
-        ledger/decide_webhooks_test.cpp
-        ledger/decide_workspaces_test.cpp
-        ledger/evolve_test.cpp
-        ledger/file_checksum_test.cpp
-        ledger/identifiers_test.cpp
-        ledger/json_writer_test.cpp
-        ledger/keyed_hash_test.cpp
-        ledger/judge_test.cpp
-        ledger/key_state_test.cpp
-        ledger/limits_test.cpp
-        ledger/moment_test.cpp
-        ledger/node_formats_test.cpp
-        ledger/outcome_test.cpp
-        ledger/random_test.cpp
-        ledger/record_uses_test.cpp
-        ledger/scope_test.cpp
-        ledger/secret_test.cpp
-        ledger/text_decoder_test.cpp
-        ledger/text_test.cpp
-        ledger/time_test.cpp
-        ledger/token_finder_test.cpp
-        ledger/unicode_test.cpp
-        ledger/utf8_test.cpp
-        ledger/workspace_test.cpp
+        ledger/values/address_test.cpp
+        ledger/base/base62_test.cpp
+        ledger/base/bytes_test.cpp
+        ledger/rules/authority_test.cpp
+        ledger/base/crc_test.cpp
+        ledger/rules/restrictions_test.cpp
+        ledger/decide/decide_administrators_test.cpp
+        ledger/decide/decide_erasures_test.cpp
+        ledger/decide/decide_import_test.cpp
+        ledger/decide/decide_keys_test.cpp
+        ledger/decide/decide_nodes_test.cpp
+        ledger/decide/owner_bounds_test.cpp
+        ledger/decide/decide_quotas_test.cpp
+        ledger/decide/decide_random_test.cpp
+        ledger/decide/decide_revocations_test.cpp
+        ledger/decide/decide_sizes_test.cpp
+        ledger/decide/decide_uses_test.cpp
+        ledger/decide/decide_webhooks_test.cpp
+        ledger/decide/decide_workspaces_test.cpp
+        ledger/rules/evolve_test.cpp
+        ledger/log/file_checksum_test.cpp
+        ledger/values/identifiers_test.cpp
+        ledger/base/json_writer_test.cpp
+        ledger/base/keyed_hash_test.cpp
+        ledger/rules/judge_test.cpp
+        ledger/rules/key_state_test.cpp
+        ledger/values/limits_test.cpp
+        ledger/base/moment_test.cpp
+        ledger/rules/node_formats_test.cpp
+        ledger/rules/outcome_test.cpp
+        ledger/base/random_test.cpp
+        ledger/decide/record_uses_test.cpp
+        ledger/values/scope_test.cpp
+        ledger/values/secret_test.cpp
+        ledger/base/text_decoder_test.cpp
+        ledger/base/text_test.cpp
+        ledger/base/time_test.cpp
+        ledger/values/token_finder_test.cpp
+        ledger/base/unicode_test.cpp
+        ledger/base/utf8_test.cpp
+        ledger/rules/workspace_test.cpp
         folders_test.cpp
         support/project_sources.cpp
         support/random_command.cpp
@@ -102,29 +102,29 @@ if(KEYLEDGER_TESTS)
     add_test_files(ledger_tests)
 
     add_executable(limit_tests
-        ledger/calendar_test.cpp
-        ledger/key_lifetime_test.cpp
-        ledger/limit_model_test.cpp
-        ledger/limit_rules_test.cpp
-        ledger/web_origin_test.cpp
+        ledger/values/calendar_test.cpp
+        ledger/decide/key_lifetime_test.cpp
+        ledger/decide/limit_model_test.cpp
+        ledger/decide/limit_rules_test.cpp
+        ledger/values/web_origin_test.cpp
         projections/limit_replay_test.cpp
         projections/origin_index_test.cpp)
     target_link_libraries(limit_tests PRIVATE test_support Catch2::Catch2WithMain)
     add_test_files(limit_tests)
 
     add_executable(proof_tests
-        ledger/checkpoint_file_test.cpp
-        ledger/checkpoint_test.cpp
-        ledger/merkle_batch_test.cpp
-        ledger/merkle_proof_test.cpp
-        ledger/merkle_tree_test.cpp
-        ledger/note_key_test.cpp
-        ledger/receipt_test.cpp
-        ledger/saved_note_test.cpp
-        ledger/signed_note_test.cpp
-        ledger/tiles_test.cpp
-        ledger/witness_policy_test.cpp
-        ledger/witness_request_test.cpp)
+        ledger/log/checkpoint_file_test.cpp
+        ledger/proof/checkpoint_test.cpp
+        ledger/proof/merkle_batch_test.cpp
+        ledger/proof/merkle_proof_test.cpp
+        ledger/proof/merkle_tree_test.cpp
+        ledger/proof/note_key_test.cpp
+        ledger/proof/receipt_test.cpp
+        ledger/proof/saved_note_test.cpp
+        ledger/proof/signed_note_test.cpp
+        ledger/proof/tiles_test.cpp
+        ledger/proof/witness_policy_test.cpp
+        ledger/proof/witness_request_test.cpp)
     target_link_libraries(proof_tests PRIVATE
         project_root ledger Boost::json PkgConfig::sodium Catch2::Catch2WithMain)
     add_test_files(proof_tests)
@@ -134,35 +134,35 @@ if(KEYLEDGER_TESTS)
     target_link_libraries(append_until_killed PRIVATE ledger)
 
     add_executable(stored_tests
-        ledger/backup_archive_test.cpp
-        ledger/batch_decoder_test.cpp
-        ledger/event_codec_test.cpp
-        ledger/event_log_test.cpp
-        ledger/event_schema_test.cpp
-        ledger/event_spelling_test.cpp
-        ledger/event_test.cpp
-        ledger/frequent_events_test.cpp
-        ledger/golden_events_test.cpp
-        ledger/leaf_hashes_test.cpp
-        ledger/leaf_links_test.cpp
-        ledger/log_rows_test.cpp
-        ledger/packed_log_test.cpp
-        ledger/packed_uses_test.cpp
-        ledger/personal_test.cpp
-        ledger/removed_event_test.cpp
-        ledger/rocksdb_check_test.cpp
-        ledger/rocksdb_damage_test.cpp
-        ledger/rocksdb_fault_test.cpp
-        ledger/rocksdb_kill_test.cpp
-        ledger/rocksdb_log_test.cpp
-        ledger/rocksdb_purge_test.cpp
-        ledger/tree_reader_test.cpp
-        ledger/tree_rows_test.cpp
-        ledger/wire_writer_test.cpp
+        ledger/backup/backup_archive_test.cpp
+        ledger/stored/batch_decoder_test.cpp
+        ledger/stored/event_codec_test.cpp
+        ledger/log/event_log_test.cpp
+        ledger/stored/event_schema_test.cpp
+        ledger/stored/event_spelling_test.cpp
+        ledger/rules/event_test.cpp
+        ledger/stored/frequent_events_test.cpp
+        ledger/stored/golden_events_test.cpp
+        ledger/log/leaf_hashes_test.cpp
+        ledger/stored/leaf_links_test.cpp
+        ledger/log/log_rows_test.cpp
+        ledger/rocksdb/packed_log_test.cpp
+        ledger/stored/packed_uses_test.cpp
+        ledger/stored/personal_test.cpp
+        ledger/stored/removed_event_test.cpp
+        ledger/rocksdb/rocksdb_check_test.cpp
+        ledger/rocksdb/rocksdb_damage_test.cpp
+        ledger/rocksdb/rocksdb_fault_test.cpp
+        ledger/rocksdb/rocksdb_kill_test.cpp
+        ledger/rocksdb/rocksdb_log_test.cpp
+        ledger/rocksdb/rocksdb_purge_test.cpp
+        ledger/log/tree_reader_test.cpp
+        ledger/log/tree_rows_test.cpp
+        ledger/stored/wire_writer_test.cpp
         support/database_edit.cpp)
     target_link_libraries(stored_tests PRIVATE
         project_root test_support event_schema RocksDB::rocksdb-shared Catch2::Catch2WithMain)
-    set_source_files_properties(ledger/rocksdb_kill_test.cpp PROPERTIES
+    set_source_files_properties(ledger/rocksdb/rocksdb_kill_test.cpp PROPERTIES
         COMPILE_DEFINITIONS APPEND_UNTIL_KILLED="$<TARGET_FILE:append_until_killed>")
     add_dependencies(stored_tests append_until_killed)
     add_test_files(stored_tests)
@@ -213,7 +213,7 @@ if(KEYLEDGER_TESTS)
         http/server_test.cpp
         http/session_test.cpp
         http/tls_test.cpp
-        support/running_server.cpp)
+        support/net/running_server.cpp)
     target_link_libraries(http_transport_tests PRIVATE
         http_transport spdlog::spdlog Catch2::Catch2WithMain)
     add_threaded_test_files(http_transport_tests)
@@ -261,7 +261,7 @@ if(KEYLEDGER_TESTS)
         http/retention_test.cpp
         http/revocation_test.cpp
         http/stale_test.cpp
-        support/test_node.cpp)
+        support/net/test_node.cpp)
     target_link_libraries(http_cluster_tests
         PRIVATE test_support http spdlog::spdlog Catch2::Catch2WithMain)
     add_threaded_test_files(http_cluster_tests)
@@ -294,18 +294,18 @@ if(KEYLEDGER_TESTS)
         projections/tables_test.cpp
         projections/use_list_test.cpp
         projections/verify_test.cpp
-        replication/notice_finder_test.cpp
+        replication/notices/notice_finder_test.cpp
         support/random_state.cpp)
     target_link_libraries(projections_tests PRIVATE test_support Catch2::Catch2WithMain)
     add_test_files(projections_tests)
 
     # What several threads use at once in the two lower layers.
     add_executable(threads_tests
-        ledger/backup_copy_test.cpp
-        ledger/event_log_threads_test.cpp
-        ledger/sha256_many_test.cpp
-        ledger/sha256_test.cpp
-        ledger/workers_test.cpp
+        ledger/backup/backup_copy_test.cpp
+        ledger/log/event_log_threads_test.cpp
+        ledger/base/sha256_many_test.cpp
+        ledger/base/sha256_test.cpp
+        ledger/base/workers_test.cpp
         projections/growing_array_test.cpp
         projections/number_index_test.cpp
         projections/owner_index_test.cpp
@@ -321,56 +321,56 @@ if(KEYLEDGER_TESTS)
     add_threaded_test_files(threads_tests)
 
     add_executable(replication_tests
-        replication/callback_batch_test.cpp
-        replication/applied_signal_test.cpp
-        replication/batch_builder_test.cpp
-        replication/bootstrap_test.cpp
-        replication/checkpoint_signer_test.cpp
-        replication/cosigning_test.cpp
-        replication/disk_guard_test.cpp
-        replication/disk_trend_test.cpp
-        replication/held_lease_test.cpp
-        replication/idempotency_test.cpp
-        replication/membership_test.cpp
-        replication/passed_command_test.cpp
-        replication/pending_view_test.cpp
-        replication/read_batcher_test.cpp
-        replication/read_rounds_test.cpp
-        replication/retention_plan_test.cpp
-        replication/retention_test.cpp
-        replication/sequencer_disk_test.cpp
-        replication/sequencer_leading_test.cpp
-        replication/sequencer_reads_test.cpp
-        replication/sequencer_test.cpp
-        replication/sequencer_threads_test.cpp
-        replication/sequencer_uses_test.cpp
-        replication/shared_flush_test.cpp
-        replication/stale_reason_test.cpp
-        replication/flush_parts_test.cpp
-        replication/use_batcher_test.cpp
-        replication/values_eraser_test.cpp)
+        replication/sequencer/callback_batch_test.cpp
+        replication/commit/applied_signal_test.cpp
+        replication/commit/batch_builder_test.cpp
+        replication/cluster/bootstrap_test.cpp
+        replication/commit/checkpoint_signer_test.cpp
+        replication/cluster/cosigning_test.cpp
+        replication/disk/disk_guard_test.cpp
+        replication/disk/disk_trend_test.cpp
+        replication/leases/held_lease_test.cpp
+        replication/commit/idempotency_test.cpp
+        replication/cluster/membership_test.cpp
+        replication/cluster/passed_command_test.cpp
+        replication/commit/pending_view_test.cpp
+        replication/sequencer/read_batcher_test.cpp
+        replication/raft/read_rounds_test.cpp
+        replication/retention/retention_plan_test.cpp
+        replication/retention/retention_test.cpp
+        replication/sequencer/sequencer_disk_test.cpp
+        replication/sequencer/sequencer_leading_test.cpp
+        replication/sequencer/sequencer_reads_test.cpp
+        replication/sequencer/sequencer_test.cpp
+        replication/sequencer/sequencer_threads_test.cpp
+        replication/sequencer/sequencer_uses_test.cpp
+        replication/sequencer/shared_flush_test.cpp
+        replication/cluster/stale_reason_test.cpp
+        replication/sequencer/flush_parts_test.cpp
+        replication/sequencer/use_batcher_test.cpp
+        replication/retention/values_eraser_test.cpp)
     target_link_libraries(replication_tests PRIVATE test_support Catch2::Catch2WithMain)
     add_threaded_test_files(replication_tests)
 
     add_executable(peer_tests
-        replication/certificate_watch_test.cpp
-        replication/peer_frame_test.cpp
-        replication/peer_hello_test.cpp
-        replication/peer_lookout_test.cpp
-        replication/peer_manners_test.cpp
-        replication/peer_network_test.cpp
-        replication/peer_refusal_test.cpp
-        replication/tls_files_test.cpp
-        support/test_peer.cpp)
+        replication/net/certificate_watch_test.cpp
+        replication/net/peer_frame_test.cpp
+        replication/net/peer_hello_test.cpp
+        replication/net/peer_lookout_test.cpp
+        replication/cluster/peer_manners_test.cpp
+        replication/net/peer_network_test.cpp
+        replication/cluster/peer_refusal_test.cpp
+        replication/net/tls_files_test.cpp
+        support/net/test_peer.cpp)
     target_link_libraries(peer_tests PRIVATE peer_net spdlog::spdlog Catch2::Catch2WithMain)
     add_threaded_test_files(peer_tests)
 
     add_executable(lease_tests
-        replication/check_clock_test.cpp
-        replication/clock_watch_test.cpp
-        replication/leader_questions_test.cpp
-        replication/lease_book_test.cpp
-        replication/recent_checkpoints_test.cpp
+        replication/cluster/check_clock_test.cpp
+        replication/cluster/clock_watch_test.cpp
+        replication/cluster/leader_questions_test.cpp
+        replication/leases/lease_book_test.cpp
+        replication/commit/recent_checkpoints_test.cpp
         replication/simulation/lease_life.cpp
         replication/simulation/lease_simulation_test.cpp
         replication/simulation/lease_wiring.cpp
@@ -383,30 +383,30 @@ if(KEYLEDGER_TESTS)
     target_link_libraries(engine_beside PRIVATE replication)
 
     add_executable(raft_tests
-        replication/raft_damage_test.cpp
-        replication/raft_disk_test.cpp
-        replication/raft_engine_test.cpp
-        replication/raft_members_test.cpp
-        replication/raft_reads_test.cpp
-        replication/raft_signals_test.cpp
-        replication/raft_standing_back_test.cpp)
+        replication/raft/raft_damage_test.cpp
+        replication/raft/raft_disk_test.cpp
+        replication/raft/raft_engine_test.cpp
+        replication/raft/raft_members_test.cpp
+        replication/raft/raft_reads_test.cpp
+        replication/raft/raft_signals_test.cpp
+        replication/raft/raft_standing_back_test.cpp)
     target_link_libraries(raft_tests PRIVATE
         test_support RocksDB::rocksdb-shared Catch2::Catch2WithMain)
-    set_source_files_properties(replication/raft_signals_test.cpp PROPERTIES
+    set_source_files_properties(replication/raft/raft_signals_test.cpp PROPERTIES
         COMPILE_DEFINITIONS ENGINE_BESIDE="$<TARGET_FILE:engine_beside>")
     add_dependencies(raft_tests engine_beside)
     add_test_files(raft_tests)
 
     add_executable(replica_tests
-        replication/entry_codec_test.cpp
-        replication/going_alone_test.cpp
-        replication/quarter_test.cpp
-        replication/quota_purses_test.cpp
-        replication/raft_commit_log_test.cpp
-        replication/raft_tail_test.cpp
-        replication/replica_of_two_test.cpp
-        replication/replica_alone_test.cpp
-        replication/replica_test.cpp
+        replication/raft/entry_codec_test.cpp
+        replication/cluster/going_alone_test.cpp
+        replication/retention/quarter_test.cpp
+        replication/leases/quota_purses_test.cpp
+        replication/raft/raft_commit_log_test.cpp
+        replication/raft/raft_tail_test.cpp
+        replication/raft/replica_of_two_test.cpp
+        replication/raft/replica_alone_test.cpp
+        replication/raft/replica_test.cpp
         replication/simulation/crashing_log.cpp)
     target_link_libraries(replica_tests PRIVATE test_support Catch2::Catch2WithMain)
     add_test_files(replica_tests)

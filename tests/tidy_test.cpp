@@ -311,7 +311,7 @@ TEST_CASE("what keeps the habits is let pass") {
     CHECK(offences_in("http/a.cpp",
                       include + "<spdlog/spdlog.h>\n" + include + "\"http/wire/message.hpp\"\n")
               .empty());
-    CHECK(offences_in("tests/a.cpp", include + "\"tools/settings/settings.hpp\"\n").empty());
+    CHECK(offences_in("tests/a.cpp", include + "\"tools/keyledger/settings/settings.hpp\"\n").empty());
     CHECK(offences_in("tools/terminal/a.cpp", "std::printf(name);\n").empty());
     CHECK(offences_in("tools/commands/a.cpp", "std::snprintf(out, size, name);\n").empty());
     CHECK(offences_in("ledger/a.cpp", "a_" + unfinished_words[2] + unfinished_words[2] + ";\n")

@@ -3,46 +3,46 @@
 add_compile_options(${unfuzzed} ${KEYLEDGER_TOOLS_OPTIONS})
 
 add_library(tools_core STATIC
-    cli/audit_commands.cpp
-    cli/backup_commands.cpp
-    cli/client_commands.cpp
-    cli/cluster_commands.cpp
-    cli/erasure_commands.cpp
-    cli/limit_commands.cpp
-    cli/retention_commands.cpp
-    cli/webhook_commands.cpp
-    cli/command_help.cpp
-    cli/command_line.cpp
-    cli/commands_table.cpp
-    cli/completion.cpp
-    cli/completion_fish.cpp
-    cli/completion_parts.cpp
-    cli/completion_zsh.cpp
-    cli/man_page.cpp
-    settings/endpoint.cpp
-    settings/input_file.cpp
-    settings/json_problem.cpp
-    cli/key_commands.cpp
-    settings/log_line.cpp
-    settings/logging.cpp
-    terminal/nearest.cpp
-    settings/read_file.cpp
-    settings/settings.cpp
-    settings/settings_check.cpp
-    settings/settings_store.cpp
-    settings/setting_names.cpp
-    settings/settings_table.cpp
-    settings/settings_text.cpp
-    settings/settings_toml.cpp
-    settings/single_byte_text.cpp
-    settings/witness_setting.cpp
-    datadir/directory_access.cpp
-    cli/token_inspect.cpp)
+    keyledger/cli/audit_commands.cpp
+    keyledger/cli/backup_commands.cpp
+    keyledger/cli/client_commands.cpp
+    keyledger/cli/cluster_commands.cpp
+    keyledger/cli/erasure_commands.cpp
+    keyledger/cli/limit_commands.cpp
+    keyledger/cli/retention_commands.cpp
+    keyledger/cli/webhook_commands.cpp
+    keyledger/cli/command_help.cpp
+    keyledger/cli/command_line.cpp
+    keyledger/cli/commands_table.cpp
+    keyledger/cli/completion.cpp
+    keyledger/cli/completion_fish.cpp
+    keyledger/cli/completion_parts.cpp
+    keyledger/cli/completion_zsh.cpp
+    keyledger/cli/man_page.cpp
+    keyledger/settings/endpoint.cpp
+    keyledger/input/input_file.cpp
+    keyledger/input/json_problem.cpp
+    keyledger/cli/key_commands.cpp
+    keyledger/logging/log_line.cpp
+    keyledger/logging/logging.cpp
+    keyledger/terminal/nearest.cpp
+    keyledger/input/read_file.cpp
+    keyledger/settings/settings.cpp
+    keyledger/settings/settings_check.cpp
+    keyledger/settings/settings_store.cpp
+    keyledger/settings/setting_names.cpp
+    keyledger/settings/settings_table.cpp
+    keyledger/settings/settings_text.cpp
+    keyledger/settings/settings_toml.cpp
+    keyledger/input/single_byte_text.cpp
+    keyledger/settings/witness_setting.cpp
+    keyledger/datadir/directory_access.cpp
+    keyledger/cli/token_inspect.cpp)
 # Each table of commands has its own `rows` and flags, and includes little.
 compile_alone(
-    cli/audit_commands.cpp cli/backup_commands.cpp cli/client_commands.cpp cli/commands_table.cpp
-    cli/erasure_commands.cpp cli/key_commands.cpp cli/retention_commands.cpp cli/limit_commands.cpp
-    cli/webhook_commands.cpp cli/completion_fish.cpp)
+    keyledger/cli/audit_commands.cpp keyledger/cli/backup_commands.cpp keyledger/cli/client_commands.cpp keyledger/cli/commands_table.cpp
+    keyledger/cli/erasure_commands.cpp keyledger/cli/key_commands.cpp keyledger/cli/retention_commands.cpp keyledger/cli/limit_commands.cpp
+    keyledger/cli/webhook_commands.cpp keyledger/cli/completion_fish.cpp)
 target_link_libraries(tools_core
     PUBLIC ledger
     PRIVATE http_client spdlog::spdlog tomlplusplus::tomlplusplus CLI11::CLI11)
@@ -58,118 +58,118 @@ foreach(profile IN LISTS profiles)
     string(APPEND profiles_text "    {\"${profile}\", R\"json(${profile_text})json\"},\n")
 endforeach()
 set(shipped_profiles_source ${PROJECT_BINARY_DIR}/generated/tools/shipped_profiles.cpp)
-configure_file(profiles/shipped_profiles.cpp.in ${shipped_profiles_source} @ONLY)
+configure_file(keyledger/profiles/shipped_profiles.cpp.in ${shipped_profiles_source} @ONLY)
 
-add_library(tools_profile STATIC profiles/profile.cpp ${shipped_profiles_source})
+add_library(tools_profile STATIC keyledger/profiles/profile.cpp ${shipped_profiles_source})
 target_link_libraries(tools_profile PUBLIC ledger PRIVATE tools_core http_documents)
 
 # The terminal: a client of the HTTP API, what it shows, and its commands.
 add_library(tools_terminal STATIC
-    commands/curl.cpp
-    commands/api.cpp
-    commands/api_failure.cpp
-    commands/api_list.cpp
-    commands/cluster.cpp
-    commands/cluster_view.cpp
-    commands/doctor_certificates.cpp
-    commands/doctor_checks.cpp
-    commands/doctor_cluster.cpp
-    commands/doctor_forgeries.cpp
-    commands/doctor_zones.cpp
-    commands/event_detail.cpp
-    commands/events.cpp
-    commands/health.cpp
-    commands/import_batches.cpp
-    commands/import_cells.cpp
-    commands/import_columns.cpp
-    commands/import_cutter.cpp
-    commands/import_digest.cpp
-    commands/import_existing.cpp
-    commands/import_first_reading.cpp
-    commands/import_format.cpp
-    commands/import_item.cpp
-    commands/import_state.cpp
-    commands/import_time.cpp
-    commands/console_link.cpp
-    commands/incidents.cpp
-    commands/keys.cpp
-    commands/keys_import.cpp
-    commands/keys_like.cpp
-    commands/leaked_text.cpp
-    commands/leaked_tokens.cpp
-    commands/limits.cpp
-    commands/link_advice.cpp
-    commands/page_fetcher.cpp
-    commands/questions.cpp
-    commands/request_body.cpp
-    commands/erasures.cpp
-    commands/retention.cpp
-    commands/revocation.cpp
-    audit/heads_file.cpp
-    audit/reading_pace.cpp
-    audit/watch_state.cpp
-    commands/workspaces.cpp
-    commands/leak_report.cpp
-    commands/webhook_text.cpp
-    commands/webhooks.cpp
-    terminal/json_build.cpp
-    report/csv.cpp
-    report/event_reports.cpp
-    report/key_reports.cpp
-    report/report_kinds.cpp
-    report/report_writer.cpp
-    terminal/item_stream.cpp
-    terminal/json_view.cpp
-    terminal/progress.cpp
-    terminal/table.cpp
-    terminal/terminal.cpp
-    terminal/text_width.cpp)
+    keyledger/commands/curl.cpp
+    keyledger/commands/api.cpp
+    keyledger/commands/api_failure.cpp
+    keyledger/commands/api_list.cpp
+    keyledger/commands/cluster.cpp
+    keyledger/commands/cluster_view.cpp
+    keyledger/doctor/doctor_certificates.cpp
+    keyledger/doctor/doctor_checks.cpp
+    keyledger/doctor/doctor_cluster.cpp
+    keyledger/doctor/doctor_forgeries.cpp
+    keyledger/doctor/doctor_zones.cpp
+    keyledger/commands/event_detail.cpp
+    keyledger/commands/events.cpp
+    keyledger/doctor/health.cpp
+    keyledger/import/import_batches.cpp
+    keyledger/import/import_cells.cpp
+    keyledger/import/import_columns.cpp
+    keyledger/import/import_cutter.cpp
+    keyledger/import/import_digest.cpp
+    keyledger/import/import_existing.cpp
+    keyledger/import/import_first_reading.cpp
+    keyledger/import/import_format.cpp
+    keyledger/import/import_item.cpp
+    keyledger/import/import_state.cpp
+    keyledger/import/import_time.cpp
+    keyledger/commands/console_link.cpp
+    keyledger/commands/incidents.cpp
+    keyledger/commands/keys.cpp
+    keyledger/import/keys_import.cpp
+    keyledger/commands/keys_like.cpp
+    keyledger/leaks/leaked_text.cpp
+    keyledger/leaks/leaked_tokens.cpp
+    keyledger/commands/limits.cpp
+    keyledger/commands/link_advice.cpp
+    keyledger/commands/page_fetcher.cpp
+    keyledger/commands/questions.cpp
+    keyledger/commands/request_body.cpp
+    keyledger/commands/erasures.cpp
+    keyledger/commands/retention.cpp
+    keyledger/commands/revocation.cpp
+    keyledger/audit/heads_file.cpp
+    keyledger/audit/reading_pace.cpp
+    keyledger/audit/watch_state.cpp
+    keyledger/commands/workspaces.cpp
+    keyledger/leaks/leak_report.cpp
+    keyledger/commands/webhook_text.cpp
+    keyledger/commands/webhooks.cpp
+    keyledger/terminal/json_build.cpp
+    keyledger/report/csv.cpp
+    keyledger/report/event_reports.cpp
+    keyledger/report/key_reports.cpp
+    keyledger/report/report_kinds.cpp
+    keyledger/report/report_writer.cpp
+    keyledger/terminal/item_stream.cpp
+    keyledger/terminal/json_view.cpp
+    keyledger/terminal/progress.cpp
+    keyledger/terminal/table.cpp
+    keyledger/terminal/terminal.cpp
+    keyledger/terminal/text_width.cpp)
 target_link_libraries(tools_terminal
     PUBLIC tools_core http_documents http_client
     PRIVATE http_transport PkgConfig::utf8proc)
 
 # A ledger's directory, for the program and for what fills one for the benchmarks.
 add_library(tools_directory STATIC
-    datadir/checkpoint_age.cpp
-    datadir/copied_ledger.cpp
-    datadir/damaged_files.cpp
-    datadir/data_directory.cpp
-    datadir/directory_in_use.cpp
-    datadir/directory_keys.cpp
-    datadir/last_events.cpp
-    datadir/regular_files.cpp)
+    keyledger/datadir/checkpoint_age.cpp
+    keyledger/datadir/copied_ledger.cpp
+    keyledger/datadir/damaged_files.cpp
+    keyledger/datadir/data_directory.cpp
+    keyledger/datadir/directory_in_use.cpp
+    keyledger/datadir/directory_keys.cpp
+    keyledger/datadir/last_events.cpp
+    keyledger/datadir/regular_files.cpp)
 target_link_libraries(tools_directory PUBLIC tools_core replication PRIVATE spdlog::spdlog)
 
 # The ledger of `serve --demo`.
 add_library(tools_demo STATIC
-    demo/demo_ledger.cpp
-    demo/dice.cpp
-    demo/plan.cpp
-    demo/plan_customers.cpp
-    demo/plan_scenes.cpp
-    demo/products.cpp
-    demo/requests.cpp)
+    keyledger/demo/demo_ledger.cpp
+    keyledger/demo/dice.cpp
+    keyledger/demo/plan.cpp
+    keyledger/demo/plan_customers.cpp
+    keyledger/demo/plan_scenes.cpp
+    keyledger/demo/products.cpp
+    keyledger/demo/requests.cpp)
 target_link_libraries(tools_demo PUBLIC tools_directory)
 
 # What runs and restores a ledger. Apart from the program's other files, since the ledger's names mean other
 # things there: a command is what somebody types.
 add_library(tools_node STATIC
-    backup/recovered_ledger.cpp
-    backup/restored_ledger.cpp
-    server/newest_backup.cpp
-    server/running_node.cpp
-    server/running_node_disk.cpp
-    server/running_node_notices.cpp
-    backup/salvaged_ledger.cpp
-    server/serve.cpp
-    server/serve_settings.cpp
-    server/served_directory.cpp
-    server/sign_in_link.cpp
-    server/stop_while_starting.cpp
-    server/unsaid_file.cpp
-    server/witness_client.cpp
-    server/witnesses.cpp
-    datadir/wanted_root_key.cpp)
+    keyledger/backup/recovered_ledger.cpp
+    keyledger/backup/restored_ledger.cpp
+    keyledger/server/newest_backup.cpp
+    keyledger/server/running_node.cpp
+    keyledger/server/running_node_disk.cpp
+    keyledger/server/running_node_notices.cpp
+    keyledger/backup/salvaged_ledger.cpp
+    keyledger/server/serve.cpp
+    keyledger/server/serve_settings.cpp
+    keyledger/server/served_directory.cpp
+    keyledger/server/sign_in_link.cpp
+    keyledger/server/stop_while_starting.cpp
+    keyledger/server/unsaid_file.cpp
+    keyledger/server/witness_client.cpp
+    keyledger/server/witnesses.cpp
+    keyledger/datadir/wanted_root_key.cpp)
 target_link_libraries(tools_node PUBLIC tools_directory http http_client PRIVATE tools_profile spdlog::spdlog)
 if(KEYLEDGER_TCMALLOC)
     # Its calls take the place of the C library's in the whole process, RocksDB's too.
@@ -178,47 +178,47 @@ if(KEYLEDGER_TCMALLOC)
 endif()
 
 add_executable(keyledger
-    report/audit_bundle.cpp
-    audit/audit_export.cpp
-    audit/audit_report.cpp
-    audit/audit_rotate_key.cpp
-    cli/command_output.cpp
-    audit/audit_verify.cpp
-    audit/audit_verify_file.cpp
-    audit/audit_verify_proof.cpp
-    audit/audit_watch.cpp
-    audit/event_watch.cpp
-    audit/watched_server.cpp
-    audit/audit.cpp
-    backup/backup.cpp
-    server/dev_ledger.cpp
-    commands/doctor.cpp
-    commands/doctor_ledger.cpp
-    commands/doctor_log_files.cpp
-    datadir/init.cpp
-    backup/kept_backup.cpp
-    backup/keys_compare.cpp
-    backup/keys_elsewhere.cpp
-    backup/other_log_key.cpp
-    report/report_events.cpp
-    report/consistency.cpp
-    report/report_integrity.cpp
-    report/report_key_history.cpp
-    report/report_keys.cpp
-    report/report_output.cpp
-    report/report_source.cpp
-    datadir/living_cluster.cpp
-    backup/recover.cpp
-    backup/recover_lost_file.cpp
-    backup/recovery_steps.cpp
-    backup/missing_erasures.cpp
-    backup/removed_details.cpp
-    backup/restore_target.cpp
-    backup/restore.cpp
-    server/cluster_door.cpp
-    server/join.cpp
-    server/served_ledger.cpp
-    keyledger.cpp)
+    keyledger/report/audit_bundle.cpp
+    keyledger/audit/audit_export.cpp
+    keyledger/audit/audit_report.cpp
+    keyledger/audit/audit_rotate_key.cpp
+    keyledger/cli/command_output.cpp
+    keyledger/audit/audit_verify.cpp
+    keyledger/audit/audit_verify_file.cpp
+    keyledger/audit/audit_verify_proof.cpp
+    keyledger/audit/audit_watch.cpp
+    keyledger/audit/event_watch.cpp
+    keyledger/audit/watched_server.cpp
+    keyledger/audit/audit.cpp
+    keyledger/backup/backup.cpp
+    keyledger/server/dev_ledger.cpp
+    keyledger/doctor/doctor.cpp
+    keyledger/doctor/doctor_ledger.cpp
+    keyledger/doctor/doctor_log_files.cpp
+    keyledger/datadir/init.cpp
+    keyledger/backup/kept_backup.cpp
+    keyledger/backup/keys_compare.cpp
+    keyledger/backup/keys_elsewhere.cpp
+    keyledger/backup/other_log_key.cpp
+    keyledger/report/report_events.cpp
+    keyledger/report/consistency.cpp
+    keyledger/report/report_integrity.cpp
+    keyledger/report/report_key_history.cpp
+    keyledger/report/report_keys.cpp
+    keyledger/report/report_output.cpp
+    keyledger/report/report_source.cpp
+    keyledger/datadir/living_cluster.cpp
+    keyledger/backup/recover.cpp
+    keyledger/backup/recover_lost_file.cpp
+    keyledger/backup/recovery_steps.cpp
+    keyledger/backup/missing_erasures.cpp
+    keyledger/backup/removed_details.cpp
+    keyledger/backup/restore_target.cpp
+    keyledger/backup/restore.cpp
+    keyledger/server/cluster_door.cpp
+    keyledger/server/join.cpp
+    keyledger/server/served_ledger.cpp
+    keyledger/main.cpp)
 target_link_libraries(keyledger PRIVATE
     tools_node tools_demo tools_profile tools_terminal spdlog::spdlog)
 set_target_properties(keyledger PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

@@ -15,7 +15,7 @@
 #include <chrono>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 namespace asio = boost::asio;
@@ -305,4 +305,4 @@ std::optional<WorkspaceState> AdminDoor::workspace_now(std::string_view slug) co
     return *entry->state.load();
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -24,7 +24,7 @@
 #include <string_view>
 #include <variant>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // What `asOf` means: after which event, and at which moment, which may lie after it.
 struct AsOf {
@@ -186,4 +186,4 @@ private:
 bool is_bound_elsewhere(const Caller& caller, std::string_view workspace);
 std::string etag_of(std::uint64_t revision);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 std::optional<PastKey> AdminDoor::key_at(const KeyId& key, std::uint64_t seq) const {
     {
@@ -82,4 +82,4 @@ KeyId AdminDoor::created_key(const KeyId& asked, const Receipt& receipt) const {
     return made ? *made : asked;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -7,7 +7,7 @@
 #include <utility>
 #include <variant>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -119,4 +119,4 @@ asio::awaitable<void> BackupHandler::make(Exchange& exchange) {
         door_, sources_.thread, std::move(backup), caller->authority);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

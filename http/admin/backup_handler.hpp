@@ -18,7 +18,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // What backups are made of. All outlive the handler.
 struct BackupSources {
@@ -107,4 +107,4 @@ private:
     const std::shared_ptr<std::atomic<bool>> busy_ = std::make_shared<std::atomic<bool>>(false);
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

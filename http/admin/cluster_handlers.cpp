@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -270,4 +270,4 @@ asio::awaitable<void> ClusterHandlers::transfer(Exchange& exchange) {
     }
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

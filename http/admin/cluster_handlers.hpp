@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // A key that is bound to a workspace has no say here. Without a cluster all is 503.
 class ClusterHandlers {
@@ -29,4 +29,4 @@ private:
     AdminDoor& door_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

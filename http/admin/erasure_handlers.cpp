@@ -26,7 +26,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -303,4 +303,4 @@ asio::awaitable<void> list_erasures(AdminDoor& door, Exchange& exchange) {
     answer_json(exchange, 200, std::move(body));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -3,7 +3,7 @@
 
 #include "http/admin/admin_door.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // All want the scope cluster:write, and none is for a key that is bound to a workspace.
 boost::asio::awaitable<void> erase_owner(AdminDoor& door, RecentErasures& recent,
@@ -11,4 +11,4 @@ boost::asio::awaitable<void> erase_owner(AdminDoor& door, RecentErasures& recent
 boost::asio::awaitable<void> list_erasures(AdminDoor& door, Exchange& exchange);
 boost::asio::awaitable<void> show_erasure(AdminDoor& door, Exchange& exchange);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -116,4 +116,4 @@ asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange) {
     answer_json(exchange, 200, std::move(body));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -3,7 +3,7 @@
 
 #include "http/admin/admin_door.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Whether any key that the caller may see has a token. Both outlive it; any thread.
 KnownDigest known_to(const AdminDoor& door, const Caller& caller);
@@ -11,4 +11,4 @@ KnownDigest known_to(const AdminDoor& door, const Caller& caller);
 // For each token or digest the key that it belongs to, and its uses of late. No use is counted.
 boost::asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -19,7 +19,7 @@
 #include <thread>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -115,4 +115,4 @@ void HistoryThread::stop() {
     reading_->thread.join();
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,11 +6,11 @@
 
 #include <memory>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 class PinnedUses;
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // `run` and `once` on any HTTP thread. They take what they call by name, since GCC 12 destroys an
 // owning temporary of a co_await expression twice; it must last until they resume.
@@ -64,4 +64,4 @@ private:
     std::unique_ptr<Reading> reading_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

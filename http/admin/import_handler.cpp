@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -55,4 +55,4 @@ asio::awaitable<void> KeyHandlers::import(Exchange& exchange) {
     answer_json(exchange, 201, std::move(answer));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 std::vector<ImportedKey> name_keys(ImportKeys& import, Timestamp now, Random& random) {
     std::vector<KeyId> ids;
@@ -52,4 +52,4 @@ std::string document_of(const std::vector<ImportedKey>& keys, EmptyScopes empty_
     return document;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct ImportedKey {
     KeyId id;
@@ -27,4 +27,4 @@ std::vector<ImportedKey> keys_created(const History& history, const Receipt& rec
 // `empty_scopes`: what the keys without scopes may do in their workspace.
 std::string document_of(const std::vector<ImportedKey>& keys, EmptyScopes empty_scopes);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -14,7 +14,7 @@
 #include <span>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -239,4 +239,4 @@ asio::awaitable<void> KeyHandlers::revoke_tokens(Exchange& exchange) {
     answer_json(exchange, 200, std::move(answer));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr Duration expires_soon = std::chrono::days(7);
@@ -62,4 +62,4 @@ boost::asio::awaitable<KeyCounts> count_keys(const AdminDoor& door, std::string 
     co_return counts;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

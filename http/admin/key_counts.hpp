@@ -6,10 +6,10 @@
 
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Reads all keys of the workspace, which must exist, on the history thread. Leaves out sessions of
 // the web console.
 boost::asio::awaitable<KeyCounts> count_keys(const AdminDoor& door, std::string workspace);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -8,7 +8,7 @@
 #include "http/responses/documents.hpp"
 #include "http/responses/usage_json.hpp"
 #include "ledger/base/json_writer.hpp"
-#include "ledger/rules/secret.hpp"
+#include "ledger/values/secret.hpp"
 #include "projections/history/secret_use_search.hpp"
 #include "projections/indexes/index_rows.hpp"
 
@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -329,4 +329,4 @@ asio::awaitable<void> KeyHandlers::revoke(Exchange& exchange) {
     answer_json(exchange, 200, std::move(body));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

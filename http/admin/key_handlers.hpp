@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 class KeyHandlers {
 public:
@@ -61,4 +61,4 @@ private:
     AdminDoor& door_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

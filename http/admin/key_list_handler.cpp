@@ -5,9 +5,9 @@
 #include "http/responses/documents.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/unicode.hpp"
-#include "ledger/rules/scope.hpp"
-#include "ledger/rules/secret.hpp"
 #include "ledger/rules/sign_in.hpp"
+#include "ledger/values/scope.hpp"
+#include "ledger/values/secret.hpp"
 #include "projections/history/forged_keys.hpp"
 #include "projections/history/pinned_uses.hpp"
 #include "projections/history/secret_use_search.hpp"
@@ -23,7 +23,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -341,4 +341,4 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, Listed list
     answer_json(exchange, 200, std::move(body));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -3,7 +3,7 @@
 
 #include "http/admin/admin_door.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Keys looked at before other readers of the history get a turn.
 inline constexpr std::size_t keys_per_slice = 4096;
@@ -15,4 +15,4 @@ inline constexpr std::size_t past_keys_per_page_max = 10'000;
 enum class Listed : std::uint8_t { keys, accounts };
 boost::asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, Listed listed);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -3,13 +3,13 @@
 #include "http/requests/key_settings.hpp"
 #include "http/requests/read_only.hpp"
 #include "http/responses/documents.hpp"
-#include "ledger/rules/calendar.hpp"
+#include "ledger/values/calendar.hpp"
 #include "projections/export/value_json.hpp"
 
 #include <algorithm>
 #include <array>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::string_view by_patch = "PATCH /v1/keys/{id}";
@@ -254,4 +254,4 @@ Parsed<ScopesBody> parse_scopes(std::string_view body, const PastKey& current, T
         });
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // `command` lacks the key. RFC 7396 merges objects: where `merged` is true, metadata or a limit was
 // made of the patch and the current one, and is right only for a key that is still at the revision
@@ -35,4 +35,4 @@ Parsed<ChangeKeyBody> parse_change_key(std::string_view body, const PastKey& cur
                                        Timestamp now);
 Parsed<ScopesBody> parse_scopes(std::string_view body, const PastKey& current, Timestamp now);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -33,4 +33,4 @@ asio::awaitable<void> KeyHandlers::resume(Exchange& exchange) {
     return act<ResumeKey>(exchange);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

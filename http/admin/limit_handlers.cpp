@@ -10,7 +10,7 @@
 
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -117,4 +117,4 @@ asio::awaitable<void> KeyHandlers::credit(Exchange& exchange) {
     if (receipt) answer_key_after(exchange, *key, *receipt);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

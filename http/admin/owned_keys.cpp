@@ -4,7 +4,7 @@
 
 #include <boost/asio/use_awaitable.hpp>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 boost::asio::awaitable<void> index_owners(const AdminDoor& door, std::string_view workspace) {
     const auto read_more = [&] {
@@ -15,4 +15,4 @@ boost::asio::awaitable<void> index_owners(const AdminDoor& door, std::string_vie
     co_await door.history_thread().run(read_more);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

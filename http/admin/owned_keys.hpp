@@ -5,10 +5,10 @@
 
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Fills OwnerIndex for a workspace that exists. Call it before a command that looks at one owner's
 // keys: else the ledger thread reads all keys of the workspace at once, and writes wait meanwhile.
 boost::asio::awaitable<void> index_owners(const AdminDoor& door, std::string_view workspace);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::size_t cursor_bytes_max = 32;
@@ -44,4 +44,4 @@ void write_next_cursor(JsonWriter& writer, const std::optional<std::uint64_t>& p
     writer.value(std::string_view(to_base64url(bytes)));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::uint64_t page_limit_default = 100;
 inline constexpr std::uint64_t page_limit_max = 1000;
@@ -30,4 +30,4 @@ std::optional<std::string> read_cursor_text(QueryReader& query, std::size_t byte
 // The member `nextCursor`: opaque to clients, null at the end.
 void write_next_cursor(JsonWriter& writer, const std::optional<std::uint64_t>& position);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

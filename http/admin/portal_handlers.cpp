@@ -3,7 +3,7 @@
 #include "http/verify/session_cookie.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/decide/shared_limits.hpp"
-#include "ledger/rules/scope.hpp"
+#include "ledger/values/scope.hpp"
 #include "projections/export/value_json.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -189,4 +189,4 @@ asio::awaitable<void> PortalHandlers::show(Exchange& exchange) const {
     answer_json(exchange, 200, document_of(*caller->portal, workspace->document));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -10,7 +10,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // One for all HTTP threads. What it is made of outlives it.
 class PortalHandlers {
@@ -37,4 +37,4 @@ private:
     std::string url_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 // What pages differ in, and what the event has members for.
@@ -59,4 +59,4 @@ void note_read(ReadBatcher& reads, const Caller& caller, const QueryReader& quer
     reads.note(caller.actor(), std::move(read), now);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

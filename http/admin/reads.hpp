@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::size_t read_filter_bytes_max = 1000;
 
@@ -29,4 +29,4 @@ struct HistoryView {
 void note_read(ReadBatcher& reads, const Caller& caller, const QueryReader& query,
                const HistoryView& view, Timestamp now);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -12,7 +12,7 @@
 #include <utility>
 #include <variant>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -123,4 +123,4 @@ asio::awaitable<void> record_archive(AdminDoor& door, Exchange& exchange) {
     if (receipt) answer_retention(exchange, door.tables());
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

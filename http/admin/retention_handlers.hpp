@@ -4,7 +4,7 @@
 
 #include "http/admin/admin_door.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // GET /v1/ledger/retention. All of these answer the rule, and how far it was carried out.
 boost::asio::awaitable<void> show_retention(AdminDoor& door, Exchange& exchange);
@@ -13,4 +13,4 @@ boost::asio::awaitable<void> change_retention(AdminDoor& door, Exchange& exchang
 // POST /v1/ledger/archive:confirm
 boost::asio::awaitable<void> record_archive(AdminDoor& door, Exchange& exchange);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -4,15 +4,15 @@
 #include "http/responses/documents.hpp"
 #include "http/verify/session_cookie.hpp"
 #include "ledger/base/json_writer.hpp"
-#include "ledger/rules/secret.hpp"
 #include "ledger/rules/sign_in.hpp"
+#include "ledger/values/secret.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
 #include <chrono>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -149,4 +149,4 @@ asio::awaitable<void> SessionHandlers::end(Exchange& exchange) {
     exchange.response.status = 204;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

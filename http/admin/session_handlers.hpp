@@ -5,7 +5,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // One for all HTTP threads.
 class SessionHandlers {
@@ -24,4 +24,4 @@ private:
     AdminDoor& door_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -4,7 +4,7 @@
 
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 bool serves_stale(const WorkspaceEntry* workspace) {
@@ -59,4 +59,4 @@ bool concerns_stale_answers(const Tables& tables, const Command& command) {
         command);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -4,7 +4,7 @@
 #include "ledger/rules/command.hpp"
 #include "projections/tables/tables.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // A check that was answered with yes may be answered with no after it: no node may go on with yes
 // when this is answered. What makes or gives something can come everywhere a little later.
@@ -14,4 +14,4 @@ bool may_take_away(const Command& command);
 // command is done: a node that does not hear of it goes by what was so until then.
 bool concerns_stale_answers(const Tables& tables, const Command& command);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

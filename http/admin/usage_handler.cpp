@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -197,4 +197,4 @@ asio::awaitable<void> show_workspace_usage(AdminDoor& door, Exchange& exchange) 
     answer_json(exchange, 200, std::move(body));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

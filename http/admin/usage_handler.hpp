@@ -3,11 +3,11 @@
 
 #include "http/admin/admin_door.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // A page of buckets, and the sum of all that were asked for.
 boost::asio::awaitable<void> show_usage(AdminDoor& door, Exchange& exchange);
 // The same for all keys of a workspace together.
 boost::asio::awaitable<void> show_workspace_usage(AdminDoor& door, Exchange& exchange);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

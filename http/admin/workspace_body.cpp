@@ -7,16 +7,16 @@
 #include "http/responses/documents.hpp"
 #include "http/responses/error_dialect.hpp"
 #include "http/wire/message.hpp"
-#include "ledger/rules/identifiers.hpp"
 #include "ledger/rules/outcome.hpp"
-#include "ledger/rules/scope.hpp"
+#include "ledger/values/identifiers.hpp"
+#include "ledger/values/scope.hpp"
 #include "projections/export/value_json.hpp"
 
 #include <algorithm>
 #include <array>
 #include <set>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::string_view slug_field = "slug";
@@ -301,4 +301,4 @@ bool is_json_type(std::string_view text) {
            equal_ignoring_case(subtype.substr(subtype.size() - suffix.size()), suffix);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

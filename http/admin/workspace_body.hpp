@@ -9,7 +9,7 @@
 #include <optional>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::size_t workspace_name_characters_max = 200;
 inline constexpr std::size_t scope_description_characters_max = 500;
@@ -34,4 +34,4 @@ Parsed<WorkspaceBody> parse_workspace_patch(std::string_view body, const Workspa
 // A plain media type whose subtype is json or ends in +json, with no parameter but charset=utf-8.
 bool is_json_type(std::string_view text);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -13,7 +13,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -202,4 +202,4 @@ asio::awaitable<void> WorkspaceHandlers::change(Exchange& exchange) {
     }
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -9,7 +9,7 @@
 #include <span>
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 class WorkspaceHandlers {
 public:
@@ -35,4 +35,4 @@ private:
     std::string profiles_ = R"({"items":[]})";
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -3,7 +3,7 @@
 #include "http/admin/paging.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
-#include "ledger/rules/scope.hpp"
+#include "ledger/values/scope.hpp"
 #include "projections/export/event_json.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/history/access.hpp"
@@ -13,7 +13,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -206,4 +206,4 @@ asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange) {
     answer_json(exchange, 200, std::move(body));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

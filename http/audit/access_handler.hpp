@@ -3,9 +3,9 @@
 
 #include "http/admin/admin_door.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // A page of {keyId, owner, scope, sinceSeq, since, actor}, by workspace, scope and key.
 boost::asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -14,7 +14,7 @@
 #include <memory>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -243,4 +243,4 @@ asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange) {
     answer_json(exchange, 200, std::move(body));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 class AuditHandlers {
 public:
@@ -29,4 +29,4 @@ private:
     AppliedSignal& signal_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

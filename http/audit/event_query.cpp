@@ -7,7 +7,7 @@
 #include <utility>
 #include <variant>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 const std::string_view uses_type = type_name(KeysUsed{});
@@ -190,4 +190,4 @@ EventSearch::Step EventSearch::step(std::uint64_t newest, std::string& out) {
     return {{}, next_ > newest};
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

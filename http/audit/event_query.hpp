@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::size_t events_per_slice = 128;  // looked at before others get a turn
 // Looked at for one page; a search that is longer goes on by its cursor.
@@ -89,4 +89,4 @@ private:
     mutable std::map<KeyId, bool> is_asked_actor_;  // of the keys that were met
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 #include <chrono>
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -74,4 +74,4 @@ asio::awaitable<std::string> EventStream::next() {
     co_return piece;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <limits>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 enum class EventFraming : std::uint8_t { ndjson, server_sent };
 
@@ -45,4 +45,4 @@ private:
     bool is_cut_ = false;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -2,8 +2,8 @@
 
 #include "http/requests/client_address.hpp"
 #include "ledger/base/json_writer.hpp"
-#include "ledger/rules/scope.hpp"
-#include "ledger/rules/web_origin.hpp"
+#include "ledger/values/scope.hpp"
+#include "ledger/values/web_origin.hpp"
 #include "projections/export/event_json.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/history/explanation.hpp"
@@ -14,7 +14,7 @@
 #include <limits>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -173,4 +173,4 @@ asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange) {
     answer_json(exchange, 200, std::move(*document));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

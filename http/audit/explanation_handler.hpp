@@ -3,9 +3,9 @@
 
 #include "http/admin/admin_door.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // {keyId, at, asOf, code, rules, decidedBy}: now, as of a seq or a time, or at a time to come.
 boost::asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

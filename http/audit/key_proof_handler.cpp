@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -219,4 +219,4 @@ asio::awaitable<void> LedgerHandlers::key_proof(Exchange& exchange) const {
     answer_json(exchange, 200, std::move(body));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

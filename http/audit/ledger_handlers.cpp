@@ -15,7 +15,7 @@
 #include <system_error>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -302,4 +302,4 @@ asio::awaitable<void> LedgerHandlers::tile(Exchange& exchange) const {
                 std::move(*bytes));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

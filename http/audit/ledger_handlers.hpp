@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Where proofs come from. All outlive the handlers.
 struct ProofSources {
@@ -71,4 +71,4 @@ private:
     ProofSources sources_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -11,7 +11,7 @@
 #include <limits>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -108,4 +108,4 @@ bool AnswerReader::take_body(std::size_t bytes) {
     return !is_too_long_;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // The bytes of a request, or a problem: a value that would end its line.
 std::string request_text(const ServerUrl& url, const HttpCall& call, std::string& problem);
@@ -52,4 +52,4 @@ private:
     bool is_too_long_ = false;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

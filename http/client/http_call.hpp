@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct HttpHeader {
     std::string name, value;
@@ -37,4 +37,4 @@ struct HttpAnswer {
     std::optional<std::chrono::sys_seconds> date() const;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -8,7 +8,7 @@
 #include <ctime>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -108,4 +108,4 @@ HttpAnswer HttpClient::stream(const HttpCall& call, const Take& take, const Call
     return link_ ? attempt(request, take, limits.body_bytes, nothing_came) : refused;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::size_t answer_bytes_max = 256u * 1024 * 1024;
 
@@ -56,4 +56,4 @@ private:
     bool has_answered_ = false;  // the server, and be it once
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

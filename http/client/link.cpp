@@ -22,7 +22,7 @@
 #include <type_traits>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 namespace beast = boost::beast;
@@ -260,4 +260,4 @@ void LinkMaker::pause(std::chrono::milliseconds length) {
     waits_->finish([&timer] { timer.cancel(); }, [&timer](auto done) { timer.async_wait(done); });
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

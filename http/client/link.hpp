@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // What a wait came to. Not both: `bytes` is 0 where there is a problem or an end.
 struct LinkRead {
@@ -68,4 +68,4 @@ private:
     std::unique_ptr<Waits> waits_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -102,4 +102,4 @@ std::string query_text(const std::vector<std::pair<std::string, std::string>>& p
     return out;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 enum class UrlScheme : std::uint8_t { http, https, unix_socket };
 
@@ -37,4 +37,4 @@ std::string url_encoded(std::string_view text);
 // "?a=1&b=2", or nothing where there are none.
 std::string query_text(const std::vector<std::pair<std::string, std::string>>& parameters);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

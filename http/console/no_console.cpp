@@ -2,9 +2,9 @@
 
 #include "http/console/page.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 const ConsoleDocument console_document{};
 const ConsoleDocument portal_document{};
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

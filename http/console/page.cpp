@@ -6,7 +6,7 @@
 
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 bool names(const Request& request, std::string_view field, std::string_view value) {
@@ -61,4 +61,4 @@ bool lead_to_console(const Request& request, Response& response) {
     return true;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

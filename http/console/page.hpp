@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Made while the project is built, by pack_console. Empty if it was built without the console.
 struct ConsoleDocument {
@@ -31,4 +31,4 @@ void answer_portal(const Request& request, Response& response,
 // Sends a browser that asks for `/` or `/console` to the console. False if it is not that.
 bool lead_to_console(const Request& request, Response& response);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

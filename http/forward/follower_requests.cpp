@@ -12,7 +12,7 @@
 #include <utility>
 #include <variant>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -84,4 +84,4 @@ asio::awaitable<PassedAnswer> FollowerRequests::answer_use(UseKey use) {
     co_return why ? *why : Unavailable::queue_full;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

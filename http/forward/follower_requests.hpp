@@ -19,7 +19,7 @@
 #include <optional>
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Answers on the server's threads, by turns, as if the client had asked here. All outlive it. The
 // server's threads end before it does.
@@ -64,4 +64,4 @@ private:
     std::condition_variable all_answered_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -15,7 +15,7 @@
 #include <utility>
 #include <variant>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 namespace asio = boost::asio;
@@ -118,4 +118,4 @@ asio::awaitable<Submitted> submit_use(Sequencer& sequencer, const Exchange& exch
     co_return co_await sequencer.submit(std::move(submission));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

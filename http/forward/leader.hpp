@@ -10,7 +10,7 @@
 
 #include <optional>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // For the leader's answer: longer than an election, and than a revocation waits for nodes that are
 // cut off.
@@ -29,4 +29,4 @@ boost::asio::awaitable<std::optional<Unavailable>> answer_by_leader(Exchange& ex
 boost::asio::awaitable<Submitted> submit_use(Sequencer& sequencer, const Exchange& exchange,
                                              UseKey use);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -77,5 +77,5 @@ struct Verdict {
   replayed @3 :Bool;    # it was paid for before
   mismatched @4 :Bool;  # another check has its Idempotency-Key; all but this is unset
   accountRemaining @5 :Int64;
-  exceeded @6 :UInt8;  # Limit, ledger/rules/limits.hpp; older versions leave it at 0
+  exceeded @6 :UInt8;  # Limit, ledger/values/limits.hpp; older versions leave it at 0
 }

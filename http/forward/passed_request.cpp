@@ -15,7 +15,7 @@
 #include <cstddef>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -327,4 +327,4 @@ std::optional<PassedAnswer> decode_answer(const std::string& bytes) {
     return read_message<passed::Answer>(bytes, answer_of);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

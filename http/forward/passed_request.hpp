@@ -15,7 +15,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // A client's request that another node has taken, and the bytes that its views look at.
 class PassedRequest {
@@ -57,4 +57,4 @@ using PassedAnswer = std::variant<Unavailable, Response, PassedVerdict>;
 std::string encode_answer(const PassedAnswer& answer);
 std::optional<PassedAnswer> decode_answer(const std::string& bytes);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

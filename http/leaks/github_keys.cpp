@@ -13,7 +13,7 @@
 #include <system_error>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -110,4 +110,4 @@ std::shared_ptr<const GithubKeys> GithubKeyFile::keys() {
     return keys_;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

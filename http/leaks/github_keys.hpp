@@ -13,7 +13,7 @@
 
 struct evp_pkey_st;  // OpenSSL's EVP_PKEY
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 class GithubKeys {
 public:
@@ -51,4 +51,4 @@ private:
     std::shared_ptr<const GithubKeys> keys_ = std::make_shared<const GithubKeys>();
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -3,14 +3,14 @@
 #include "http/requests/field_reader.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/log_value.hpp"
-#include "ledger/rules/secret.hpp"
-#include "ledger/rules/token_finder.hpp"
+#include "ledger/values/secret.hpp"
+#include "ledger/values/token_finder.hpp"
 
 #include <algorithm>
 #include <limits>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -170,4 +170,4 @@ std::string github_feedback(const std::vector<GithubMatch>& matches) {
     return json;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

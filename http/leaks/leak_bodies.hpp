@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::size_t leak_source_characters_max = 200;
 inline constexpr std::size_t leak_place_characters_max = 2000;
@@ -46,4 +46,4 @@ Parsed<std::vector<GithubMatch>> parse_github_report(std::string_view body,
 // left out.
 std::string github_feedback(const std::vector<GithubMatch>& matches);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -272,4 +272,4 @@ asio::awaitable<void> LeakHandlers::report_from_github(Exchange& exchange) {
     answer_json(exchange, 200, std::move(feedback));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

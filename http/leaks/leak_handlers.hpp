@@ -15,7 +15,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Of a form with one token.
 inline constexpr std::size_t revocation_form_bytes_max = 8 * 1024;
@@ -55,4 +55,4 @@ private:
         std::make_shared<std::atomic<std::size_t>>(0);
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -66,4 +66,4 @@ bool may_call(const Address& address, bool has_tls, std::span<const AddressRange
     return (kind == AddressClass::global && has_tls) || contains(allowed, without_nat64(address));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

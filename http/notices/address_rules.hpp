@@ -1,12 +1,12 @@
 #pragma once
 // Which addresses a webhook may call: protection against server-side request forgery. Pure.
 
-#include "ledger/rules/address.hpp"
+#include "ledger/values/address.hpp"
 
 #include <cstdint>
 #include <span>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 enum class AddressClass : std::uint8_t {
     global,
@@ -20,4 +20,4 @@ AddressClass class_of(const Address& address);
 // Global addresses with TLS; others, and plain HTTP, inside `allowed` only; forbidden ones never.
 bool may_call(const Address& address, bool has_tls, std::span<const AddressRange> allowed);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

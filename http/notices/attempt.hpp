@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 enum class SendError : std::uint8_t {
     none,        // the endpoint answered 2xx
@@ -55,4 +55,4 @@ struct Attempt {
     bool is_delivered() const { return error == SendError::none; }
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -10,7 +10,7 @@
 #include <chrono>
 #include <optional>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -81,4 +81,4 @@ asio::awaitable<void> Courier::drop_own_listeners(std::vector<Address>& addresse
     }
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

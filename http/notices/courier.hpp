@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Where a node of this cluster listens. An empty host is any address of this machine.
 struct OwnListener {
@@ -55,4 +55,4 @@ private:
     const CourierRules rules_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 #include <tuple>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -190,4 +190,4 @@ std::vector<std::uint64_t> Deliveries::take_given_up() {
     return std::exchange(given_up_, {});
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

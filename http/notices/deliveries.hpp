@@ -16,7 +16,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::size_t messages_under_way_max = 8;
 inline constexpr std::size_t retries_under_way_max = 4;  // of those
@@ -101,4 +101,4 @@ private:
     std::vector<std::uint64_t> given_up_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

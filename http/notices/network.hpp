@@ -3,7 +3,7 @@
 
 #include "http/notices/attempt.hpp"
 #include "http/notices/webhook_url.hpp"
-#include "ledger/rules/address.hpp"
+#include "ledger/values/address.hpp"
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/io_context.hpp>
@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Lives on the sender's thread.
 class Resolver {
@@ -61,4 +61,4 @@ std::unique_ptr<Resolver> make_system_resolver(boost::asio::io_context& context)
 std::unique_ptr<Connector> make_system_connector(const std::string& authority,
                                                  std::string& problem);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -5,7 +5,7 @@
 
 #include <chrono>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 std::optional<WebhookSecret> secret_of(const Webhook& webhook, const HeldKeys& keys,
                                        Timestamp now) {
@@ -35,4 +35,4 @@ std::vector<HttpHeader> signature_headers(std::string_view secret, std::string_v
         {"webhook-signature", "v1," + to_base64(ledger::view_of(hmac_sha256(secret, content)))}};
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct WebhookSecret {
     Digest bytes{};
@@ -29,4 +29,4 @@ std::string to_text(const WebhookSecret& secret);
 std::vector<HttpHeader> signature_headers(std::string_view secret, std::string_view id,
                                           Timestamp sent_at, std::string_view body);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -18,7 +18,7 @@
 #include <set>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -167,4 +167,4 @@ std::unique_ptr<Connector> make_system_connector(const std::string& authority,
     return connector;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

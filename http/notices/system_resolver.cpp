@@ -20,7 +20,7 @@
 #include <thread>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -147,4 +147,4 @@ std::unique_ptr<Resolver> make_system_resolver(asio::io_context& context) {
     return std::make_unique<SystemResolver>(context);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -5,7 +5,7 @@
 
 #include <limits>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -102,4 +102,4 @@ Parsed<WebhookBody> parse_webhook_patch(std::string_view body, const Webhook& cu
         });
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 enum class PlainHttp : std::uint8_t { refused, allowed };
 
@@ -29,4 +29,4 @@ Parsed<WebhookBody> parse_new_webhook(std::string_view body, PlainHttp plain);
 Parsed<WebhookBody> parse_webhook_patch(std::string_view body, const Webhook& current,
                                         std::uint64_t newest, PlainHttp plain);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -14,7 +14,7 @@
 #include <exception>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -175,4 +175,4 @@ WebhookStatus WebhookChannel::status() const {
     return status;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -15,7 +15,7 @@
 #include <optional>
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // What all channels of a node use. All of it outlives them.
 struct ChannelParts {
@@ -80,4 +80,4 @@ private:
 // A message of type `ping`, with a new id.
 Parcel ping_for(const Webhook& webhook, const Digest& secret, Timestamp now);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

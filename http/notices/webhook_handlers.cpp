@@ -5,13 +5,13 @@
 #include "http/notices/webhook_json.hpp"
 #include "http/notices/webhook_sender.hpp"
 #include "http/requests/if_match.hpp"
-#include "ledger/rules/scope.hpp"
+#include "ledger/values/scope.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -240,4 +240,4 @@ std::optional<std::uint64_t> WebhookHandlers::take_test(const KeyId& caller) {
     return {};
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

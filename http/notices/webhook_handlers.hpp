@@ -12,7 +12,7 @@
 #include <optional>
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 class WebhookSender;
 
@@ -51,4 +51,4 @@ private:
     std::map<KeyId, std::deque<std::chrono::steady_clock::time_point>> tests_;  // guarded by mutex_
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -9,7 +9,7 @@
 #include <chrono>
 #include <optional>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -92,4 +92,4 @@ void write_attempt_members(JsonWriter& writer, const Attempt& attempt) {
     writer.field("ms", attempt.took.count()).field("time", attempt.time);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

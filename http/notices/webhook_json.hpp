@@ -9,7 +9,7 @@
 
 #include <cstddef>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::size_t given_up_shown_max = 100;
 
@@ -27,4 +27,4 @@ void write_shown_webhook(JsonWriter& writer, const Webhook& webhook, const Webho
 
 void write_attempt_members(JsonWriter& writer, const Attempt& attempt);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -14,7 +14,7 @@
 #include <exception>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -197,4 +197,4 @@ asio::awaitable<Attempt> WebhookSender::ping(Webhook webhook) {
     co_return attempt;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -19,7 +19,7 @@
 #include <string>
 #include <thread>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct SenderSettings {
     CourierRules rules;
@@ -90,4 +90,4 @@ private:
     std::thread thread_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

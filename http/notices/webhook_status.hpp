@@ -9,7 +9,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct FailedMessage {
     std::uint64_t seq = 0;
@@ -31,4 +31,4 @@ struct WebhookStatus {
 
 using WebhookStatuses = std::map<WebhookId, WebhookStatus>;
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 #include <charconv>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 std::optional<WebhookUrl> parse_webhook_url(std::string_view text) {
     const auto is_allowed = [](char c) { return c > ' ' && c < '\x7f' && c != '#'; };
@@ -29,4 +29,4 @@ bool has_allowed_port(const WebhookUrl& url) {
     return url.port >= first_free_port || url.port == 443 || (url.port == 80 && !url.has_tls());
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct WebhookUrl {
     ServerUrl server;  // http or https
@@ -25,4 +25,4 @@ std::optional<WebhookUrl> parse_webhook_url(std::string_view text);
 // Other ports below 1024 belong to services that don't speak HTTP, such as mail.
 bool has_allowed_port(const WebhookUrl& url);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

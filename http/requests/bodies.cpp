@@ -3,7 +3,7 @@
 #include "http/requests/field_reader.hpp"
 #include "http/requests/key_settings.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::string_view digest_prefix = "sha256:";
@@ -114,4 +114,4 @@ std::optional<Digest> parse_digest(std::string_view text) {
     return bytes ? digest_from_bytes(*bytes) : std::nullopt;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::size_t name_characters_max = 200;
 inline constexpr std::size_t owner_characters_max = 200;
@@ -86,4 +86,4 @@ Parsed<std::vector<Digest>> parse_find_tokens(std::string_view body,
 // "sha256:" and 64 hexadecimal digits.
 std::optional<Digest> parse_digest(std::string_view text);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -3,7 +3,7 @@
 #include <charconv>
 #include <cstdint>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 bool is_port(std::string_view text) {
@@ -34,4 +34,4 @@ std::optional<Address> parse_client_address(std::string_view text) {
     return parse_address(host);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

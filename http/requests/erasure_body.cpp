@@ -2,7 +2,7 @@
 
 #include "http/requests/field_reader.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 Parsed<ErasureBody> parse_erasure(std::string_view body) {
     const auto read = [](const JsonValue& json, FaultNotes& notes, ErasureBody& into) {
@@ -19,4 +19,4 @@ Parsed<ErasureBody> parse_erasure(std::string_view body) {
     return read_body<ErasureBody>(body, read);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct ErasureBody {
     std::string owner;  // as tidied() spells it
@@ -16,4 +16,4 @@ struct ErasureBody {
 
 Parsed<ErasureBody> parse_erasure(std::string_view body);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

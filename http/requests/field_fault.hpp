@@ -10,7 +10,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::size_t faults_max = 50;  // more are not listed
 
@@ -138,4 +138,4 @@ private:
     std::variant<T, std::vector<FieldFault>> held_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

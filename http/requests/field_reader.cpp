@@ -3,16 +3,16 @@
 #include "http/requests/bodies.hpp"
 #include "ledger/base/characters.hpp"
 #include "ledger/base/unicode.hpp"
-#include "ledger/rules/calendar.hpp"
-#include "ledger/rules/identifiers.hpp"
-#include "ledger/rules/scope.hpp"
+#include "ledger/values/calendar.hpp"
+#include "ledger/values/identifiers.hpp"
+#include "ledger/values/scope.hpp"
 
 #include <algorithm>
 #include <cctype>
 #include <charconv>
 #include <cmath>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 // Whole, but too great or below zero: what is wrong then is its range.
@@ -329,4 +329,4 @@ void read_remarks(const Members& members, FaultNotes& notes, Remarks& remarks) {
     }
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

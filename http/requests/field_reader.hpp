@@ -3,8 +3,8 @@
 
 #include "http/requests/json_document.hpp"
 #include "ledger/base/moment.hpp"
-#include "ledger/rules/address.hpp"
 #include "ledger/rules/key_state.hpp"
+#include "ledger/values/address.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Where a value stands. The parent outlives it; the pointer is only written out for a fault.
 class Place {
@@ -125,4 +125,4 @@ Parsed<T> read_body(std::string_view body, Read read) {
     return value;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -7,7 +7,7 @@
 #include <charconv>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 struct EntityTag {
@@ -73,4 +73,4 @@ std::optional<IfMatch> parse_if_match(const Request& request) {
     return condition;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct IfMatch {
     bool any = true;  // there is no such header, or it says "*"
@@ -24,4 +24,4 @@ struct IfMatch {
 // Nothing if it is malformed. Several such fields are one list.
 std::optional<IfMatch> parse_if_match(const Request& request);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

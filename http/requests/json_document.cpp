@@ -10,7 +10,7 @@
 #include <cassert>
 #include <cstdint>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 namespace json = boost::json;
@@ -328,4 +328,4 @@ void append_pointer(std::string& pointer, std::string_view name) {
     }
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

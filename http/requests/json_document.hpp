@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::size_t json_depth_max = 32;
 inline constexpr std::size_t json_values_max = 500'000;  // a body of tiny values takes much memory
@@ -54,4 +54,4 @@ void merge_patch(JsonValue& target, const JsonValue& patch);
 // A name as a part of an RFC 6901 pointer.
 void append_pointer(std::string& pointer, std::string_view name);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -1,12 +1,12 @@
 #include "http/requests/key_settings.hpp"
 
 #include "http/requests/bodies.hpp"
-#include "ledger/rules/web_origin.hpp"
+#include "ledger/values/web_origin.hpp"
 
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 // An object, kept as its text without white space.
@@ -88,4 +88,4 @@ void read_settings(const Members& members, FaultNotes& notes, Timestamp now,
     }
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -3,7 +3,7 @@
 #include "http/requests/field_reader.hpp"
 #include "http/requests/key_settings.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -46,4 +46,4 @@ Parsed<UnitsBody> parse_credit(std::string_view body) {
     return parse_units(body, "units", 1, quota_limit_max);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct UnitsBody {
     std::uint64_t units = 0;
@@ -17,4 +17,4 @@ Parsed<CreateKeyBody> parse_create_account(std::string_view body);
 Parsed<UnitsBody> parse_charge(std::string_view body);
 Parsed<UnitsBody> parse_credit(std::string_view body);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

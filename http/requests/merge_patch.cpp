@@ -5,7 +5,7 @@
 #include <unordered_map>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 void merge_patch(JsonValue& target, const JsonValue& patch) {
     if (patch.kind != JsonKind::object) {
@@ -44,4 +44,4 @@ void merge_patch(JsonValue& target, const JsonValue& patch) {
     }
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

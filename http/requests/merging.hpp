@@ -3,10 +3,10 @@
 
 #include <chrono>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // One that meets a newer revision is merged into that: its caller named none. Where there is always
 // another one, it is 503 in the end, and may be tried again.
 inline constexpr std::chrono::seconds merging_max{5};
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -1,13 +1,13 @@
 #include "http/requests/node_body.hpp"
 
 #include "http/requests/field_reader.hpp"
-#include "ledger/rules/address.hpp"
+#include "ledger/values/address.hpp"
 
 #include <algorithm>
 #include <charconv>
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::size_t label_bytes_max = 63;
@@ -123,4 +123,4 @@ Parsed<std::optional<std::uint64_t>> parse_transfer(std::string_view body) {
         });
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -10,7 +10,7 @@
 #include <optional>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::size_t host_bytes_max = 253;  // of a name, as DNS has it
 
@@ -33,4 +33,4 @@ bool is_host_and_port(std::string_view text);
 // The same behind "http://" or "https://", and nothing after it.
 bool is_api_url(std::string_view text);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -1,11 +1,11 @@
 #include "http/requests/own_names.hpp"
 
-#include "ledger/rules/identifiers.hpp"
+#include "ledger/values/identifiers.hpp"
 
 #include <algorithm>
 #include <array>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::string_view scopes_name = "scopes", resource_name = "resource";
@@ -80,4 +80,4 @@ FaultList OwnNames::to_theirs(const std::vector<FieldFault>& faults) const {
     return list;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

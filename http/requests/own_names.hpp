@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // "scopes", or "resource." and a kind.
 bool is_named_member(std::string_view text);
@@ -44,4 +44,4 @@ private:
     std::vector<std::pair<std::string, std::string>> moved_;  // pointers: ours, theirs
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -3,8 +3,8 @@
 #include "http/requests/bodies.hpp"
 #include "http/requests/field_reader.hpp"
 #include "ledger/base/json_writer.hpp"
-#include "ledger/rules/identifiers.hpp"
 #include "ledger/rules/workspace.hpp"
+#include "ledger/values/identifiers.hpp"
 #include "projections/export/value_json.hpp"
 
 #include <algorithm>
@@ -12,7 +12,7 @@
 #include <limits>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 using namespace std::chrono_literals;
@@ -211,4 +211,4 @@ std::optional<PortalSession> portal_session_in(std::string_view json) {
     return std::move(*session);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

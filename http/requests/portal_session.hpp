@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct PortalSession : PortalGrant {
     std::vector<std::string> labels;  // of bounds.resources: what people call them
@@ -30,4 +30,4 @@ Parsed<PortalSession> parse_portal_session(std::string_view body, Timestamp now)
 std::string to_json(const PortalSession& session);
 std::optional<PortalSession> portal_session_in(std::string_view json);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

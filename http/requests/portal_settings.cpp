@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 std::string in_small_letters(std::string_view text) {
@@ -99,4 +99,4 @@ std::optional<PortalSettings> read_portal(const JsonValue& value, const Place& p
     return portal;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::size_t portal_origins_max = 10;
 inline constexpr std::size_t portal_text_characters_max = 200;
@@ -28,4 +28,4 @@ std::optional<std::string> parse_frame_origin(std::string_view text);
 std::optional<PortalSettings> read_portal(const JsonValue& value, const Place& place,
                                           FaultNotes& notes);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

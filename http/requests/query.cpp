@@ -2,13 +2,13 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/characters.hpp"
-#include "ledger/rules/identifiers.hpp"
-#include "ledger/rules/scope.hpp"
+#include "ledger/values/identifiers.hpp"
+#include "ledger/values/scope.hpp"
 
 #include <algorithm>
 #include <charconv>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::size_t segments_usual = 4;
@@ -252,4 +252,4 @@ void QueryReader::add_fault(std::string_view name, FieldProblem problem,
     faults_.add(std::string(name), problem, std::move(arguments), FaultPlace::query);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

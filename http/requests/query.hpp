@@ -15,7 +15,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // "/a/b/c" in parts, as they came.
 std::vector<std::string_view> segments_of(std::string_view path);
@@ -90,4 +90,4 @@ private:
     FaultList faults_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 #include <charconv>
 #include <limits>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 const JsonValue null;
@@ -87,4 +87,4 @@ std::optional<std::uint64_t> take_revision(JsonValue& body, const Place& place, 
     return revision;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

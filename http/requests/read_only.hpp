@@ -9,7 +9,7 @@
 #include <span>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct ReadOnlyMember {
     std::string_view name;
@@ -30,4 +30,4 @@ void take_read_only(JsonValue& body, const JsonValue& current,
 // alone, as with If-Match.
 std::optional<std::uint64_t> take_revision(JsonValue& body, const Place& place, FaultNotes& notes);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -4,7 +4,7 @@
 
 #include <limits>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 // Null is for ever.
@@ -68,4 +68,4 @@ Parsed<ArchiveBody> parse_archive(std::string_view body, std::uint64_t size) {
         });
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

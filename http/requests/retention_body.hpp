@@ -9,7 +9,7 @@
 #include <optional>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Records of who has read the history are kept for so long if the first rule doesn't say.
 inline constexpr Duration reads_kept_usually = std::chrono::days(400);
@@ -32,4 +32,4 @@ struct ArchiveBody {
 // The ledger has `size` events.
 Parsed<ArchiveBody> parse_archive(std::string_view body, std::uint64_t size);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -2,12 +2,12 @@
 
 #include "http/requests/bodies.hpp"
 #include "http/requests/field_reader.hpp"
-#include "ledger/rules/secret.hpp"
-#include "ledger/rules/token_finder.hpp"
+#include "ledger/values/secret.hpp"
+#include "ledger/values/token_finder.hpp"
 
 #include <algorithm>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 // The one of two members that a body must name, or null and a fault.
@@ -153,4 +153,4 @@ Parsed<std::vector<Digest>> parse_find_tokens(std::string_view body, const Known
         });
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <optional>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 // What ends older secrets states others again, with a new version: a token is shown once, with all
@@ -125,4 +125,4 @@ void write_hashes(JsonWriter& writer, const Proof& hashes) {
     writer.end_array();
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

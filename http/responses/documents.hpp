@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // How many keys a workspace has of each kind. The last two are active keys.
 struct KeyCounts {
@@ -45,4 +45,4 @@ void write_quota_state(JsonWriter& writer, const QuotaLimit& quota, const QuotaB
 // "hashes": each in base64, in the order of the proof.
 void write_hashes(JsonWriter& writer, const Proof& hashes);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

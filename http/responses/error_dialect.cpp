@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <cassert>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::array<std::string_view, 5> placeholders{"{status}", "{message}", "{code}", "{name}",
@@ -191,4 +191,4 @@ void CompiledDialect::append_body(std::string& out, Outcome outcome,
     }
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

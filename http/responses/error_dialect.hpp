@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct JsonValue;
 
@@ -43,4 +43,4 @@ private:
     std::array<std::vector<std::string>, outcomes_count> pieces_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

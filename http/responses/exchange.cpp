@@ -4,14 +4,14 @@
 #include "ledger/base/characters.hpp"
 #include "ledger/base/random.hpp"
 #include "ledger/base/text.hpp"
-#include "ledger/rules/identifiers.hpp"
+#include "ledger/values/identifiers.hpp"
 #include "replication/cluster/cluster.hpp"
 
 #include <algorithm>
 #include <array>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::string_view api_realm = "keyledger";
@@ -177,4 +177,4 @@ void tell_removed_details(Exchange& exchange, std::uint64_t begin, std::uint64_t
         append_header(exchange.response.headers, "X-Ledger-Details-From", whole_from);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -16,11 +16,11 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 class Cluster;
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Lives as long as the handling of one request, on one HTTP thread.
 struct Exchange {
@@ -86,4 +86,4 @@ void mark_stale(Exchange& exchange, std::optional<Duration> age);
 
 inline constexpr std::string_view json_content_type = "application/json";
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

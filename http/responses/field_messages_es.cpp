@@ -1,6 +1,6 @@
 #include "http/responses/languages.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // One case for each problem, so that the compiler notices a missing one.
 // NOLINTNEXTLINE(readability-function-size)
@@ -154,4 +154,4 @@ std::string_view spanish(FieldProblem problem) {
     return "";
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -10,7 +10,7 @@
 
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 std::string_view english(Refusal refusal);
 std::string_view english(FieldProblem problem);
@@ -30,4 +30,4 @@ std::string_view spanish_title(ApiError error);
 std::string_view spanish_title(Outcome outcome);
 std::string_view spanish_more(bool at_least);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

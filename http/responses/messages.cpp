@@ -7,7 +7,7 @@
 #include <array>
 #include <optional>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 // A quality value in thousandths: "0.8" is 800. RFC 9110 allows three digits and no more than one.
@@ -146,4 +146,4 @@ std::string_view to_text(Locale locale) {
     return locale == Locale::es ? "es" : "en";
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -13,7 +13,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 enum class ApiError : std::uint8_t;  // http/responses/problem.hpp
 
@@ -43,4 +43,4 @@ Locale preferred_locale(std::string_view accept_language);
 // "en" or "es", for Content-Language.
 std::string_view to_text(Locale locale);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

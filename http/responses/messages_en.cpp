@@ -1,6 +1,6 @@
 #include "http/responses/languages.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 std::string_view english(Refusal refusal) {
     switch (refusal) {
@@ -246,4 +246,4 @@ std::string_view english(Outcome outcome) {
     return "";
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -1,6 +1,6 @@
 #include "http/responses/languages.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 std::string_view spanish(Refusal refusal) {
     switch (refusal) {
@@ -252,4 +252,4 @@ std::string_view spanish(Outcome outcome) {
     return "";
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -3,7 +3,7 @@
 #include "http/responses/messages.hpp"
 #include "ledger/base/json_writer.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 // A longer one is a member's name that the client made up.
@@ -98,4 +98,4 @@ int append_problem(std::string& out, const ProblemContext& context,
     return status_of(error);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

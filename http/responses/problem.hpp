@@ -14,7 +14,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // What clients see and may depend on: each has one status and one code.
 enum class ApiError : std::uint8_t {
@@ -83,4 +83,4 @@ int append_problem(std::string& out, const ProblemContext& context, const Remove
 int append_problem(std::string& out, const ProblemContext& context,
                    std::span<const FieldFault> faults);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

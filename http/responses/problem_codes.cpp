@@ -2,7 +2,7 @@
 
 #include "http/responses/problem.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 int status_of(ApiError error) {
     switch (error) {
@@ -296,4 +296,4 @@ std::string_view to_text(Refusal refusal) {
     return "";
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

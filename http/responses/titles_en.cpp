@@ -1,6 +1,6 @@
 #include "http/responses/languages.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 std::string_view english_title(ApiError error) {
     switch (error) {
@@ -86,4 +86,4 @@ std::string_view english_more(bool at_least) {
     return at_least ? "(and at least {0} more)" : "(and {0} more)";
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

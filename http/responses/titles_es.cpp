@@ -1,6 +1,6 @@
 #include "http/responses/languages.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 std::string_view spanish_title(ApiError error) {
     switch (error) {
@@ -86,4 +86,4 @@ std::string_view spanish_more(bool at_least) {
     return at_least ? "(y al menos {0} más)" : "(y {0} más)";
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -2,7 +2,7 @@
 
 #include <numeric>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 void write_usage_members(JsonWriter& writer, const UsageCounts& counts) {
     const auto& by_outcome = counts.by_outcome;
@@ -26,4 +26,4 @@ std::map<KeyId, UsageCounts> uses_of_last_day(const History& history, std::span<
     return history.usage_of(keys, now - std::chrono::hours(24), now + std::chrono::minutes(1));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

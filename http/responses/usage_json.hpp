@@ -8,7 +8,7 @@
 #include <map>
 #include <span>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // {"total": n, "cost": n, "outcomes": {"valid": n, ...}}: outcomes that never came are left out.
 void write_usage_counts(JsonWriter& writer, const UsageCounts& counts);
@@ -20,4 +20,4 @@ void write_usage_members(JsonWriter& writer, const UsageCounts& counts);
 std::map<KeyId, UsageCounts> uses_of_last_day(const History& history, std::span<const KeyId> keys,
                                               Timestamp now);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 
 #include <exception>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -161,4 +161,4 @@ void Conversation::sent_all() {
     }
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

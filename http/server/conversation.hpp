@@ -18,7 +18,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Answers to pipelined requests are gathered up to here before they are sent.
 inline constexpr std::size_t gathered_bytes_max = 64 * 1024;
@@ -99,4 +99,4 @@ private:
     Serving serving_ = Serving::on;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

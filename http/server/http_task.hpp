@@ -4,10 +4,10 @@
 #include "http/server/session.hpp"
 #include "replication/net/coroutines.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 template <class T>
 using HttpTask = NetTask<T>;
 using HttpTimer = NetTimer;
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

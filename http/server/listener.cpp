@@ -16,7 +16,7 @@
 #include <cstring>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -210,4 +210,4 @@ void Listener::hand_over(HttpSocket socket, const Peer& peer) {
                });
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

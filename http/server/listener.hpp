@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Connections that the kernel holds until they are accepted, a socket.
 inline constexpr int accept_backlog = 1024;
@@ -71,4 +71,4 @@ private:
     const std::string unix_path_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -16,7 +16,7 @@
 #include <thread>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -283,4 +283,4 @@ TransportCounts Server::counts() const {
     return threads_->counts();
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

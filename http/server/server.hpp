@@ -21,7 +21,7 @@ namespace boost::asio {
 class io_context;
 }
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct ServerEndpoint {
     std::string host;        // an address, or a name: its first address
@@ -92,4 +92,4 @@ private:
     std::unique_ptr<Threads> threads_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

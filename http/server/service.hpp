@@ -12,7 +12,7 @@
 #include <memory>
 #include <optional>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // How much of a request's body is read.
 struct BodyAllowance {
@@ -45,4 +45,4 @@ public:
     virtual void refuse(TransportFault fault, const Request& request, Response& response) = 0;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -22,7 +22,7 @@
 #include <type_traits>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -307,4 +307,4 @@ void Sessions::refuse(HttpSocket socket, const Peer& peer) {
     launch<HttpSocket>(*pool_, Session::Gate::refused, peer, std::move(socket));
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

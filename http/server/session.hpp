@@ -18,7 +18,7 @@
 #include <memory>
 #include <span>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Concrete, since a type-erased executor would be asked on every read. TCP and unix sockets alike.
 using HttpExecutor = boost::asio::io_context::executor_type;
@@ -89,4 +89,4 @@ private:
     std::unique_ptr<SessionPool> pool_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

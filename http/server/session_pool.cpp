@@ -4,7 +4,7 @@
 
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
@@ -147,4 +147,4 @@ void SessionPool::stop_now() {
     for (auto next = sessions_.begin(); next != sessions_.end();) (next++)->stop_now();
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -17,7 +17,7 @@
 #include <span>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // One connection, as the sweep and the end of the server see it. Destroyed by its own coroutine.
 class Session : public boost::intrusive::list_base_hook<
@@ -115,4 +115,4 @@ private:
     std::function<void()> when_empty_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

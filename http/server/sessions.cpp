@@ -5,7 +5,7 @@
 
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 Sessions::Sessions(boost::asio::io_context& io, Service& service, spdlog::logger& log,
                    ConnectionGate& gate, const SessionLimits& limits)
@@ -41,4 +41,4 @@ const ThreadCounts& Sessions::counts() const {
     return pool_->counts;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -62,4 +62,4 @@ bool is_client_accepted(ssl_st& connection, std::span<const TlsContext> contexts
     });
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

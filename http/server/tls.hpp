@@ -8,7 +8,7 @@
 
 struct ssl_st;  // OpenSSL's SSL
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Files in PEM. A key that is locked by a passphrase is refused: nobody is there to be asked.
 struct TlsFiles {
@@ -27,4 +27,4 @@ bool client_verified(const ssl_st* connection);
 // signed it.
 bool is_client_accepted(ssl_st& connection, std::span<const TlsContext> contexts);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Written by one thread, read by any.
 class Counter {
@@ -60,4 +60,4 @@ private:
     std::atomic<std::size_t> open_{0};
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

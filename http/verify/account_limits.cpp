@@ -2,7 +2,7 @@
 
 #include "ledger/rules/quota.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -81,4 +81,4 @@ bool pay_with_account(QuotaPurses& purses, Check& check) {
     return true;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -4,7 +4,7 @@
 #include "http/verify/check.hpp"
 #include "replication/leases/quota_purses.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Sets `check.account`. The key is found, and names one.
 void look_up_account(const Tables& tables, Check& check);
@@ -20,4 +20,4 @@ bool take_rates(Check& check);
 // the leader must decide.
 bool pay_with_account(QuotaPurses& purses, Check& check);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 std::uint64_t epoch_seconds(Timestamp time) {
@@ -257,4 +257,4 @@ void append_percent_encoded(std::string& out, std::string_view text) {
     }
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

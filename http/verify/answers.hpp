@@ -11,7 +11,7 @@
 #include <unordered_map>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Each workspace's dialect, made ready once a thread and revision.
 class DialectCache {
@@ -49,4 +49,4 @@ void answer_denied(Exchange& exchange, const Check& check, std::string_view work
 // Text for a header: percent-encoded where it is not visible ASCII, and `%` too.
 void append_percent_encoded(std::string& out, std::string_view text);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -4,8 +4,8 @@
 #include "http/verify/credential.hpp"
 #include "http/verify/limit_headers.hpp"
 #include "http/verify/session_cookie.hpp"
-#include "ledger/rules/scope.hpp"
-#include "ledger/rules/secret.hpp"
+#include "ledger/values/scope.hpp"
+#include "ledger/values/secret.hpp"
 #include "replication/cluster/cluster.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
@@ -14,7 +14,7 @@
 #include <utility>
 #include <variant>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 namespace asio = boost::asio;
@@ -224,4 +224,4 @@ void answer_refused_caller(Exchange& exchange, const Caller& caller, std::string
     }
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

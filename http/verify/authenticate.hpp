@@ -16,7 +16,7 @@
 #include <string_view>
 #include <variant>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // What a check of a caller came to, while it still holds on: all of it copied out of the tables.
 struct Caller {
@@ -98,4 +98,4 @@ private:
 // `scope` is what was asked for.
 void answer_refused_caller(Exchange& exchange, const Caller& caller, std::string_view scope);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

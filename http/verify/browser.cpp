@@ -1,9 +1,9 @@
 #include "http/verify/browser.hpp"
 
 #include "ledger/base/text.hpp"
-#include "ledger/rules/web_origin.hpp"
+#include "ledger/values/web_origin.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Some gateways pass on a missing header as an empty one. "Origin: null" is a sandboxed page, and
 // Referer doesn't make up for it.
@@ -22,4 +22,4 @@ void append_cors_headers(std::string& headers, std::string_view origin) {
                "\r\nVary: Origin\r\n");
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // From Origin, else from Referer, as page_origin() returns it. The view is into a buffer of this
 // thread, and lasts until its next call.
@@ -15,4 +15,4 @@ std::string_view origin_of_request(const Request& request);
 // Lets the scripts of a page on that origin read the response.
 void append_cors_headers(std::string& headers, std::string_view origin);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

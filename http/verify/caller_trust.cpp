@@ -5,7 +5,7 @@
 
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::string_view forwarded = "Forwarded";
@@ -57,4 +57,4 @@ std::optional<Address> CallerTrust::client_address(const Request& request,
     return request.peer.address;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -3,13 +3,13 @@
 // address counts.
 
 #include "http/wire/message.hpp"
-#include "ledger/rules/address.hpp"
+#include "ledger/values/address.hpp"
 
 #include <cstdint>
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct TrustSettings {
     std::vector<AddressRange> trusted_networks;  // default: loopback
@@ -44,4 +44,4 @@ private:
     TrustSettings settings_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -15,9 +15,9 @@
 #include "http/verify/browser.hpp"
 #include "http/verify/data_plane.hpp"
 #include "ledger/base/characters.hpp"
-#include "ledger/rules/limits.hpp"
-#include "ledger/rules/secret.hpp"
 #include "ledger/rules/sign_in.hpp"
+#include "ledger/values/limits.hpp"
+#include "ledger/values/secret.hpp"
 #include "replication/cluster/cluster.hpp"
 
 #include <algorithm>
@@ -26,7 +26,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::string_view caller_header = "X-Keyledger-Caller";
@@ -345,4 +345,4 @@ Timestamp Checker::now() const {
     return std::max(clock_.now(), tables_.ledger_time());
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -11,7 +11,7 @@
 #include <optional>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 struct Request;
 
@@ -81,4 +81,4 @@ inline Limit exceeded_limit(const Check& check) {
     return check.outcome == Outcome::quota_exceeded ? Limit::quota : Limit::none;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

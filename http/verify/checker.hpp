@@ -17,11 +17,11 @@
 #include <cstdint>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 class Cluster;
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // One for all HTTP threads. All outlive it. Hold a ReadGuard around each call that takes a Check,
 // and for as long as the Check is read. `thread` is the number of the HTTP thread that calls.
@@ -76,4 +76,4 @@ private:
     mutable std::vector<Outcomes> outcomes_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

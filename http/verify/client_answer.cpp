@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -61,4 +61,4 @@ void DataPlane::write_client_answer(Exchange& exchange, const Check& check) {
     exchange.response.body.append(more, 1);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

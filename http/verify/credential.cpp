@@ -1,11 +1,11 @@
 #include "http/verify/credential.hpp"
 
 #include "ledger/base/bytes.hpp"
-#include "ledger/rules/secret.hpp"
+#include "ledger/values/secret.hpp"
 
 #include <optional>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::string_view authorization = "Authorization";
@@ -80,4 +80,4 @@ Credential credential_of(const Request& request) {
     return {other_scheme ? CredentialKind::other_scheme : CredentialKind::none, {}};
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

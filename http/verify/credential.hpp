@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 enum class CredentialKind : std::uint8_t {
     none,
@@ -35,4 +35,4 @@ std::string basic_key(const Request& request);
 // The token in a header value such as "Bearer T" (the scheme in any case); empty if it is none.
 std::string_view bearer_token(std::string_view value);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

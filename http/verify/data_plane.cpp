@@ -12,7 +12,7 @@
 #include <utility>
 #include <variant>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 namespace asio = boost::asio;
@@ -153,4 +153,4 @@ void DataPlane::write_denied(Exchange& exchange, const WorkspaceEntry& entry, co
     if (origins.allows(entry.slug, origin)) append_cors_headers(exchange.response.headers, origin);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -20,7 +20,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // One for all HTTP threads. All outlive it.
 class DataPlane {
@@ -88,4 +88,4 @@ private:
     DialectCache dialects_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

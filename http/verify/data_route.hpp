@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 enum class DataRoute : std::uint8_t { verify, authorize, ext_authz, errors, introspect, me };
 
@@ -12,4 +12,4 @@ constexpr bool is_gateway_route(DataRoute route) {
     return route == DataRoute::authorize || route == DataRoute::ext_authz;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

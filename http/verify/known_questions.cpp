@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <cstring>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::size_t bytes_max = 1024;  // of a body that is learnt
@@ -79,4 +79,4 @@ void KnownQuestions::learn(std::string_view body, std::size_t token_at, const Ch
     known.question.scopes = known.scope_views;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Of one thread. No token is kept here.
 class KnownQuestions {
@@ -44,4 +44,4 @@ private:
     std::size_t next_ = 0;  // to be forgotten
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

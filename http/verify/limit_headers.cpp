@@ -1,8 +1,8 @@
 #include "http/verify/limit_headers.hpp"
 
 #include "ledger/base/text.hpp"
-#include "ledger/rules/limits.hpp"
 #include "ledger/rules/quota.hpp"
+#include "ledger/values/limits.hpp"
 
 #include <algorithm>
 #include <array>
@@ -10,7 +10,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 // Integers of structured fields have at most 15 digits (RFC 9651, section 3.3.1).
@@ -156,4 +156,4 @@ std::optional<std::uint64_t> retry_after_seconds(const Check& check) {
     return whole_seconds(*denied->end - check.now);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // RateLimit and RateLimit-Policy (draft-ietf-httpapi-ratelimit-headers) have an item for each
 // limit: "default" for checks, "quota" for units, and "account" and "account-quota" for those of
@@ -19,4 +19,4 @@ void append_limit_headers(std::string& headers, const Check& check);
 // where waiting doesn't help.
 std::optional<std::uint64_t> retry_after_seconds(const Check& check);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

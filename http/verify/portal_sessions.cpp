@@ -7,7 +7,7 @@
 #include <span>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 using namespace std::chrono_literals;
@@ -69,4 +69,4 @@ bool PortalSessions::take_rate(std::string_view token, Timestamp now) const {
     return rates_[keyed_hash(token) % rates_.size()].take(rate, now).has_value();
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

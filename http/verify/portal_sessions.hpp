@@ -16,7 +16,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // One for all HTTP threads. All outlive it.
 class PortalSessions {
@@ -48,4 +48,4 @@ private:
     mutable std::array<RateCell, 4096> rates_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -7,14 +7,14 @@
 #include "http/wire/idempotency_key.hpp"
 #include "http/wire/media_type.hpp"
 #include "ledger/base/sha256.hpp"
-#include "ledger/rules/scope.hpp"
+#include "ledger/values/scope.hpp"
 #include "replication/cluster/cluster.hpp"
 
 #include <algorithm>
 #include <array>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 // Which header of the client holds its key, where the other one is the application's.
@@ -207,4 +207,4 @@ bool DataPlane::read_idempotency(Exchange& exchange, UseKey& use) const {
     return true;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -38,4 +38,4 @@ std::uint64_t RecentErasures::cleared_for(std::string_view owner, std::uint64_t 
     return from;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -10,7 +10,7 @@
 #include <mutex>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Holds keyed hashes of owners, in memory only. Any thread.
 class RecentErasures {
@@ -32,4 +32,4 @@ private:
     std::map<std::uint64_t, Erasure> by_first_event_;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -1,8 +1,8 @@
 #include "http/verify/session_cookie.hpp"
 
-#include "ledger/rules/address.hpp"
+#include "ledger/values/address.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::string_view secure_name = "__Host-keyledger", plain_prefix = "keyledger-";
@@ -78,4 +78,4 @@ std::optional<std::string> session_cookie(const Request& request, std::string_vi
     return text;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Whether a Host names the machine that it is asked from.
 bool is_loopback_host(std::string_view host);
@@ -20,4 +20,4 @@ std::string_view session_token(const Request& request);
 // the page came over plain HTTP from another machine: its cookie could be read on the way.
 std::optional<std::string> session_cookie(const Request& request, std::string_view token);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,10 +6,10 @@
 #include "http/verify/known_questions.hpp"
 #include "http/wire/message.hpp"
 #include "ledger/base/characters.hpp"
-#include "ledger/rules/identifiers.hpp"
-#include "ledger/rules/scope.hpp"
-#include "ledger/rules/secret.hpp"
-#include "ledger/rules/web_origin.hpp"
+#include "ledger/values/identifiers.hpp"
+#include "ledger/values/scope.hpp"
+#include "ledger/values/secret.hpp"
+#include "ledger/values/web_origin.hpp"
 
 #include <simdjson.h>
 
@@ -19,7 +19,7 @@
 #include <optional>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 namespace ondemand = simdjson::ondemand;
@@ -291,4 +291,4 @@ std::vector<FieldFault> explain_verify_body(std::string_view body) {
     return {};
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Fills in what is asked, quickly, from a body that is right; false for any other, and then
 // explain_verify_body says what is wrong. 64 readable bytes must follow the body. The views are
@@ -19,4 +19,4 @@ bool parse_verify_body(std::string_view body, Check& out);
 // was read of such a body is never used.
 std::vector<FieldFault> explain_verify_body(std::string_view body);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

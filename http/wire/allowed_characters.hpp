@@ -5,7 +5,7 @@
 
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace detail {
 
@@ -50,4 +50,4 @@ constexpr bool consists_of(std::string_view text) {
     return true;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -5,7 +5,7 @@
 #include <cstring>
 #include <utility>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -41,4 +41,4 @@ void BodyBuffer::clear() {
     capacity_ = 0;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

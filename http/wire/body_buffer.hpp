@@ -7,7 +7,7 @@
 #include <memory>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // A body's buffer that is larger is given back when the body is no longer needed.
 inline constexpr std::size_t kept_body_bytes_max = 64 * 1024;
@@ -29,4 +29,4 @@ private:
     std::size_t capacity_ = 0;  // without the slack
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

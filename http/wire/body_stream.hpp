@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Lives on the session's thread; destroyed when the client goes away or the server stops.
 class BodyStream {
@@ -18,4 +18,4 @@ public:
     virtual bool is_cut() const { return false; }
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -104,4 +104,4 @@ ChunkDecoder::State ChunkDecoder::after_trailer(char c) {
     }
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // A chunk's line, size and extensions together, without its line end.
 inline constexpr std::size_t chunk_line_bytes_max = 1024;
@@ -63,4 +63,4 @@ private:
     std::size_t trailer_bytes_ = 0;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

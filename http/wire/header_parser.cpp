@@ -7,7 +7,7 @@
 #include <boost/beast/http/error.hpp>
 #include <boost/beast/http/rfc7230.hpp>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -194,4 +194,4 @@ std::optional<TransportFault> parse_header(std::string_view bytes, Request& requ
     return fault ? fault : framing_fault(parts.framing);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -10,7 +10,7 @@
 #include <optional>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Request line, fields and the empty line behind them.
 inline constexpr std::size_t header_bytes_max = 16 * 1024;
@@ -42,4 +42,4 @@ struct HeaderParts {
 std::optional<TransportFault> parse_header(std::string_view bytes, Request& request,
                                            HeaderParts& parts);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

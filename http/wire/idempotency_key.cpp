@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 namespace {
 
 // The content of a string in double quotes; nothing if the text is none.
@@ -34,4 +34,4 @@ std::optional<std::string> parse_idempotency_key(std::string_view field) {
     return fits(field) && is_bare ? std::optional<std::string>(field) : std::nullopt;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

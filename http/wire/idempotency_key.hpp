@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 inline constexpr std::string_view idempotency_key_header = "Idempotency-Key";
 inline constexpr std::size_t idempotency_key_bytes_max = 255;
@@ -15,4 +15,4 @@ inline constexpr std::size_t idempotency_key_bytes_max = 255;
 // content alone.
 std::optional<std::string> parse_idempotency_key(std::string_view field);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // "application/json" of "application/json ; charset=utf-8".
 constexpr std::string_view media_type(std::string_view field) {
@@ -19,4 +19,4 @@ inline bool has_body_type(const Request& request, std::string_view type) {
     return field == type || equal_ignoring_case(media_type(field), type);
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

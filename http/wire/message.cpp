@@ -1,6 +1,6 @@
 #include "http/wire/message.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -41,4 +41,4 @@ void Response::clear() {
     close = false;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

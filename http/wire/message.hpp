@@ -1,7 +1,7 @@
 #pragma once
 // A request and its answer as plain structs: what everything above the session works on.
 
-#include "ledger/rules/address.hpp"
+#include "ledger/values/address.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 enum class Method : std::uint8_t { get, head, post, put, patch, delete_, options, other };
 
@@ -70,4 +70,4 @@ struct Response {
     void clear();
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 #include <cassert>
 #include <cstring>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 RequestReader::RequestReader(const Peer& peer)
     : input_(std::make_unique_for_overwrite<char[]>(input_bytes)) {
@@ -253,4 +253,4 @@ void RequestReader::next_request() {
     state_ = State::header;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -14,7 +14,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Of a body that nobody reads. A longer one ends the connection after the answer.
 inline constexpr std::size_t drained_bytes_max = 8 * 1024 * 1024;
@@ -118,4 +118,4 @@ private:
     bool keep_alive_ = false;
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -2,7 +2,7 @@
 
 #include "http/wire/allowed_characters.hpp"
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -38,4 +38,4 @@ std::optional<TargetParts> split_target(std::string_view target, Method method) 
     return parts;
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // Views into the target; the path of an absolute form without one is "/".
 struct TargetParts {
@@ -20,4 +20,4 @@ struct TargetParts {
 // and all that is not visible ASCII.
 std::optional<TargetParts> split_target(std::string_view target, Method method);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

@@ -7,7 +7,7 @@
 #include <charconv>
 #include <cstring>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -162,4 +162,4 @@ std::string_view reason_phrase(int status) {
     return "Unknown";
 }
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

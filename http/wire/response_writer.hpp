@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // The Date of answers (RFC 9110, section 5.6.7), formatted once a second. One a thread.
 class DateText {
@@ -48,4 +48,4 @@ inline constexpr std::string_view continue_text = "HTTP/1.1 100 Continue\r\n\r\n
 // The phrase behind a status; "Unknown" where there is none.
 std::string_view reason_phrase(int status);
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

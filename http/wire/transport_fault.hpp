@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-namespace keyledger::inline http {
+namespace keyledger { inline namespace http {
 
 // What can be wrong with a request before any route has seen it.
 enum class TransportFault : std::uint8_t {
@@ -18,4 +18,4 @@ enum class TransportFault : std::uint8_t {
     overloaded,            // 503 with Retry-After: too many connections
 };
 
-}  // namespace keyledger::inline http
+}}  // namespace keyledger::http

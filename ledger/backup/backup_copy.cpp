@@ -11,7 +11,7 @@
 #include <system_error>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 namespace fs = std::filesystem;
@@ -96,4 +96,4 @@ std::optional<LogFault> BackupCopy::look_inside(const SignedCheckpoint& checkpoi
     return std::nullopt;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

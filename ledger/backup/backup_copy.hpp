@@ -2,9 +2,9 @@
 // A ledger's files as they were at one moment, beside the ledger and for as long as they are read:
 // what a backup is made of.
 
-#include "ledger/log/rocksdb_log.hpp"
 #include "ledger/proof/checkpoint.hpp"
 #include "ledger/proof/signed_note.hpp"
+#include "ledger/rocksdb/rocksdb_log.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -15,7 +15,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 struct BackupRequest {
     const RocksdbLog& log;
@@ -69,4 +69,4 @@ void remove_backup_copy(const std::string& directory);
 // is none. It has links to files that the log may have deleted since. Any thread.
 std::string mark_of_backup_copy(const std::string& directory);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

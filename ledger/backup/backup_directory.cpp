@@ -13,7 +13,7 @@
 #include <system_error>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 namespace fs = std::filesystem;
@@ -162,4 +162,4 @@ BackupCopied copy_backup_file(const std::string& directory, const BackupFile& fi
     return damaged(from + " does not match the backup's manifest: it was damaged or changed");
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

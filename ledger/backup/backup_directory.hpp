@@ -13,7 +13,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Files as they come, in `directory` + ".partial" until all are there and synced, which is done at
 // the end: who sends them does not wait for it. A resource.
@@ -69,4 +69,4 @@ BackupCopied copy_backup_file(const std::string& directory, const BackupFile& fi
 // Makes the names in a directory durable.
 std::optional<LogFault> sync_directory(const std::string& directory);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

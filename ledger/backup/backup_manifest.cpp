@@ -10,7 +10,7 @@
 #include <system_error>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::string_view first_line = "# keyledger-backup-1";
@@ -112,4 +112,4 @@ std::optional<BackupManifest> parse_backup_manifest(std::string_view text) {
     return manifest;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

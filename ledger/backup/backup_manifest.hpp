@@ -30,7 +30,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::string_view backup_ledger_folder = "ledger/";
 inline constexpr std::string_view backup_checkpoint = "checkpoint";
@@ -72,4 +72,4 @@ std::string to_text(const BackupManifest& manifest);
 // may hold, and are not its own; with a checkpoint, the verifier keys and a log.
 std::optional<BackupManifest> parse_backup_manifest(std::string_view text);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // A name that came from elsewhere, as it may stand in a line.
@@ -129,4 +129,4 @@ bool BackupReader::take_zeros(std::string_view& bytes, State next) {
     return true;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

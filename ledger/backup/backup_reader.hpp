@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Where the files go. Each is begun, filled and ended before the next one; `begin` has a name of a
 // backup, each at most once, the manifest last. A fault ends the reading.
@@ -69,4 +69,4 @@ private:
     bool is_fault_of_files_ = false;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 BackupWriter::BackupWriter(std::unique_ptr<BackupCopy> copy, Timestamp made)
     : copy_(std::move(copy)) {
@@ -109,4 +109,4 @@ void BackupWriter::add_manifest(std::string& piece) {
     ended_ = true;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

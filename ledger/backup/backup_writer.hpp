@@ -13,7 +13,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t backup_piece_bytes = 256 * 1024;
 
@@ -49,4 +49,4 @@ private:
     std::optional<LogFault> fault_;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cassert>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 struct Field {
@@ -82,4 +82,4 @@ std::size_t tar_padding(std::uint64_t bytes) {
     return static_cast<std::size_t>((tar_block_bytes - bytes % tar_block_bytes) % tar_block_bytes);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

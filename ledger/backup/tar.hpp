@@ -15,7 +15,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t tar_block_bytes = 512;
 inline constexpr std::size_t tar_end_bytes = 2 * tar_block_bytes;
@@ -40,4 +40,4 @@ std::optional<TarEntry> parse_tar_header(std::string_view block);
 // How many zeros follow a file of that size.
 std::size_t tar_padding(std::uint64_t bytes);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <array>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -51,4 +51,4 @@ std::string random_base62(Random& random, std::size_t characters) {
     return text;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 bool is_base62(std::string_view text);
 
@@ -18,4 +18,4 @@ std::string base62_of_u32(std::uint32_t value);
 // `characters` characters, each drawn evenly (bytes of 248 and more are drawn again).
 std::string random_base62(Random& random, std::size_t characters);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -8,7 +8,7 @@
 #include <cassert>
 #include <cstddef>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -151,4 +151,4 @@ bool is_utf8(std::string_view text) {
     return simdjson::validate_utf8(text.data(), text.size());
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

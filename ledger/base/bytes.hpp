@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // A SHA-256 value.
 using Digest = std::array<std::uint8_t, 32>;
@@ -44,4 +44,4 @@ bool equal_in_constant_time(std::string_view left, std::string_view right);
 // Well-formed UTF-8 (RFC 3629): no overlong form, no surrogate, nothing above U+10FFFF.
 bool is_utf8(std::string_view text);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 constexpr bool is_digit(char character) {
     return character >= '0' && character <= '9';
@@ -50,4 +50,4 @@ constexpr std::string_view without_blanks(std::string_view text) {
     return text;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -1,6 +1,6 @@
 #include "ledger/base/clock.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -18,4 +18,4 @@ const Clock& system_clock() {
     return clock;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -3,7 +3,7 @@
 
 #include "ledger/base/time.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // May be called on any thread.
 class Clock {
@@ -17,4 +17,4 @@ public:
 // The machine's clock; lives for ever.
 const Clock& system_clock();
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <cstring>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::array<std::uint32_t, 256> castagnoli = [] {
@@ -67,4 +67,4 @@ std::uint32_t crc32c(std::string_view bytes, std::uint32_t before) {
     return ~by_table(bytes, ~before);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // With `before`, the checksum of other bytes: that of those and `bytes` after them.
 
@@ -16,4 +16,4 @@ std::uint32_t crc32(std::string_view bytes, std::uint32_t before = 0);
 std::uint32_t crc32c(std::string_view bytes, std::uint32_t before = 0);
 bool has_quick_crc32c();
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

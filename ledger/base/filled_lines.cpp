@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::string_view no_break_space = "\xc2\xa0";  // what web pages and Word make of a space
@@ -30,4 +30,4 @@ std::vector<std::string> filled_lines(std::string_view file) {
     return lines;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 #include <array>
 #include <cstring>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -181,4 +181,4 @@ void JsonWriter::separate() {
     comma_ = true;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

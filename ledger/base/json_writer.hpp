@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // What is written as a number: neither `bool`, which is a word, nor characters, which are most
 // often a slip for text.
@@ -77,4 +77,4 @@ private:
     bool comma_ = false;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -7,7 +7,7 @@
 #include <array>
 #include <cstring>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 using Key = std::array<std::uint8_t, crypto_shorthash_KEYBYTES>;
@@ -47,4 +47,4 @@ std::uint64_t keyed_hash(const Digest& digest) {
     return sum >> 32;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

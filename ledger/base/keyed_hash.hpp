@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // SipHash-2-4 by libsodium, with a key drawn once a process. Any thread; differs from run to run,
 // so that it must never decide an order that is seen.
@@ -21,4 +21,4 @@ struct KeyedDigestHash {
     std::size_t operator()(const Digest& digest) const noexcept { return keyed_hash(digest); }
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

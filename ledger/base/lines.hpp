@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Takes the next line off `text`, without its line feed; nothing if there is no complete one.
 inline std::optional<std::string_view> take_line(std::string_view& text) {
@@ -16,4 +16,4 @@ inline std::optional<std::string_view> take_line(std::string_view& text) {
     return line;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -101,4 +101,4 @@ std::string log_value(std::string_view text) {
     return out;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

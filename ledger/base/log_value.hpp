@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t log_value_bytes_max = 1024;
 
@@ -20,4 +20,4 @@ std::string log_value(std::string_view text);
 // to every line as a whole, so that no value can begin a new one, or look like another.
 std::string escape_controls(std::string_view text);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

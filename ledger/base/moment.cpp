@@ -3,7 +3,7 @@
 #include <charconv>
 #include <string>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::size_t date_length = std::string_view("2026-12-22").size();
@@ -44,4 +44,4 @@ std::optional<Moment> parse_moment(std::string_view text, Timestamp now, TimeRol
     return std::nullopt;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

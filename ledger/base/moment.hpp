@@ -9,7 +9,7 @@
 #include <string_view>
 #include <variant>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // What a member, parameter or flag makes of a date without a time, and of a distance without a
 // sign. A date is a day in UTC. "+7d" is after now and "-2h" before it in all of them.
@@ -29,4 +29,4 @@ using Moment = std::variant<std::uint64_t, Timestamp>;
 // Digits are a seq; else as parse_time.
 std::optional<Moment> parse_moment(std::string_view text, Timestamp now, TimeRole role);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -7,7 +7,7 @@
 
 #include <cstdlib>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 void set_openssl_random(Random& random) {
     static Random* source = nullptr;  // OpenSSL passes no context to its callbacks
@@ -26,4 +26,4 @@ void set_openssl_random(Random& random) {
     if (RAND_set_rand_method(&method) != 1) std::abort();
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

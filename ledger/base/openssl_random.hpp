@@ -3,10 +3,10 @@
 
 #include "ledger/base/random.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Replaces OpenSSL's own generator, whose state a restored virtual machine would use again. Call it
 // before other threads start; `random` must outlive all use of OpenSSL.
 void set_openssl_random(Random& random);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -5,7 +5,7 @@
 #include <array>
 #include <cstdlib>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -38,4 +38,4 @@ Random& system_random() {
     return random;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

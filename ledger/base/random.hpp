@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <span>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // May be called on any thread.
 class Random {
@@ -19,4 +19,4 @@ public:
 // many values in one call, but never keep bytes for later.
 Random& system_random();
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -10,7 +10,7 @@
 
 #include <cstdlib>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -68,4 +68,4 @@ Digest Sha256::take() {
     return digest;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

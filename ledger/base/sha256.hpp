@@ -7,7 +7,7 @@
 #include <memory>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // May be called on any thread.
 Digest sha256(std::string_view bytes);
@@ -35,4 +35,4 @@ private:
     std::unique_ptr<Context> context_;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

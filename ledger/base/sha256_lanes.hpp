@@ -10,7 +10,7 @@
 #include <cstring>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace sha256_lanes {
 
 inline constexpr std::size_t block_bytes = 64, block_words = 16, state_words = 8;
@@ -125,4 +125,4 @@ template <class Vector, std::size_t Lanes>
 }
 
 }  // namespace sha256_lanes
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -15,7 +15,7 @@
 #include <cpuid.h>
 #endif
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // With fewer messages most lanes idle, and OpenSSL is faster.
@@ -170,4 +170,4 @@ void sha256_many(std::span<const Sha256Message> messages, std::span<Digest> dige
         digests[i] = sha256({messages[i].head, messages[i].tail});
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -7,7 +7,7 @@
 #include <span>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // The message `head || tail`: a prefix and a leaf, or a salt and a value. Either may be empty.
 struct Sha256Message {
@@ -28,4 +28,4 @@ void sha256_many(std::span<const Sha256Message> messages, std::span<Digest> dige
 void sha256_many(std::span<const Sha256Message> messages, std::span<Digest> digests,
                  Sha256Engine engine);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -9,7 +9,7 @@
 #include <mutex>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Any thread.
 template <class T>
@@ -32,4 +32,4 @@ private:
     std::shared_ptr<const T> value_;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 std::string shell_quoted(std::string_view text) {
     constexpr std::string_view plain =
@@ -22,4 +22,4 @@ std::string shell_quoted(std::string_view text) {
     return out + "'";
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // One word for a shell, with quotation marks where it needs them.
 std::string shell_quoted(std::string_view text);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

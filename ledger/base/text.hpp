@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace detail {
 
@@ -68,4 +68,4 @@ void append_all(std::string& out, const Pieces&... pieces) {
     (put(detail::piece(pieces)), ...);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -110,4 +110,4 @@ std::string decoded_text(std::string_view bytes) {
     return out;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Takes the bytes of one file as they come. A byte-order mark at its beginning is dropped, and
 // UTF-16 becomes UTF-8, also where it has no such mark; what is neither stays as it is.
@@ -32,4 +32,4 @@ private:
 // A whole file's text.
 std::string decoded_text(std::string_view bytes);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

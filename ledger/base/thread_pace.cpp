@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <chrono>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr int busy_niceness = 5, patient_niceness = 10;
@@ -66,4 +66,4 @@ void give_way() {
     turn_ends = after + std::max(turn_min, (after - before) / 4);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 enum class Pace : std::uint8_t {
     // Somebody waits for each answer: runs as soon as there is something to do, for a short while.
@@ -22,4 +22,4 @@ void begin_thread(const char* name, Pace pace = Pace::usual);
 // kernel would only notice that thread at its next tick, up to 4 ms later.
 void give_way();
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <limits>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -193,4 +193,4 @@ std::string to_text(Duration duration) {
     return std::string(digits.data(), end.ptr).append(unit->name);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 using Duration = std::chrono::milliseconds;
 using Timestamp = std::chrono::sys_time<Duration>;
@@ -28,4 +28,4 @@ std::optional<Duration> parse_duration(std::string_view text);
 // In the largest unit that divides it: "15m", "1d", "1500ms", "0s".
 std::string to_text(Duration duration);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

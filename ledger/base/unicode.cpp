@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <memory>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 struct Free {
@@ -110,4 +110,4 @@ std::string with_visible_marks(std::string_view text) {
     return out;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

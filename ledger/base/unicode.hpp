@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // In normalization form C, without characters that have no width or shape of their own, with every
 // kind of space as ' ', and without spaces at both ends. Different letters stay different, however
@@ -21,4 +21,4 @@ std::string folded_without_marks(std::string_view text);
 // Writes out, as "\u{200B}", what sets `text` apart from tidied(text) without being seen.
 std::string with_visible_marks(std::string_view text);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

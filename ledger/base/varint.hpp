@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline void append_varint(std::string& out, std::uint64_t number) {
     for (; number >= 0x80; number >>= 7) out += static_cast<char>(number | 0x80);
@@ -26,4 +26,4 @@ inline std::optional<std::uint64_t> take_varint(std::string_view& from) {
     return {};
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -2,7 +2,7 @@
 
 #include "ledger/base/version_stamp.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 const char* program_version() {
     return KEYLEDGER_VERSION;
@@ -18,4 +18,4 @@ std::string program_description(unsigned ledger_format) {
            "ledger format " + std::to_string(ledger_format) + ")";
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -3,7 +3,7 @@
 
 #include <string>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // "0.2.0", or "0.2.0+12.gc3b1834" if it was built 12 commits after that release. In a file of its
 // own, so that nothing else is compiled again for a new one.
@@ -13,4 +13,4 @@ const char* program_commit();
 // "0.2.0 (c3b1834, ledger format 3)".
 std::string program_description(unsigned ledger_format);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

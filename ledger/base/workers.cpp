@@ -8,7 +8,7 @@
 #include <atomic>
 #include <cassert>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // More parts than threads, so that a thread that is preempted holds up little.
@@ -95,4 +95,4 @@ void for_each_range(std::size_t size, std::size_t parts, const RangeTask& task) 
                   [&](std::size_t part) { task(size * part / parts, size * (part + 1) / parts); });
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -9,7 +9,7 @@
 #include <thread>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // The cores that this thread may run on.
 std::size_t allowed_cores();
@@ -58,4 +58,4 @@ inline constexpr std::size_t part_rows_min = 4096;
 // The same in bytes of their leaves.
 inline constexpr std::size_t part_bytes_min = 384 * 1024;
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

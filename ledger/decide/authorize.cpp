@@ -3,14 +3,14 @@
 #include "ledger/decide/owner_bounds.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/overloaded.hpp"
-#include "ledger/rules/scope.hpp"
 #include "ledger/rules/sign_in.hpp"
+#include "ledger/values/scope.hpp"
 
 #include <algorithm>
 #include <string>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // What a command needs of an administrator, and what it is about.
@@ -190,4 +190,4 @@ Result<void> authorize_events(const Circumstances& given, const Decision& decisi
     return {};
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

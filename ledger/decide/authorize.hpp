@@ -8,7 +8,7 @@
 
 #include "ledger/decide/circumstances.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // All of these succeed where the server itself acts.
 
@@ -23,4 +23,4 @@ Result<void> authorize_events(const Circumstances& given, const Decision& decisi
 // Whether the caller may change or end this key.
 Result<void> require_reach(const Circumstances& given, const KeyState& key);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -1,10 +1,10 @@
 #include "ledger/decide/circumstances.hpp"
 
-#include "ledger/rules/scope.hpp"
+#include "ledger/values/scope.hpp"
 
 #include <algorithm>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // A key that expires, has a quota or is held to addresses may shut itself out one day.
@@ -63,4 +63,4 @@ Result<void> require_administrator_without(const Circumstances& given, const Key
                                          [&](const KeyState& key) { return key.id == removed.id; });
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

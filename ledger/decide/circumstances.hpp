@@ -3,7 +3,7 @@
 
 #include "ledger/decide/decide.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 struct Circumstances {
     LedgerView& state;
@@ -52,4 +52,4 @@ Result<void> require_administrator_without(const Circumstances& given,
 // The same for one key; costs nothing for keys of other workspaces.
 Result<void> require_administrator_without(const Circumstances& given, const KeyState& removed);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -13,7 +13,7 @@
 #include "ledger/decide/decide_workspaces.hpp"
 #include "ledger/rules/overloaded.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 Result<Decision> stated(EventBody body) {
@@ -105,4 +105,4 @@ Result<Decision> decide(LedgerView& state, const Submission& submission, Timesta
     return decision;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

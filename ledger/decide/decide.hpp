@@ -21,7 +21,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Enough for a processor to have something to wait for, few enough to stay in its cache.
 inline constexpr std::size_t uses_expected_at_once = 32;
@@ -74,7 +74,7 @@ public:
     virtual bool take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) = 0;
     // Undoes take_rate, if another limit then denies the check.
     virtual void return_rate(const KeyId&, const RateLimit&, Timestamp) {}
-    // See ledger/rules/calendar.hpp. Nothing if the zone is unknown here; then UTC is used.
+    // See ledger/values/calendar.hpp. Nothing if the zone is unknown here; then UTC is used.
     virtual std::optional<Timestamp> end_in_calendar(const QuotaLimit&, Timestamp) const {
         return {};
     }
@@ -124,4 +124,4 @@ inline constexpr std::size_t use_rows_bytes_max = 60 * 1024;
 // the last of is protected.
 bool can_administer(const KeyState& key, Timestamp now);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // Each takes 40 bytes of a leaf.
@@ -98,4 +98,4 @@ Result<Decision> finish_erasure(const Circumstances& given, const FinishErasure&
     return decision;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -3,10 +3,10 @@
 
 #include "ledger/decide/circumstances.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 Result<Decision> erase_values(const Circumstances& given, const EraseValues& command);
 // Nothing happens where that is known.
 Result<Decision> finish_erasure(const Circumstances& given, const FinishErasure& command);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -7,8 +7,8 @@
 #include "ledger/decide/owner_bounds.hpp"
 #include "ledger/decide/shared_limits.hpp"
 #include "ledger/rules/evolve.hpp"
-#include "ledger/rules/scope.hpp"
 #include "ledger/rules/sign_in.hpp"
+#include "ledger/values/scope.hpp"
 
 #include <boost/unordered/unordered_flat_set.hpp>
 
@@ -16,7 +16,7 @@
 #include <cstring>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // The key that a command names, at the revision that the caller expects.
@@ -338,4 +338,4 @@ Result<Decision> revoke_key(const Circumstances& given, const RevokeKey& command
     return one_event(on_key_stream(*key, KeyRevoked{key->id}));
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

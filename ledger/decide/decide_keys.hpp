@@ -3,7 +3,7 @@
 
 #include "ledger/decide/circumstances.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 Result<Decision> create_key(const Circumstances& given, const CreateKey& command);
 Result<Decision> import_keys(const Circumstances& given, const ImportKeys& command);
@@ -18,4 +18,4 @@ Result<Decision> revoke_key(const Circumstances& given, const RevokeKey& command
 Result<Decision> revoke_keys(const Circumstances& given, const RevokeKeys& command);
 Result<Decision> revoke_digests(const Circumstances& given, const RevokeDigests& command);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

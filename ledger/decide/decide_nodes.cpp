@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 bool is_member(const MemberNodes::value_type& node) {
@@ -111,4 +111,4 @@ Result<Decision> record_stop(const Circumstances& given, const RecordStop& comma
     return decision;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

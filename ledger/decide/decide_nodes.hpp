@@ -5,7 +5,7 @@
 
 #include <chrono>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // A thread may have counted a use a little after a later one, but not so long after it.
 inline constexpr Duration counted_late_max = std::chrono::seconds(1);
@@ -22,4 +22,4 @@ Result<Decision> remove_node(const Circumstances& given, const RemoveNode& comma
 Result<Decision> record_start(const Circumstances& given, const RecordStart& command);
 Result<Decision> record_stop(const Circumstances& given, const RecordStop& command);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

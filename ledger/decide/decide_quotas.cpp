@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 Draft on_uses_stream(const KeyState& key, EventBody body) {
@@ -85,4 +85,4 @@ Result<Decision> return_quota(const Circumstances& given, const ReturnQuota& com
     return decision;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -3,10 +3,10 @@
 
 #include "ledger/decide/circumstances.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Nothing happens where there is nothing to give, and for a repeat.
 Result<Decision> lease_quota(const Circumstances& given, const LeaseQuota& command);
 Result<Decision> return_quota(const Circumstances& given, const ReturnQuota& command);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::size_t stated_run_bytes = 32;
@@ -96,4 +96,4 @@ Result<Decision> confirm_archive(const Circumstances& given, const ConfirmArchiv
     return on_whole_ledger(command.archived);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

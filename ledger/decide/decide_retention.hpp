@@ -5,7 +5,7 @@
 
 #include <cstddef>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // For the rows and runs of a part of a summary, which has to fit in a leaf.
 inline constexpr std::size_t summary_part_bytes_max = std::size_t{56} * 1024;
@@ -18,4 +18,4 @@ Result<Decision> summarize_usage(const Circumstances& given, const SummarizeUsag
 Result<Decision> remove_details(const Circumstances& given, const RemoveDetails& command);
 Result<Decision> confirm_archive(const Circumstances& given, const ConfirmArchive& command);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

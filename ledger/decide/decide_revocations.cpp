@@ -8,7 +8,7 @@
 #include <set>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 bool is_current(const KeyState& key, const Digest& digest) {
@@ -143,4 +143,4 @@ Result<Decision> revoke_digests(const Circumstances& given, const RevokeDigests&
     return decision;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <chrono>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // Enough for a page that reads several things at once, and not for a program that guesses.
@@ -58,4 +58,4 @@ Result<Decision> open_session(const Circumstances& given, const OpenSession& com
     return decision;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

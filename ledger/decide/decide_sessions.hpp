@@ -3,9 +3,9 @@
 
 #include "ledger/decide/circumstances.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // A link that asks for a session is spent by the same command, so it works only once.
 Result<Decision> open_session(const Circumstances& given, const OpenSession& command);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -9,7 +9,7 @@
 #include <optional>
 #include <span>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::size_t row_fixed_bytes = 176;  // without its texts, with their pointers
@@ -258,4 +258,4 @@ Result<Decision> record_uses(const Circumstances& given, const RecordUses& comma
     return decision;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -5,7 +5,7 @@
 
 #include <cstddef>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // About how much a row takes in its event; use_rows_bytes_max is the most that all of them may.
 std::size_t stored_bytes(const UseRow& row);
@@ -17,4 +17,4 @@ UseVerdict judge_again(const Circumstances& given, const UseKey& command);
 Result<Decision> charge_key(const Circumstances& given, const ChargeKey& command);
 Result<Decision> record_uses(const Circumstances& given, const RecordUses& command);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

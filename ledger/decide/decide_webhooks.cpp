@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -90,4 +90,4 @@ Result<Decision> state_deliveries(const Circumstances& given, const StateDeliver
     return decision;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

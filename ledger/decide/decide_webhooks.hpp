@@ -3,7 +3,7 @@
 
 #include "ledger/decide/circumstances.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 Result<Decision> create_webhook(const Circumstances& given, const CreateWebhook& command);
 Result<Decision> change_webhook(const Circumstances& given, const ChangeWebhook& command);
@@ -11,4 +11,4 @@ Result<Decision> remove_webhook(const Circumstances& given, const RemoveWebhook&
 Result<Decision> raise_notices(const Circumstances& given, const RaiseNotices& command);
 Result<Decision> state_deliveries(const Circumstances& given, const StateDeliveries& command);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -2,7 +2,7 @@
 
 #include <numeric>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // What a document takes in a leaf (ledger/stored/event.capnp): a word for each reference to a text
@@ -119,4 +119,4 @@ Result<Decision> change_workspace(const Circumstances& given, const ChangeWorksp
     return decision;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

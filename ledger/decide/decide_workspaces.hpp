@@ -5,7 +5,7 @@
 
 #include <cstddef>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Of all that a document says, as it is stored: a change must fit into one leaf with the document
 // before it and after it.
@@ -14,4 +14,4 @@ inline constexpr std::size_t workspace_bytes_max = 32'400;
 Result<Decision> create_workspace(const Circumstances& given, const CreateWorkspace& command);
 Result<Decision> change_workspace(const Circumstances& given, const ChangeWorkspace& command);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -11,7 +11,7 @@
 #include <tuple>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 using KeyList = std::vector<const KeyState*>;
@@ -123,4 +123,4 @@ void inherit_from_owner(const Circumstances& given, std::span<const KeyState> ow
     if (bounds.account) key.settings.account = bounds.account;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

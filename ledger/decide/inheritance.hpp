@@ -6,7 +6,7 @@
 
 #include <span>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Gives `key` the account, quota and rate limit that the portal session names. For each that it
 // doesn't name, and for addresses and origins, the strictest among the owner's working keys counts,
@@ -14,4 +14,4 @@ namespace keyledger::inline ledger {
 void inherit_from_owner(const Circumstances& given, std::span<const KeyState> owned,
                         CreateKey& key);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 KeyChanged difference(const KeySettings& before, const KeySettings& after, std::uint32_t named) {
     KeyChanged changed;
@@ -42,4 +42,4 @@ Draft change_of(const Circumstances& given, const KeyState& key, KeyChanged chan
     return on_key_stream(key, std::move(changed));
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -3,7 +3,7 @@
 
 #include "ledger/decide/circumstances.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Those of the settings in `named`, a set of bit_of(), that really differ. It lacks the key.
 KeyChanged difference(const KeySettings& before, const KeySettings& after,
@@ -12,4 +12,4 @@ KeyChanged difference(const KeySettings& before, const KeySettings& after,
 // Completes a difference to the key's event.
 Draft change_of(const Circumstances& given, const KeyState& key, KeyChanged changed);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -35,4 +35,4 @@ std::optional<Timestamp> renewed_expiry(const WorkspaceDocument& workspace, cons
     return is_latest && renewed != *expiry ? std::optional(renewed) : std::nullopt;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

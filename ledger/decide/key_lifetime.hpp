@@ -5,7 +5,7 @@
 
 #include <optional>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 Timestamp token_created_at(const KeyState& key);
 
@@ -19,4 +19,4 @@ Result<std::optional<Timestamp>> bounded_expiry(const WorkspaceDocument& workspa
 std::optional<Timestamp> renewed_expiry(const WorkspaceDocument& workspace, const KeyState& key,
                                         Timestamp now);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <bit>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // The company decides every other setting, including those that are added later.
@@ -88,4 +88,4 @@ bool is_revoked_by_company(const Circumstances& given, const KeyState& key) {
            !last->request_id.starts_with(portal_request_prefix);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Refuses all but the commands and fields that are listed for customers.
 Result<void> require_customers_command(const OwnerBounds& bounds, const Command& command);
@@ -24,4 +24,4 @@ Result<void> require_room_for_key(const Circumstances& given, std::span<const Ke
 // reporting its token.
 bool is_revoked_by_company(const Circumstances& given, const KeyState& key);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

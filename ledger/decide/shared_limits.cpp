@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // The reason of the request may name a person, and no erasure reaches an account's events.
@@ -207,4 +207,4 @@ void credit_shared_account(const Circumstances& given, const KeyState& key, std:
     events.push_back(with_own_reason(on_key_stream(*account, KeyCredited{account->id, units})));
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Whether the server created this account. Only such accounts have a resource.
 bool is_shared_account(const KeyState& account);
@@ -39,4 +39,4 @@ void widen_shared_account(const Circumstances& given, const KeySettings& after, 
 void credit_shared_account(const Circumstances& given, const KeyState& key, std::uint64_t units,
                            std::vector<Draft>& events);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

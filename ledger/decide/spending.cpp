@@ -1,11 +1,11 @@
 #include "ledger/decide/spending.hpp"
 
-#include "ledger/rules/calendar.hpp"
+#include "ledger/values/calendar.hpp"
 
 #include <string>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -65,4 +65,4 @@ UseRow spending_row(const Circumstances& given, const KeyState& key, std::uint64
     return row;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -5,7 +5,7 @@
 
 #include <cstdint>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Null if the key has none.
 const KeyState* account_of(const LedgerView& state, const KeyState& key);
@@ -23,4 +23,4 @@ Limit admit_check(const Circumstances& given, const KeyState& key,
 // A row that takes `cost` from the quota of a key or account, and counts no check.
 UseRow spending_row(const Circumstances& given, const KeyState& key, std::uint64_t cost);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

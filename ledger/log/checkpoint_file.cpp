@@ -4,7 +4,7 @@
 #include "ledger/log/descriptor.hpp"
 #include "ledger/log/file_owner.hpp"
 #include "ledger/proof/saved_note.hpp"
-#include "ledger/rules/secret.hpp"  // wipe
+#include "ledger/values/secret.hpp"  // wipe
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -15,7 +15,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr mode_t public_mode = 0644;
@@ -244,4 +244,4 @@ SigningKeyFile read_signing_key_file(const std::string& file) {
     return keys;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -20,7 +20,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Replaces `file`. Durable when it returns without a fault; a crash before leaves the old file or
 // the new one, whole. Uses the name `file` + ".new" meanwhile.
@@ -90,4 +90,4 @@ SigningKeyFile parse_signing_keys(std::string_view lines);
 // readable for its group: systemd hands credentials to a service of another user so.
 SigningKeyFile read_signing_key_file(const std::string& file);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

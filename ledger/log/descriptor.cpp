@@ -6,7 +6,7 @@
 
 #include <system_error>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 LogFault errno_fault(std::string_view operation, const std::string& file) {
     const std::error_code error(errno, std::generic_category());
@@ -54,4 +54,4 @@ FileBytes read_regular_file(const std::string& file, std::size_t bytes_max) {
     return read_all(in, file, size);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Of the call that has just failed: "OPERATION FILE: why".
 LogFault errno_fault(std::string_view operation, const std::string& file);
@@ -54,4 +54,4 @@ FileBytes read_all(const Descriptor& from, const std::string& file, std::size_t 
 // reader up for ever, and is refused without a read.
 FileBytes read_regular_file(const std::string& file, std::size_t bytes_max);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <system_error>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -57,4 +57,4 @@ bool is_refusal_of_system(const LogFault& fault) {
     });
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // The same directory, named without a slash at its end.
 std::string without_slash(std::string path);
@@ -22,4 +22,4 @@ std::optional<LogFault> sync_entry_of(const std::string& directory);
 // time it may not, and nothing says that what the log holds is damaged.
 bool is_refusal_of_system(const LogFault& fault);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -15,7 +15,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // What stands beside the events. Names are those of the column families.
 enum class Family : std::uint8_t {
@@ -173,4 +173,4 @@ public:
     virtual std::vector<std::string> outdated_files() const = 0;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

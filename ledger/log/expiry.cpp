@@ -6,7 +6,7 @@
 
 #include <cstddef>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -46,4 +46,4 @@ bool is_expired(Family family, std::string_view key, std::string_view value,
     return false;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr Duration minute_buckets_kept = std::chrono::days(7);
 inline constexpr Duration hour_buckets_kept = std::chrono::days(90);
@@ -27,4 +27,4 @@ struct RowTimes {
 // at the key alone. Any thread.
 bool is_expired(Family family, std::string_view key, std::string_view value, const RowTimes& times);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -13,7 +13,7 @@
 #include <system_error>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 namespace fs = std::filesystem;
@@ -109,4 +109,4 @@ std::optional<LogFault> take_from(const ExportArchive& archive, const std::strin
     return {};
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

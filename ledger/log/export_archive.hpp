@@ -10,7 +10,7 @@
 #include <string>
 #include <variant>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 struct ExportArchive {
     std::string directory;
@@ -30,4 +30,4 @@ std::variant<ExportArchive, LogFault> open_archive(const std::string& directory,
 std::optional<LogFault> take_from(const ExportArchive& archive, const std::string& to,
                                   const Progress& progress);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 std::optional<std::uint64_t> export_size(const std::string& directory) {
     if (read_export_file(directory, export_manifest_file).fault) return {};
@@ -43,4 +43,4 @@ bool ExportCursor::read_bundle() {
     return false;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

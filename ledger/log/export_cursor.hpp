@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // How many events an export has by its checkpoint; nothing if it is no whole export.
 std::optional<std::uint64_t> export_size(const std::string& directory);
@@ -36,4 +36,4 @@ private:
     std::optional<LogFault> fault_;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

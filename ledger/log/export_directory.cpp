@@ -15,7 +15,7 @@
 #include <utility>
 #include <variant>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 namespace fs = std::filesystem;
@@ -184,4 +184,4 @@ FileBytes read_export_tile(const std::string& directory, const Tile& tile) {
     return read_regular_file((fs::path(directory) / name).string(), bytes_max);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

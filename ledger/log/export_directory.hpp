@@ -22,7 +22,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::string_view export_checkpoint_file = "checkpoint";
 inline constexpr std::string_view export_key_file = "key";
@@ -54,4 +54,4 @@ inline constexpr std::size_t export_bundle_bytes_max =
 FileBytes read_export_file(const std::string& directory, std::string_view name);
 FileBytes read_export_tile(const std::string& directory, const Tile& tile);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 class Crc32c final : public rocksdb::FileChecksumGenerator {
@@ -45,4 +45,4 @@ std::shared_ptr<rocksdb::FileChecksumGenFactory> file_checksums() {
     return rocksdb::GetFileChecksumGenCrc32cFactory();
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -9,7 +9,7 @@ namespace rocksdb {
 class FileChecksumGenFactory;
 }
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Under this name RocksDB keeps it with the file, as four bytes, big-endian.
 inline constexpr std::string_view crc32c_checksum_name = "FileChecksumCrc32c";
@@ -20,4 +20,4 @@ inline constexpr std::string_view crc32c_checksum_name = "FileChecksumCrc32c";
 // instruction, this is RocksDB's.
 std::shared_ptr<rocksdb::FileChecksumGenFactory> file_checksums();
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -13,7 +13,7 @@
 #include <memory>
 #include <system_error>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 namespace fs = std::filesystem;
@@ -118,4 +118,4 @@ rocksdb::Env& env_of_owner() {
     return *env;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -12,7 +12,7 @@ namespace rocksdb {
 class Env;
 }
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // For a file or directory that is in one of a ledger, and was perhaps just made there: whose that
 // is has it, if root runs the program; and nobody else may read it. What can't be changed stays as
@@ -27,4 +27,4 @@ std::optional<LogFault> make_private_directory(const std::string& path);
 // The machine's own, for RocksDB: whatever is made by it is kept for the owner.
 rocksdb::Env& env_of_owner();
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

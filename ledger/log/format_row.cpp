@@ -3,7 +3,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/rules/ledger_format.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 Row stated_format(std::uint32_t ledger_format) {
     std::string value;
@@ -19,4 +19,4 @@ std::optional<std::string> unreadable_format(std::string_view value) {
            std::to_string(ledger_format_newest) + ": it needs a newer version";
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // u32be: 1 for the ledger formats 1 and 2 (ledger_format.hpp), which all programs read that look at
 // this row, and the format itself from 3 on.
@@ -20,4 +20,4 @@ Row stated_format(std::uint32_t ledger_format);
 // Why this program can't read a ledger that states `value`; nothing where it can.
 std::optional<std::string> unreadable_format(std::string_view value);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

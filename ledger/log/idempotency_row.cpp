@@ -2,7 +2,7 @@
 
 #include <cstddef>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -33,4 +33,4 @@ std::optional<IdempotencyRow> decode_idempotency_row(std::string_view value) {
     return row;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // The row's key is the slot (Idempotency in ledger/rules/event.hpp), 32 bytes.
 struct IdempotencyRow {
@@ -24,4 +24,4 @@ struct IdempotencyRow {
 std::string encode(const IdempotencyRow& row);
 std::optional<IdempotencyRow> decode_idempotency_row(std::string_view value);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -2,7 +2,7 @@
 // Which event created which key, as far as anybody has asked: uses are stored with that event's seq
 // in place of a key's id (stored/packed_uses.hpp).
 
-#include "ledger/rules/identifiers.hpp"
+#include "ledger/values/identifiers.hpp"
 
 #include <boost/unordered/unordered_flat_map.hpp>
 
@@ -13,7 +13,7 @@
 #include <optional>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Forgets what nobody has asked for lately. In parts, each with a lock of its own, so that nobody
 // waits long while one grows. Any thread.
@@ -90,4 +90,4 @@ private:
     RecentValues<std::uint64_t> creations_;  // by the random half of the key's id
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

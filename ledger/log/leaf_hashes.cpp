@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <string>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 LeafHashes read_leaf_hashes(EventCursor& cursor, SeqRange wanted) {
     constexpr std::uint64_t batch_leaves = 64;
@@ -36,4 +36,4 @@ LeafHashes read_leaf_hashes(EventCursor& cursor, SeqRange wanted) {
     return read;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 struct LeafHashes {
     std::vector<Digest> hashes;  // as from stored_leaf_hash()
@@ -16,4 +16,4 @@ struct LeafHashes {
 // Of one batch from the beginning of `wanted`, where `cursor` stands. Call it again for the rest.
 LeafHashes read_leaf_hashes(EventCursor& cursor, SeqRange wanted);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

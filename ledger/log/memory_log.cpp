@@ -6,7 +6,7 @@
 #include <cassert>
 #include <map>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 class MemoryLog::Cursor final : public EventCursor {
 public:
@@ -178,4 +178,4 @@ MemoryLog::Rows MemoryLog::range(Family family, std::string_view from,
     return {rows.lower_bound(from), rows.lower_bound(until)};
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -10,7 +10,7 @@
 #include <memory>
 #include <mutex>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Keeps the contract of EventLog but for durability. Never has a fault.
 class MemoryLog final : public EventLog {
@@ -65,4 +65,4 @@ private:
     RowTimes times_;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

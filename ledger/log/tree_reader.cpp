@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 std::optional<std::string_view> TreeReader::hashes(unsigned level, std::uint64_t index) {
     if (level >= tile_levels_max) return {};
@@ -60,4 +60,4 @@ std::optional<std::string> TreeReader::bundle(const Tile& tile, std::string_view
     return bytes;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // `tree` is that of the log's first tree.size() events; the log may hold more. Full tiles come from
 // the log, the others from `tree`, and what came after it from the events one by one. Keeps the
@@ -46,4 +46,4 @@ private:
     std::array<ReadTile, tile_levels_max> read_;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 #include <cassert>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::string_view range_key = "range";
@@ -140,4 +140,4 @@ Row TreeWriter::range_row() const {
     return {Family::tree, std::string(range_key), range_.to_bytes()};
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -19,7 +19,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr unsigned tile_levels_max = 8;  // 8 * 8 bits: more than tree_size_max
 
@@ -76,4 +76,4 @@ std::optional<DoubtedEvents> first_doubted(const EventLog& log);
 std::string wrong_with(const DoubtedEvents& doubted);
 inline constexpr const char* not_in_tree = "does not match the stored tree";
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

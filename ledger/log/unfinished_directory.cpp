@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace fs = std::filesystem;
 
@@ -78,4 +78,4 @@ std::optional<LogFault> UnfinishedDirectory::finish() {
     return {};
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <variant>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Has ".partial" behind its name until `finish`; without that nothing is left of it. A resource.
 class UnfinishedDirectory {
@@ -40,4 +40,4 @@ private:
     bool is_ours_ = false;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <limits>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // A value is the cost, u64be, then for each outcome that was counted its number and its count,
 // u64be, in ascending order.
@@ -119,4 +119,4 @@ Timestamp bucket_start(Timestamp time, BucketWidth width) {
     return Timestamp(Duration(since_epoch - rest));
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

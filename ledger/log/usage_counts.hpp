@@ -2,8 +2,8 @@
 // How often a key was checked in a stretch of time, by outcome: the value of a `usage` row.
 
 #include "ledger/base/time.hpp"
-#include "ledger/rules/identifiers.hpp"
 #include "ledger/rules/outcome.hpp"
+#include "ledger/values/identifiers.hpp"
 
 #include <array>
 #include <cstdint>
@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 struct UsageCounts {
     std::array<std::uint64_t, outcomes_count> by_outcome{};
@@ -49,4 +49,4 @@ struct UsageRowKey {
 std::optional<UsageRowKey> parse_usage_row_key(std::string_view row_key);
 Timestamp bucket_start(Timestamp time, BucketWidth width);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 #include <system_error>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // Takes the first line off `text`, without its newline. Nothing if there is none or it is empty.
@@ -93,4 +93,4 @@ std::optional<SignedCheckpoint> open_checkpoint(std::string_view note_bytes,
     return SignedCheckpoint{.checkpoint = std::move(*checkpoint), .note = std::move(*note)};
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

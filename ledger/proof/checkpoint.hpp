@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 struct Checkpoint {
     std::string origin;
@@ -53,4 +53,4 @@ std::optional<SignedCheckpoint> open_checkpoint(std::string_view note_bytes,
 std::optional<SignedCheckpoint> open_checkpoint(std::string_view note_bytes,
                                                 std::span<const VerifierKey> log);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

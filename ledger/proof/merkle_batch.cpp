@@ -3,7 +3,7 @@
 #include <cassert>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 std::vector<Digest> subtree_roots(std::string_view entries, std::size_t entry_bytes,
                                   std::size_t height) {
@@ -28,4 +28,4 @@ std::vector<Digest> subtree_roots(std::string_view entries, std::size_t entry_by
     return hashes;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

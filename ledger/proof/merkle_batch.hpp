@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // The message whose hash is leaf_hash(entry).
 inline Sha256Message leaf_message(std::string_view entry) {
@@ -20,4 +20,4 @@ inline Sha256Message leaf_message(std::string_view entry) {
 std::vector<Digest> subtree_roots(std::string_view entries, std::size_t entry_bytes,
                                   std::size_t height);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 #include <cassert>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::string_view leaf_prefix("\x00", 1);
@@ -224,4 +224,4 @@ std::optional<Proof> consistency_proof(ConsistencyQuery query, const SubtreeRead
     return hashes_backward(parts, subtree);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // No tree is larger, so that neither kind of proof ever needs more than proof_hashes_max hashes.
 inline constexpr std::uint64_t tree_size_max = std::uint64_t{1} << 62;
@@ -127,4 +127,4 @@ struct ConsistencyQuery {
 // older_size > newer_size, newer_size > tree_size_max, or a subtree is missing.
 std::optional<Proof> consistency_proof(ConsistencyQuery query, const SubtreeReader& subtree);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -7,7 +7,7 @@
 #include <system_error>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::string_view version_line = "c2sp.org/tlog-proof@v1";
@@ -75,4 +75,4 @@ ReceiptCheck check_receipt(const ProofReceipt& receipt, std::span<const Verifier
             .tree = tree};
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

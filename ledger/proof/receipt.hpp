@@ -18,7 +18,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // An entry in base64, a checkpoint with all its signatures, and what stands around them.
 inline constexpr std::size_t receipt_bytes_max = 512 * 1024;
@@ -53,4 +53,4 @@ struct ReceiptCheck {
 // Whether the entry in `extra` stands at `index` of a tree that one of the keys has signed.
 ReceiptCheck check_receipt(const ProofReceipt& receipt, std::span<const VerifierKey> log);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -9,7 +9,7 @@
 #include <cstddef>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::string_view dash = "\u2014";
@@ -72,4 +72,4 @@ std::string as_signed(std::string_view saved) {
     return text;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // The note, or the text that ends in one, as it was signed. Undone is what changes on the way and
 // says nothing: the encoding, line ends, blanks and empty lines, quotation marks of mail, a line
@@ -12,4 +12,4 @@ namespace keyledger::inline ledger {
 // that nothing has changed is returned unchanged. For any other text the result is unspecified.
 std::string as_signed(std::string_view saved);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -1,7 +1,7 @@
 #include "ledger/proof/signed_note.hpp"
 
 #include "ledger/base/sha256.hpp"
-#include "ledger/rules/secret.hpp"  // wipe
+#include "ledger/values/secret.hpp"  // wipe
 
 #include <sodium.h>
 
@@ -9,7 +9,7 @@
 #include <cassert>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::string_view signature_mark = "\u2014 ";
@@ -316,4 +316,4 @@ NoteSignature SignerKey::cosign(std::string_view text, Timestamp now) const {
     return made;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

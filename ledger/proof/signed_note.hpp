@@ -23,7 +23,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t note_bytes_max = 256 * 1024;
 // The standard asks for 16 at least.
@@ -140,4 +140,4 @@ private:
     std::array<std::uint8_t, 64> secret_key_{};
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

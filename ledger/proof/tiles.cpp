@@ -5,7 +5,7 @@
 #include <charconv>
 #include <system_error>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::string_view path_prefix = "/tile/";
@@ -178,4 +178,4 @@ std::optional<std::vector<std::string_view>> split_bundle(std::string_view bundl
     return entries;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -20,7 +20,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::uint64_t tile_width_max = 256;
 inline constexpr unsigned tile_level_max = 63;
@@ -69,4 +69,4 @@ void append_to_bundle(std::string& bundle, std::string_view entry);
 // The entries, looking into `bundle`. Nothing if it is cut short or holds more than a full bundle.
 std::optional<std::vector<std::string_view>> split_bundle(std::string_view bundle);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

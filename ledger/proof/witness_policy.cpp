@@ -1,6 +1,6 @@
 #include "ledger/proof/witness_policy.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr const char* both_groups = "all";
@@ -61,4 +61,4 @@ PolicyStanding standing_under(const WitnessPolicy& policy, const SignedNote& che
             .outside = outside.count};
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 struct PolicyWitness {
     std::string name;  // in the policy only; without spaces, unique among witnesses and groups
@@ -48,4 +48,4 @@ struct PolicyStanding {
 };
 PolicyStanding standing_under(const WitnessPolicy& policy, const SignedNote& checkpoint);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -7,7 +7,7 @@
 #include <system_error>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 std::string to_text(const WitnessRequest& request) {
     std::string text = "old " + std::to_string(request.old_size) + "\n";
@@ -38,4 +38,4 @@ std::optional<SignedNote> open_cosignatures(std::string_view body, std::string_v
     return note;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -16,7 +16,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // A few signatures, also by keys that this program can't check and that are larger.
 inline constexpr std::size_t witness_answer_bytes_max = 64 * 1024;
@@ -37,4 +37,4 @@ std::optional<std::uint64_t> parse_witnessed_size(std::string_view body);
 std::optional<SignedNote> open_cosignatures(std::string_view body, std::string_view checkpoint_text,
                                             const VerifierKey& witness);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -1,12 +1,12 @@
 #include "ledger/rules/authority.hpp"
 
 #include "ledger/base/unicode.hpp"
-#include "ledger/rules/scope.hpp"
 #include "ledger/rules/sign_in.hpp"
+#include "ledger/values/scope.hpp"
 
 #include <algorithm>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // A key that is bound to anything but a workspace administers nothing.
@@ -138,4 +138,4 @@ Sight sight_of(const Authority& authority, const WorkspaceDocument& workspace,
                : Sight::visible;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // The request ID of an event that a customer caused in the portal begins with this. No client can
 // pretend it: an X-Request-Id has no colon.
@@ -119,4 +119,4 @@ enum class Sight : std::uint8_t {
 };
 Sight sight_of(const Authority& authority, const WorkspaceDocument& workspace, const KeyState& key);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -1,6 +1,6 @@
 #include "ledger/rules/command.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 Command::Command() = default;
 Command::Command(const Command&) = default;
@@ -9,4 +9,4 @@ Command& Command::operator=(const Command&) = default;
 Command& Command::operator=(Command&&) noexcept = default;
 Command::~Command() = default;
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -12,7 +12,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t items_per_command_max = 10'000;
 
@@ -287,4 +287,4 @@ struct Submission {
     bool force = false;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

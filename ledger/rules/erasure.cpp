@@ -1,6 +1,6 @@
 #include "ledger/rules/erasure.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 bool takes(const ErasedKey& erased, std::uint64_t seq, StatedValue value) {
     const auto& [key, from, until, lost] = erased;
@@ -17,4 +17,4 @@ void evolve(KeySettings& settings, const ErasedKey& erased) {
     if (lost(Setting::metadata)) settings.metadata.clear();
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

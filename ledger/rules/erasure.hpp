@@ -5,7 +5,7 @@
 
 #include <cstdint>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // A KeyChanged states values as they are now, and as they were before.
 enum class StatedValue : std::uint8_t { now, before };
@@ -19,4 +19,4 @@ bool takes(const ErasedKey& erased, std::uint64_t seq, StatedValue value);
 // The key itself loses the values that it still had.
 void evolve(KeySettings& settings, const ErasedKey& erased);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

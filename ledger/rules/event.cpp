@@ -3,7 +3,7 @@
 #include <array>
 #include <type_traits>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -75,4 +75,4 @@ StatedSettings stated(const KeySettings& settings) {
     return said;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -3,13 +3,13 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/time.hpp"
-#include "ledger/rules/erasable.hpp"
 #include "ledger/rules/held_units.hpp"
 #include "ledger/rules/key_state.hpp"
 #include "ledger/rules/notice_facts.hpp"
 #include "ledger/rules/outcome.hpp"
 #include "ledger/rules/retention_facts.hpp"
 #include "ledger/rules/workspace.hpp"
+#include "ledger/values/erasable.hpp"
 
 #include <array>
 #include <cstddef>
@@ -20,7 +20,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 enum class StreamKind : std::uint8_t { ledger, key, uses, audit };
 
@@ -344,4 +344,4 @@ const KeyId* key_of_lease(const EventBody& body);
 
 StatedSettings stated(const KeySettings& settings);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -7,7 +7,7 @@
 #include <cassert>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 void assign_settings(KeySettings& settings, const StatedSettings& stated) {
@@ -158,4 +158,4 @@ void evolve(WorkspaceState& workspace, const Event& event) {
     workspace.seq = envelope.seq;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -5,7 +5,7 @@
 #include "ledger/rules/key_state.hpp"
 #include "ledger/rules/workspace.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // The key that `created` makes. `leaf` is the event's leaf hash.
 KeyState born(const Envelope& envelope, const KeyCreated& created, const Digest& leaf);
@@ -31,4 +31,4 @@ void evolve(KeyUse& use, const UseRow& row, const QuotaLimit* quota, std::uint64
 // A WorkspaceCreated or WorkspaceChanged.
 void evolve(WorkspaceState& workspace, const Event& event);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

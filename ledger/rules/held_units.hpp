@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // A node, one of its starts, and the how-manieth thing that this start has said of leases.
 struct LeaseTag {
@@ -26,4 +26,4 @@ struct QuotaLease {
 
 using QuotaLeases = std::vector<QuotaLease>;  // of one key, at most one a node
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

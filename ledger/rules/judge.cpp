@@ -1,13 +1,13 @@
 #include "ledger/rules/judge.hpp"
 
-#include "ledger/rules/scope.hpp"
-#include "ledger/rules/web_origin.hpp"
+#include "ledger/values/scope.hpp"
+#include "ledger/values/web_origin.hpp"
 
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // A key without scopes grants nothing, or all, as its workspace says.
@@ -104,4 +104,4 @@ const RateLimit* effective_rate_limit(const KeyState& key, const WorkspaceDocume
     return environment && environment->rate_limit ? &*environment->rate_limit : nullptr;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 struct ResourceView {
     std::string_view kind;
@@ -62,4 +62,4 @@ std::vector<std::string_view> missing_scopes(const KeyState& key,
 // own.
 const RateLimit* effective_rate_limit(const KeyState& key, const WorkspaceDocument& workspace);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

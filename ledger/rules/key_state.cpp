@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 KeyStatus status_of(const KeyState& key, Timestamp now) {
     if (key.revoked_at) return KeyStatus::revoked;
@@ -42,4 +42,4 @@ std::optional<Timestamp> token_rotated_at(const KeyState& key) {
     return first.version == 1 ? std::nullopt : std::optional(first.created_at);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -3,9 +3,9 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/time.hpp"
-#include "ledger/rules/address.hpp"
-#include "ledger/rules/identifiers.hpp"
-#include "ledger/rules/limits.hpp"
+#include "ledger/values/address.hpp"
+#include "ledger/values/identifiers.hpp"
+#include "ledger/values/limits.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t secrets_kept_max = 256;  // an older one is forgotten, and `unknown`
 inline constexpr std::size_t name_bytes_max = 200;
@@ -106,4 +106,4 @@ const Secret* find_secret(const KeyState& key, const Digest& digest);
 // later: a token is stated again where only an older one was ended (decide_revocations.cpp).
 std::optional<Timestamp> token_rotated_at(const KeyState& key);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::string_view reads_mark = "+reads.", format_mark = "+format.";
@@ -35,4 +35,4 @@ std::uint32_t format_in_version(std::string_view version) {
     return std::max(format_behind(reads_mark, version), format_behind(format_mark, version));
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

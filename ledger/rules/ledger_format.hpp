@@ -18,7 +18,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // What this program reads and writes; and the oldest that it can still hold itself to.
 inline constexpr std::uint32_t ledger_format_newest = 3, ledger_format_oldest = 1;
@@ -36,4 +36,4 @@ inline constexpr std::uint32_t quota_leases_format = 2, moved_keys_format = 3, p
 std::string version_with_format(std::string_view version, std::uint32_t format);
 std::uint32_t format_in_version(std::string_view version);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -8,7 +8,7 @@
 #include <map>
 #include <string>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 struct MemberNode {
     std::string peer, api;  // as NodeAdded has them
@@ -40,4 +40,4 @@ inline void evolve(MemberNodes& nodes, const NodeRemoved& removed) {
     nodes[removed.node].removed = true;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

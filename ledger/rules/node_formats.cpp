@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // What needs no event to begin with.
@@ -96,4 +96,4 @@ void evolve(NodeFormats& formats, const NodeRemoved& removed, const MemberNodes&
     agree(formats, members);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -12,7 +12,7 @@
 #include <map>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 struct NodeFormats {
     // The ledger's format. It never goes back, since what was written by it stays: who can't read
@@ -60,4 +60,4 @@ void evolve(NodeFormats& formats, const Fact& fact, const MemberNodes&) {
     formats.agreed = std::max(formats.agreed, format_of(fact));
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

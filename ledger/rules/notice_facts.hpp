@@ -2,8 +2,8 @@
 // The events about webhooks, and about what they announce.
 
 #include "ledger/base/time.hpp"
-#include "ledger/rules/erasable.hpp"
-#include "ledger/rules/identifiers.hpp"
+#include "ledger/values/erasable.hpp"
+#include "ledger/values/identifiers.hpp"
 
 #include <compare>
 #include <cstddef>
@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 struct WebhookId {
     Uuid uuid{};
@@ -89,4 +89,4 @@ struct DeliveriesStated {
     friend bool operator==(const DeliveriesStated&, const DeliveriesStated&) = default;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -2,7 +2,7 @@
 
 #include <cstdlib>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 std::string_view to_text(Outcome outcome) {
     switch (outcome) {
@@ -76,4 +76,4 @@ int status_of(Outcome outcome) {
     std::abort();
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

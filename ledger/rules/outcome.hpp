@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Stored in usage rows by number: append only. The order of judging is in judge.hpp.
 enum class Outcome : std::uint8_t {
@@ -36,4 +36,4 @@ std::optional<Outcome> parse_outcome(std::string_view text);
 // The status that a gateway is told: 200, 401, 403 or 429.
 int status_of(Outcome outcome);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

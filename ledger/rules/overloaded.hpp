@@ -1,7 +1,7 @@
 #pragma once
 // Several lambdas as one visitor of a variant.
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 template <class... Visitors>
 struct Overloaded : Visitors... {
@@ -10,4 +10,4 @@ struct Overloaded : Visitors... {
 template <class... Visitors>
 Overloaded(Visitors...) -> Overloaded<Visitors...>;
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

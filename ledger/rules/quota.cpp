@@ -1,11 +1,11 @@
 #include "ledger/rules/quota.hpp"
 
-#include "ledger/rules/calendar.hpp"
+#include "ledger/values/calendar.hpp"
 
 #include <algorithm>
 #include <chrono>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -88,4 +88,4 @@ std::optional<Timestamp> quota_resets_at(const QuotaLimit& quota, std::int64_t l
     });
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -10,13 +10,13 @@
 // window. Events state that end, so counting needs no time zones.
 
 #include "ledger/rules/key_state.hpp"
-#include "ledger/rules/limits.hpp"
+#include "ledger/values/limits.hpp"
 
 #include <cstdint>
 #include <functional>
 #include <optional>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Also bounds debts, so that JSON numbers stay exact.
 inline constexpr auto credits_max = static_cast<std::int64_t>(quota_limit_max);
@@ -49,4 +49,4 @@ std::optional<Timestamp> calendar_window_end(std::int64_t last_window, Timestamp
 std::optional<Timestamp> quota_resets_at(const QuotaLimit& quota, std::int64_t last_window,
                                          Timestamp now);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

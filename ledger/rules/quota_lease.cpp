@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 const QuotaLease* find_lease(const QuotaLeases& leases, std::uint64_t node) {
     const auto found = std::ranges::find_if(
@@ -54,4 +54,4 @@ void evolve(KeyUse& use, const QuotaReturned& returned) {
     use.quota_spent -= std::min(returned.units, use.quota_spent);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

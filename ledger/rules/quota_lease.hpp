@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr Duration quota_lease_time = std::chrono::seconds(10);
 // Fewer are not worth an event: who wants them spends from the ledger, a commit a check.
@@ -32,4 +32,4 @@ void evolve(QuotaLeases& leases, const KeyChanged& changed);
 void evolve(KeyUse& use, const QuotaLeased& leased);
 void evolve(KeyUse& use, const QuotaReturned& returned);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

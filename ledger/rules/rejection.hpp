@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Each has a status and a stable code (http/responses/problem_codes.cpp) and a text in each
 // language (http/text). A switch over it has no default, so that a new one can't be forgotten
@@ -68,4 +68,4 @@ struct Rejection {
     friend bool operator==(const Rejection&, const Rejection&) = default;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <cmath>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // A quota that never resets counts as one with a window longer than any other.
@@ -92,4 +92,4 @@ double allowance(const QuotaLimit& quota) {
     return static_cast<double>(quota.limit) / static_cast<double>(window_length(quota).count());
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

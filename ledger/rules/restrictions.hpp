@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // An empty member restricts nothing.
 struct Restrictions {
@@ -40,4 +40,4 @@ double allowance(const std::vector<AddressRange>& ranges);
 double allowance(const RateLimit& rate);
 double allowance(const QuotaLimit& quota);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

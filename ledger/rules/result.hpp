@@ -7,7 +7,7 @@
 
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // A value, or the reason there is none. Boost 1.81's own type is not nodiscard: a dropped one of
 // these is a warning, and warnings are errors.
@@ -17,7 +17,7 @@ public:
     using boost::system::result<T, Rejection>::result;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger
 
 // Unwraps a Result, or returns its rejection from the enclosing function.
 // Plain functions only: GCC 12 cannot compile a co_await inside it.

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // A summary that began under another rule may be removed after too early: the next one begins anew.
 void evolve(RetentionState& state, const Envelope& envelope, const RetentionSet& set) {
@@ -47,4 +47,4 @@ void evolve(RetentionState& state, const Envelope&, const ErasureFinished& finis
     until = std::max(until, finished.until);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

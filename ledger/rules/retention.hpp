@@ -13,7 +13,7 @@
 #include <map>
 #include <optional>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t details_count = 2;
 inline constexpr Duration details_kept_min = std::chrono::days(1);
@@ -87,4 +87,4 @@ template <class Fact>
 concept OfRetention = OneOf<Fact, RetentionSet, UsageSummarized, DetailsRemoved, EventsArchived,
                             ValuesErased, ErasureFinished>;
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

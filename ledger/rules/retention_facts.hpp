@@ -7,15 +7,15 @@
 
 #include "ledger/base/time.hpp"
 #include "ledger/rules/held_units.hpp"
-#include "ledger/rules/identifiers.hpp"
 #include "ledger/rules/key_state.hpp"
 #include "ledger/rules/outcome.hpp"
+#include "ledger/values/identifiers.hpp"
 
 #include <cstdint>
 #include <string>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // What a rule can remove.
 enum class Details : std::uint8_t {
@@ -121,4 +121,4 @@ struct EventRemoved {
     friend bool operator==(const EventRemoved&, const EventRemoved&) = default;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 #include <charconv>
 #include <system_error>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::string_view session_kind = "session", link_kind = "link";
@@ -70,4 +70,4 @@ std::optional<Timestamp> session_end_of(const KeyState& link) {
     return link.settings.expires_at;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

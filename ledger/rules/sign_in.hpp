@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr Duration session_lasts_max = std::chrono::hours(12);
 inline constexpr Duration link_lasts = std::chrono::minutes(10);
@@ -45,4 +45,4 @@ bool is_opened_by(const KeyState& key, const KeyState& opener);
 std::string link_metadata(const std::optional<Timestamp>& session_end);
 std::optional<Timestamp> session_end_of(const KeyState& link);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -3,10 +3,10 @@
 
 #include <cstdint>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // `folded`: checks that look alike are one row with a count. `each`: a row a check, with its
 // address.
 enum class UsageDetail : std::uint8_t { folded, each };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

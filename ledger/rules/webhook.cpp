@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -87,4 +87,4 @@ void evolve(Webhooks& webhooks, const Envelope& envelope, const WebhookSet& set)
     webhook.after = *set.after;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t webhooks_max = 50;
 inline constexpr std::size_t webhook_url_bytes_max = 2000;
@@ -58,4 +58,4 @@ using Webhooks = std::map<WebhookId, Webhook>;
 
 void evolve(Webhooks& webhooks, const Envelope& envelope, const WebhookSet& set);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

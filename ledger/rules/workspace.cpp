@@ -1,10 +1,10 @@
 #include "ledger/rules/workspace.hpp"
 
-#include "ledger/rules/scope.hpp"
+#include "ledger/values/scope.hpp"
 
 #include <algorithm>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 const Environment* find_environment(const WorkspaceDocument& document, std::string_view name) {
     const auto found =
@@ -23,4 +23,4 @@ bool in_catalogue(const WorkspaceDocument& document, std::string_view scope) {
                        [&](const ScopeEntry& entry) { return covers(scope, entry.name); });
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

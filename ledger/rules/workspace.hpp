@@ -1,7 +1,7 @@
 #pragma once
 // A workspace: a tenant, with its prefix, environments, scope catalogue and error dialect.
 
-#include "ledger/rules/limits.hpp"
+#include "ledger/values/limits.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::string_view system_slug = "system";
 // The scope that only opens portal sessions. Older ledgers lack it in the catalogue of `system`.
@@ -87,4 +87,4 @@ const Environment* find_environment(const WorkspaceDocument& document, std::stri
 // any scope of that resource, and `*` always. An empty catalogue holds every well-formed scope.
 bool in_catalogue(const WorkspaceDocument& document, std::string_view scope);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -7,7 +7,7 @@
 
 #include <cassert>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 void BatchDecoder::add(std::uint64_t seq, std::string_view leaf, std::string_view personal) {
     added_.push_back({.seq = seq, .leaf_bytes = leaf.size(), .personal_bytes = personal.size()});
@@ -61,4 +61,4 @@ void BatchDecoder::verify_hashes(std::span<ReadEvent> events) {
     }
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

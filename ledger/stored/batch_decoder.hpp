@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 struct ReadEvent {
     std::uint64_t seq = 0;
@@ -59,4 +59,4 @@ private:
     std::vector<Digest> digests_;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 std::size_t parts_for(std::span<const StoredEvent> events) {
     std::size_t bytes = 0;
@@ -56,4 +56,4 @@ std::vector<EncodedEvent> encode_chain(std::span<Event> events, std::size_t part
     return encoded;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

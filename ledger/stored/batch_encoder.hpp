@@ -10,7 +10,7 @@
 #include <span>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 struct EncodedEvent {
     StoredEvent stored;
@@ -27,4 +27,4 @@ std::vector<EncodedEvent> encode_many(std::span<Event> events, Random& salts);
 // The work is split into `parts` for the workers, which all draw from `salts`.
 std::vector<EncodedEvent> encode_chain(std::span<Event> events, std::size_t parts, Random& salts);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

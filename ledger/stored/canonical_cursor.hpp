@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 class CanonicalCursor {
 public:
@@ -167,4 +167,4 @@ private:
     std::size_t next_ = 1;  // the first word not read yet
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

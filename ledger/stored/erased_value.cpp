@@ -1,6 +1,6 @@
 #include "ledger/stored/erased_value.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::string_view administrator_address_name = "actorAddress", before_suffix = "Before";
@@ -17,4 +17,4 @@ std::optional<ErasableValue> erasable_value(const LeafLinks& links, std::string_
     return ErasableValue{links.uses[row].key};
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // A value that goes with a key's owner.
 struct ErasableValue {
@@ -22,4 +22,4 @@ struct ErasableValue {
 std::optional<ErasableValue> erasable_value(const LeafLinks& links, std::string_view name,
                                             std::uint32_t row);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -399,7 +399,7 @@ struct QuotaLimit {
   window @1 :Int64;  # milliseconds; 0 if there is none
   lease @2 :UInt64;  # 0 or 1
   # Since format 3: both or neither, and only if `window` is 0.
-  unit @3 :UInt64;  # CalendarUnit, ledger/rules/limits.hpp
+  unit @3 :UInt64;  # CalendarUnit, ledger/values/limits.hpp
   timeZone @4 :Text;
 }
 

@@ -5,7 +5,7 @@
 #include "ledger/stored/personal.hpp"
 #include "ledger/stored/removed_event.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -47,4 +47,4 @@ std::optional<Event> decode(std::string_view leaf, std::string_view personal) {
     return event;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

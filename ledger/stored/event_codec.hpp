@@ -21,7 +21,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t leaf_bytes_max = 65'535;
 
@@ -45,4 +45,4 @@ bool has_leaf_frame(std::string_view leaf);
 // value does not fit its commitment.
 std::optional<Event> decode(std::string_view leaf, std::string_view personal);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // Reads each kind of struct; in a class only so that they may call each other in any order. Each
@@ -316,4 +316,4 @@ bool read_event(capnp::AnyStruct::Reader in, Event& out) {
     return is_known(event) && read_envelope(event, out.envelope) && read_body(event.getBody(), out);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <cstring>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -64,4 +64,4 @@ std::optional<Event> read_message_generic(std::string_view message) {
     }
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

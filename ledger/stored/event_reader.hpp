@@ -7,7 +7,7 @@
 #include <optional>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // What precedes the message in a leaf.
 inline constexpr std::size_t leaf_frame_bytes = 8;
@@ -23,4 +23,4 @@ void read_message(std::string_view message, std::optional<Event>& event);
 // The same by Cap'n Proto's own reader alone, without the shortcut of frequent_events.hpp.
 std::optional<Event> read_message_generic(std::string_view message);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -16,7 +16,7 @@
 #include <cstddef>
 #include <cstring>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 kj::ArrayPtr<capnp::word> room_in(Words& words) {
@@ -268,4 +268,4 @@ void append_generic_message(const Event& event, std::string& out) {
     std::memset(static_cast<void*>(room.begin()), 0, bytes);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,7 +6,7 @@
 
 #include <string>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Appends `event`, whose commitments are set, to `out`: a whole number of 8-byte words. Any thread.
 // Asserted: the stream fits the body (a key's stream exactly for a key's event, and the same key);
@@ -17,4 +17,4 @@ void append_message(const Event& event, std::string& out);
 // for the frequent ones (wire_writer.hpp), which tests compare with this.
 void append_generic_message(const Event& event, std::string& out);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -9,7 +9,7 @@
 #include <optional>
 #include <variant>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // Field indexes are those that Cap'n Proto assigns to event.capnp. A struct that is larger than its
@@ -199,4 +199,4 @@ bool read_frequent_event(std::string_view message, Event& event) {
     return FrequentEventReader(message).read(event);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

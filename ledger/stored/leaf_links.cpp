@@ -13,7 +13,7 @@
 #include <iterator>
 #include <optional>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::size_t word = leaf_word_bytes;
@@ -305,4 +305,4 @@ std::optional<std::size_t> committed_values(std::string_view leaf, std::string_v
     return all ? std::optional(values) : std::nullopt;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // A row of KeysUsed.
 struct UseLink {
@@ -85,4 +85,4 @@ std::optional<KeyId> created_key(std::string_view leaf);
 // bytes that are none. Any thread.
 std::optional<std::size_t> committed_values(std::string_view leaf, std::string_view personal);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -1,16 +1,16 @@
 #pragma once
 // What the numbers of a stored event say that limit a key: times, rates, quotas and addresses.
 
-#include "ledger/rules/address.hpp"
-#include "ledger/rules/limits.hpp"
 #include "ledger/stored/numbers.hpp"
 #include "ledger/stored/spelling.hpp"
+#include "ledger/values/address.hpp"
+#include "ledger/values/limits.hpp"
 
 #include <ledger/stored/event.capnp.h>
 
 #include <cstdint>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // `out` is new. False if the numbers are none that a writer gives.
 struct LimitsReader {
@@ -44,4 +44,4 @@ struct LimitsReader {
     }
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // `out` is new. False if a field has a value that no writer gives it.
 struct NoticeReader : RetentionReader {
@@ -45,4 +45,4 @@ struct NoticeReader : RetentionReader {
     }
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -3,7 +3,7 @@
 #include "ledger/stored/numbers.hpp"
 #include "ledger/stored/value_writer.hpp"
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -49,4 +49,4 @@ void write(const DeliveriesStated& fact, stored::DeliveriesStated::Builder out) 
         write_seqs(fact.given_up, out.initGivenUp(size32(fact.given_up.size())));
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

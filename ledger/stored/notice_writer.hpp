@@ -5,10 +5,10 @@
 
 #include <ledger/stored/event.capnp.h>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 void write(const WebhookSet& fact, stored::WebhookSet::Builder out);
 void write(const NoticeRaised& fact, stored::NoticeRaised::Builder out);
 void write(const DeliveriesStated& fact, stored::DeliveriesStated::Builder out);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 using SixteenBytes = std::array<std::uint8_t, 16>;
 
@@ -49,4 +49,4 @@ bool number(std::uint64_t value, Number last, Number& out) {
     return value <= static_cast<std::uint64_t>(last);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline std::uint64_t zigzag(std::uint64_t distance) {
     return distance << 1 ^ (distance >> 63 != 0 ? ~std::uint64_t{0} : 0);
@@ -106,4 +106,4 @@ private:
     bool failed_ = false;
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

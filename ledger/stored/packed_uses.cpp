@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 using namespace std::string_view_literals;
@@ -311,4 +311,4 @@ std::optional<std::string> unpack_uses(std::string_view packed, KeyNumbers* numb
     return leaf;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

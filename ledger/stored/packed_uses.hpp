@@ -17,14 +17,14 @@
 // what was to be expected, and then its texts, as places in `texts` from 1 on. The list's tag,
 // which is the last word of the head, says how many rows there are and which fields they have.
 
-#include "ledger/rules/identifiers.hpp"
+#include "ledger/values/identifiers.hpp"
 
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Numbers that take less room than a key's id.
 class KeyNumbers {
@@ -49,4 +49,4 @@ std::optional<std::string> pack_uses(std::string_view leaf, KeyNumbers* numbers 
 // made may come out as no event.
 std::optional<std::string> unpack_uses(std::string_view packed, KeyNumbers* numbers = nullptr);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -15,7 +15,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 namespace {
 
@@ -269,4 +269,4 @@ bool each_commitment(std::string_view personal,
     return personal.empty();
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Sets the commitment of each erasable value of `event`, with a salt from `salts` each, drawn all
 // at once. Gives the values with their salts in the order of their ordinals; empty if there are
@@ -65,4 +65,4 @@ bool append_value(std::string& personal, const PersonalValue& value);
 bool each_commitment(std::string_view personal,
                      const std::function<bool(const Digest& commitment)>& visit);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

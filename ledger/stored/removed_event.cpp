@@ -6,7 +6,7 @@
 #include <cassert>
 #include <cstddef>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 using namespace std::string_view_literals;
@@ -58,4 +58,4 @@ std::optional<Event> read_removed(std::string_view stored) {
     return event;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

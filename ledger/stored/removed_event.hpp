@@ -14,7 +14,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Whether the stored bytes are such a place, and not the event itself.
 bool is_removed(std::string_view stored);
@@ -28,4 +28,4 @@ std::string removed_form(const Envelope& envelope, const Digest& leaf);
 // Nothing if the bytes are no removed event.
 std::optional<Event> read_removed(std::string_view stored);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -9,7 +9,7 @@
 
 #include <cstdint>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // `out` is new. False if a field has no value that a writer gives it.
 struct RetentionReader : SpendingReader {
@@ -106,4 +106,4 @@ struct RetentionReader : SpendingReader {
     }
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

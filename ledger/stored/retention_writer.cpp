@@ -6,7 +6,7 @@
 #include <cassert>
 #include <chrono>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // `init` makes a list of that size, `write_one` fills an element of it.
@@ -117,4 +117,4 @@ void write(const ErasureFinished& fact, stored::ErasureFinished::Builder out) {
     out.setUntil(fact.until);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

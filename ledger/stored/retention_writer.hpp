@@ -5,7 +5,7 @@
 
 #include <ledger/stored/event.capnp.h>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 void write(const RetentionSet& fact, stored::RetentionSet::Builder out);
 void write(const UsageSummarized& fact, stored::UsageSummarized::Builder out);
@@ -14,4 +14,4 @@ void write(const EventsArchived& fact, stored::EventsArchived::Builder out);
 void write(const ValuesErased& fact, stored::ValuesErased::Builder out);
 void write(const ErasureFinished& fact, stored::ErasureFinished::Builder out);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 using Words = std::vector<std::uint64_t>;
 
@@ -18,4 +18,4 @@ struct Scratch {
     Words canonical = Words(scratch_words);
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

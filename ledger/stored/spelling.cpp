@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <cstring>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 bool text(bool has, capnp::Text::Reader in, std::string& out) {
     out.assign(in.begin(), in.size());
@@ -39,4 +39,4 @@ bool is_count_plain(const capnp::AnyStruct::Reader& first) {
     return low >> 31 == 0;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

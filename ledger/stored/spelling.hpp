@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // A leaf has at most 65,535 bytes (event_codec.hpp); each element of a list takes a word or more.
 inline constexpr std::size_t words_max = 64 * 1024 / sizeof(capnp::word);
@@ -52,4 +52,4 @@ bool read_list(bool has, List in, std::vector<Value>& out, Read read) {
     return true;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -7,7 +7,7 @@
 
 #include <ledger/stored/event.capnp.h>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // `out` is new. False if a field has no value that a writer gives it.
 struct SpendingReader : LimitsReader {
@@ -57,4 +57,4 @@ struct SpendingReader : LimitsReader {
     }
 };
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -12,7 +12,7 @@
 #include <optional>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Words of the leaf, from its frame on.
 inline constexpr std::size_t leaf_root_word = 1, leaf_seq_word = 2, leaf_time_word = 5,
@@ -142,4 +142,4 @@ void each_use_field(std::size_t row_words, Visit visit) {
     (std::make_index_sequence<use_fields>());
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -5,7 +5,7 @@
 #include <cassert>
 #include <utility>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 void write(const RateLimit& limit, stored::RateLimit::Builder out) {
@@ -116,4 +116,4 @@ void write(const WorkspaceDocument& document, stored::WorkspaceDocument::Builder
     if (document.max_key_lifetime) out.setMaxKeyLifetime(document.max_key_lifetime->count());
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline capnp::Text::Reader text(const std::string& value) {
     return {value.c_str(), value.size()};
@@ -42,4 +42,4 @@ void write(const WorkspaceDocument& document, stored::WorkspaceDocument::Builder
 void write(const StatedSettings& settings, stored::Settings::Builder out);
 void write_changed(const StatedSettings& settings, stored::Settings::Builder out);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

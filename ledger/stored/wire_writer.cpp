@@ -20,7 +20,7 @@
 #include <span>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 namespace {
 
 // Discriminants of Event.body.
@@ -301,4 +301,4 @@ bool append_wire_message(const Event& event, std::string& out) {
     return true;
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

@@ -6,10 +6,10 @@
 
 #include <string>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 // Appends the message of `event` to `out`, as append_message does. Returns false and leaves `out`
 // unchanged for any other kind of event.
 bool append_wire_message(const Event& event, std::string& out);
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

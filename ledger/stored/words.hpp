@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t leaf_word_bytes = 8;
 
@@ -24,4 +24,4 @@ inline void store_word(std::string& bytes, std::size_t at, std::uint64_t value) 
     std::memcpy(bytes.data() + at, &value, leaf_word_bytes);
 }
 
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger

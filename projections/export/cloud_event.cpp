@@ -7,7 +7,7 @@
 
 #include <cctype>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::size_t sequence_digits = 20;  // it is compared as text
@@ -63,4 +63,4 @@ void append_cloud_event(std::string& out, const Event& event, const Digest& leaf
     writer.key("data").raw(data).end_object();
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

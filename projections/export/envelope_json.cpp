@@ -3,7 +3,7 @@
 #include "projections/export/event_json.hpp"
 #include "projections/export/value_json.hpp"
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 void write_actor(JsonWriter& writer, const Actor& actor) {
     const bool admin = actor.kind == ActorKind::admin_key;
@@ -27,4 +27,4 @@ std::string stream_text(const Stream& stream) {
     return "";
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

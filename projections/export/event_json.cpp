@@ -4,7 +4,7 @@
 #include "projections/export/notice_json.hpp"
 #include "projections/export/value_json.hpp"
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // A node or a boot: 64 bits, which a JSON number would not keep everywhere.
@@ -330,4 +330,4 @@ void append_event(std::string& out, const Event& event, const Digest& leaf_hash,
     EventWriter(out, shows_row).write(event, leaf_hash);
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

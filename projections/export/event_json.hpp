@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 inline constexpr unsigned event_version = 1;  // of all types so far
 
@@ -29,4 +29,4 @@ void write_actor(JsonWriter& writer, const Actor& actor);
 // "uses", or the id of the stream's key.
 std::string stream_text(const Stream& stream);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

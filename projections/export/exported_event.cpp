@@ -2,7 +2,7 @@
 
 #include "projections/export/event_json.hpp"
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 std::optional<ExportFormat> parse_export_format(std::string_view name) {
     if (name == "ndjson") return ExportFormat::ndjson;
@@ -26,4 +26,4 @@ void append_exported(std::string& out, ExportFormat format, const Event& event,
     }
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 enum class ExportFormat : std::uint8_t { ndjson, cloudevents, ocsf };
 
@@ -25,4 +25,4 @@ void append_cloud_event(std::string& out, const Event& event, const Digest& leaf
 void append_ocsf_event(std::string& out, const Event& event, const Digest& leaf_hash,
                        const Uuid& ledger);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

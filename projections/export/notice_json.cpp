@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 namespace {
 
@@ -54,4 +54,4 @@ void write_subject_members(JsonWriter& writer, const NoticeRaised& raised) {
     }
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

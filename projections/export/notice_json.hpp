@@ -4,7 +4,7 @@
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/webhook.hpp"
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 void write_webhook_members(JsonWriter& writer, const WebhookSet& set);
 void write_notice_members(JsonWriter& writer, const NoticeRaised& raised);
@@ -13,4 +13,4 @@ void write_delivery_members(JsonWriter& writer, const DeliveriesStated& stated);
 // What a raised notice is about, as its event and its message both say it.
 void write_subject_members(JsonWriter& writer, const NoticeRaised& raised);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <map>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 struct OcsfClass {
@@ -272,4 +272,4 @@ void append_ocsf_event(std::string& out, const Event& event, const Digest& leaf_
     OcsfWriter(out, event, activity_of(event.body)).write(leaf_hash, ledger);
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -1,6 +1,6 @@
 #include "projections/export/value_json.hpp"
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 void write_environments(JsonWriter& writer, const std::vector<Environment>& environments) {
@@ -166,4 +166,4 @@ void write_workspace_members(JsonWriter& writer, const WorkspaceDocument& docume
     }
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

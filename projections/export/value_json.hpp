@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 void write_text_or_null(JsonWriter& writer, std::string_view text);  // empty: null
 void write_json_or_null(JsonWriter& writer, std::string_view json);  // the same for JSON's own text
@@ -33,4 +33,4 @@ void write_resource(JsonWriter& writer, const std::optional<Resource>& resource)
 void write_workspace_members(JsonWriter& writer, const WorkspaceDocument& document,
                              const WorkspaceDocument* other = nullptr);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -3,14 +3,14 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/judge.hpp"
-#include "ledger/rules/scope.hpp"
+#include "ledger/values/scope.hpp"
 #include "projections/indexes/index_rows.hpp"
 
 #include <algorithm>
 #include <limits>
 #include <span>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // Behind all rows of a group, and before those of the next.
@@ -305,4 +305,4 @@ EmptyScopes AccessSearch::empty_scopes(std::string_view slug, std::uint64_t seq)
     return meaning;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

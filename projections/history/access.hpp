@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 struct AccessQuestion {
     std::vector<std::string> workspaces;  // slugs, each once
@@ -130,4 +130,4 @@ private:
         meanings_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

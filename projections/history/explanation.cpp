@@ -10,7 +10,7 @@
 #include <span>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // Which event set what a rule looks at. A key's own making says all that no later one did.
@@ -285,4 +285,4 @@ std::optional<Explanation> explain(const History& history, const PastKey& key, s
         .explained();
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 enum class RuleResult : std::uint8_t {
     passed,
@@ -45,4 +45,4 @@ std::optional<Explanation> explain(const History& history, const PastKey& key, s
                                    std::optional<std::uint32_t> secret_version = {},
                                    const PastKey* account = nullptr);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <limits>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::size_t forgery_reads_per_slice = 256;
@@ -70,4 +70,4 @@ bool ForgerySearch::go_on() {
     return events_read_ < seqs_.size();
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

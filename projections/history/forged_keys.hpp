@@ -10,7 +10,7 @@
 #include <set>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // A key counts as forged from the event on in which
 //
@@ -41,4 +41,4 @@ private:
     std::set<KeyId> found_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

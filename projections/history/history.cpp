@@ -14,7 +14,7 @@
 #include <limits>
 #include <map>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // Among so many uses there is most often a valid one.
@@ -319,4 +319,4 @@ std::optional<std::uint64_t> History::seq_at(Timestamp time, std::uint64_t newes
     return low - 1;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 struct PastEvent {
     Event event;
@@ -123,4 +123,4 @@ private:
     const UseTail& tail_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

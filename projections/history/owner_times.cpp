@@ -9,7 +9,7 @@
 #include <limits>
 #include <string>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::array erasable{Setting::name, Setting::owner, Setting::metadata};
@@ -158,4 +158,4 @@ std::uint32_t values_left_of(const History& history, const KeyState& key,
     return left_of(statements_of(history, key.id), key, times);
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

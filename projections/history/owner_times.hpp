@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // The times in which `owner` had the key, as tidied() spells it. A time in which nobody had the key
 // belongs to the next owner: names are often given before owners are. Nothing if there is none.
@@ -22,4 +22,4 @@ std::optional<OwnedKey> times_of_owner(const History& history, const KeyState& k
 std::uint32_t values_left_of(const History& history, const KeyState& key,
                              const std::vector<ErasedKey>& times);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

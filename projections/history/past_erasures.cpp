@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <set>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::size_t erasures_at_once = 100;
@@ -92,4 +92,4 @@ std::string merged_erasure_list(const std::string& list, std::string_view saved)
     return std::string(list).insert(list.rfind(erasure_list_end), missing);
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // What one command erased, in as many events as it took.
 struct PastErasure {
@@ -47,4 +47,4 @@ inline constexpr std::string_view erasure_list_end = "end";
 // With the lines that only a list saved earlier has, unless that is of another ledger.
 std::string merged_erasure_list(const std::string& list, std::string_view saved);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 bool PinnedUses::copy_more(const Tables& tables, std::size_t count) {
     const ReadGuard reading = tables.read();
@@ -19,4 +19,4 @@ const KeyUse* PinnedUses::find(std::size_t place) const {
     return use.last_seq <= seq_ ? &use : nullptr;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Keys are named by their places in WorkspaceEntry::keys. One thread.
 class PinnedUses {
@@ -43,4 +43,4 @@ private:
     std::deque<KeyUse> uses_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::size_t events_per_turn = 64;
@@ -81,4 +81,4 @@ SecretTimes secret_times_as_of(const History& history, const SecretUses& known, 
     return search.times();
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

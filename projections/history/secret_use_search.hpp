@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // SecretUses knows the last use of each secret. Only if that came after the event are the key's
 // earlier uses read, the newest first. Any thread.
@@ -45,4 +45,4 @@ private:
 SecretTimes secret_times_as_of(const History& history, const SecretUses& known, const PastKey& key,
                                std::uint64_t seq);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -8,7 +8,7 @@
 
 #include <forward_list>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Lives for one question, on one thread: it keeps a copy of every key that it has returned.
 class StoredKeys final : public KeyRecords {
@@ -32,4 +32,4 @@ private:
     mutable std::forward_list<KeyState> copies_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

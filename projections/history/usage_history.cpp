@@ -8,7 +8,7 @@
 #include <map>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // A use may be told of so much later than it was.
@@ -148,4 +148,4 @@ std::vector<DayOfUse> History::unstated_days(const KeyId& key, Timestamp until, 
     return unstated;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

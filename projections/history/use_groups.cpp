@@ -2,7 +2,7 @@
 
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::size_t uses_per_turn = 64;
@@ -38,4 +38,4 @@ bool UseGroups::go_on() {
     return seqs.size() == uses_per_turn;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -8,7 +8,7 @@
 #include <map>
 #include <string>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 enum class UseGrouping : std::uint8_t { secret, scope };
 
@@ -46,4 +46,4 @@ private:
     std::optional<Timestamp> since_;  // where it was given up
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

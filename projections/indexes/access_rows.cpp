@@ -7,7 +7,7 @@
 #include <cstring>
 #include <span>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr char separator = '\0';
@@ -140,4 +140,4 @@ std::optional<AccessRowKey> parse_access_row_key(std::string_view row_key) {
     return parsed;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // In the family `access`, names and texts without NUL:
 //   slug 0 scope 0 resource 0 key id, seq:u64be  ->  "+" or "-"   granted, or not any more
@@ -41,4 +41,4 @@ std::optional<AccessRowKey> parse_access_row_key(std::string_view row_key);
 
 std::string resource_text(const std::optional<Resource>& resource);  // "kind/id", or empty
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

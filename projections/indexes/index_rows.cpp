@@ -8,7 +8,7 @@
 #include "projections/indexes/access_rows.hpp"
 #include "projections/indexes/notice_rows.hpp"
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::string_view removed_uses_row = "details.from", retention_row = "details.rule";
@@ -144,4 +144,4 @@ void append_index_rows(std::vector<Row>& rows, const Event& event, const KeyStat
     }
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 //   streams      key id, revision:u64be  ->  seq:u64be           a key's life-cycle events
 //                zeros:16, seq:u64be     ->  seq:u64be           erasures of values
@@ -63,4 +63,4 @@ std::optional<RetentionSet> stated_retention(const EventLog& log);
 inline constexpr Family derived_families[] = {Family::streams, Family::history, Family::idempotency,
                                               Family::usage,   Family::tree,    Family::access};
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

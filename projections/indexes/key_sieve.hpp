@@ -2,13 +2,13 @@
 // Which keys may be among some: says of few others that they may, and of none of these that it
 // can't.
 
-#include "ledger/rules/identifiers.hpp"
+#include "ledger/values/identifiers.hpp"
 
 #include <array>
 #include <cstddef>
 #include <cstdint>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // For some thousand keys.
 class KeySieve {
@@ -33,4 +33,4 @@ private:
     std::array<std::uint64_t, words_count> words_{};
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

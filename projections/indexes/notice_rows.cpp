@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 namespace {
 
@@ -108,4 +108,4 @@ std::vector<std::uint64_t> given_up_notices(const EventLog& log, const Webhook& 
     return seqs;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

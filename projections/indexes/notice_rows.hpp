@@ -19,7 +19,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 void append_notice_rows(std::vector<Row>& rows, const Event& event);
 
@@ -36,4 +36,4 @@ DeliveriesStated stated_deliveries(const EventLog& log, const Webhook& webhook);
 std::vector<std::uint64_t> given_up_notices(const EventLog& log, const Webhook& webhook,
                                             std::size_t limit);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -10,7 +10,7 @@
 #include <iterator>
 #include <string>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::size_t key_bytes = 16;
@@ -96,4 +96,4 @@ std::vector<std::uint64_t> last_listed_uses(const EventLog& log, const KeyId& ke
     return found;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -9,7 +9,7 @@
 // the whole list.
 
 #include "ledger/log/event_log.hpp"
-#include "ledger/rules/identifiers.hpp"
+#include "ledger/values/identifiers.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -18,7 +18,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Greater than any seq.
 inline constexpr std::uint64_t use_lists_begin = std::uint64_t{1} << 63;
@@ -44,4 +44,4 @@ std::vector<std::uint64_t> first_listed_uses(const EventLog& log, const KeyId& k
 std::vector<std::uint64_t> last_listed_uses(const EventLog& log, const KeyId& key,
                                             std::uint64_t end, std::size_t limit);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -4,7 +4,7 @@
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/base/workers.hpp"
 #include "ledger/log/usage_counts.hpp"
-#include "ledger/rules/key_ranges.hpp"
+#include "ledger/values/key_ranges.hpp"
 #include "projections/indexes/index_rows.hpp"
 #include "projections/indexes/use_list.hpp"
 
@@ -15,7 +15,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::size_t block_uses = 4096;
@@ -290,4 +290,4 @@ std::optional<LogFault> write_use_rows(EventLog& log, UseTail& tail, std::size_t
     return fault;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

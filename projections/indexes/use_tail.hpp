@@ -22,7 +22,7 @@
 #include <span>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // A row of a KeysUsed event, as far as it is asked for.
 struct RecordedUse {
@@ -86,4 +86,4 @@ Row use_rows_end_row(std::uint64_t end);
 std::optional<LogFault> write_use_rows(EventLog& log, UseTail& tail,
                                        std::size_t part_uses = use_rows_worth_writing);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

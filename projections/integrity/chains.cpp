@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr const char* broken_stream = "does not match the previous event of its stream";
@@ -88,4 +88,4 @@ std::uint64_t Chains::take_up(const KeyTotals& totals) {
     return known_from;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -12,7 +12,7 @@
 #include <cstdint>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Where a key's history has come to.
 struct KeyHead {
@@ -75,4 +75,4 @@ private:
     State state_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

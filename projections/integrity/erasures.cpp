@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 bool Erasures::add_lossy(std::string_view leaf, std::string_view personal, const LeafLinks& links) {
     const std::optional<Event> event = decode(leaf, personal);
@@ -41,4 +41,4 @@ std::optional<std::uint64_t> Erasures::first_unexplained() const {
     return first;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

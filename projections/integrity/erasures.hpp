@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Follows a ledger from its first event on. Lives on one thread.
 class Erasures {
@@ -37,4 +37,4 @@ private:
     std::size_t events_ = 0;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 using Problem = std::optional<std::string>;
@@ -229,4 +229,4 @@ std::variant<KeyProofResult, std::string> check_key_proof(const KeyProof& proof,
                           .removed = removed};
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -15,7 +15,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // An event's bytes, and their way to the root.
 struct ProvedEntry {
@@ -81,4 +81,4 @@ struct KeyProofResult {
 std::variant<KeyProofResult, std::string> check_key_proof(const KeyProof& proof,
                                                           std::span<const VerifierKey> log);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -4,7 +4,7 @@
 
 #include <limits>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // What the first event that names a key tells of the time before `next`.
@@ -55,4 +55,4 @@ std::optional<KeyTotals> LostTotals::before(std::uint64_t next) {
     return {};
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

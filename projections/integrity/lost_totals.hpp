@@ -11,7 +11,7 @@
 #include <memory>
 #include <optional>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Reads ahead of whoever follows a ledger, each event once. Lives on one thread.
 class LostTotals {
@@ -30,4 +30,4 @@ private:
     std::uint64_t read_until_ = 0;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <memory>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 std::size_t place_of(Details details) {
@@ -53,4 +53,4 @@ std::optional<std::uint64_t> Removals::first_unexplained(const EventLog& log) co
     return first;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

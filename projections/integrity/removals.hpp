@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <optional>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 struct Removal {
     // What the newest DetailsRemoved says; `seq` is its own.
@@ -35,4 +35,4 @@ private:
     RemovalsByDetails found_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

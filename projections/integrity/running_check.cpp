@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // How the tip of a key in the last seal differs from its newest one.
@@ -224,4 +224,4 @@ std::optional<RunningCheck> RunningCheck::read(std::string_view bytes) {
                          .seals = SealCheck(std::move(seals))});
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

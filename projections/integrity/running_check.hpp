@@ -13,7 +13,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // A resource of one thread at a time.
 class RunningCheck {
@@ -53,4 +53,4 @@ private:
     LeafLinks links_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // A server seals what it has just read and hashed: no more than this can come meanwhile.
@@ -87,4 +87,4 @@ const SealCheck::State& SealCheck::state() {
     return state_;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

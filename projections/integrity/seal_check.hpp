@@ -11,7 +11,7 @@
 #include <deque>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Takes in all events of a ledger, in order. Lives on one thread.
 class SealCheck {
@@ -51,4 +51,4 @@ private:
     boost::unordered_flat_map<KeyId, StreamTip, KeyIdHash> changed_;  // not yet in the heads
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

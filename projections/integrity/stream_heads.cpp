@@ -7,7 +7,7 @@
 #include <array>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::size_t head_entry_bytes = sizeof(Uuid) + 3 * u64_bytes;
@@ -236,4 +236,4 @@ std::shared_ptr<const StreamHeads> StreamHeadsKeeper::seal() {
     return heads_;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

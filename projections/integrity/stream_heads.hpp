@@ -21,7 +21,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 std::string entry_of(const StreamTip& tip);
 
@@ -88,4 +88,4 @@ private:
     std::map<KeyId, StreamTip> changed_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

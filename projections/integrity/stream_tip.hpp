@@ -1,11 +1,11 @@
 #pragma once
 // What a key's stream has come to: one leaf of the tree over all of them (stream_heads.hpp).
 
-#include "ledger/rules/identifiers.hpp"
+#include "ledger/values/identifiers.hpp"
 
 #include <cstdint>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 struct StreamTip {
     KeyId key;
@@ -15,4 +15,4 @@ struct StreamTip {
     friend bool operator==(const StreamTip&, const StreamTip&) = default;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -7,7 +7,7 @@
 #include <memory>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::uint64_t leaves_per_progress = 65'536;
@@ -154,4 +154,4 @@ Verification verify_log(const EventLog& log, std::vector<TreeHead> published,
             check.removals(), check.erased_events()};
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

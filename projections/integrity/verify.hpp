@@ -19,7 +19,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // What does not hold.
 struct Flaw {
@@ -85,4 +85,4 @@ struct Verification {
 Verification verify_log(const EventLog& log, std::vector<TreeHead> published,
                         const Progress& progress = {});
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

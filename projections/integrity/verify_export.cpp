@@ -9,7 +9,7 @@
 #include <utility>
 #include <variant>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 Flaw of_files(std::string what) {
@@ -170,4 +170,4 @@ ExportVerification verify_export(const std::string& directory, const ExportTrust
             signers_of(opened)};
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

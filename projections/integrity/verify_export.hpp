@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // A checkpoint that was kept from an earlier time, as the bytes of its note.
 struct KeptCheckpoint {
@@ -36,4 +36,4 @@ struct ExportVerification {
 ExportVerification verify_export(const std::string& directory, const ExportTrust& trust,
                                  const Progress& progress = {});
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

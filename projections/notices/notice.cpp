@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 namespace {
 
@@ -120,4 +120,4 @@ std::optional<Notice> notice_at(std::uint64_t seq, const Tables& tables, const H
     return past ? notice_of(past->event, tables, history) : std::nullopt;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 struct Notice {
     std::uint64_t seq = 0;
@@ -32,4 +32,4 @@ std::optional<Notice> notice_of(const Event& event, const Tables& tables, const 
 // The same by seq. Nothing, too, if a retention rule has removed the event.
 std::optional<Notice> notice_at(std::uint64_t seq, const Tables& tables, const History& history);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 namespace {
 
@@ -60,4 +60,4 @@ std::optional<LogFault> NoticeFeed::read_on(Page& page, std::uint64_t until) {
     return {};
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -9,7 +9,7 @@
 #include <map>
 #include <optional>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Reads the log in pages, and keeps the recent ones: webhooks that are at about the same place read
 // each event once. Lives on one thread. Both arguments outlive it.
@@ -42,4 +42,4 @@ private:
     std::uint64_t steps_ = 0;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

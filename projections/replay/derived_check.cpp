@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // Above all row keys.
@@ -210,4 +210,4 @@ std::optional<std::string> wrong_with_derived(EventLog& log, const Progress& pro
     return {};
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

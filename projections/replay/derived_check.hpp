@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Replays the whole ledger; says what does not fit, or nothing. Changes nothing. What a row's time
 // has ended for may be there or not. Rows are compared by sums of their hashes, so that it takes
@@ -18,4 +18,4 @@ namespace keyledger::inline projections {
 // takes to make such a sum collide.
 std::optional<std::string> wrong_with_derived(EventLog& log, const Progress& progress = {});
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // For one thread, which takes them.
 template <class Piece>
@@ -93,4 +93,4 @@ private:
     std::vector<std::thread> threads_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -1,14 +1,14 @@
 #include "projections/replay/plausible.hpp"
 
-#include "ledger/rules/calendar.hpp"
-#include "ledger/rules/limits.hpp"
 #include "ledger/rules/overloaded.hpp"
 #include "ledger/rules/quota.hpp"
+#include "ledger/values/calendar.hpp"
+#include "ledger/values/limits.hpp"
 
 #include <algorithm>
 #include <chrono>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 using std::chrono::sys_days;
@@ -105,4 +105,4 @@ bool is_plausible(const Event& event) {
         event.body);
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

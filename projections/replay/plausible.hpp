@@ -3,7 +3,7 @@
 
 #include "ledger/rules/event.hpp"
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // False for a value that no door lets in, and that code further on takes for impossible: a moment
 // that can't be written, a window that is empty or too long, a name that is none. Bytes can be a
@@ -11,4 +11,4 @@ namespace keyledger::inline projections {
 // thread.
 bool is_plausible(const Event& event);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -6,7 +6,7 @@
 #include <thread>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // Enough to fill the lanes of sha256_many, and little enough for the second-level cache.
@@ -93,4 +93,4 @@ bool ReadAhead::read_here() {
     return true;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

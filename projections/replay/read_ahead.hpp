@@ -14,7 +14,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // For one thread, which takes them in order.
 class ReadAhead {
@@ -63,4 +63,4 @@ private:
     std::optional<PiecesAhead<Piece>> pieces_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

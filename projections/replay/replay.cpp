@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::string_view rebuilding_row = "rebuilding";
@@ -264,4 +264,4 @@ RestoreResult restore(EventLog& log, Tables& tables, Rebuild rebuild, const Prog
     return result;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

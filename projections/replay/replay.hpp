@@ -8,7 +8,7 @@
 #include <functional>
 #include <optional>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 enum class Rebuild : std::uint8_t {
     never,      // nothing is written: the log may be open for reading alone
@@ -53,4 +53,4 @@ bool must_rebuild(const EventLog& log);
 // Fills empty `tables` from the events before `end` alone, and writes nothing. The same is checked.
 RestoreResult replay(const EventLog& log, Tables& tables, std::uint64_t end);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

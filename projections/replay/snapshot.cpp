@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 void append_formats(std::string& out, const NodeFormats& formats) {
@@ -223,4 +223,4 @@ std::optional<LogFault> drop_old_snapshots(EventLog& log, std::size_t keep) {
     return {};
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

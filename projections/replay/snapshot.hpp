@@ -24,7 +24,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 inline constexpr std::size_t snapshot_chunk_bytes = 256 * 1024;
 
@@ -64,4 +64,4 @@ std::uint64_t newest_snapshot(const EventLog& log);
 // cut short too. Not while one is being written.
 std::optional<LogFault> drop_old_snapshots(EventLog& log, std::size_t keep);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 void load_formats(RecordReader& reader, NodeFormats& formats) {
@@ -212,4 +212,4 @@ std::uint64_t load_newest_snapshot(const EventLog& log, Tables& tables) {
     return 0;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -4,7 +4,7 @@
 #include "ledger/base/crc.hpp"
 #include "projections/tables/record_codec.hpp"
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::size_t row_key_bytes = 12;
@@ -72,4 +72,4 @@ bool is_usable(const EventLog& log, const EndChunk& end) {
            end.until <= log.next_seq();
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 inline constexpr std::uint32_t end_chunk = 0xffffffff;
 std::string snapshot_row_key(std::uint64_t snapshot, std::uint32_t chunk);
@@ -39,4 +39,4 @@ std::vector<FoundSnapshot> all_snapshots(const EventLog& log);
 // Whether it has the format that we know, and the log all the events that it holds.
 bool is_usable(const EventLog& log, const EndChunk& end);
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -2,7 +2,7 @@
 
 #include "ledger/base/keyed_hash.hpp"
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 std::size_t Grants::keep(std::string_view grant) {
     if (grant.size() > grant_bytes_max) return 0;
@@ -19,4 +19,4 @@ std::size_t Grants::keep(std::string_view grant) {
     return size();
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

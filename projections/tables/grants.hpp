@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Grants as a key's record would hold them (key_record.hpp), by numbers from 1 on. None is ever
 // taken out: so there are at most grants_max, the first that came, and a record that has another
@@ -35,4 +35,4 @@ private:
     NumberIndex by_bytes_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

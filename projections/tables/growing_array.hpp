@@ -8,7 +8,7 @@
 #include <memory>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Chunks of 64, 128, 256, ... that never move; room that is not used yet was never touched, so that
 // it costs no memory. `emplace_back` is for the writer; the rest for any thread.
@@ -86,4 +86,4 @@ private:
     std::array<std::atomic<Item*>, chunks_max> chunks_{};
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -9,7 +9,7 @@
 #include <new>
 #include <string>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 using namespace record_flags;
@@ -222,4 +222,4 @@ bool KeyRecord::has_secret(const Digest& digest) const {
     return read_all(bytes(), key, grant) && find_secret(key, digest) != nullptr;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

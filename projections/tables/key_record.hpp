@@ -24,7 +24,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Never changed, so that any thread may read it. Made on the heap alone; whoever made it deletes
 // it.
@@ -68,4 +68,4 @@ private:
     std::uint32_t size_;  // of the bytes, which follow
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

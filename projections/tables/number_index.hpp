@@ -10,7 +10,7 @@
 #include <limits>
 #include <memory>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // From hashes to numbers, which are the caller's places in an array: eight bytes each, with open
 // addressing. Nothing is ever taken out. `insert` is for the writer; `find` for any thread that
@@ -104,4 +104,4 @@ private:
     std::size_t count_ = 0;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

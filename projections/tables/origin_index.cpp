@@ -1,11 +1,11 @@
 #include "projections/tables/origin_index.hpp"
 
-#include "ledger/rules/web_origin.hpp"
+#include "ledger/values/web_origin.hpp"
 
 #include <cassert>
 #include <mutex>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 void OriginIndex::add(const KeyState& key) {
     if (key.revoked_at || key.settings.allowed_origins.empty()) return;
@@ -33,4 +33,4 @@ bool OriginIndex::allows(const std::string& workspace, std::string_view origin) 
     });
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Written by the ledger thread, read by any.
 class OriginIndex {
@@ -29,4 +29,4 @@ private:
     std::atomic<bool> is_empty_{true};
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

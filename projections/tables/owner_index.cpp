@@ -10,7 +10,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // With a million keys, each bucket has some 250: few enough to insert into the middle.
@@ -119,4 +119,4 @@ void OwnerIndex::note_change(const KeyEntry& key) {
     insert(hash_of_owner(key.workspace, owner), place);
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

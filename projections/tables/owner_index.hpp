@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 class KeyEntry;
 struct WorkspaceEntry;
@@ -44,4 +44,4 @@ private:
     std::vector<Bucket> buckets_;              // none before the first read_on
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <optional>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 class PackedUse {
 public:
@@ -38,4 +38,4 @@ private:
     std::int64_t quota_window_, credits_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

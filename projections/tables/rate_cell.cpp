@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 struct Count {
@@ -77,4 +77,4 @@ void RateCell::add(std::uint32_t count, const RateLimit& limit, Timestamp time) 
     } while (!bits_.compare_exchange_weak(bits, added, std::memory_order_relaxed));
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

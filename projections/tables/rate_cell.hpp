@@ -1,13 +1,13 @@
 #pragma once
 // How many checks a key's rate window has taken: one atomic, counted by any thread.
 
-#include "ledger/rules/limits.hpp"
+#include "ledger/values/limits.hpp"
 
 #include <atomic>
 #include <cstdint>
 #include <optional>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 class RateCell {
 public:
@@ -32,4 +32,4 @@ private:
     std::atomic<std::uint64_t> bits_{0};
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

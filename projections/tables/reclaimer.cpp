@@ -7,7 +7,7 @@
 #include <cassert>
 #include <mutex>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // A thread has one slot number for its life; the number goes back when the thread ends.
@@ -83,4 +83,4 @@ ReadGuard::~ReadGuard() {
     if (entered_) entered_->store(0, std::memory_order_release);
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -8,7 +8,7 @@
 #include <memory>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 inline constexpr std::size_t reader_threads_max = 512;
 
@@ -60,4 +60,4 @@ private:
     std::atomic<std::uint64_t>* entered_;  // null in an inner guard
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 class RecordBuffer {
 public:
@@ -49,4 +49,4 @@ private:
     std::size_t size_ = 0;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

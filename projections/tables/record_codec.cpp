@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 void append_digest(std::string& out, const Digest& digest) {
@@ -273,4 +273,4 @@ WorkspaceState RecordReader::workspace() {
     return workspace;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

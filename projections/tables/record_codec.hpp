@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 inline constexpr std::uint32_t record_format_version = 11;
 
@@ -101,4 +101,4 @@ private:
     bool failed_ = false;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

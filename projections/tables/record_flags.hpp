@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace record_flags {
 
 inline constexpr std::uint64_t prefix_bits_max = 128;
@@ -165,4 +165,4 @@ inline void read_flagged(RecordReader& in, std::uint64_t flags, KeyState& key) {
 }
 
 }  // namespace record_flags
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

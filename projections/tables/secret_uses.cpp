@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 std::optional<SecretUses::OfKey> SecretUses::of(const KeyId& key) const {
     const std::scoped_lock lock(mutex_);
@@ -66,4 +66,4 @@ void SecretUses::load(const KeyId& key, OfKey uses) {
     keys_.insert_or_assign(key, std::move(uses));
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -13,7 +13,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 using SecretUse = StatedSecret;
 
@@ -50,4 +50,4 @@ private:
     boost::unordered_flat_map<KeyId, OfKey, KeyIdHash> keys_;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -3,12 +3,12 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/keyed_hash.hpp"
-#include "ledger/rules/identifiers.hpp"
+#include "ledger/values/identifiers.hpp"
 
 #include <cstdint>
 #include <string_view>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Digests and slugs are chosen by clients, who must not be able to choose where they collide.
 inline std::uint64_t hash_of(const Digest& digest) {
@@ -21,4 +21,4 @@ inline std::uint64_t hash_of(std::string_view slug) {
     return keyed_hash(slug);
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -13,7 +13,7 @@
 #include <type_traits>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // Until a key is used, its life is all that any event says of it: that needs no room of its own.
@@ -303,4 +303,4 @@ void Tables::publish() {
     reclaimer_.collect();
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -35,7 +35,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 struct WorkspaceEntry;
 
@@ -314,4 +314,4 @@ private:
     std::uint64_t newest_loaded_ = 0;
 };
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

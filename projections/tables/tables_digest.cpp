@@ -5,7 +5,7 @@
 #include "projections/tables/record_codec.hpp"
 #include "projections/tables/tables.hpp"
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 using Hash128 = std::array<std::uint64_t, 2>;  // low word first
@@ -46,4 +46,4 @@ std::string Tables::digest() const {
     return to_hex(bytes);
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

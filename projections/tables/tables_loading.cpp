@@ -8,7 +8,7 @@
 #include <memory>
 #include <utility>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 void Tables::begin_anew() {
     std::destroy_at(this);
@@ -91,4 +91,4 @@ bool Tables::load_keys(std::vector<LoadedKey>& keys) {
     return true;
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

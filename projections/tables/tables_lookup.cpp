@@ -8,7 +8,7 @@
 #include <array>
 #include <span>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 // Half of all 48-byte objects straddle two cache lines.
@@ -104,4 +104,4 @@ void Tables::expect_uses(std::span<const UseRow> rows) const {
     }
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -7,7 +7,7 @@
 #include <memory>
 #include <vector>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 
 // Where nothing was removed before, it changes nothing.
 void Tables::apply_summary(const Event& event, const UsageSummarized& summarized) {
@@ -56,4 +56,4 @@ void Tables::note_time(Timestamp time) {
     ledger_time_.store(time.time_since_epoch().count(), std::memory_order_release);
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

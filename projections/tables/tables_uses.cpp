@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <cassert>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 namespace {
 
 const KeysUsed& uses_in(const Event* event) {
@@ -102,4 +102,4 @@ void Tables::apply_rows_ahead(std::span<const Event* const> flush) {
     rows_applied_until_ = next_seq_ + flush.size();
 }
 
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::string_view admin_prefix = "kl";
@@ -164,4 +164,4 @@ std::optional<LogFault> state_erasures(EventLog& log, Tables& tables, const Cloc
                     "the ledger refused to erase again what was erased after the backup");
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -6,8 +6,8 @@
 #include "ledger/base/random.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/rules/result.hpp"
-#include "ledger/rules/secret.hpp"
 #include "ledger/rules/workspace.hpp"
+#include "ledger/values/secret.hpp"
 #include "projections/tables/tables.hpp"
 
 #include <cstdint>
@@ -16,12 +16,12 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline ledger {
+namespace keyledger { inline namespace ledger {
 struct CreateKey;
 struct OwnedKey;
-}  // namespace keyledger::inline ledger
+}}  // namespace keyledger::ledger
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 inline constexpr std::string_view admin_environment = "admin";
 
@@ -75,4 +75,4 @@ std::optional<LogFault> state_removals(EventLog& log, Tables& tables, const Cloc
 std::optional<LogFault> state_erasures(EventLog& log, Tables& tables, const Clock& clock,
                                        Random& random, std::vector<OwnedKey> keys);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -1,6 +1,6 @@
 #include "replication/cluster/check_clock.hpp"
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 Timestamp CheckClock::at(Steady::time_point moment) const {
     const Steady::duration offset = offset_.load(std::memory_order_relaxed);
@@ -24,4 +24,4 @@ void CheckClock::follow(Steady::time_point before, Timestamp reading, Steady::ti
     if (offset < lowest || offset >= too_high) offset_.store(lowest, std::memory_order_relaxed);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

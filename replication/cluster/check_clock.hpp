@@ -9,7 +9,7 @@
 #include <atomic>
 #include <chrono>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // One thread calls follow(); any thread may read the time.
 class CheckClock final : public Clock {
@@ -27,4 +27,4 @@ private:
     std::atomic<Steady::duration> offset_{Steady::duration::min()};
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

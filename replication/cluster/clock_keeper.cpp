@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 // So many election timeouts others have for an election, and a node to be heard of.
@@ -70,4 +70,4 @@ void ClockKeeper::hand_over(const std::vector<NodeId>& voters) {
         (void)replica_.engine().transfer(heir);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -14,7 +14,7 @@
 #include <atomic>
 #include <cstdint>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Lives on the ledger thread, but for the clock that it gives. All outlive it.
 class ClockKeeper final : private Clock {
@@ -67,4 +67,4 @@ private:
     CheckClock check_clock_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -4,7 +4,7 @@
 #include <functional>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 // Longer than any message is in flight: a machine was rebooted, or a wall clock set.
@@ -122,4 +122,4 @@ std::optional<Duration> ClockWatch::ahead(NodeId node) const {
     return clock ? std::optional(*clock - own_) : std::nullopt;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

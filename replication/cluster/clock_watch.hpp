@@ -20,7 +20,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Wall clocks that are no further apart than this are taken for the same.
 inline constexpr Duration clocks_apart_max = std::chrono::seconds(1);
@@ -101,4 +101,4 @@ private:
     Duration earliest_{}, latest_{};     // between them a clock is good
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

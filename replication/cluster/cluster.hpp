@@ -17,7 +17,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 enum class NodeRole : std::uint8_t { leader, follower, learner };
 
@@ -129,4 +129,4 @@ public:
     virtual boost::asio::awaitable<Transferred> transfer(NodeId to, Duration deadline) = 0;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -14,7 +14,7 @@
 #include <chrono>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace asio = boost::asio;
 
@@ -111,4 +111,4 @@ void ClusterMember::know_peers() {
     network_->know(std::move(peers));
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

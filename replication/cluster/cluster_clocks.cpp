@@ -13,7 +13,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::size_t reading_bytes = 16, agreed_reading_bytes = 32;
@@ -130,4 +130,4 @@ void ClusterMember::tell_if_ledger_is_ahead() {
         logger_.info("clock_caught_up");
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -10,7 +10,7 @@
 #include <chrono>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace asio = boost::asio;
 
@@ -91,4 +91,4 @@ void ClusterMember::grant_lease(const LeaseGrant& grant) {
     lease_answers_.erase(found);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -17,7 +17,7 @@
 #include <future>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace asio = boost::asio;
 
@@ -238,4 +238,4 @@ void ClusterMember::hand_over() {
     followed->get_future().wait_for(handover_deadline);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

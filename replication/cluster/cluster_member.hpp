@@ -35,7 +35,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 struct MemberSettings {
     std::string cluster_id;
@@ -263,4 +263,4 @@ private:
     std::optional<PeerNetwork> network_;  // last: it calls the others until it is gone
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

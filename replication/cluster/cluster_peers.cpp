@@ -1,7 +1,7 @@
 // What a member of a cluster hears from the others, and shows them.
 
 #include "ledger/base/bytes.hpp"
-#include "ledger/rules/secret.hpp"  // wipe
+#include "ledger/values/secret.hpp"  // wipe
 #include "replication/cluster/cluster_member.hpp"
 #include "replication/cluster/joining.hpp"
 #include "replication/cluster/passed_command.hpp"
@@ -18,7 +18,7 @@
 #include <exception>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace asio = boost::asio;
 
@@ -285,4 +285,4 @@ void ClusterMember::ask_for_log_key() {
                   });
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 using Steady = std::chrono::steady_clock;
@@ -62,4 +62,4 @@ void ClusterMember::judge_disks() {
     disk_room_ = {.own = own.level, .needed = leader.level > needed.level ? leader : needed};
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

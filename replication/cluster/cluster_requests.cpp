@@ -13,7 +13,7 @@
 
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace asio = boost::asio;
 
@@ -73,4 +73,4 @@ void ClusterMember::give_up_silent_leaders() {
     questions_.end_where([&](NodeId asked) { return asked != leader && clocks_.is_silent(asked); });
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -165,4 +165,4 @@ bool ClusterMember::is_member() const {
     return status_.is_member;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

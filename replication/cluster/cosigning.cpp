@@ -6,7 +6,7 @@
 #include <mutex>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::string_view taken_over = "1";
@@ -76,4 +76,4 @@ PolicySource published_policy(const LogKeys& keys, const Tables& tables, Outside
     };
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // The name of a node's cosigner key, in notes and in the policy.
 std::string cosigner_name(std::uint64_t node);
@@ -49,4 +49,4 @@ WitnessPolicy policy_of(std::span<const VerifierKey> log, const MemberNodes& nod
 // That policy, as of the keys and nodes that there are now. Both outlive it. Any thread.
 PolicySource published_policy(const LogKeys& keys, const Tables& tables, OutsideWitnesses outside);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

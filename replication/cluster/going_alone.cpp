@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 // A node keeps its id when it goes on as another cluster, and is then a second ledger beside this
@@ -66,4 +66,4 @@ GoingAlone may_go_alone(const std::vector<Liveness>& others) {
     return most == Liveness::unknown ? GoingAlone::if_others_are_gone : GoingAlone::allowed;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // What a ledger knows of the cluster that it is, or was, in.
 struct KnownCluster {
@@ -50,4 +50,4 @@ enum class GoingAlone : std::uint8_t {
 // `others` has the state of every other member that the ledger knows.
 GoingAlone may_go_alone(const std::vector<Liveness>& others);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -18,7 +18,7 @@
 #include <thread>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -221,4 +221,4 @@ std::variant<JoinBase, std::string> join(
     return joining.run(progress);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -18,7 +18,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // What a member answers to one that joins.
 //   next_seq:u64 index:u64 term:u64 (size:u32 bytes)*3: members, log key, checkpoint
@@ -46,4 +46,4 @@ std::variant<JoinBase, std::string> join(
     EventLog& log, Tables& tables, const JoinSettings& settings, spdlog::logger& logger,
     const std::function<void(std::uint64_t done, std::uint64_t total)>& progress);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 LeaderQuestions::Answered LeaderQuestions::add(NodeId asked, Answered answered) {
     // Shared: the answer may come when the question was given up.
@@ -35,4 +35,4 @@ void LeaderQuestions::end_where(const std::function<bool(NodeId)>& is_gone) {
     for (const Answered& answered : ended) answered(PeerFailure::no_answer);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

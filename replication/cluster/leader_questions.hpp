@@ -9,7 +9,7 @@
 #include <mutex>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Any thread.
 class LeaderQuestions {
@@ -33,4 +33,4 @@ private:
     std::vector<std::shared_ptr<Question>> questions_;  // without an answer
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 bool is_caught_up(const RaftMember& member, std::uint64_t commit) {
@@ -39,4 +39,4 @@ std::optional<MemberChange> next_member_change(const MemberNodes& ledger,
     return {};
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

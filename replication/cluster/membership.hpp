@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // A learner that lacks no more entries than this is caught up: it may vote.
 inline constexpr std::uint64_t entries_behind_max = 100;
@@ -20,4 +20,4 @@ std::optional<MemberChange> next_member_change(const MemberNodes& ledger,
                                                const std::vector<RaftMember>& members,
                                                std::uint64_t commit);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::size_t version_bytes_max = 255;
@@ -58,4 +58,4 @@ std::optional<NodeReport> decode_report(std::string_view bytes) {
     return report;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 struct NodeReport {
     DiskSpace disk;
@@ -27,4 +27,4 @@ std::string encode_report(const NodeReport& report);
 // Nothing if the bytes are no report.
 std::optional<NodeReport> decode_report(std::string_view bytes);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 // So many bytes of rows fit into an event.
@@ -172,4 +172,4 @@ std::optional<Submission> decode_passed(std::string_view bytes) {
     return said;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

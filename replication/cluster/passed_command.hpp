@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Who leads can say it for another node: uses, reads, starts and stops, leases of quotas, who a
 // node is, that the log's key was rotated there, that it has deleted what was erased, and that a
@@ -26,4 +26,4 @@ std::string encode_passed(const Submission& said, Random& salts);
 // Nothing if the bytes are not such a command.
 std::optional<Submission> decode_passed(std::string_view bytes);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

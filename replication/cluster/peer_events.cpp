@@ -3,7 +3,7 @@
 #include "ledger/base/bytes.hpp"
 #include "replication/raft/entry_codec.hpp"
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 std::string encode_wanted(const EventsWanted& wanted) {
     std::string bytes;
@@ -38,4 +38,4 @@ std::optional<std::vector<StoredEvent>> decode_piece(std::string_view bytes) {
     return events;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

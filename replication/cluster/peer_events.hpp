@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 struct EventsWanted {
     std::uint64_t from = 0, until = 0;  // until: the first that is not wanted
@@ -28,4 +28,4 @@ std::string read_piece(const EventLog& log, const EventsWanted& wanted);
 // Nothing if the bytes are no piece, or hold no event.
 std::optional<std::vector<StoredEvent>> decode_piece(std::string_view bytes);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -1,6 +1,6 @@
 #include "replication/cluster/stale_reason.hpp"
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 std::string_view to_text(StaleReason reason) {
     switch (reason) {
@@ -32,4 +32,4 @@ StaleReason stale_reason(const Standing& standing) {
     return standing.reaches_leader ? StaleReason::catching_up : StaleReason::leader_unreachable;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

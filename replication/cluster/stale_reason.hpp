@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 enum class StaleReason : std::uint8_t {
     not_a_member,        // it was removed from the cluster
@@ -34,4 +34,4 @@ struct Standing {
 // The reason that has to be dealt with first. For a node that is not current.
 StaleReason stale_reason(const Standing& standing);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -5,7 +5,7 @@
 
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -145,4 +145,4 @@ std::optional<std::variant<LogFault, Rejection>> StoppedNode::write_batch() {
     return {};
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

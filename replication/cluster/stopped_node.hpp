@@ -16,7 +16,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Founds a cluster where the ledger belongs to none yet: this node is its only one, and any other
 // that the ledger names, since it was another cluster's, is removed from it. `tables` are restored
@@ -60,4 +60,4 @@ private:
     std::unique_ptr<Replica> replica_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -7,7 +7,7 @@
 #include <chrono>
 #include <string>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Less is a matter of NTP.
 inline constexpr Duration ledger_ahead_told = std::chrono::seconds(10);
@@ -23,4 +23,4 @@ inline std::string way_back(Timestamp now) {
            to_rfc3339(now);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -14,7 +14,7 @@
 #include <mutex>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace asio = boost::asio;
 
@@ -97,4 +97,4 @@ bool AppliedSignal::stopped() const {
     return state_->stopped.load();
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

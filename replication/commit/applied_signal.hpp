@@ -7,11 +7,11 @@
 #include <cstdint>
 #include <memory>
 
-namespace keyledger::inline projections {
+namespace keyledger { inline namespace projections {
 class Tables;
-}  // namespace keyledger::inline projections
+}}  // namespace keyledger::projections
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // `wait` on any thread that alone runs its io_context; `notify` on the ledger thread. `tables`
 // outlives it, and it outlives the io_contexts.
@@ -39,4 +39,4 @@ private:
     std::unique_ptr<State> state_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

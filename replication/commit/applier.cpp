@@ -4,7 +4,7 @@
 
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 const KeysUsed& flushed_in(const Event& event) {
@@ -48,4 +48,4 @@ void Applier::show(std::span<const SealedEvent> events) {
     signal_.notify();
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -8,7 +8,7 @@
 
 #include <span>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Lives on the ledger thread. All outlive it.
 class Applier {
@@ -26,4 +26,4 @@ private:
     AppliedSignal& signal_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

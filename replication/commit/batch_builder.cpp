@@ -10,7 +10,7 @@
 #include <iterator>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 // What the ledger holds forever. Sessions and a recovered root key, which has no authority, are
@@ -211,4 +211,4 @@ Result<Receipt> BatchBuilder::add(const Submission& submission) {
     return receipt;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

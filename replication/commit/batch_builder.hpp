@@ -16,7 +16,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // What a command came to, once its batch is committed.
 struct Receipt {
@@ -93,4 +93,4 @@ private:
     std::optional<OpenUses> uses_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 // An event waits for the one under way, this long, and its own: less than a second in all.
@@ -272,4 +272,4 @@ std::optional<std::string> contradiction(const EventLog& log, const TreeHead& ch
     return "the first " + size + " events do not match the last checkpoint";
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -24,7 +24,7 @@
 #include <string_view>
 #include <thread>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Where checkpoints go.
 struct CheckpointPlaces {
@@ -147,4 +147,4 @@ private:
 // Whether the log still holds what the checkpoint said; else what does not fit.
 std::optional<std::string> contradiction(const EventLog& log, const TreeHead& checkpoint);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

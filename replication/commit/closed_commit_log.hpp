@@ -3,7 +3,7 @@
 
 #include "replication/commit/commit_log.hpp"
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 class ClosedCommitLog final : public CommitLog {
 public:
@@ -18,4 +18,4 @@ public:
     void stop() override {}
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -11,7 +11,7 @@
 #include <optional>
 #include <variant>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // What became of a batch.
 enum class CommitOutcome : std::uint8_t {
@@ -50,4 +50,4 @@ public:
     virtual void stop() = 0;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

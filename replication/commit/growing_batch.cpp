@@ -10,7 +10,7 @@
 #include <cassert>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 struct ReceivedEvent {
@@ -144,4 +144,4 @@ std::optional<std::string> GrowingBatch::append_received(std::vector<StoredEvent
     return "event seq=" + std::to_string(view_.next_seq()) + " " + std::string(*wrong);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

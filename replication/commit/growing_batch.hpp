@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Lives on the ledger thread. All outlive it.
 class GrowingBatch {
@@ -72,4 +72,4 @@ private:
     std::size_t bytes_ = 0;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 struct HeldKeys {
     // Null on an edge, which never signs. Shared with whoever signs while they change.
@@ -30,4 +30,4 @@ inline std::shared_ptr<const HeldKeys> held_keys(std::shared_ptr<const SigningKe
     return std::make_shared<const HeldKeys>(HeldKeys{std::move(signing), std::move(verifiers)});
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

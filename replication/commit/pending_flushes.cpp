@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <span>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 // Each run adds a search to every look-up, so there are few, and only large events begin one.
@@ -48,4 +48,4 @@ void PendingFlushes::catch_up(const KeyId& key, KeyUse& use) const {
     }
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

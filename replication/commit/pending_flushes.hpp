@@ -8,7 +8,7 @@
 #include <cstddef>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 class PendingFlushes {
 public:
@@ -30,4 +30,4 @@ private:
     std::vector<Run> runs_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -8,7 +8,7 @@
 #include <type_traits>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -217,4 +217,4 @@ void PendingView::advance(const Envelope& envelope, const Digest& leaf) {
     ledger_time_ = envelope.time;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -22,7 +22,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Lives on the ledger thread, which lends `use` to workers. `log` and `tables` outlive it and
 // do not change while anything is pending.
@@ -117,4 +117,4 @@ private:
     bool counted_ = false;  // what the next event tells of
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -2,14 +2,14 @@
 
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/base/unicode.hpp"
-#include "ledger/rules/calendar.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/stored/event_codec.hpp"
+#include "ledger/values/calendar.hpp"
 #include "replication/commit/pending_view.hpp"
 
 #include <limits>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 StreamHead PendingView::head(const Stream& stream) const {
     if (stream.kind != StreamKind::key) return heads_[static_cast<std::size_t>(stream.kind)];
@@ -151,4 +151,4 @@ std::optional<Timestamp> PendingView::end_in_calendar(const QuotaLimit& quota,
     return end;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

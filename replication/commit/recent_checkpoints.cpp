@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 // Two come in a second: a cosignature may take half a minute.
@@ -145,4 +145,4 @@ RecentCheckpoints::Added RecentCheckpoints::add_signatures(const SignedNote& fro
     return std::next(entry) == entries_.end() ? Added::to_newest : Added::to_older;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -16,7 +16,7 @@
 #include <mutex>
 #include <string>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // A checkpoint that anybody may see, with what proofs under it are made from.
 struct PublishedCheckpoint {
@@ -80,4 +80,4 @@ private:
     mutable std::uint64_t witnessed_size_ = 0;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -6,7 +6,7 @@
 
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 struct SealedEvent {
     SealedEvent(Event&& sealed, const Digest& hash, bool sorted = false)
@@ -18,4 +18,4 @@ struct SealedEvent {
     bool is_sorted_flush = false;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 enum class Unavailable : std::uint8_t {
     queue_full,
@@ -12,4 +12,4 @@ enum class Unavailable : std::uint8_t {
     outcome_unknown,  // leadership was lost meanwhile: a repeat with its Idempotency-Key finds out
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

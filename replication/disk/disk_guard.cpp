@@ -1,6 +1,6 @@
 #include "replication/disk/disk_guard.hpp"
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 DiskGuard::Reserve DiskGuard::look(std::uint64_t free_bytes, bool has_reserve) {
     level_ = next_level(free_bytes + (has_reserve ? limits_.reserve_bytes : 0));
@@ -20,4 +20,4 @@ DiskLevel DiskGuard::next_level(std::uint64_t room) const {
     return room < low + reserve + margin ? DiskLevel::low : DiskLevel::ok;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

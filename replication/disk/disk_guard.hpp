@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <cstdint>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 struct DiskLimits {
     std::uint64_t low_bytes = 0;      // below that much free space the level is low; 0: never
@@ -43,4 +43,4 @@ private:
     DiskLevel level_ = DiskLevel::ok;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

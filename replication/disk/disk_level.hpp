@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 enum class DiskLevel : std::uint8_t {
     ok,
@@ -65,4 +65,4 @@ inline DiskSpace fullest_needed(std::vector<DiskSpace> reachable, std::size_t vo
     return reachable[std::min(voters / 2, reachable.size() - 1)];
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -1,6 +1,6 @@
 #include "replication/disk/disk_trend.hpp"
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::chrono::hours between_looks{1}, watched{24};
@@ -24,4 +24,4 @@ std::optional<std::chrono::seconds> DiskTrend::full_in() const {
     return std::chrono::duration_cast<std::chrono::seconds>(time * (left / filled));
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

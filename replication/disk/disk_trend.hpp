@@ -6,7 +6,7 @@
 #include <deque>
 #include <optional>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 class DiskTrend {
 public:
@@ -27,4 +27,4 @@ private:
     Look newest_{};
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -6,7 +6,7 @@
 
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 using Steady = std::chrono::steady_clock;
@@ -122,4 +122,4 @@ void DiskWatch::log_level(const DiskSpace& space) {
     }
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -14,7 +14,7 @@
 #include <optional>
 #include <thread>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // `disk` and `logger` outlive it.
 class DiskWatch {
@@ -62,4 +62,4 @@ private:
     std::thread thread_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

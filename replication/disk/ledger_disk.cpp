@@ -11,7 +11,7 @@
 #include <cerrno>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 SystemDisk::SystemDisk(std::string directory)
     : directory_(std::move(directory)), reserve_(directory_ + "/reserve") {}
@@ -46,4 +46,4 @@ std::optional<LogFault> SystemDisk::delete_reserve() {
     return errno_fault("delete", reserve_);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

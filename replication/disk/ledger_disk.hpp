@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 class LedgerDisk {
 public:
@@ -41,4 +41,4 @@ private:
     const std::string directory_, reserve_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

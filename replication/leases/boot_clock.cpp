@@ -4,7 +4,7 @@
 
 #include <cassert>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 std::chrono::nanoseconds read(clockid_t clock) {
@@ -36,4 +36,4 @@ const BootClock& system_boot_clock() {
     return clock;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -6,7 +6,7 @@
 
 #include <chrono>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 class BootClock;
 // Means something on this machine alone, until it is started again.
@@ -27,4 +27,4 @@ public:
 // The machine's clock; lives for ever.
 const BootClock& system_boot_clock();
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -4,7 +4,7 @@
 #include <array>
 #include <cstring>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 // Another start of this node must not know these nonces.
@@ -94,4 +94,4 @@ std::optional<Duration> HeldLease::age(ReadLease lease) const {
     return std::chrono::ceil<Duration>(clock_.now() - asked_at);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

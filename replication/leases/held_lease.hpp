@@ -14,7 +14,7 @@
 #include <deque>
 #include <optional>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Written on the ledger thread; any thread may call the members behind "Any thread". The clock
 // outlives it.
@@ -80,4 +80,4 @@ private:
     std::atomic<BootTime> end_ = never;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 LeaseBook::LeaseBook(NodeId self, const LeaseSettings& settings)
     : self_(self), settings_(settings) {
@@ -134,4 +134,4 @@ void LeaseBook::forget_what_is_over(BootTime now) {
     });
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -16,7 +16,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // To be sent to `node`.
 struct LeaseGrant {
@@ -108,4 +108,4 @@ private:
     bool round_wanted_ = false;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

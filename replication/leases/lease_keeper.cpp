@@ -4,7 +4,7 @@
 
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 LeaseKeeper::LeaseKeeper(Replica& replica, NodeId self, const BootClock& clock, Random& random,
                          const LeaseSettings& settings, LeaseLinks links)
@@ -98,4 +98,4 @@ void LeaseKeeper::answer() {
     for (Waiting& one : known) one.known(book_.reach(one.index, now).not_reached);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -12,7 +12,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // What it needs of others. Called on the ledger thread.
 struct LeaseLinks {
@@ -72,4 +72,4 @@ private:
     std::vector<Waiting> waiting_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

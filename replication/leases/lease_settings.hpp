@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <chrono>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // The same on all nodes of a cluster, and for good: a new leader waits for the leases of earlier
 // ones, and knows no other length than its own.
@@ -25,4 +25,4 @@ struct LeaseSettings {
     std::chrono::nanoseconds renewed_after() const { return length() / 4; }
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -10,7 +10,7 @@
 #include <thread>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::size_t shards_count = 16;
@@ -210,4 +210,4 @@ std::vector<Command> QuotaPurses::close(const Tables& tables) {
     return words;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

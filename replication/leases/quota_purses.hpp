@@ -11,7 +11,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // What became of a check that would spend from a lease.
 struct QuotaPayment {
@@ -60,4 +60,4 @@ private:
     std::uint64_t number_ = 0;  // of the newest ask of this start
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

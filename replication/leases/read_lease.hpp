@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // A node's read lease as it was before one look-up. In this order, again for each look-up:
 //
@@ -18,4 +18,4 @@ namespace keyledger::inline replication {
 // The value is the lease's end, and means something only to the HeldLease that it came from.
 enum class ReadLease : std::int64_t {};
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -10,7 +10,7 @@
 #include <memory>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Waits for the one call of what `begin` is handed, and resumes where it was called from.
 template <class Result, class Begin>
@@ -31,4 +31,4 @@ boost::asio::awaitable<Result> called_back(Begin begin) {
     co_return co_await std::move(waiting);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 void CertificateWatch::say_in_use(const std::vector<CertificateInUse>& in_use,
                                   std::chrono::sys_seconds now) {
@@ -41,4 +41,4 @@ void CertificateWatch::warn(const std::vector<CertificateInUse>& in_use,
     }
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Lives on the main thread. `logger` outlives it.
 class CertificateWatch {
@@ -35,4 +35,4 @@ private:
     std::map<std::string, Warning> warned_;  // by use and serial
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -13,7 +13,7 @@
 #include <ctime>
 #include <memory>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -95,4 +95,4 @@ std::string date_text(std::chrono::sys_seconds moment, std::chrono::sys_seconds 
     return is_near ? date.substr(0, 19) + "Z" : date.substr(0, 10);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

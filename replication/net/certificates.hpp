@@ -10,7 +10,7 @@
 struct ssl_ctx_st;  // OpenSSL's SSL_CTX
 struct x509_st;     // its X509
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // From so long before its end a certificate is warned of.
 inline constexpr std::chrono::days certificate_ends_soon{30};
@@ -44,4 +44,4 @@ std::vector<CertificateInUse> certificates_of(const ssl_ctx_st& context, Certifi
 // "2027-01-31"; less than a day before or after `now`, "2027-01-31T08:15:00Z".
 std::string date_text(std::chrono::sys_seconds moment, std::chrono::sys_seconds now);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

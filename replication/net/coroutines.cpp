@@ -2,7 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 void LogFailure::operator()(std::exception_ptr failure) const {
     if (!failure) return;
@@ -13,4 +13,4 @@ void LogFailure::operator()(std::exception_ptr failure) const {
     }
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -12,7 +12,7 @@
 #include <chrono>
 #include <exception>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Concrete, since a type-erased executor would be asked on every read.
 using NetExecutor = boost::asio::io_context::executor_type;
@@ -33,4 +33,4 @@ struct LogFailure {
     void operator()(std::exception_ptr failure) const;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -6,7 +6,7 @@
 
 #include <exception>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Errors come as results.
 inline constexpr auto as_tuple = boost::asio::as_tuple(boost::asio::use_awaitable);
@@ -16,4 +16,4 @@ inline void rethrow(const std::exception_ptr& thrown) {
     if (thrown) std::rethrow_exception(thrown);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -3,10 +3,10 @@
 
 #include <cstdint>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Random, from 1 on, and never used again, not even by the same machine with another disk.
 enum class NodeId : std::uint64_t {};
 inline constexpr NodeId no_node{0};
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 struct HostAndPort {
     std::string host, port;  // without the brackets of an IPv6 address; no port: it is no address
@@ -18,4 +18,4 @@ inline HostAndPort split_address(std::string_view address) {
     return {std::string(host), std::string(address.substr(std::min(colon + 1, address.size())))};
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

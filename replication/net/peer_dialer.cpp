@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -152,4 +152,4 @@ NetTask<void> PeerDialer::take_answers() {
     }
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

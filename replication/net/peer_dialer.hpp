@@ -8,7 +8,7 @@
 #include <mutex>
 #include <string>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Lives on the network's thread, but for what is constant. Shared with its own coroutine.
 class PeerDialer final : public PeerSwept, public std::enable_shared_from_this<PeerDialer> {
@@ -56,4 +56,4 @@ private:
     std::string problem_;  // guarded by it
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

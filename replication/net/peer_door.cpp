@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -190,4 +190,4 @@ void PeerDoor::hand_on(NodeId from, PeerFrame frame, const std::shared_ptr<PeerO
                      });
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

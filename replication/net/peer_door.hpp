@@ -12,7 +12,7 @@
 #include <memory>
 #include <string>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Lives on the network's thread, but for open() and port(), which are called before there is one.
 class PeerDoor {
@@ -49,4 +49,4 @@ private:
     std::map<NodeId, std::shared_ptr<PeerLink>> guests_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

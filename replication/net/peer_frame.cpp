@@ -8,7 +8,7 @@
 #include <limits>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -72,4 +72,4 @@ bool PeerFrameReader::read_header() {
     return !broken_;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

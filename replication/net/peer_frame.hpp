@@ -21,7 +21,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 enum class PeerFrameKind : std::uint8_t { notice = 1, question = 2, answer = 3, beat = 4 };
 
@@ -63,4 +63,4 @@ private:
     bool broken_ = false;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cassert>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -112,4 +112,4 @@ std::string_view reason_of(PeerVerdict verdict) {
     return "unknown_reason";
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

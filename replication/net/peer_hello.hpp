@@ -20,7 +20,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 struct PeerHello {
     std::uint32_t format_min = 0, format_max = 0;
@@ -63,4 +63,4 @@ bool is_left_behind(const PeerHello& one, const PeerHello& other);
 // For the log, also of a verdict that only a later program knows.
 std::string_view reason_of(PeerVerdict verdict);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -64,4 +64,4 @@ std::optional<PeerAddress> PeerHub::stranger() const {
     return stranger_;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -19,7 +19,7 @@
 #include <optional>
 #include <string>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 using PeerTimePoint = std::chrono::steady_clock::time_point;
 
@@ -92,4 +92,4 @@ public:
     boost::asio::io_context io{1};
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

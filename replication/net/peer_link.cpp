@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -175,4 +175,4 @@ void PeerLink::beat() {
     if (!writing_) outbox_->say({});
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Why a link ended that never stood.
 inline constexpr std::string_view hello_too_late = "it did not identify itself in time";
@@ -74,4 +74,4 @@ private:
     std::uint32_t silent_beats_ = 0, stuck_beats_ = 0;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

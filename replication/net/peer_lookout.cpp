@@ -13,7 +13,7 @@
 #include <tuple>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -102,4 +102,4 @@ PeerSightings look_for_peers(const std::vector<std::string>& addresses,
     return sightings;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

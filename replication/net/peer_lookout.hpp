@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // The later ones say more than those before them.
 enum class PeerPresence : std::uint8_t {
@@ -41,4 +41,4 @@ PeerSightings look_for_peers(const std::vector<std::string>& addresses,
                              const std::string& certificate, const std::string& key,
                              std::chrono::milliseconds deadline);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -15,7 +15,7 @@
 #include <thread>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace asio = boost::asio;
 
@@ -332,4 +332,4 @@ PeerNetwork::Counts PeerNetwork::counts() const {
     return links_->counts();
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -18,7 +18,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // What peers say to each other. The numbers are part of the format: none is used twice.
 enum class PeerSubject : std::uint8_t {
@@ -171,4 +171,4 @@ private:
     std::unique_ptr<Links> links_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -6,7 +6,7 @@
 
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -159,4 +159,4 @@ void PeerOutbox::end(const std::function<void(PeerAnswer)>& answered, PeerAnswer
     answered(std::move(answer));
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -15,7 +15,7 @@
 #include <unordered_map>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 class PeerLink;
 
@@ -89,4 +89,4 @@ private:
     bool closed_ = false;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

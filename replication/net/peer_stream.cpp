@@ -8,7 +8,7 @@
 #include <array>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace asio = boost::asio;
 using boost::system::error_code;
@@ -126,4 +126,4 @@ NetTask<std::optional<PeerHello>> read_hello(PeerStream& stream) {
     co_return hello;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -16,7 +16,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 using PeerSocket = boost::asio::basic_stream_socket<boost::asio::ip::tcp, NetExecutor>;
 
@@ -65,4 +65,4 @@ private:
 // What a node says of itself first. Nothing: the stream has ended.
 NetTask<std::optional<PeerHello>> read_hello(PeerStream& stream);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

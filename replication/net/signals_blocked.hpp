@@ -5,7 +5,7 @@
 
 #include <csignal>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // While it lives, threads are made that take no signals.
 class SignalsBlocked {
@@ -23,4 +23,4 @@ private:
     sigset_t before_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

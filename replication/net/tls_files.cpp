@@ -14,7 +14,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::size_t file_bytes_max = 4 * 1024 * 1024;  // the authorities of a whole system
@@ -181,4 +181,4 @@ PrivateKeyFile read_private_key(const std::string& file) {
     return {{}, Diagnosis(file, read.bytes, Wanted::key).text()};
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

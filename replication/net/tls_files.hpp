@@ -9,7 +9,7 @@
 struct evp_pkey_st;  // OpenSSL's EVP_PKEY
 struct x509_st;      // its X509
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 using Certificate = std::shared_ptr<x509_st>;
 using PrivateKey = std::shared_ptr<evp_pkey_st>;
@@ -32,4 +32,4 @@ PrivateKeyFile read_private_key(const std::string& file);
 // The last error of OpenSSL in words, which is forgotten.
 std::string last_tls_error();
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -6,7 +6,7 @@
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 std::string tls_error(const std::string& what) {
     return what + ": " + last_tls_error();
@@ -59,4 +59,4 @@ bool is_trusted(const ssl_ctx_st& context, x509_st& certificate, stack_st_X509* 
     return is_trusted;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

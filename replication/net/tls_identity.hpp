@@ -9,7 +9,7 @@ struct ssl_ctx_st;     // OpenSSL's SSL_CTX
 struct stack_st_X509;  // its STACK_OF(X509)
 struct x509_st;        // its X509
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Shared by whom makes connections and those that began with it, so that a reload does not disturb
 // the ones that are open.
@@ -41,4 +41,4 @@ bool is_trusted(const ssl_ctx_st& context, x509_st& certificate, stack_st_X509* 
 // What OpenSSL said last, with `what` before it.
 std::string tls_error(const std::string& what);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

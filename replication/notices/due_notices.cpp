@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 std::optional<NoticeRaised> due_expiry(const KeyState& key, Timestamp now) {
     const std::optional<Timestamp>& expiry = key.settings.expires_at;
@@ -53,4 +53,4 @@ bool is_news(const NoticeRaised& notice, const NoticeSubject& last) {
     return notice.type == NoticeType::expiring ? now.level < last.level : now.level > last.level;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -9,7 +9,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 inline constexpr std::array<std::uint64_t, 2> expiry_warning_days{1, 7};
 inline constexpr std::array<std::uint64_t, 2> quota_warning_percents{80, 100};
@@ -27,4 +27,4 @@ std::optional<NoticeRaised> due_use_after_end(const KeyState& key, const UseRow&
 // Whether it says more than the last notice of its type about the key, which was about `last`.
 bool is_news(const NoticeRaised& notice, const NoticeSubject& last);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -8,7 +8,7 @@
 #include <chrono>
 #include <string>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -147,4 +147,4 @@ void NoticeFinder::offer(const NoticeRaised& notice) {
     found_.push_back(notice);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Made by a node when it begins to lead. It looks at what earlier leaders may have missed, and
 // never repeats what the ledger has. Lives on one thread. `tables` and `history` outlive it.
@@ -57,4 +57,4 @@ private:
     std::map<std::pair<KeyId, NoticeType>, NoticeSubject> newest_found_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -9,7 +9,7 @@
 #include <optional>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -70,4 +70,4 @@ bool NoticeRaiser::raise(std::vector<NoticeRaised> notices) {
     return answer.get();
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

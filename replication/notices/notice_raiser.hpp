@@ -11,7 +11,7 @@
 #include <thread>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Starts at once, and stops when it is destroyed: before the sequencer stops. All outlive it.
 // `on_fault` must not return.
@@ -42,4 +42,4 @@ private:
     std::thread thread_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -9,7 +9,7 @@
 
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace asio = boost::asio;
 
@@ -39,4 +39,4 @@ asio::awaitable<std::optional<LogFault>> DiskThread::run(Work work) {
     co_return co_await std::move(waiting);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

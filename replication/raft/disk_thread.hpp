@@ -9,7 +9,7 @@
 #include <functional>
 #include <optional>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Owns nothing but the work that it was handed, in order. Its end waits for all of it.
 class DiskThread {
@@ -27,4 +27,4 @@ private:
     boost::asio::thread_pool thread_{1};
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -14,7 +14,7 @@
 #include <cstring>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -157,4 +157,4 @@ std::optional<std::vector<StoredEvent>> decode_entry_events(std::string_view dat
     return events;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

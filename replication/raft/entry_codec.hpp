@@ -17,7 +17,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Names one proposal for ever: `boot` is drawn at random at each start.
 struct Proposer {
@@ -46,4 +46,4 @@ std::string encode_entry(const EntryHeader& header, std::span<const StoredEvent>
 std::optional<EntryHeader> decode_entry_header(std::string_view data);
 std::optional<std::vector<StoredEvent>> decode_entry_events(std::string_view data);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 template <std::size_t size>
@@ -74,4 +74,4 @@ std::variant<std::uint64_t, LogFault> next_boot(EventLog& log, const Tables& tab
     return boot;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

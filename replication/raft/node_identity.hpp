@@ -17,7 +17,7 @@
 #include <string_view>
 #include <variant>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 inline constexpr std::string_view node_id_row = "node_id";
 inline constexpr std::string_view cluster_id_row = "cluster_id";
@@ -43,4 +43,4 @@ Row row_of_copied(std::uint64_t events);
 std::variant<std::uint64_t, LogFault> next_boot(EventLog& log, const Tables& tables,
                                                 std::uint64_t node);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -195,4 +195,4 @@ void RaftCommitLog::stop() {
     ticks_.cancel();
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

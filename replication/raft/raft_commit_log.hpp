@@ -18,7 +18,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // What the replica of this node has to say to another one. It may be lost. On the ledger thread.
 using SendMessage = std::function<void(RaftMessage message)>;
@@ -100,4 +100,4 @@ private:
     bool is_held_ = false;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

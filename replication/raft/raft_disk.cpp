@@ -8,7 +8,7 @@
 #include <cassert>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -230,4 +230,4 @@ bool is_member(const EventLog& log, NodeId node) {
     return std::ranges::find(members, node) != members.end();
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -20,7 +20,7 @@
 #include <optional>
 #include <variant>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // To be handed to EventLog::change, on whichever thread writes.
 struct RaftWrite {
@@ -87,4 +87,4 @@ private:
 bool is_one_of_several(const EventLog& log);
 bool is_member(const EventLog& log, NodeId node);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -8,7 +8,7 @@
 #include <cassert>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 struct RaftEngine::Seen {
     engine_status status{};
@@ -282,4 +282,4 @@ std::string RaftEngine::failure() const {
     return why.data();
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -22,7 +22,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 struct RaftSettings {
     NodeId node = no_node;
@@ -175,4 +175,4 @@ void run_beside_engines(const std::function<void()>& body);
 // Makes the choice of election timeouts repeatable; one source for all engines of the process.
 void seed_elections(std::uint64_t seed);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

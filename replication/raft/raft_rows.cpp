@@ -2,7 +2,7 @@
 
 #include "ledger/base/crc.hpp"
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -92,4 +92,4 @@ std::optional<MembersAsOf> decode_members(std::string_view value) {
     return known;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -13,7 +13,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 inline constexpr std::string_view bounds_key = "bounds";
 inline constexpr std::string_view hard_state_key = "hard_state";
@@ -53,4 +53,4 @@ std::optional<std::array<std::uint64_t, count>> decode_numbers(std::string_view 
     return numbers;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 std::variant<RaftStored, LogFault> load_raft_log(const EventLog& log) {
@@ -96,4 +96,4 @@ std::optional<std::string> contradiction_with_tail(const EventLog& log,
     return contradiction(log, checkpoint);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // What of an entry's events, whose first has `first_seq`, comes at `next_seq`: all but those that
 // were handed over before it, and none where others have their place.
@@ -39,4 +39,4 @@ std::vector<StoredEvent> events_behind(const EventLog& log);
 // are. A ledger that no cluster has written to has events alone.
 std::optional<std::string> contradiction_with_tail(const EventLog& log, const TreeHead& checkpoint);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace {
 
@@ -34,4 +34,4 @@ Members changed(Members members, const MemberChange& change) {
     return members;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

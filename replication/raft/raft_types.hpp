@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Voters and learners together.
 inline constexpr std::size_t members_max = 128;
@@ -57,4 +57,4 @@ struct RaftSnapshot {
     bool operator==(const RaftSnapshot&) const = default;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 void ReadRounds::ask(std::uint32_t ticks, ReadConfirmed confirmed) {
     asking_.push_back({ticks, std::move(confirmed)});
@@ -47,4 +47,4 @@ void ReadRounds::tick() {
     for (Waiting& waiting : late) waiting.confirmed(std::nullopt);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Whether it was confirmed in time, and up to which index.
 using ReadConfirmed = std::function<void(std::optional<std::uint64_t> index)>;
@@ -44,4 +44,4 @@ private:
     std::uint32_t age_ = 0;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

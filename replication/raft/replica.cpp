@@ -9,7 +9,7 @@
 #include <cassert>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 std::uint64_t draw_boot(Random& random) {
@@ -281,4 +281,4 @@ std::optional<std::uint64_t> Replica::next_seq_at(std::uint64_t index) const {
     return kept_[index - first].next_seq;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -43,7 +43,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 struct ReplicaSettings {
     RaftSettings raft;
@@ -203,4 +203,4 @@ private:
     std::size_t kept_bytes_ = 0;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -6,7 +6,7 @@
 #include <cassert>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 void Replica::keep(const RaftEntry& entry) {
     kept_.push_back({entry.index, entry.term, entry.data.size(), std::nullopt});
@@ -73,4 +73,4 @@ void Replica::find_end_of_repeats() {
     confirm(settings_.raft.election_ticks, confirmed);
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

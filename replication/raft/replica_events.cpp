@@ -9,7 +9,7 @@
 #include <iterator>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 LogFault fault_of(std::uint64_t index, const std::string& what) {
@@ -128,4 +128,4 @@ void Replica::finish_events() {
     std::exchange(handed_, std::nullopt)->taken();
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -10,7 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Any thread.
 class SyncTimes {
@@ -44,4 +44,4 @@ private:
     std::atomic<std::int64_t> sum_{0};
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -11,7 +11,7 @@
 #include <utility>
 #include <variant>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::uint64_t events_per_write = 1000;
@@ -108,4 +108,4 @@ bool DetailsRemover::compact_some(Details details, SeqRange events) {
     return true;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

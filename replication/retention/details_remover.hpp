@@ -15,7 +15,7 @@
 #include <optional>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Writes to the log while nothing else does, and returns when that is done.
 using WriteBeside = std::function<void(std::function<std::optional<LogFault>()> work)>;
@@ -47,4 +47,4 @@ private:
     std::chrono::steady_clock::time_point next_compaction_{};  // after the disk had no room
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

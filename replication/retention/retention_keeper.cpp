@@ -12,7 +12,7 @@
 #include <utility>
 #include <variant>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::chrono::seconds look_every{1};
@@ -151,4 +151,4 @@ void RetentionKeeper::tell_of_erasures(const RetentionState& state) {
                           [telling = telling_](const Submitted&) { telling->store(false); });
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -18,7 +18,7 @@
 #include <string>
 #include <thread>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Has a thread of its own. A fault is handed to `on_fault`, which must not return. All outlive it.
 class RetentionKeeper {
@@ -77,4 +77,4 @@ private:
     std::thread thread_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

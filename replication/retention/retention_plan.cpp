@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <chrono>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 // Uses may come in this much later.
@@ -62,4 +62,4 @@ std::optional<DetailsRemoved> due_removal(const RetentionState& state, Details d
     return DetailsRemoved{.details = details, .until = until, .before = before};
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

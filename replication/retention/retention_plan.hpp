@@ -6,7 +6,7 @@
 #include <functional>
 #include <optional>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Summaries are written at this time of the day (UTC), when the uses of the day before have come
 // in.
@@ -34,4 +34,4 @@ struct EventTimes {
 std::optional<DetailsRemoved> due_removal(const RetentionState& state, Details details,
                                           Timestamp now, const EventTimes& events);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 // Half a part, which leaves room for the key's secrets and leases.
@@ -79,4 +79,4 @@ SummarizeUsage SummaryParts::part(std::uint64_t first, std::uint64_t since, Time
     return made;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // On a thread of its own, beside the ledger's. All outlive it.
 class SummaryParts {
@@ -34,4 +34,4 @@ private:
     const History history_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

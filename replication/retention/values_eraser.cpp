@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::string_view erased_row = "values.erased", touched_row = "values.touched";
@@ -233,4 +233,4 @@ void ValuesEraser::finish() {
     stage_ = Stage::idle;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -22,7 +22,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // What only others can do for it.
 struct ErasureHelp {
@@ -85,4 +85,4 @@ private:
     std::string backup_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

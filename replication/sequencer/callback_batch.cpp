@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 namespace asio = boost::asio;
 
@@ -27,4 +27,4 @@ void CallbackBatch::send() {
     threads_.clear();
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

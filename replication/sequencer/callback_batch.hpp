@@ -6,7 +6,7 @@
 #include <functional>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Lives on one thread, and is empty before it ends.
 class CallbackBatch {
@@ -23,4 +23,4 @@ private:
     std::vector<OfThread> threads_;  // few
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 struct TimedRow {
@@ -69,4 +69,4 @@ std::vector<std::vector<UseRow>> flush_parts(std::vector<UseRow> rows, const Flu
     return parts;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 struct FlushLimits {
     std::size_t rows_wanted = 32'768;  // some 30 ms of the ledger thread
@@ -22,4 +22,4 @@ struct FlushLimits {
 // `bytes_max` ends a part regardless.
 std::vector<std::vector<UseRow>> flush_parts(std::vector<UseRow> rows, const FlushLimits& limits);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -10,7 +10,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 // Each may have the heads of a million keys.
@@ -173,4 +173,4 @@ void HeadSealer::seal() {
     });
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -17,7 +17,7 @@
 #include <optional>
 #include <thread>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // The heads that the event `seq` has sealed, as of the event `at_seq`.
 struct SealedHeads {
@@ -83,4 +83,4 @@ private:
     std::thread thread_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -1,12 +1,12 @@
 #include "replication/sequencer/read_batcher.hpp"
 
-#include "ledger/rules/limits.hpp"
+#include "ledger/values/limits.hpp"
 
 #include <algorithm>
 #include <string_view>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 // No other filter is a lone word.
@@ -91,4 +91,4 @@ std::vector<ActorReads> ReadBatcher::taken(Timestamp now, bool all) {
     return taken;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -12,7 +12,7 @@
 #include <tuple>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Reads of one actor that are kept apart for an hour. Those beyond are folded by route and address,
 // with the filter "other" in place of what was asked for. Nobody's reads fold another's.
@@ -55,4 +55,4 @@ private:
     std::int64_t looked_at_ = 0;             // the hour of the last look at all of them
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -18,7 +18,7 @@
 #include <memory>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 namespace asio = boost::asio;
@@ -324,4 +324,4 @@ asio::awaitable<void> Sequencer::write_snapshot_chunk() {
     if (renewed) renewed();
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -33,7 +33,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 struct SequencerSettings {
     std::size_t queue_max = 100'000;        // commands that wait; more are refused
@@ -205,4 +205,4 @@ private:
     std::function<void()> renewed_;  // who waits for older snapshots to be gone
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

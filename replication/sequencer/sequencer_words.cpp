@@ -17,7 +17,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 namespace asio = boost::asio;
@@ -203,4 +203,4 @@ std::vector<Submission> Sequencer::take_unsaid() {
     return unsaid;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -11,7 +11,7 @@
 #include <thread>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::size_t rows_kept_max = 32'768;
@@ -170,4 +170,4 @@ std::vector<UseRow> UseBatcher::take() {
     return folded;
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 inline constexpr std::size_t use_rows_per_thread_max = 65'536;
 
@@ -56,4 +56,4 @@ private:
     UsageDetail detail_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::chrono::seconds index_every{1};
@@ -57,4 +57,4 @@ void UseIndexer::run() {
     }
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -9,7 +9,7 @@
 #include <mutex>
 #include <thread>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 // Has a thread of its own, so that neither commits nor checks wait while it sorts and writes. A
 // fault is handed to `on_fault`, which must not return. All outlive it.
@@ -43,4 +43,4 @@ private:
     std::thread thread_;
 };
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

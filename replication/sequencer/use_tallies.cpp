@@ -2,7 +2,7 @@
 
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/base/workers.hpp"
-#include "ledger/rules/key_ranges.hpp"
+#include "ledger/values/key_ranges.hpp"
 
 #include <algorithm>
 #include <bitset>
@@ -10,7 +10,7 @@
 #include <tuple>
 #include <utility>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::size_t rows_prefetched = 8;
@@ -187,4 +187,4 @@ std::vector<UseRow> rows_of(std::span<const Tallies* const> threads) {
     return concatenated(std::move(rows));
 }
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

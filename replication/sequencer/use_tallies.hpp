@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace keyledger::inline replication {
+namespace keyledger { inline namespace replication {
 
 inline constexpr std::size_t use_rows_per_key_max = 16;
 // The scope of rows that were too many.
@@ -48,4 +48,4 @@ void fill(UseRow& row, const Tally& tally, std::string_view scope, std::string_v
 // Sorted by key. Rows that look alike become one, and a key has at most use_rows_per_key_max.
 std::vector<UseRow> rows_of(std::span<const Tallies* const> threads);
 
-}  // namespace keyledger::inline replication
+}}  // namespace keyledger::replication

@@ -17,8 +17,8 @@
 #include "http/responses/problem.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/characters.hpp"
-#include "ledger/rules/scope.hpp"
-#include "ledger/rules/web_origin.hpp"
+#include "ledger/values/scope.hpp"
+#include "ledger/values/web_origin.hpp"
 
 #include <algorithm>
 #include <cstddef>

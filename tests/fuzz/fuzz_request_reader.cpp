@@ -1,7 +1,7 @@
 // A connection's bytes give the same requests and the same fault however they are cut.
 
 #include "http/wire/request_target.hpp"
-#include "tests/support/read_requests.hpp"
+#include "tests/support/net/read_requests.hpp"
 
 #include <cstddef>
 #include <cstdint>

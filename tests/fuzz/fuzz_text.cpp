@@ -5,10 +5,10 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/crc.hpp"
 #include "ledger/base/moment.hpp"
-#include "ledger/rules/address.hpp"
-#include "ledger/rules/identifiers.hpp"
-#include "ledger/rules/scope.hpp"
-#include "ledger/rules/secret.hpp"
+#include "ledger/values/address.hpp"
+#include "ledger/values/identifiers.hpp"
+#include "ledger/values/scope.hpp"
+#include "ledger/values/secret.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 // Whatever text comes, the tokens that were put into it are found, and the candidates are pieces of
 // it of a token's size. Run by libFuzzer.
 
-#include "ledger/rules/token_finder.hpp"
+#include "ledger/values/token_finder.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -12,7 +12,7 @@
 namespace keyledger {
 namespace {
 
-// tests/ledger/secret_test.cpp says where they are from.
+// tests/ledger/values/secret_test.cpp says where they are from.
 constexpr std::string_view tokens[] = {"hr_live_AbCd1234_0123456789ABCDEFGHIJKLMNOPQRSTUV4AGEPJ",
                                        "kl_admin_01234567_89ABCDEFGHIJKLMNOPQRSTUVWXYZabcd4H3dcz"};
 

@@ -3,7 +3,7 @@
 #include "http/verify/credential.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/random.hpp"
-#include "ledger/rules/secret.hpp"
+#include "ledger/values/secret.hpp"
 
 #include <catch2/catch.hpp>
 

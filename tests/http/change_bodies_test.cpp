@@ -1,7 +1,7 @@
 #include "http/admin/key_patch.hpp"
 #include "http/requests/bodies.hpp"
 #include "http/responses/documents.hpp"
-#include "ledger/rules/secret.hpp"
+#include "ledger/values/secret.hpp"
 #include "tests/http/faults.hpp"
 
 #include <set>

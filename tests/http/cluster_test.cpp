@@ -1,7 +1,7 @@
 // The cluster over HTTP: who is in it, who leads, and changes of both.
 
 #include "http/metrics_page.hpp"
-#include "tests/support/test_node.hpp"
+#include "tests/support/net/test_node.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,6 +1,6 @@
 #include "http/server/conversation.hpp"
 
-#include "tests/support/test_service.hpp"
+#include "tests/support/net/test_service.hpp"
 
 #include <catch2/catch.hpp>
 #include <spdlog/sinks/ostream_sink.h>

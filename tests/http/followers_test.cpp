@@ -1,9 +1,9 @@
 // Any node takes any request: what a node that does not lead does itself, and what it has the one
 // do that does.
 
-#include "ledger/rules/secret.hpp"
+#include "ledger/values/secret.hpp"
+#include "tests/support/net/test_node.hpp"
 #include "tests/support/poll.hpp"
-#include "tests/support/test_node.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -2,7 +2,7 @@
 
 #include "http/leaks/github_keys.hpp"
 #include "http/leaks/leak_bodies.hpp"
-#include "ledger/rules/secret.hpp"
+#include "ledger/values/secret.hpp"
 #include "tests/http/faults.hpp"
 #include "tests/support/randomness.hpp"
 #include "tests/support/temporary_directory.hpp"

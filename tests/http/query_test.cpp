@@ -1,6 +1,6 @@
 #include "http/requests/query.hpp"
 
-#include "ledger/rules/scope.hpp"
+#include "ledger/values/scope.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,6 +1,6 @@
 // Bodies: sized and chunked, kept and thrown away, up to their limits.
 
-#include "tests/support/read_requests.hpp"
+#include "tests/support/net/read_requests.hpp"
 
 #include <catch2/catch.hpp>
 

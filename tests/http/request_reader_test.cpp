@@ -1,7 +1,7 @@
 #include "http/wire/request_reader.hpp"
 
+#include "tests/support/net/read_requests.hpp"
 #include "tests/support/randomness.hpp"
-#include "tests/support/read_requests.hpp"
 
 #include <catch2/catch.hpp>
 

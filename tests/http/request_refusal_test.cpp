@@ -1,7 +1,7 @@
 // What is no request, and why.
 
 #include "http/wire/header_parser.hpp"
-#include "tests/support/read_requests.hpp"
+#include "tests/support/net/read_requests.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -2,7 +2,7 @@
 
 #include "replication/retention/details_remover.hpp"
 #include "replication/retention/retention_plan.hpp"
-#include "tests/support/test_node.hpp"
+#include "tests/support/net/test_node.hpp"
 
 #include <catch2/catch.hpp>
 

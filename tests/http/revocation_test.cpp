@@ -1,6 +1,6 @@
-#include "ledger/rules/secret.hpp"
+#include "ledger/values/secret.hpp"
+#include "tests/support/net/test_node.hpp"
 #include "tests/support/poll.hpp"
-#include "tests/support/test_node.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>

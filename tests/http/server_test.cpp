@@ -2,7 +2,7 @@
 
 #include "http/server/server.hpp"
 
-#include "tests/support/running_server.hpp"
+#include "tests/support/net/running_server.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 #include <boost/asio/io_context.hpp>

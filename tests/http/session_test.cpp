@@ -2,7 +2,7 @@
 
 #include "http/server/session.hpp"
 
-#include "tests/support/running_server.hpp"
+#include "tests/support/net/running_server.hpp"
 
 #include <catch2/catch.hpp>
 #include <sys/resource.h>

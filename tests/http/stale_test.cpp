@@ -1,6 +1,6 @@
 // What a node does that may lack what others were told already.
 
-#include "tests/support/test_node.hpp"
+#include "tests/support/net/test_node.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -2,8 +2,8 @@
 
 #include "http/server/tls.hpp"
 
-#include "tests/support/running_server.hpp"
-#include "tests/support/tls_client.hpp"
+#include "tests/support/net/running_server.hpp"
+#include "tests/support/net/tls_client.hpp"
 
 #include <catch2/catch.hpp>
 

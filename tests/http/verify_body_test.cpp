@@ -2,8 +2,8 @@
 
 #include "http/verify/known_questions.hpp"
 #include "http/wire/message.hpp"
-#include "ledger/rules/scope.hpp"
-#include "ledger/rules/secret.hpp"
+#include "ledger/values/scope.hpp"
+#include "ledger/values/secret.hpp"
 #include "tests/support/randomness.hpp"
 
 #include <catch2/catch.hpp>

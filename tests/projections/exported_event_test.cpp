@@ -4,7 +4,7 @@
 
 #include "http/requests/json_document.hpp"
 #include "projections/export/event_json.hpp"
-#include "tests/ledger/vector_files.hpp"
+#include "tests/ledger/proof/vector_files.hpp"
 #include "tests/support/golden_events.hpp"
 
 #include <catch2/catch.hpp>

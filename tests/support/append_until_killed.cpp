@@ -3,7 +3,7 @@
 //
 //   append_until_killed DIRECTORY create|existing SEED
 
-#include "ledger/log/rocksdb_log.hpp"
+#include "ledger/rocksdb/rocksdb_log.hpp"
 #include "tests/support/randomness.hpp"
 #include "tests/support/stored_events.hpp"
 

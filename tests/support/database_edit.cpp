@@ -1,6 +1,6 @@
 #include "tests/support/database_edit.hpp"
 
-#include "ledger/log/rocksdb_options.hpp"
+#include "ledger/rocksdb/rocksdb_options.hpp"
 
 #include <rocksdb/db.h>
 

@@ -2,8 +2,8 @@
 // The rules as sentences: given what has happened, when this is asked for, then that follows.
 
 #include "ledger/decide/decide.hpp"
-#include "ledger/rules/calendar.hpp"
 #include "ledger/stored/event_codec.hpp"
+#include "ledger/values/calendar.hpp"
 #include "tests/support/randomness.hpp"
 
 #include <catch2/catch.hpp>

@@ -1,7 +1,7 @@
 #pragma once
 // A log on RocksDB in a directory that a test may damage.
 
-#include "ledger/log/rocksdb_log.hpp"
+#include "ledger/rocksdb/rocksdb_log.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 #include <catch2/catch.hpp>

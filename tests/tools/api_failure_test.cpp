@@ -1,10 +1,10 @@
-#include "tools/commands/api_failure.hpp"
+#include "tools/keyledger/commands/api_failure.hpp"
 
 #include "http/requests/field_fault.hpp"
-#include "tools/commands/doctor_certificates.hpp"
-#include "tools/commands/doctor_checks.hpp"
-#include "tools/commands/request_body.hpp"
-#include "tools/settings/file_limit.hpp"
+#include "tools/keyledger/commands/request_body.hpp"
+#include "tools/keyledger/doctor/doctor_certificates.hpp"
+#include "tools/keyledger/doctor/doctor_checks.hpp"
+#include "tools/keyledger/settings/file_limit.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,4 @@
-#include "tools/audit/away_notice.hpp"
+#include "tools/keyledger/audit/away_notice.hpp"
 
 #include <catch2/catch.hpp>
 

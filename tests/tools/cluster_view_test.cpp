@@ -1,6 +1,6 @@
-#include "tools/commands/cluster_view.hpp"
+#include "tools/keyledger/commands/cluster_view.hpp"
 
-#include "tools/commands/doctor_cluster.hpp"
+#include "tools/keyledger/doctor/doctor_cluster.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,7 +1,7 @@
-#include "tools/cli/command_line.hpp"
+#include "tools/keyledger/cli/command_line.hpp"
 
-#include "tools/cli/token_inspect.hpp"
-#include "tools/settings/settings_table.hpp"
+#include "tools/keyledger/cli/token_inspect.hpp"
+#include "tools/keyledger/settings/settings_table.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,6 +1,6 @@
-#include "tools/cli/command_line.hpp"
-#include "tools/cli/completion_parts.hpp"
-#include "tools/settings/settings_table.hpp"
+#include "tools/keyledger/cli/command_line.hpp"
+#include "tools/keyledger/cli/completion_parts.hpp"
+#include "tools/keyledger/settings/settings_table.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,4 @@
-#include "tools/commands/curl.hpp"
+#include "tools/keyledger/commands/curl.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,4 @@
-#include "tools/audit/heads_file.hpp"
+#include "tools/keyledger/audit/heads_file.hpp"
 
 #include "tests/support/random_history.hpp"
 

@@ -1,9 +1,9 @@
-#include "tools/commands/import_batches.hpp"
+#include "tools/keyledger/import/import_batches.hpp"
 
 #include "ledger/base/sha256.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/commands/import_cells.hpp"
-#include "tools/terminal/json_build.hpp"
+#include "tools/keyledger/import/import_cells.hpp"
+#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <catch2/catch.hpp>
 #include <unistd.h>

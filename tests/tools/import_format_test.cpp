@@ -1,7 +1,7 @@
 #include "tests/support/temporary_directory.hpp"
-#include "tools/commands/import_cutter.hpp"
-#include "tools/commands/import_digest.hpp"
-#include "tools/commands/import_state.hpp"
+#include "tools/keyledger/import/import_cutter.hpp"
+#include "tools/keyledger/import/import_digest.hpp"
+#include "tools/keyledger/import/import_state.hpp"
 
 #include <catch2/catch.hpp>
 

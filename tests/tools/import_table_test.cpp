@@ -1,8 +1,8 @@
 // Tables as databases and spreadsheets save them, read as `keys import` does: twice.
 
 #include "tests/support/temporary_directory.hpp"
-#include "tools/commands/import_cutter.hpp"
-#include "tools/commands/import_first_reading.hpp"
+#include "tools/keyledger/import/import_cutter.hpp"
+#include "tools/keyledger/import/import_first_reading.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,8 +1,8 @@
 #include "tests/support/temporary_directory.hpp"
-#include "tools/commands/import_cutter.hpp"
-#include "tools/commands/import_existing.hpp"
-#include "tools/commands/import_state.hpp"
-#include "tools/settings/read_file.hpp"
+#include "tools/keyledger/import/import_cutter.hpp"
+#include "tools/keyledger/import/import_existing.hpp"
+#include "tools/keyledger/import/import_state.hpp"
+#include "tools/keyledger/input/read_file.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,4 @@
-#include "tools/settings/json_problem.hpp"
+#include "tools/keyledger/input/json_problem.hpp"
 
 #include "http/requests/json_document.hpp"
 

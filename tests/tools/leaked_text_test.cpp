@@ -1,6 +1,6 @@
-#include "tools/commands/leaked_text.hpp"
+#include "tools/keyledger/leaks/leaked_text.hpp"
 
-#include "ledger/rules/secret.hpp"
+#include "ledger/values/secret.hpp"
 #include "tests/support/randomness.hpp"
 #include "tests/support/temporary_directory.hpp"
 

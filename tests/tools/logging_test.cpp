@@ -1,4 +1,4 @@
-#include "tools/settings/logging.hpp"
+#include "tools/keyledger/logging/logging.hpp"
 
 #include "ledger/base/log_value.hpp"
 #include "tests/support/temporary_directory.hpp"

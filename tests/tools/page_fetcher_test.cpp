@@ -1,4 +1,4 @@
-#include "tools/commands/page_fetcher.hpp"
+#include "tools/keyledger/commands/page_fetcher.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,8 +1,8 @@
-#include "tools/profiles/profile.hpp"
+#include "tools/keyledger/profiles/profile.hpp"
 
 #include "tests/support/project_root.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/settings/read_file.hpp"
+#include "tools/keyledger/input/read_file.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,4 @@
-#include "tools/settings/read_file.hpp"
+#include "tools/keyledger/input/read_file.hpp"
 
 #include "tests/support/savings.hpp"
 #include "tests/support/temporary_directory.hpp"

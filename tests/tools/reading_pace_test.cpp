@@ -1,4 +1,4 @@
-#include "tools/audit/reading_pace.hpp"
+#include "tools/keyledger/audit/reading_pace.hpp"
 
 #include "ledger/stored/event_codec.hpp"
 #include "tests/support/golden_events.hpp"

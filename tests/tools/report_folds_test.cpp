@@ -1,8 +1,8 @@
 // What reports make of the API's answers.
 
-#include "tools/report/event_reports.hpp"
-#include "tools/report/key_reports.hpp"
-#include "tools/terminal/json_build.hpp"
+#include "tools/keyledger/report/event_reports.hpp"
+#include "tools/keyledger/report/key_reports.hpp"
+#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,10 +1,10 @@
 // How a report goes out: its cells, its head, and its end.
 
 #include "ledger/base/text_decoder.hpp"
-#include "tools/cli/command_line.hpp"
-#include "tools/report/csv.hpp"
-#include "tools/report/report_kinds.hpp"
-#include "tools/report/report_writer.hpp"
+#include "tools/keyledger/cli/command_line.hpp"
+#include "tools/keyledger/report/csv.hpp"
+#include "tools/keyledger/report/report_kinds.hpp"
+#include "tools/keyledger/report/report_writer.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,4 @@
-#include "tools/settings/settings_check.hpp"
+#include "tools/keyledger/settings/settings_check.hpp"
 
 #include "tests/support/temporary_directory.hpp"
 

@@ -1,9 +1,9 @@
-#include "tools/settings/settings.hpp"
+#include "tools/keyledger/settings/settings.hpp"
 
 #include "tests/support/project_root.hpp"
 #include "tests/support/savings.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/settings/settings_table.hpp"
+#include "tools/keyledger/settings/settings_table.hpp"
 
 #include <catch2/catch.hpp>
 

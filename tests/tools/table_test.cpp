@@ -1,9 +1,9 @@
-#include "tools/terminal/table.hpp"
+#include "tools/keyledger/terminal/table.hpp"
 
-#include "tools/terminal/json_view.hpp"
-#include "tools/terminal/progress.hpp"
-#include "tools/terminal/terminal.hpp"
-#include "tools/terminal/text_width.hpp"
+#include "tools/keyledger/terminal/json_view.hpp"
+#include "tools/keyledger/terminal/progress.hpp"
+#include "tools/keyledger/terminal/terminal.hpp"
+#include "tools/keyledger/terminal/text_width.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,4 @@
-#include "tools/audit/watch_state.hpp"
+#include "tools/keyledger/audit/watch_state.hpp"
 
 #include "tests/support/randomness.hpp"
 

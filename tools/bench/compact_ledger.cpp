@@ -7,7 +7,7 @@
 // merged.
 
 #include "ledger/base/time.hpp"
-#include "ledger/log/rocksdb_options.hpp"
+#include "ledger/rocksdb/rocksdb_options.hpp"
 
 #include <rocksdb/db.h>
 #include <rocksdb/metadata.h>
@@ -20,7 +20,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline tools {
+namespace keyledger { inline namespace tools {
 namespace {
 
 void check(const rocksdb::Status& status) {
@@ -61,7 +61,7 @@ void compact(const std::string& data) {
 }
 
 }  // namespace
-}  // namespace keyledger::inline tools
+}}  // namespace keyledger::tools
 
 int main(int argc, char** argv) {
     if (argc != 2) {

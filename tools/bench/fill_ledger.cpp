@@ -8,11 +8,11 @@
 #include "ledger/base/clock.hpp"
 #include "ledger/base/random.hpp"
 #include "ledger/log/checkpoint_file.hpp"
-#include "ledger/rules/secret.hpp"
+#include "ledger/values/secret.hpp"
 #include "projections/replay/replay.hpp"
 #include "replication/cluster/stopped_node.hpp"
 #include "replication/commit/batch_builder.hpp"
-#include "tools/datadir/data_directory.hpp"
+#include "tools/keyledger/datadir/data_directory.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -21,7 +21,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline tools {
+namespace keyledger { inline namespace tools {
 namespace {
 
 constexpr std::size_t keys_count = 1000;
@@ -158,7 +158,7 @@ void fill(const std::string& data, std::uint64_t events) {
 }
 
 }  // namespace
-}  // namespace keyledger::inline tools
+}}  // namespace keyledger::tools
 
 int main(int argc, char** argv) {
     if (argc != 3) {

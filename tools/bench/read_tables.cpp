@@ -26,7 +26,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger::inline tools {
+namespace keyledger { inline namespace tools {
 namespace {
 
 constexpr std::size_t tokens_max = 65'536;  // that are looked for, in turn
@@ -193,7 +193,7 @@ private:
 };
 
 }  // namespace
-}  // namespace keyledger::inline tools
+}}  // namespace keyledger::tools
 
 int main(int argc, char** argv) {
     if (argc != 4) {

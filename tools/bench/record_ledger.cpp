@@ -7,7 +7,7 @@
 #include "projections/replay/replay.hpp"
 #include "replication/cluster/stopped_node.hpp"
 #include "replication/commit/batch_builder.hpp"
-#include "tools/datadir/data_directory.hpp"
+#include "tools/keyledger/datadir/data_directory.hpp"
 
 #include <boost/unordered/unordered_flat_map.hpp>
 
@@ -19,7 +19,7 @@
 #include <random>
 #include <utility>
 
-namespace keyledger::inline tools {
+namespace keyledger { inline namespace tools {
 namespace {
 
 constexpr std::size_t keys_per_batch = 10'000;
@@ -157,4 +157,4 @@ void CheckCycle::verify(const EventLog& log, std::uint64_t seq) const {
     }
 }
 
-}  // namespace keyledger::inline tools
+}}  // namespace keyledger::tools

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger::inline tools {
+namespace keyledger { inline namespace tools {
 
 // Prints the reason and exits. Any thread.
 [[noreturn]] void abandon(const std::string& reason);
@@ -51,4 +51,4 @@ private:
     std::size_t counted_ = 0;
 };
 
-}  // namespace keyledger::inline tools
+}}  // namespace keyledger::tools

@@ -16,7 +16,7 @@
 #include <thread>
 #include <utility>
 
-namespace keyledger::inline tools {
+namespace keyledger { inline namespace tools {
 namespace {
 
 constexpr std::size_t flushes_per_round = 4;
@@ -108,4 +108,4 @@ void time_record_steps(EventLog& log, Tables& tables, CheckCycle& checks, std::s
     }
 }
 
-}  // namespace keyledger::inline tools
+}}  // namespace keyledger::tools

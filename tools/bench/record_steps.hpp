@@ -8,11 +8,11 @@
 
 #include <cstddef>
 
-namespace keyledger::inline tools {
+namespace keyledger { inline namespace tools {
 
 // Prints a JSON line for each round and number of threads, with the microseconds per row of each
 // step, and the worker's CPU time. Moves `log` to the format with packed uses.
 void time_record_steps(EventLog& log, Tables& tables, CheckCycle& checks, std::size_t flush_rows,
                        std::size_t rounds);
 
-}  // namespace keyledger::inline tools
+}}  // namespace keyledger::tools

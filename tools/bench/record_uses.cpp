@@ -26,7 +26,7 @@
 #include <string>
 #include <thread>
 
-namespace keyledger::inline tools {
+namespace keyledger { inline namespace tools {
 namespace {
 
 // About what a saturated server gathers in 50 ms. It splits more into several flushes.
@@ -155,7 +155,7 @@ void measure_recording(const RecordOptions& options) {
 }
 
 }  // namespace
-}  // namespace keyledger::inline tools
+}}  // namespace keyledger::tools
 
 int main(int argc, char** argv) {
     const auto number = [&](int i) -> std::size_t { return std::strtoull(argv[i], nullptr, 10); };

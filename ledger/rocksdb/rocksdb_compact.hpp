@@ -1,0 +1,39 @@
+#pragma once
+// Deletes from a log's files what was replaced or erased in them.
+
+#include "ledger/log/event_log.hpp"
+#include "ledger/rocksdb/rocksdb_scan.hpp"
+
+#include <span>
+#include <string>
+#include <variant>
+#include <vector>
+
+namespace rocksdb {
+class ColumnFamilyHandle;
+class DB;
+}  // namespace rocksdb
+
+namespace keyledger { inline namespace ledger {
+
+// Writes what is in memory of the events to files in order, and then the files anew that hold
+// events of the range. `columns` are in the order of Column. Beside other writes; waits for the
+// disk. False if that has no room for them.
+std::variant<bool, LogFault> compact_columns(
+    rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
+    ScanRange range);
+
+// Writes all that is in memory to files in order, so that the write-ahead logs of before are not
+// needed any more, and then the files anew that hold values of `events`, or rows of `families`.
+// Beside other writes; waits for the disk. False if that has no room for all of them.
+std::variant<bool, LogFault> purge_files(rocksdb::DB& database,
+                                         const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
+                                         const std::vector<SeqRange>& events,
+                                         std::span<const Family> families);
+
+// The files in order and the write-ahead logs that lie in the directory, and that the database has
+// no use for: readers hold them, or they are about to go. Also what is being written and does not
+// belong to it yet.
+std::vector<std::string> outdated_files(rocksdb::DB& database);
+
+}}  // namespace keyledger::ledger

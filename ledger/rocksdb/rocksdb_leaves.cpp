@@ -1,0 +1,111 @@
+#include "ledger/rocksdb/rocksdb_leaves.hpp"
+
+#include "ledger/base/bytes.hpp"
+#include "ledger/log/format_row.hpp"
+#include "ledger/rocksdb/rocksdb_check.hpp"
+#include "ledger/rocksdb/rocksdb_options.hpp"
+#include "ledger/rules/ledger_format.hpp"
+#include "ledger/stored/leaf_links.hpp"
+
+#include <rocksdb/db.h>
+
+#include <utility>
+
+namespace keyledger { inline namespace ledger {
+namespace {
+
+// A look into the log for a key's number takes some 20 microseconds. So an event has the numbers
+// that are known and a few others, and the events after it have more.
+constexpr std::size_t leaf_bytes_per_look_up = 4096;
+// Keys are often created many at once, and used so: those behind one cost little more.
+constexpr std::uint64_t created_together = 16;
+
+}  // namespace
+
+RocksdbLeaves::RocksdbLeaves(rocksdb::DB& database,
+                             const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
+                             KnownKeys& known)
+    : database_(database), columns_(columns), known_(known) {}
+
+RocksdbLeaves::~RocksdbLeaves() = default;
+
+std::optional<std::string> RocksdbLeaves::packed(std::string_view leaf) {
+    if (!tells_of_uses(leaf) || !may_pack()) return {};
+    look_ups_left_ = 1 + leaf.size() / leaf_bytes_per_look_up;
+    return pack_uses(leaf, this);
+}
+
+std::optional<LogFault> RocksdbLeaves::unpack(std::uint64_t seq, std::string_view stored,
+                                              std::string& leaf) {
+    fault_.reset();
+    if (auto unpacked = unpack_uses(stored, this)) {
+        leaf = std::move(*unpacked);
+        return std::nullopt;
+    }
+    if (!fault_) return damage_of(seq, "is damaged");
+    return LogFault{fault_->what + ", so event " + std::to_string(seq) + " can't be read"};
+}
+
+// Of the batch: a format that comes with it counts from the next one on.
+bool RocksdbLeaves::may_pack() {
+    if (!may_pack_) {
+        std::string format;
+        const rocksdb::Status status =
+            database_.Get(rocksdb::ReadOptions(), columns_[static_cast<std::size_t>(Column::meta)],
+                          rocksdb::Slice(log_format_row), &format);
+        may_pack_ = status.ok() && format.size() == 4 && load_u32(format) >= packed_uses_format;
+    }
+    return *may_pack_;
+}
+
+// The row in `streams` only says where to look: it can be made anew from the events, and they can't
+// be read by it. A key that is created in the same batch has none yet.
+std::optional<std::uint64_t> RocksdbLeaves::number_of(const KeyId& key) {
+    if (const auto known = known_.creation_of(key)) return known;
+    if (look_ups_left_ == 0) return {};
+    --look_ups_left_;
+    std::string row(reinterpret_cast<const char*>(key.uuid.data()), key.uuid.size()), value;
+    append_u64(row, 1);  // the first revision
+    const rocksdb::Status status = database_.Get(
+        rocksdb::ReadOptions(), columns_[static_cast<std::size_t>(Column::streams)], row, &value);
+    if (!status.ok() || value.size() != u64_bytes) return {};
+    const std::uint64_t seq = load_u64(value);
+    return read_created(seq) == key ? std::optional(seq) : std::nullopt;
+}
+
+std::optional<KeyId> RocksdbLeaves::key_of(std::uint64_t number) {
+    if (const auto known = known_.created_by(number)) return known;
+    return read_created(number);
+}
+
+LogFault RocksdbLeaves::damage_of(std::uint64_t seq, const char* what) const {
+    return {"read " + database_.GetName() + ": event " + std::to_string(seq) + " " + what};
+}
+
+std::optional<KeyId> RocksdbLeaves::read_created(std::uint64_t seq) {
+    if (!events_)
+        events_.reset(database_.NewIterator(rocksdb::ReadOptions(),
+                                            columns_[static_cast<std::size_t>(Column::events)]));
+    events_->Seek(key_of_seq(seq));
+    if (!events_->Valid() || seq_at(*events_) != seq) {
+        fault_ = events_->status().ok() ? damage_of(seq, "is missing")
+                                        : fault_of("read", database_.GetName(), events_->status());
+        return {};
+    }
+    const auto key = created_key(events_->value().ToStringView());
+    if (!key) {
+        fault_ = damage_of(seq, "is damaged");
+        return {};
+    }
+    known_.add(seq, *key);
+    for (std::uint64_t next = seq + 1; next < seq + created_together; ++next) {
+        events_->Next();
+        if (!events_->Valid() || seq_at(*events_) != next) break;
+        const auto other = created_key(events_->value().ToStringView());
+        if (!other) break;
+        known_.add_if_room(next, *other);
+    }
+    return key;
+}
+
+}}  // namespace keyledger::ledger

@@ -1,0 +1,343 @@
+#include "ledger/rocksdb/rocksdb_log.hpp"
+
+#include "ledger/log/directory.hpp"
+#include "ledger/log/format_row.hpp"
+#include "ledger/rocksdb/rocksdb_check.hpp"
+#include "ledger/rocksdb/rocksdb_compact.hpp"
+#include "ledger/rocksdb/rocksdb_copy.hpp"
+#include "ledger/rocksdb/rocksdb_files.hpp"
+#include "ledger/rocksdb/rocksdb_ingest.hpp"
+#include "ledger/rocksdb/rocksdb_leaves.hpp"
+#include "ledger/rocksdb/rocksdb_notes.hpp"
+#include "ledger/rocksdb/rocksdb_options.hpp"
+#include "ledger/rocksdb/rocksdb_order.hpp"
+#include "ledger/rocksdb/rocksdb_room.hpp"
+#include "ledger/rocksdb/rocksdb_scan.hpp"
+#include "ledger/rocksdb/rocksdb_writes.hpp"
+#include "ledger/rules/ledger_format.hpp"
+
+#include <rocksdb/db.h>
+#include <rocksdb/env.h>
+#include <rocksdb/write_batch.h>
+
+#include <atomic>
+#include <cassert>
+#include <utility>
+
+namespace keyledger { inline namespace ledger {
+
+namespace {
+
+using Handles = std::vector<rocksdb::ColumnFamilyHandle*>;
+
+rocksdb::WriteOptions write_of(Durability durability) {
+    return durability == Durability::synced ? synced_write() : unsynced_write();
+}
+
+}  // namespace
+
+struct RocksdbLog::State {
+    OpenOptions options;
+    std::shared_ptr<LedgerTime> ledger_time = std::make_shared<LedgerTime>();
+    std::unique_ptr<rocksdb::DB> database;
+    LogsInOrder in_order;
+    std::vector<rocksdb::ColumnFamilyDescriptor> families;
+    Handles columns;                         // of them, in the order of Column
+    KnownKeys known_keys;
+    std::atomic<std::uint64_t> next_seq{0};  // published after the write
+    std::optional<LogFault> failed;          // of the thread that writes
+    bool is_low = false;                     // of the thread that watches the disk
+
+    ~State() {
+        for (rocksdb::ColumnFamilyHandle* column : columns)
+            if (column) (void)database->DestroyColumnFamilyHandle(column);
+    }
+
+    rocksdb::ColumnFamilyHandle* column(Column which) const {
+        return columns[static_cast<std::size_t>(which)];
+    }
+    rocksdb::ColumnFamilyHandle* column(Family family) const { return column(column_of(family)); }
+
+    std::optional<LogFault> open_database();
+    std::optional<LogFault> make_new();
+    std::optional<LogFault> recover();
+
+    std::optional<LogFault> write(RocksdbWrites& writes, const rocksdb::WriteOptions& how,
+                                  std::string_view operation);
+    // Keeps the first fault for good.
+    std::optional<LogFault> outcome(const rocksdb::Status& status, std::string_view operation);
+
+    void report(std::string_view operation, const rocksdb::Status& status) const {
+        report(fault_of(operation, options.directory, status));
+    }
+    void report(const LogFault& fault) const {
+        if (options.on_read_fault) options.on_read_fault(fault);
+    }
+};
+
+std::variant<std::unique_ptr<RocksdbLog>, LogFault> RocksdbLog::open(OpenOptions options) {
+    auto state = std::make_unique<State>();
+    state->options = std::move(options);
+    if (auto fault = state->open_database()) return *fault;
+    const bool creates = state->options.mode == OpenOptions::Mode::create;
+    if (auto fault = creates ? state->make_new() : state->recover()) return *fault;
+    return std::unique_ptr<RocksdbLog>(new RocksdbLog(std::move(state)));
+}
+
+RocksdbLog::RocksdbLog(std::unique_ptr<State> state) : state_(std::move(state)) {}
+
+RocksdbLog::~RocksdbLog() = default;
+
+std::optional<LogFault> RocksdbLog::State::open_database() {
+    rocksdb::DBOptions settings = database_options(options);
+    if (options.mode == OpenOptions::Mode::create) {
+        if (auto fault = check_unused(options.directory)) return fault;
+    } else if (const auto current = options.directory + "/CURRENT";
+               !settings.env->FileExists(current).ok()) {
+        return LogFault{"open " + options.directory + ": missing file " + current +
+                        ": this is not a ledger, or it is damaged"};
+    }
+    const auto notes = std::make_shared<RecoveryNotes>();
+    settings.info_log = info_log(options, notes);
+    settings.listeners.push_back(in_order.listener());
+    make_background_threads(settings);
+    families = column_families(options, ledger_time);
+    std::vector<rocksdb::ColumnFamilyDescriptor> opened_as = families;
+    for (const Family family : options.to_clear)
+        opened_as[static_cast<std::size_t>(column_of(family))].options.disable_auto_compactions =
+            true;
+    rocksdb::DB* opened = nullptr;
+    const rocksdb::Status status =
+        options.mode == OpenOptions::Mode::read_only
+            ? rocksdb::DB::OpenForReadOnly(settings, options.directory, opened_as, &columns,
+                                           &opened)
+            : rocksdb::DB::Open(settings, options.directory, opened_as, &columns, &opened);
+    database.reset(opened);
+    if (!status.ok()) return open_fault(options.directory, status, *notes);
+    if (options.mode != OpenOptions::Mode::read_only) in_order.begin(*database);
+    return std::nullopt;
+}
+
+std::optional<LogFault> RocksdbLog::State::make_new() {
+    std::string count;
+    append_u64(count, 0);
+    RocksdbWrites writes(columns);
+    writes.add(stated_format(ledger_format_oldest));
+    writes.add({Family::meta, std::string(next_seq_row), count});
+    if (auto fault = write(writes, synced_write(), "create")) return fault;
+    // Into a file of its own, so that the directory is known for a ledger without its write-ahead
+    // log.
+    const rocksdb::Status status = database->Flush(rocksdb::FlushOptions(), column(Column::meta));
+    if (auto fault = outcome(status, "create")) return fault;
+    return sync_entry_of(options.directory);
+}
+
+std::optional<LogFault> RocksdbLog::State::recover() {
+    if (options.damage == OpenOptions::Damage::leave_out) {
+        next_seq = seq_behind_last(*database, column(Column::events));
+        return std::nullopt;
+    }
+    const auto found = check_events(*database, columns);
+    if (const auto* fault = std::get_if<LogFault>(&found)) return *fault;
+    next_seq = std::get<std::uint64_t>(found);
+    return std::nullopt;
+}
+
+std::optional<LogFault> RocksdbLog::State::write(RocksdbWrites& writes,
+                                                 const rocksdb::WriteOptions& how,
+                                                 std::string_view operation) {
+    if (failed) return failed;
+    count_nothing();
+    return outcome(database->Write(how, &writes.all()), operation);
+}
+
+std::optional<LogFault> RocksdbLog::State::outcome(const rocksdb::Status& status,
+                                                   std::string_view operation) {
+    if (!status.ok() && !failed) failed = fault_of(operation, options.directory, status);
+    return failed;
+}
+
+std::optional<LogFault> RocksdbLog::append(const LogBatch& batch) {
+    assert(batch.first_seq == next_seq());
+    std::size_t bytes = 0;
+    for (const StoredEvent& event : batch.events)
+        bytes += event.leaf.size() + event.personal.size() + 64;
+    for (const Row& row : batch.rows) bytes += row.key.size() + row.value.size() + 32;
+
+    RocksdbWrites writes(state_->columns, bytes);
+    writes.add(batch.first_seq, batch.events, *state_->database, state_->known_keys);
+    writes.change(batch.erased, batch.rows);
+    const std::uint64_t next = batch.first_seq + batch.events.size();
+    std::string count;
+    append_u64(count, next);
+    writes.add({Family::meta, std::string(next_seq_row), count});
+
+    if (auto fault = state_->write(writes, write_of(batch.durability), "append to")) return fault;
+    state_->next_seq.store(next, std::memory_order_release);
+    return std::nullopt;
+}
+
+std::uint64_t RocksdbLog::next_seq() const {
+    return state_->next_seq.load(std::memory_order_acquire);
+}
+
+std::optional<StoredEvent> RocksdbLog::read(std::uint64_t seq) const {
+    if (seq >= next_seq()) return std::nullopt;
+    auto found = read_event(*state_->database, state_->columns, state_->known_keys, seq);
+    if (auto* event = std::get_if<StoredEvent>(&found)) return std::move(*event);
+    state_->report(std::get<LogFault>(found));
+    return std::nullopt;
+}
+
+std::unique_ptr<EventCursor> RocksdbLog::scan(std::uint64_t seq) const {
+    return scan_events(*state_->database, state_->columns, state_->known_keys,
+                       {.from = seq, .until = next_seq()}, state_->options.on_read_fault);
+}
+
+std::optional<std::string> RocksdbLog::row(Family family, std::string_view key) const {
+    std::string value;
+    const rocksdb::Status status =
+        state_->database->Get(rocksdb::ReadOptions(), state_->column(family), key, &value);
+    if (status.ok()) return value;
+    if (!status.IsNotFound()) state_->report("read", status);
+    return std::nullopt;
+}
+
+void RocksdbLog::rows(
+    Family family, std::string_view from, std::string_view until,
+    const std::function<bool(std::string_view key, std::string_view value)>& visit) const {
+    const rocksdb::Status status =
+        visit_rows(*state_->database, state_->column(family), from, until, visit);
+    if (!status.ok()) state_->report("read", status);
+}
+
+void RocksdbLog::rows_backward(
+    Family family, std::string_view from, std::string_view until,
+    const std::function<bool(std::string_view key, std::string_view value)>& visit) const {
+    const rocksdb::Status status =
+        visit_rows_backward(*state_->database, state_->column(family), from, until, visit);
+    if (!status.ok()) state_->report("read", status);
+}
+
+std::optional<LogFault> RocksdbLog::put(const std::vector<Row>& rows) {
+    RocksdbWrites writes(state_->columns);
+    writes.change({}, rows);
+    return state_->write(writes, unsynced_write(), "write to");
+}
+
+std::optional<LogFault> RocksdbLog::ingest_parts(std::span<const RowSource> parts) {
+    return ingest_rows(*state_->database, state_->columns, state_->options.directory, parts);
+}
+
+std::optional<LogFault> RocksdbLog::erase(Family family, std::string_view from,
+                                          std::string_view until) {
+    if (state_->failed || from >= until) return state_->failed;
+    RocksdbWrites writes(state_->columns);
+    writes.change({{family, std::string(from), std::string(until)}}, {});
+    return state_->write(writes, unsynced_write(), "erase from");
+}
+
+std::optional<LogFault> RocksdbLog::change(const RowChanges& changes, Durability durability) {
+    RocksdbWrites writes(state_->columns);
+    writes.change(changes.erased, changes.written);
+    return state_->write(writes, write_of(durability), "write to");
+}
+
+// Nothing of it is read, since it may be damaged. What was written before is on the disk before it
+// is gone: it may say that it will be.
+std::optional<LogFault> RocksdbLog::clear(Family family) {
+    assert(family != Family::meta && family != Family::raft);
+    RocksdbWrites nothing(state_->columns);
+    if (auto fault = state_->write(nothing, synced_write(), "clear")) return fault;
+    const auto place = static_cast<std::size_t>(column_of(family));
+    rocksdb::DB& database = *state_->database;
+    rocksdb::ColumnFamilyHandle*& column = state_->columns[place];
+    const rocksdb::ColumnFamilyDescriptor made_as = state_->families[place];
+    if (auto fault = state_->outcome(database.DropColumnFamily(column), "clear")) return fault;
+    (void)database.DestroyColumnFamilyHandle(column);
+    column = nullptr;
+    return state_->outcome(database.CreateColumnFamily(made_as.options, made_as.name, &column),
+                           "clear");
+}
+
+void RocksdbLog::set_ledger_time(Timestamp time) {
+    state_->ledger_time->set_now(time);
+}
+
+void RocksdbLog::set_details_from(Timestamp time, std::uint64_t seq) {
+    state_->ledger_time->set_details_from(time, seq);
+}
+
+std::optional<LogFault> RocksdbLog::replace(const std::vector<ReplacedEvent>& events,
+                                            const std::vector<Row>& rows) {
+    RocksdbWrites writes(state_->columns);
+    for (const ReplacedEvent& replaced : events) writes.replace(replaced);
+    writes.change({}, rows);
+    return state_->write(writes, unsynced_write(), "replace events in");
+}
+
+std::variant<bool, LogFault> RocksdbLog::compact_events(std::uint64_t from, std::uint64_t until) {
+    return compact_columns(*state_->database, state_->columns, {.from = from, .until = until});
+}
+
+std::optional<std::uint64_t> RocksdbLog::next_personal(std::uint64_t seq) const {
+    const std::unique_ptr<rocksdb::Iterator> found(
+        state_->database->NewIterator(rocksdb::ReadOptions(), state_->column(Column::personal)));
+    found->Seek(key_of_seq(seq));
+    if (found->Valid()) return load_u64(found->key().ToStringView());
+    if (!found->status().ok()) state_->report("read", found->status());
+    return std::nullopt;
+}
+
+std::variant<bool, LogFault> RocksdbLog::purge(const std::vector<SeqRange>& events,
+                                               std::span<const Family> families) {
+    return purge_files(*state_->database, state_->columns, events, families);
+}
+
+std::vector<std::string> RocksdbLog::outdated_files() const {
+    return ledger::outdated_files(*state_->database);
+}
+
+void RocksdbLog::set_room(const DiskBytes& room) {
+    limit_compactions(*state_->database, room);
+    if (std::exchange(state_->is_low, room.is_low) != room.is_low)
+        let_writes_wait(*state_->database, state_->columns, !room.is_low);
+}
+
+std::optional<LogFault> RocksdbLog::compact(Family family) {
+    if (state_->failed) return state_->failed;
+    const rocksdb::Status flushed =
+        state_->database->Flush(rocksdb::FlushOptions(), state_->columns);
+    if (auto fault = state_->outcome(flushed, "compact")) return fault;
+    rocksdb::CompactRangeOptions all;
+    all.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForce;
+    const rocksdb::Status status =
+        state_->database->CompactRange(all, state_->column(family), nullptr, nullptr);
+    return state_->outcome(status, "compact");
+}
+
+std::optional<LogFault> RocksdbLog::check_files(std::span<const Family> left_out) const {
+    // Of whole files: a block's own checksum leaves out what lies between blocks.
+    const rocksdb::Status status = check_all_files(*state_->database, left_out);
+    if (status.ok()) return std::nullopt;
+    return fault_of("check", state_->options.directory, status);
+}
+
+std::map<std::string, std::uint32_t> RocksdbLog::file_checksums() const {
+    return checksums_of_files(*state_->database);
+}
+
+std::optional<LogFault> RocksdbLog::write_out() const {
+    return write_out_files(*state_->database, state_->columns);
+}
+
+std::optional<LogFault> RocksdbLog::copy_files(const std::string& directory) const {
+    if (auto fault = copy_database(*state_->database, directory)) return fault;
+    // What was copied and not synced yet: a copy must hold nothing that a crash takes from here.
+    rocksdb::WriteBatch nothing;
+    const rocksdb::Status status = state_->database->Write(synced_write(), &nothing);
+    if (status.ok()) return std::nullopt;
+    return fault_of("copy", state_->options.directory, status);
+}
+
+}}  // namespace keyledger::ledger

@@ -1,0 +1,88 @@
+#pragma once
+// How RocksDB is set up: what a ledger asks of it, and what each column family is for.
+
+#include "ledger/base/time.hpp"
+#include "ledger/log/expiry.hpp"
+#include "ledger/rocksdb/rocksdb_log.hpp"
+
+#include <atomic>
+#include <cstddef>
+#include <memory>
+#include <string_view>
+#include <vector>
+
+namespace rocksdb {
+struct ColumnFamilyDescriptor;
+struct DBOptions;
+struct ReadOptions;
+struct WriteOptions;
+}  // namespace rocksdb
+
+namespace keyledger { inline namespace ledger {
+
+// The column families, in the order they are opened in. RocksDB wants the first to exist; it is
+// empty.
+enum class Column : std::uint8_t {
+    unused,
+    events,
+    personal,
+    tree,
+    streams,
+    history,
+    idempotency,
+    usage,
+    snapshots,
+    meta,
+    raft,
+    access,
+};
+inline constexpr std::size_t columns_count = 12;
+
+Column column_of(Family family);
+// Of the column family that it is.
+std::string_view name_of(Family family);
+
+// Whether a key is a name, as of the few rows that are written again with each batch: each has a
+// place of its own, from where the next place is searched. No range may be erased that begins with
+// one: RocksDB 7.8 then takes that place for one among its erased ranges, and aborts.
+bool is_named_row(std::string_view key);
+// Rows of `streams` and `history` with keys of this length, a key's id and a number, share such a
+// place.
+inline constexpr std::size_t key_row_bytes = 24;
+
+// What compactions take the time from that rows expire by.
+class LedgerTime {
+public:
+    explicit LedgerTime(Timestamp time = {}) : now_(time) {}
+    RowTimes load() const { return {now_.load(), details_from_.load(), uses_from_.load()}; }
+    // Neither goes back.
+    void set_now(Timestamp time);
+    void set_details_from(Timestamp time, std::uint64_t seq);
+
+private:
+    std::atomic<Timestamp> now_, details_from_{Timestamp{}};
+    std::atomic<std::uint64_t> uses_from_{0};
+};
+
+rocksdb::DBOptions database_options(const OpenOptions& options);
+
+// Makes the threads that write and merge files, unless they are there. RocksDB would make them when
+// it opens, and then they have the turn of who opens it.
+void make_background_threads(const rocksdb::DBOptions& options);
+
+// One for each Column, in order. `ledger_time` is kept as long as they are used.
+std::vector<rocksdb::ColumnFamilyDescriptor> column_families(
+    const OpenOptions& options, const std::shared_ptr<const LedgerTime>& ledger_time);
+
+// Of each row from when it is put into a batch until it is in memory.
+inline constexpr std::size_t protection_bytes_per_key = 8;
+
+// A write that is durable when it returns; and one that is only with the next of those.
+rocksdb::WriteOptions synced_write();
+rocksdb::WriteOptions unsynced_write();
+
+// RocksDB counts its steps a thread, for nobody here; it shows in profiles of long writes and
+// scans. Keeps it from that on the calling thread.
+void count_nothing();
+
+}}  // namespace keyledger::ledger

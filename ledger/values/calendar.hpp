@@ -1,0 +1,25 @@
+#pragma once
+// Where calendar days, weeks and months end in a time zone. Zones are read from TZDIR or
+// /usr/share/zoneinfo, once per process. Any thread.
+
+#include "ledger/base/time.hpp"
+#include "ledger/values/limits.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace keyledger { inline namespace ledger {
+
+inline constexpr std::string_view utc_zone = "UTC";  // needs no file
+
+// Whether it has the shape of an IANA name. cctz would open any path.
+bool is_zone_name(std::string_view name);
+// Whether it has that shape, and this machine has the zone.
+bool is_known_zone(const std::string& name);
+
+// The first instant of the next local day, Monday or month after `now`. Nothing for an unknown
+// zone.
+std::optional<Timestamp> calendar_end(CalendarUnit unit, const std::string& zone, Timestamp now);
+
+}}  // namespace keyledger::ledger

@@ -1,0 +1,46 @@
+#include "ledger/values/limits.hpp"
+
+#include <array>
+#include <cassert>
+
+namespace keyledger { inline namespace ledger {
+
+namespace {
+
+// In the order of CalendarUnit.
+constexpr std::array<std::string_view, 4> calendar_unit_names{"", "day", "week", "month"};
+
+}  // namespace
+
+std::string_view to_text(Limit limit) {
+    constexpr std::array<std::string_view, 5> names{"", "default", "quota", "account",
+                                                    "account-quota"};
+    return names.at(static_cast<std::size_t>(limit));
+}
+
+std::optional<std::string> window_text(const QuotaLimit& quota) {
+    if (quota.is_calendar())
+        return std::string(calendar_unit_names.at(static_cast<std::size_t>(quota.unit)));
+    return quota.window ? std::optional(to_text(*quota.window)) : std::nullopt;
+}
+
+std::optional<CalendarUnit> parse_calendar_unit(std::string_view text) {
+    for (std::size_t i = 1; i < calendar_unit_names.size(); ++i)
+        if (calendar_unit_names[i] == text) return static_cast<CalendarUnit>(i);
+    return {};
+}
+
+std::int64_t window_index(Timestamp time, Duration window) {
+    assert(window > Duration{});
+    const Duration since_epoch = time.time_since_epoch();
+    const std::int64_t index = since_epoch / window;
+    // Division cuts towards zero; windows before the epoch have negative numbers.
+    const bool before_epoch_inside = since_epoch % window < Duration{};
+    return before_epoch_inside ? index - 1 : index;
+}
+
+Timestamp window_end(Timestamp time, Duration window) {
+    return Timestamp((window_index(time, window) + 1) * window);
+}
+
+}}  // namespace keyledger::ledger

@@ -1,0 +1,60 @@
+#pragma once
+// Rate limits, quotas and the windows both are counted in.
+
+#include "ledger/base/time.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace keyledger { inline namespace ledger {
+
+inline constexpr Duration window_min = std::chrono::seconds(1);
+inline constexpr Duration window_max = std::chrono::days(366);
+inline constexpr std::uint32_t rate_limit_max = 1'000'000'000;
+inline constexpr std::uint64_t quota_limit_max = 1'000'000'000'000'000;
+inline constexpr std::uint64_t quota_lease_limit_min = 1'000;
+inline constexpr std::uint64_t cost_max = 1'000'000'000;  // of one check or charge
+
+// At most `limit` checks in each window. Windows are fixed and aligned to the epoch.
+struct RateLimit {
+    std::uint32_t limit = 0;
+    Duration window{};
+    friend bool operator==(const RateLimit&, const RateLimit&) = default;
+};
+
+// Stored by number: append only.
+enum class CalendarUnit : std::uint8_t { none, day, week, month };
+
+// At most `limit` units in each window; without a window, at most `limit` ever.
+struct QuotaLimit {
+    std::uint64_t limit = 0;
+    std::optional<Duration> window;  // of a fixed length; never together with `unit`
+    bool lease = false;  // nodes may spend from leases; for limits from quota_lease_limit_min on
+    CalendarUnit unit = CalendarUnit::none;
+    std::string time_zone{};  // an IANA name if there is a unit, else empty
+    bool is_calendar() const { return unit != CalendarUnit::none; }
+    friend bool operator==(const QuotaLimit&, const QuotaLimit&) = default;
+};
+
+// What is left of a quota. `remaining` includes the credits; negative credits are a debt.
+struct QuotaBalance {
+    std::int64_t remaining = 0, credits = 0;
+    friend bool operator==(const QuotaBalance&, const QuotaBalance&) = default;
+};
+
+// The limits that can apply to one check. Sent between nodes by number: append only.
+enum class Limit : std::uint8_t { none, rate, quota, account_rate, account_quota };
+// Its name in the RateLimit headers.
+std::string_view to_text(Limit limit);
+
+// "month" or "30d"; nothing if the quota never resets.
+std::optional<std::string> window_text(const QuotaLimit& quota);
+std::optional<CalendarUnit> parse_calendar_unit(std::string_view text);
+
+// Which window a moment is in, counted from the epoch; and the moment that window ends.
+std::int64_t window_index(Timestamp time, Duration window);
+Timestamp window_end(Timestamp time, Duration window);
+
+}}  // namespace keyledger::ledger

@@ -1,0 +1,335 @@
+#include "tools/keyledger/audit/audit.hpp"
+
+#include "http/requests/query.hpp"
+#include "http/responses/documents.hpp"
+#include "ledger/base/clock.hpp"
+#include "ledger/log/checkpoint_file.hpp"
+#include "ledger/log/export_cursor.hpp"
+#include "ledger/stored/leaf_links.hpp"
+#include "ledger/stored/removed_event.hpp"
+#include "projections/export/exported_event.hpp"
+#include "projections/replay/replay.hpp"
+#include "replication/raft/raft_tail.hpp"
+#include "tools/keyledger/datadir/data_directory.hpp"
+#include "tools/keyledger/datadir/directory_in_use.hpp"
+#include "tools/keyledger/datadir/last_events.hpp"
+#include "tools/keyledger/terminal/progress.hpp"
+#include "tools/keyledger/terminal/terminal.hpp"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <functional>
+#include <limits>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+constexpr std::size_t write_bytes = 64 * 1024;
+
+ExitCode say(ExitCode exit_code, const std::string& what) {
+    print_error("keyledger audit: " + what);
+    return exit_code;
+}
+
+// Standard output, or a new file, which has ".partial" behind its name until `finish`; without that
+// nothing is left of it. What could not be written is a failure, and said.
+class Lines {
+public:
+    Lines() = default;
+    Lines(const Lines&) = delete;
+    Lines& operator=(const Lines&) = delete;
+    ~Lines() {
+        if (file_) ::unlink(unfinished_.c_str());
+    }
+
+    ExitCode open(const std::string& path) {
+        const auto refuse = [](const std::string& file, int why) {
+            return say(why == EEXIST ? ExitCode::conflict : ExitCode::error,
+                       file + " can't be created: " + std::strerror(why));
+        };
+        struct stat status {};
+        if (::lstat(path.c_str(), &status) == 0) return refuse(path, EEXIST);
+        path_ = path;
+        unfinished_ = path + ".partial";
+        file_.reset(std::fopen(unfinished_.c_str(), "wx"));
+        return file_ ? ExitCode::success : refuse(unfinished_, errno);
+    }
+    bool write(std::string& document) {
+        buffer_.append(document).push_back('\n');
+        document.clear();
+        return buffer_.size() < write_bytes || flush();
+    }
+    bool flush() {
+        const bool whole = file_ ? write_to_file() : print_all(buffer_);
+        buffer_.clear();
+        return whole;
+    }
+
+    bool finish() {
+        if (!flush()) return false;
+        if (!file_) return true;
+        const bool named = ::fsync(::fileno(file_.get())) == 0 &&
+                           ::rename(unfinished_.c_str(), path_.c_str()) == 0;
+        if (!named) return fail();
+        file_.reset();
+        return true;
+    }
+
+private:
+    struct Close {
+        void operator()(std::FILE* file) const { std::fclose(file); }
+    };
+
+    bool write_to_file() {
+        std::FILE* const file = file_.get();
+        const bool whole = std::fwrite(buffer_.data(), 1, buffer_.size(), file) == buffer_.size();
+        return (whole && std::fflush(file) == 0) || fail();
+    }
+
+    static bool fail() {
+        say(ExitCode::error, std::string("can't write the output: ") + std::strerror(errno));
+        return false;
+    }
+
+    std::unique_ptr<std::FILE, Close> file_;  // null: standard output
+    std::string path_, unfinished_;
+    std::string buffer_;
+};
+
+// A ledger that is open for reading alone, and the faults of those reads.
+struct Audited {
+    std::unique_ptr<RocksdbLog> log;
+    std::shared_ptr<std::optional<LogFault>> fault = std::make_shared<std::optional<LogFault>>();
+    ExitCode exit_code = ExitCode::success;
+};
+
+// What the log holds must extend the directory's last checkpoint: one that was cut says so.
+std::optional<std::string> wrong_with_checkpoint(const CommandLine& line, const std::string& data,
+                                                 const EventLog& log) {
+    const DirectoryKeys own = directory_keys(data, line.value("signing-key"));
+    if (own.keys.empty()) return own.problem;
+    const CheckpointFile file = read_checkpoint_file(checkpoint_path(data), own.keys);
+    if (file.fault) return file.fault->what;
+    if (!file.checkpoint) return checkpoint_path(data) + " is missing";
+    return contradiction_with_tail(log, file.checkpoint->checkpoint.tree);
+}
+
+Audited open_audited(const CommandLine& line) {
+    Audited audited;
+    const auto refuse = [&](ExitCode exit_code, const std::string& what) {
+        audited.exit_code = say(exit_code, what);
+        return std::move(audited);
+    };
+    const std::optional<std::string> data = line.value("data");
+    if (!data) return refuse(ExitCode::usage, "--data DIR is missing");
+    if (const auto failure = why_no_ledger(*data, Access::read))
+        return refuse(failure->exit_code, failure->what);
+    if (const auto irregular = irregular_in(*data)) return refuse(ExitCode::integrity, *irregular);
+    if (const std::optional<long> process = process_using(ledger_path(*data))) {
+        return refuse(
+            ExitCode::unavailable,
+            *data + " is in use by process " + std::to_string(*process) +
+                ". Stop that server first, or query it: `keyledger events -o ndjson` shows the "
+                "history, `keyledger keys get KEY --as-of` shows a key at an earlier time");
+    }
+    OpenedLedger opened = open_ledger_to_read(
+        *data, [fault = audited.fault](const LogFault& what) { *fault = what; });
+    if (!opened.log) return refuse(opened.exit_code, opened.problem);
+    if (const auto wrong = wrong_with_checkpoint(line, *data, *opened.log)) {
+        return refuse(ExitCode::integrity, *wrong);
+    }
+    if (const auto more = told_of_last_events(*opened.log)) say(ExitCode::success, *more);
+    audited.log = std::move(opened.log);
+    return audited;
+}
+
+// The events of a ledger or an archive.
+struct Events {
+    std::uint64_t size = 0;
+    std::function<std::unique_ptr<EventCursor>(std::uint64_t seq)> from;
+    std::shared_ptr<std::optional<LogFault>> fault = std::make_shared<std::optional<LogFault>>();
+};
+
+Events events_of(const Audited& audited) {
+    const EventLog& log = *audited.log;
+    return {log.next_seq(), [&log](std::uint64_t seq) { return log.scan(seq); }, audited.fault};
+}
+
+// How many are not later than `time`.
+std::uint64_t count_until(const Events& events, Timestamp time) {
+    std::uint64_t low = 0, high = events.size;
+    LeafLinks links;
+    while (low < high) {
+        const std::uint64_t middle = low + (high - low) / 2;
+        const std::unique_ptr<EventCursor> cursor = events.from(middle);
+        const auto item = cursor->next();
+        if (!item) *events.fault = cursor->fault();
+        const bool is_earlier = item && read_links(item->leaf, links) && links.time <= time;
+        (is_earlier ? low : high) = is_earlier ? middle + 1 : middle;
+    }
+    return low;
+}
+
+struct Bound {
+    std::optional<std::uint64_t> seq;  // nothing: before all events
+    std::optional<Timestamp> time;     // if it was given as one
+};
+
+// Of a time: the first event that is not before it, or the last one that is not after it.
+enum class Side : std::uint8_t { first, last };
+
+// Nothing, and the exit code says why, if the flag makes no sense; `otherwise` if it is not there.
+std::optional<Bound> read_bound(const CommandLine& line, const char* name, const Events& events,
+                                std::uint64_t otherwise, Side side) {
+    const std::optional<std::string> text = line.value(name);
+    if (!text) return Bound{otherwise, {}};
+    const std::optional<Moment> moment = parse_moment(
+        *text, system_clock().now(), side == Side::last ? TimeRole::range_last : TimeRole::past);
+    if (!moment) {
+        say(ExitCode::usage, std::string("--") + name +
+                                 " must be a seq, a time such as 2026-11-21T20:53:04Z, or a "
+                                 "relative time such as -24h");
+        return {};
+    }
+    if (const auto* seq = std::get_if<std::uint64_t>(&*moment)) return Bound{*seq, {}};
+    const Timestamp time = std::get<Timestamp>(*moment);
+    if (side == Side::first) return Bound{count_until(events, time - Duration(1)), time};
+    const std::uint64_t count = count_until(events, time);
+    return Bound{count == 0 ? std::nullopt : std::optional(count - 1), time};
+}
+
+ExitCode print_keys(const Tables& tables, const std::optional<KeyId>& wanted, Timestamp at) {
+    Lines lines;
+    std::string document;
+    for (const KeyEntry& entry : tables.keys()) {
+        if (wanted && entry.id != *wanted) continue;
+        const KeyState key = entry.state();
+        const KeyUse use = entry.use();
+        append_key(document, key, use, at, tables.secret_uses().times(key, use));
+        if (!lines.write(document)) return ExitCode::error;
+    }
+    return lines.flush() ? ExitCode::success : ExitCode::error;
+}
+
+// The ledger is named by its first event.
+std::optional<Uuid> ledger_id(const Events& events) {
+    const std::unique_ptr<EventCursor> cursor = events.from(0);
+    const auto item = cursor->next();
+    const auto first = item ? decode(item->leaf, item->personal) : std::nullopt;
+    if (!first) return {};
+    return first->envelope.id;
+}
+
+ExitCode export_events(const Events& events, ExportFormat format, std::uint64_t from,
+                       std::uint64_t until, Lines& lines) {
+    const std::optional<Uuid> ledger = ledger_id(events);
+    if (!ledger) return say(ExitCode::integrity, "event 0 can't be read");
+    std::string document;
+    std::uint64_t removed = 0;
+    const std::unique_ptr<EventCursor> cursor = events.from(from);
+    while (const auto item = cursor->next()) {
+        if (item->seq > until) break;
+        const std::optional<Event> event = decode(item->leaf, item->personal);
+        if (!event) {
+            lines.flush();
+            return say(ExitCode::integrity,
+                       "event " + std::to_string(item->seq) +
+                           " is damaged; the export stops before it, and --to FILE is not created");
+        }
+        if (std::holds_alternative<EventRemoved>(event->body)) {
+            ++removed;
+            continue;
+        }
+        append_exported(document, format, *event, stored_leaf_hash(item->leaf), *ledger);
+        if (!lines.write(document)) return ExitCode::error;
+    }
+    if (!lines.flush()) return ExitCode::error;
+    if (cursor->fault()) return say(ExitCode::integrity, cursor->fault()->what);
+    if (removed > 0)
+        say(ExitCode::success, grouped(removed) +
+                                   " events are left out: their details were removed by the "
+                                   "retention rule (see the events DetailsRemoved)");
+    return ExitCode::success;
+}
+
+// What was asked for of these events, to standard output or a file.
+ExitCode export_asked(const CommandLine& line, const Events& events, ExportFormat format) {
+    const std::optional<Bound> from = read_bound(line, "from", events, 0, Side::first);
+    if (!from) return ExitCode::usage;
+    const std::optional<Bound> until =
+        read_bound(line, "until", events, std::numeric_limits<std::uint64_t>::max(), Side::last);
+    if (!until) return ExitCode::usage;
+    if (*events.fault) return say(ExitCode::integrity, (*events.fault)->what);
+    Lines lines;
+    if (const std::optional<std::string> to = line.value("to")) {
+        if (const ExitCode opened = lines.open(*to); opened != ExitCode::success) return opened;
+    }
+    if (until->seq) {
+        const ExitCode exported = export_events(events, format, *from->seq, *until->seq, lines);
+        if (exported != ExitCode::success) return exported;
+    }
+    if (*events.fault) return say(ExitCode::integrity, (*events.fault)->what);
+    return lines.finish() ? ExitCode::success : ExitCode::error;
+}
+
+ExitCode export_archive(const CommandLine& line, const std::string& archive, ExportFormat format) {
+    if (line.has("data")) return say(ExitCode::usage, "--archive with --data needs --format tiles");
+    const std::optional<std::uint64_t> size = export_size(archive);
+    if (!size) return say(ExitCode::error, archive + " is not a complete export");
+    const auto from = [&](std::uint64_t seq) {
+        return std::make_unique<ExportCursor>(archive, *size, seq);
+    };
+    return export_asked(line, {*size, from}, format);
+}
+
+}  // namespace
+
+ExitCode run_audit_replay(const CommandLine& line) {
+    std::optional<KeyId> key;
+    if (const std::optional<std::string> text = line.value("key")) {
+        key = parse_key_id(*text);
+        if (!key) return say(ExitCode::usage, "--key must be a key ID, key_...");
+    }
+    const Audited audited = open_audited(line);
+    if (!audited.log) return audited.exit_code;
+    const std::uint64_t newest = audited.log->next_seq() - 1;
+    const std::optional<Bound> until =
+        read_bound(line, "until", events_of(audited), newest, Side::last);
+    if (!until) return ExitCode::usage;
+    Tables tables;
+    const std::uint64_t end = until->seq ? std::min(*until->seq, newest) + 1 : 0;
+    const RestoreResult result = replay(*audited.log, tables, end);
+    if (const auto problem = problem_of(result)) return say(ExitCode::integrity, *problem);
+    if (*audited.fault) return say(ExitCode::integrity, (*audited.fault)->what);
+    if (tables.base().missing != MissingDetails::none)
+        say(ExitCode::success,
+            "the last uses and quotas may be out of date: the retention rule has removed the "
+            "details of earlier checks, and no later summary is included");
+    if (key && !tables.find_key(*key)) {
+        return say(ExitCode::not_found, "key " + to_text(*key) + " did not exist at that time");
+    }
+    return print_keys(tables, key, until->time.value_or(tables.ledger_time()));
+}
+
+ExitCode run_audit_export(const CommandLine& line) {
+    const std::string name = line.value("format").value_or("ndjson");
+    if (name == "tiles") return run_audit_export_tiles(line);
+    const std::optional<ExportFormat> format = parse_export_format(name);
+    if (!format) return say(ExitCode::usage, "--format must be ndjson, cloudevents, ocsf or tiles");
+    if (const auto archive = line.value("archive")) return export_archive(line, *archive, *format);
+    const Audited audited = open_audited(line);
+    if (!audited.log) return audited.exit_code;
+    return export_asked(line, events_of(audited), *format);
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,185 @@
+#include "tools/keyledger/audit/audit_verify.hpp"
+
+#include "ledger/log/checkpoint_file.hpp"
+#include "projections/replay/derived_check.hpp"
+#include "replication/raft/raft_disk.hpp"
+#include "replication/raft/raft_tail.hpp"
+#include "tools/keyledger/audit/audit.hpp"
+#include "tools/keyledger/cli/command_output.hpp"
+#include "tools/keyledger/datadir/checkpoint_age.hpp"
+#include "tools/keyledger/datadir/data_directory.hpp"
+#include "tools/keyledger/datadir/directory_in_use.hpp"
+#include "tools/keyledger/datadir/last_events.hpp"
+#include "tools/keyledger/datadir/regular_files.hpp"
+
+#include <array>
+#include <cstddef>
+#include <string>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+// The checkpoints that the ledger must extend: its own, and one that was kept elsewhere.
+struct Published {
+    std::vector<TreeHead> trees;
+    std::string problem;
+};
+
+// Keys of two logs may be given, where this one goes on from the other.
+CheckpointFile read_by_any(const std::string& file, const std::vector<VerifierKey>& keys) {
+    CheckpointFile read = read_checkpoint_file(file, keys);
+    for (const VerifierKey& key : keys) {
+        if (!read.fault) break;
+        if (auto by_one = read_checkpoint_file(file, key); by_one.checkpoint) return by_one;
+    }
+    return read;
+}
+
+Published published(const CommandLine& line, const std::string& data,
+                    const std::vector<VerifierKey>& keys) {
+    Published found;
+    std::vector<std::string> files{checkpoint_path(data)};
+    if (const auto kept = line.value("checkpoint")) files.push_back(*kept);
+    for (const std::string& file : files) {
+        const CheckpointFile read = read_by_any(file, keys);
+        if (read.checkpoint) {
+            found.trees.push_back(read.checkpoint->checkpoint.tree);
+        } else if (found.problem.empty()) {
+            found.problem = read.fault ? read.fault->what : file + " is missing";
+        }
+    }
+    return found;
+}
+
+// One look at a ledger that may be in use meanwhile.
+struct Look {
+    ExitCode exit_code = ExitCode::integrity;
+    std::string problem;  // empty: `found` says what was found
+    Verification found;
+    std::optional<std::string> more{};
+};
+
+Look look_at(const CommandLine& line, const std::string& data, const std::vector<VerifierKey>& keys,
+             bool are_own_keys) {
+    // Before the events: those that it covers are there by now.
+    const Published signed_before = published(line, data, keys);
+    if (!signed_before.problem.empty()) return {ExitCode::integrity, signed_before.problem, {}};
+    const OpenedLedger ledger = open_ledger_to_read(data, {});
+    if (!ledger.log) return {ledger.exit_code, ledger.problem, {}};
+    if (const auto fault = ledger.log->check_files()) return {ExitCode::integrity, fault->what, {}};
+    // What a checkpoint covers with events of the Raft log is held to it here, and is good then.
+    std::vector<TreeHead> trees = signed_before.trees;
+    std::erase_if(trees, [&](const TreeHead& tree) {
+        return tree.size > ledger.log->next_seq() && !contradiction_with_tail(*ledger.log, tree);
+    });
+    ProgressLine progress;
+    Look look{.problem = {},
+              .found = verify_log(*ledger.log, std::move(trees), progress_on(progress))};
+    progress.clear();
+    if (look.found.wrong) return look;
+    CheckpointAge age = age_of(*ledger.log, signed_before.trees.front(), checkpoint_path(data));
+    std::string odd =
+        age.contradiction.empty() ? std::move(age.remark) : std::move(age.contradiction);
+    if (odd.empty() && are_own_keys && !is_one_of_several(*ledger.log))
+        odd = other_key_than_stated(*ledger.log, keys).value_or("");
+    if (odd.empty() && line.has("derived"))
+        odd = wrong_with_derived(*ledger.log, progress_on(progress)).value_or("");
+    progress.clear();
+    if (!process_using(ledger_path(data))) look.more = told_of_last_events(*ledger.log);
+    if (!odd.empty()) look.found.wrong = Flaw{std::nullopt, std::move(odd)};
+    return look;
+}
+
+// A server that uses the ledger takes files away and signs between the one read and the other, so
+// that what seems wrong is looked at again.
+constexpr int looks_max = 5;
+
+ExitCode verify_data(const CommandLine& line, const std::string& data,
+                     std::vector<VerifierKey> keys) {
+    if (const auto failure = why_no_ledger(data, Access::read))
+        return say(line, failure->what, failure->exit_code);
+    if (const auto irregular = irregular_in(data))
+        return say(line, *irregular, ExitCode::integrity);
+    const bool are_own_keys = keys.empty();
+    std::string by_which_key;
+    if (are_own_keys) {
+        DirectoryKeys own = directory_keys(data, line.value("signing-key"));
+        if (own.keys.empty()) {
+            return say(line, own.problem + "; use --key to give a verifier key",
+                       ExitCode::integrity);
+        }
+        keys = std::move(own.keys);
+        if (own.came_with_events)
+            by_which_key =
+                "verified with a key that came with these events; compare it with one that you "
+                "trust: " +
+                to_text(keys.front()) + "\n";
+    }
+    Look look;
+    for (int looks = 0; looks < looks_max; ++looks) {
+        const bool in_use = process_using(ledger_path(data)).has_value();
+        look = look_at(line, data, keys, are_own_keys);
+        if (look.problem.empty() && !look.found.wrong) break;
+        if (!in_use) break;
+    }
+    if (!look.problem.empty()) return say(line, look.problem, look.exit_code);
+    if (look.more) by_which_key = *look.more + "\n" + by_which_key;
+    return conclude(line, look.found, by_which_key);
+}
+
+// Which events are left as hashes alone, and which event says so.
+std::string told_of_removals(const RemovalsByDetails& removals) {
+    constexpr std::array<const char*, 2> kinds{"checks", "reads of the history"};  // by Details
+    std::string text;
+    for (std::size_t i = 0; i < removals.size(); ++i) {
+        const Removal& removal = removals[i];
+        if (removal.events == 0) continue;
+        text += "removed by rule: details of " + std::string(kinds[i]) + " before " +
+                date_text(removal.before) + ", by event " + std::to_string(removal.seq) +
+                "; the hashes of " + grouped(removal.events) + " events are left\n";
+    }
+    return text;
+}
+
+std::string told_of_erasures(std::size_t events) {
+    if (events == 0) return {};
+    return "erased on request: personal data of " + grouped(events) + " events\n";
+}
+
+}  // namespace
+
+std::string date_text(Timestamp time) {
+    constexpr std::size_t date_characters = 10;
+    return to_rfc3339(time).substr(0, date_characters);
+}
+
+ExitCode conclude(const CommandLine& line, const Verification& found, const std::string& more) {
+    if (found.wrong) return say(line, to_text(*found.wrong), ExitCode::integrity);
+    return show("verified: " + grouped(found.head.size) + " events, " + grouped(found.keys) +
+                " keys, root " + to_base64(view_of(found.head.root)) + "\n" +
+                told_of_removals(found.removals) + told_of_erasures(found.erased_events) + more);
+}
+
+Progress progress_on(ProgressLine& progress) {
+    return [&progress](std::uint64_t done, std::uint64_t total) {
+        progress.show({.doing = "verified",
+                       .done = done,
+                       .things = "events",
+                       .bytes_done = done,
+                       .bytes_all = total});
+    };
+}
+
+ExitCode run_audit_verify(const CommandLine& line) {
+    auto keys = keys_given(line);
+    if (!keys) return ExitCode::usage;
+    const auto data = line.value("data");
+    const auto file = line.value("file");
+    if (data.has_value() == file.has_value())
+        return say(line, "give either --data DIR or --file FILE", ExitCode::usage);
+    return data ? verify_data(line, *data, std::move(*keys))
+                : verify_audit_file(line, *file, *keys);
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,34 @@
+#pragma once
+// What `audit verify` of a directory and of files share.
+
+#include "ledger/log/export_directory.hpp"
+#include "ledger/proof/signed_note.hpp"
+#include "projections/integrity/verify.hpp"
+#include "tools/keyledger/cli/command_line.hpp"
+#include "tools/keyledger/terminal/exit_codes.hpp"
+#include "tools/keyledger/terminal/progress.hpp"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace keyledger { inline namespace tools {
+
+// "good: ..." on standard output, with `more` below it, or what is wrong on standard error.
+ExitCode conclude(const CommandLine& line, const Verification& found, const std::string& more = {});
+
+// The day of a time in UTC, as "2026-12-22".
+std::string date_text(Timestamp time);
+
+// Shows how many events are verified; `progress` outlives it.
+Progress progress_on(ProgressLine& progress);
+
+// `audit verify --file`: an export, a receipt or a key's proof. `keys` are those of --key.
+ExitCode verify_audit_file(const CommandLine& line, const std::string& file,
+                           const std::vector<VerifierKey>& keys);
+
+// The same for a proof of a key's history. --id, --max-age and --checkpoint say what it must be of.
+ExitCode verify_key_proof(const CommandLine& line, const std::string& file, std::string_view json,
+                          const std::vector<VerifierKey>& keys);
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,155 @@
+#include "http/requests/field_reader.hpp"
+#include "ledger/proof/receipt.hpp"
+#include "ledger/proof/saved_note.hpp"
+#include "ledger/stored/event_codec.hpp"
+#include "projections/integrity/verify_export.hpp"
+#include "tools/keyledger/audit/audit.hpp"
+#include "tools/keyledger/audit/audit_verify.hpp"
+#include "tools/keyledger/cli/command_output.hpp"
+#include "tools/keyledger/datadir/regular_files.hpp"
+#include "tools/keyledger/input/read_file.hpp"
+#include "tools/keyledger/report/audit_bundle.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+constexpr std::string_view blanks = " \t\r\n";
+
+// A key that came with the export shows nothing of who made it, and is called that.
+std::string signed_by(const std::vector<VerifierKey>& signers, bool are_given) {
+    std::string text;
+    for (const VerifierKey& key : signers) {
+        text += "signed by " + key.name + " with key " + key_id_text(key);
+        text += are_given ? ", given with --key\n"
+                          : ", taken from the export itself: compare it with one that you trust\n";
+    }
+    return text;
+}
+
+ExitCode verify_directory(const CommandLine& line, const std::string& directory,
+                          const std::vector<VerifierKey>& keys) {
+    if (const auto irregular = first_irregular(directory))
+        return say(line, irregular_text(*irregular), ExitCode::integrity);
+    ExportTrust trust{.keys = keys, .kept = {}};
+    if (const auto kept = line.value("checkpoint")) {
+        FileBytes read = read_regular_file(*kept, note_bytes_max);
+        if (read.fault) return say(line, read.fault->what, ExitCode::error);
+        trust.kept = KeptCheckpoint{.file = *kept, .note = as_signed(read.bytes)};
+    }
+    ProgressLine progress;
+    const ExportVerification checked = verify_export(directory, trust, progress_on(progress));
+    progress.clear();
+    return conclude(line, checked.found, signed_by(checked.signers, !keys.empty()));
+}
+
+// Who else holds the tree of a receipt that is good. All that are named must, or --quorum of them.
+ExitCode show_good(const CommandLine& line, const std::string& file, const ProofReceipt& receipt,
+                   const std::string& found) {
+    const auto witnesses = keys_given(line, "witness");
+    if (!witnesses) return ExitCode::usage;
+    const auto quorum_text = line.value("quorum");
+    const auto quorum = quorum_text ? parse_whole_number(*quorum_text) : witnesses->size();
+    if (!quorum || *quorum > witnesses->size())
+        return say(line, "--quorum must be a number, at most that of --witness", ExitCode::usage);
+    if (witnesses->empty()) return show(found);
+    const NoteCheck check = check_signatures(*parse_note(receipt.checkpoint), *witnesses);
+    if (check.verdict == NoteVerdict::bad_signature)
+        return say(line, file + ": a witness signature does not match its key",
+                   ExitCode::integrity);
+    const std::string cosigned = "cosigned by " + std::to_string(check.signers.size()) + " of " +
+                                 std::to_string(witnesses->size()) + " witnesses";
+    if (check.signers.size() >= *quorum) return show(found + cosigned + "\n");
+    std::string missing;
+    for (std::size_t i = 0; i < witnesses->size(); ++i)
+        if (std::ranges::find(check.signers, i) == check.signers.end())
+            missing += (missing.empty() ? "" : ", ") + (*witnesses)[i].name;
+    return say(line,
+               file + ": the event is in the ledger, but its checkpoint is only " + cosigned +
+                   ", and not by " + missing,
+               ExitCode::integrity);
+}
+
+// The event that a receipt which is good is of.
+std::string told_of_event(const ProofReceipt& receipt) {
+    const auto event = receipt.extra ? decode(*receipt.extra, {}) : std::nullopt;
+    if (!event) return {};
+    return "event " + std::to_string(receipt.index) + ": " + std::string(type_name(event->body)) +
+           " at " + to_rfc3339(event->envelope.time) + "\n";
+}
+
+ExitCode verify_receipt(const CommandLine& line, const std::string& file, std::string_view text,
+                        const std::vector<VerifierKey>& keys) {
+    if (text.find_first_not_of(blanks) == text.npos)
+        return say(line, file + " is empty", ExitCode::integrity);
+    const auto receipt = parse_receipt(as_signed(text));
+    if (!receipt) return say(line, file + " is not a receipt", ExitCode::integrity);
+    const ReceiptCheck check = check_receipt(*receipt, keys);
+    switch (check.verdict) {
+        case ReceiptVerdict::good:
+            return show_good(line, file, *receipt,
+                             "verified: event " + std::to_string(receipt->index) +
+                                 " is in the ledger " + keys.front().name + ", which has " +
+                                 std::to_string(check.tree.size) + " events\n" +
+                                 told_of_event(*receipt));
+        case ReceiptVerdict::no_entry:
+            return say(line, file + " does not contain the event", ExitCode::integrity);
+        case ReceiptVerdict::bad_signature:
+            return say(line, file + ": the checkpoint in it is not signed by the given key",
+                       ExitCode::integrity);
+        case ReceiptVerdict::not_included:
+            return say(line,
+                       file + ": the event is not at position " + std::to_string(receipt->index) +
+                           " of the signed tree",
+                       ExitCode::integrity);
+    }
+    return ExitCode::error;
+}
+
+// What is longer than a proof can be is none.
+ExitCode say_not_read(const CommandLine& line, const std::string& file, const FileText& read) {
+    return say(line, file + " can't be read: " + read.problem,
+               read.is_too_long ? ExitCode::integrity : ExitCode::error);
+}
+
+}  // namespace
+
+ExitCode verify_audit_file(const CommandLine& line, const std::string& file,
+                           const std::vector<VerifierKey>& keys) {
+    std::error_code error;
+    if (!std::filesystem::exists(file, error))
+        return say(line, file + " does not exist", ExitCode::not_found);
+    if (std::filesystem::is_directory(file, error)) return verify_directory(line, file, keys);
+    if (keys.empty())
+        return say(line, "to verify a receipt or a proof, give --key VKEY", ExitCode::usage);
+    const FileText read = read_file(file, bundle_bytes_max);
+    if (!read.problem.empty()) return say_not_read(line, file, read);
+    const std::string& text = read.text;
+    const std::size_t begin = text.find_first_not_of(blanks);
+    const bool is_json = begin != text.npos && text[begin] == '{';
+    if (is_json) return verify_key_proof(line, file, text, keys);
+    for (const char* flag : {"checkpoint", "max-age", "id"}) {
+        if (!line.has(flag)) continue;
+        return say(line,
+                   "--" + std::string(flag) + " can't be used with " + file +
+                       ": a receipt proves one event, and is valid forever",
+                   ExitCode::usage);
+    }
+    return verify_receipt(line, file, text, keys);
+}
+
+ExitCode run_audit_verify_receipt(const CommandLine& line) {
+    const auto keys = keys_given(line);
+    if (!keys) return ExitCode::usage;
+    if (keys->empty() || line.arguments.size() != 1)
+        return say(line, "give --key VKEY and one file", ExitCode::usage);
+    const std::string& file = line.arguments.front();
+    const FileText read = read_file(file, receipt_bytes_max);
+    if (!read.problem.empty()) return say_not_read(line, file, read);
+    return verify_receipt(line, file, read.text, *keys);
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,79 @@
+#include "tools/keyledger/backup/kept_backup.hpp"
+
+#include "ledger/log/checkpoint_file.hpp"
+#include "ledger/log/descriptor.hpp"
+
+#include <filesystem>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+ExitCode exit_code_of(BackupFault kind) {
+    switch (kind) {
+        case BackupFault::none:
+            return ExitCode::success;
+        case BackupFault::no_backup:
+            return ExitCode::not_found;
+        case BackupFault::damaged:
+            return ExitCode::integrity;
+        case BackupFault::disk:
+            return ExitCode::error;
+    }
+    return ExitCode::error;
+}
+
+}  // namespace
+
+std::variant<KeptBackup, Failure> KeptBackup::read(const std::string& directory) {
+    KeptBackup backup(directory);
+    if (auto failure = backup.read_all()) return std::move(*failure);
+    return backup;
+}
+
+std::string KeptBackup::path(std::string_view name) const {
+    return (std::filesystem::path(directory_) / name).string();
+}
+
+std::optional<Failure> KeptBackup::copy(const BackupFile& file, const std::string& to) const {
+    BackupCopied copied = copy_backup_file(directory_, file, to);
+    if (copied.kind == BackupFault::none) return {};
+    return Failure{std::move(copied.problem), exit_code_of(copied.kind)};
+}
+
+std::optional<Failure> KeptBackup::read_all() {
+    ReadBackupManifest read = read_backup_manifest(directory_);
+    if (read.kind != BackupFault::none)
+        return Failure{std::move(read.problem), exit_code_of(read.kind)};
+    manifest_ = std::move(read.manifest);
+    for (const std::string_view name : {backup_verifier_keys, backup_checkpoint}) {
+        if (auto failure = check(*manifest_.find(name))) return failure;
+    }
+    const std::string keys_file = path(backup_verifier_keys);
+    auto keys = parse_verifier_keys(read_regular_file(keys_file, backup_text_bytes_max).bytes);
+    if (!keys) return Failure{keys_file + " contains no verifier keys", ExitCode::integrity};
+    keys_ = std::move(*keys);
+    CheckpointFile file = read_checkpoint_file(path(backup_checkpoint), keys_);
+    if (!file.checkpoint) {
+        return Failure{file.fault ? file.fault->what : path(backup_checkpoint) + " is missing",
+                       ExitCode::integrity};
+    }
+    checkpoint_ = std::move(file.checkpoint);
+    return {};
+}
+
+std::optional<Failure> KeptBackup::check_all() const {
+    for (const BackupFile& file : manifest_.files)
+        if (auto failure = check(file)) return failure;
+    std::error_code error;
+    std::filesystem::directory_iterator files(path(backup_ledger_folder), error), end;
+    for (; !error && files != end; files.increment(error)) {
+        const std::string name = files->path().filename().string();
+        if (!manifest_.find(std::string(backup_ledger_folder) + name))
+            return Failure{files->path().string() + " is not in the manifest", ExitCode::integrity};
+    }
+    if (error) return Failure{directory_ + ": " + error.message(), ExitCode::error};
+    return {};
+}
+
+}}  // namespace keyledger::tools

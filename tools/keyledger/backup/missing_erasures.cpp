@@ -1,0 +1,169 @@
+#include "tools/keyledger/backup/missing_erasures.hpp"
+
+#include "ledger/base/clock.hpp"
+#include "ledger/base/random.hpp"
+#include "ledger/rocksdb/rocksdb_log.hpp"
+#include "ledger/values/identifiers.hpp"
+#include "projections/history/owner_times.hpp"
+#include "projections/history/past_erasures.hpp"
+#include "projections/replay/replay.hpp"
+#include "replication/cluster/bootstrap.hpp"
+#include "replication/cluster/stopped_node.hpp"
+#include "replication/retention/values_eraser.hpp"
+#include "tools/keyledger/input/read_file.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+using TimesOfKeys = std::map<KeyId, std::vector<ErasedKey>>;
+
+// Off the front of the text, up to the separator or the end.
+std::string_view take_until(std::string_view& text, char separator) {
+    const std::size_t end = std::min(text.find(separator), text.size());
+    const std::string_view taken = text.substr(0, end);
+    text.remove_prefix(std::min(end + 1, text.size()));
+    return taken;
+}
+
+// Without line ends of any kind, blanks around it, and empty lines before it.
+std::string_view take_listed_line(std::string_view& list) {
+    constexpr std::string_view blanks = " \t\r\n";
+    list.remove_prefix(std::min(list.find_first_not_of(blanks), list.size()));
+    const std::string_view line = list.substr(0, list.find_first_of("\r\n"));
+    list.remove_prefix(line.size());
+    return line.substr(0, line.find_last_not_of(blanks) + 1);
+}
+
+std::optional<std::uint64_t> take_listed_number(std::string_view& line) {
+    const std::string_view digits = take_until(line, ' ');
+    std::uint64_t number = 0;
+    const auto [stop, error] = std::from_chars(digits.begin(), digits.end(), number);
+    if (error != std::errc() || stop != digits.end() || digits.empty()) return {};
+    return number;
+}
+
+// Adds what a line says of events before `end`, by an erasure from then on. False if it is none.
+bool add_line(std::string_view line, std::uint64_t end, TimesOfKeys& times) {
+    const auto seq = take_listed_number(line);
+    const auto key = parse_key_id(take_until(line, ' '));
+    const auto from = take_listed_number(line), until = take_listed_number(line);
+    if (!seq || !key || !from || !until || !line.empty()) return false;
+    if (*seq >= end && *from < end)
+        times[*key].push_back({.key = *key, .from = *from, .until = std::min(*until, end)});
+    return true;
+}
+
+// The same for a list, or several in a row. Returns what is wrong with it, if anything.
+std::string add_list(const std::string& list, const std::string& head, std::uint64_t end,
+                     TimesOfKeys& times) {
+    std::string_view rest = list;
+    if (take_listed_line(rest) != head)
+        return "is not a list of this ledger's erasures: its first line must be \"" + head + '"';
+    bool is_complete = false;
+    for (auto line = take_listed_line(rest); !line.empty(); line = take_listed_line(rest)) {
+        is_complete = line == erasure_list_end;
+        if (is_complete || line == head || add_line(line, end, times)) continue;
+        const auto number = 1 + std::count(list.data(), line.data(), '\n');
+        return "is damaged: line " + std::to_string(number) + " is not \"SEQ KEY FROM UNTIL\"";
+    }
+    return is_complete ? "" : "is cut off: its last line must be \"end\"";
+}
+
+// The first step of what a node does, after which no command shows the values. The others need a
+// running server.
+std::optional<LogFault> delete_values(EventLog& log, const Tables& tables) {
+    std::optional<LogFault> fault;
+    ValuesEraser eraser(log, tables,
+                        {.write = [&fault](const auto& work) { fault = work(); },
+                         .forget_entries = [](std::uint64_t) { return false; },
+                         .renew_snapshots = {},
+                         .running_backup = {}});
+    while (!fault && eraser.step()) {
+    }
+    return fault ? fault : eraser.fault();
+}
+
+// Keys that are newer than the ledger's last event are left out.
+std::vector<OwnedKey> keys_to_erase(const EventLog& log, const Tables& tables,
+                                    const TimesOfKeys& times) {
+    const History history(log, tables.use_tail());
+    std::vector<OwnedKey> keys;
+    for (const auto& [id, erased] : times) {
+        const KeyEntry* entry = tables.find_key(id);
+        if (!entry) continue;
+        const KeyState key = entry->state();
+        keys.push_back({.key = id, .revision = key.revision, .times = erased});
+        keys.back().times.front().lost = values_left_of(history, key, erased);
+    }
+    return keys;
+}
+
+// The first line of a list of this ledger.
+std::string head_of(const EventLog& log, const Tables& tables) {
+    const auto first = History(log, tables.use_tail()).event(0);
+    return std::string(erasure_list_head) +
+           (first ? ledger::to_text(first->event.envelope.id) : std::string());
+}
+
+std::optional<Failure> erase_in(RocksdbLog& log, std::uint64_t events, const std::string& file,
+                                const std::vector<std::string>& lists, std::string& told) {
+    Tables tables;
+    if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed)))
+        return Failure{*problem, ExitCode::integrity};
+    const std::string head = head_of(log, tables);
+    TimesOfKeys times;
+    for (const std::string& list : lists)
+        if (const std::string wrong = add_list(list, head, events, times); !wrong.empty())
+            return Failure{file + ' ' + wrong, ExitCode::usage};
+    std::vector<OwnedKey> keys = keys_to_erase(log, tables, times);
+    if (keys.empty()) {
+        if (!file.empty()) told += file + " has no erasure that this ledger lacks\n";
+        return {};
+    }
+    told += "erased again: personal data of " + std::to_string(keys.size()) +
+            (keys.size() == 1 ? " key" : " keys") +
+            "; start the server to delete its last copies from the files\n";
+    auto fault = state_erasures(log, tables, system_clock(), system_random(), std::move(keys));
+    if (!fault) fault = delete_values(log, tables);
+    if (!fault) fault = forget_cluster(log);
+    if (!fault) fault = log.write_out();
+    return fault ? std::optional(Failure{fault->what, ExitCode::error}) : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<Failure> erase_again(const std::string& directory, std::uint64_t events,
+                                   const std::string& file, const EventLog* original,
+                                   std::string& told) {
+    if (file.empty())
+        told = "personal data that was erased after the backup is back: see --erasures\n";
+    std::vector<std::string> lists;
+    if (!file.empty()) {
+        FileText read = read_file(file, erasure_list_bytes_max);
+        if (!read.problem.empty())
+            return Failure{file + " can't be read: " + read.problem, ExitCode::error};
+        lists.push_back(std::move(read.text));
+    }
+    const UseTail no_tail;  // erasures are in the events alone
+    if (original) lists.push_back(erasure_list(History(*original, no_tail)));
+    if (lists.empty()) return {};
+    OpenOptions options;
+    options.directory = directory;
+    options.mode = OpenOptions::Mode::existing;
+    const auto opened = RocksdbLog::open(std::move(options));
+    if (const auto* fault = std::get_if<LogFault>(&opened))
+        return Failure{fault->what, ExitCode::integrity};
+    return erase_in(*std::get<std::unique_ptr<RocksdbLog>>(opened), events, file, lists, told);
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,21 @@
+#pragma once
+// Erasures that a restored ledger lacks, because they came after its last event.
+
+#include "ledger/log/event_log.hpp"
+#include "tools/keyledger/terminal/failure.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace keyledger { inline namespace tools {
+
+// Erases in the ledger of `directory`, which has `events` events, what later events of its original
+// had erased, as the list in `file` says (past_erasures.hpp), and those that `original` has. Either
+// may be missing: an empty name, a null. Copies stay in the ledger's files until its
+// first start. `told` gets what the user should know about it, in lines.
+std::optional<Failure> erase_again(const std::string& directory, std::uint64_t events,
+                                   const std::string& file, const EventLog* original,
+                                   std::string& told);
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,348 @@
+#include "http/requests/query.hpp"
+#include "ledger/base/clock.hpp"
+#include "ledger/base/random.hpp"
+#include "ledger/log/checkpoint_file.hpp"
+#include "ledger/log/directory.hpp"
+#include "ledger/log/file_owner.hpp"
+#include "projections/integrity/verify.hpp"
+#include "replication/raft/raft_disk.hpp"
+#include "tools/keyledger/audit/audit_verify.hpp"
+#include "tools/keyledger/backup/backup.hpp"
+#include "tools/keyledger/backup/kept_backup.hpp"
+#include "tools/keyledger/backup/missing_erasures.hpp"
+#include "tools/keyledger/backup/other_log_key.hpp"
+#include "tools/keyledger/backup/recovered_ledger.hpp"
+#include "tools/keyledger/backup/removed_details.hpp"
+#include "tools/keyledger/backup/restore_target.hpp"
+#include "tools/keyledger/backup/restored_ledger.hpp"
+#include "tools/keyledger/cli/command_output.hpp"
+#include "tools/keyledger/datadir/data_directory.hpp"
+#include "tools/keyledger/datadir/directory_in_use.hpp"
+#include "tools/keyledger/datadir/last_events.hpp"
+#include "tools/keyledger/datadir/living_cluster.hpp"
+#include "tools/keyledger/terminal/progress.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <utility>
+#include <variant>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+namespace fs = std::filesystem;
+
+using MayFail = std::optional<Failure>;
+
+MayFail failed(std::string what, ExitCode exit_code) {
+    return Failure{std::move(what), exit_code};
+}
+
+MayFail unless_good(const std::optional<LogFault>& fault) {
+    return fault ? failed(fault->what, ExitCode::error) : std::nullopt;
+}
+
+// One restoration, step by step. The ledger is made as DIR/ledger.new and gets its name last, so
+// that what was cut short is no ledger, and is begun anew.
+class Restoration {
+public:
+    Restoration(const CommandLine& line, const KeptBackup& backup, std::optional<Moment> until)
+        : line_(line),
+          backup_(backup),
+          until_(until),
+          data_(*line.value("data")),
+          unfinished_((fs::path(data_) / "ledger.new").string()) {}
+    ~Restoration();
+
+    MayFail run();
+    std::string summary() const;
+    // Of the backup.
+    const KnownCluster& cluster() const { return cluster_; }
+
+private:
+    // These change nothing.
+    MayFail look_at_target();
+    MayFail look_at_events();
+    MayFail choose_key();
+    // From here on there is something to take away again.
+    MayFail make_target();
+    MayFail bring_events();
+    MayFail bring_key();
+    MayFail bring_checkpoint();
+    MayFail give_name();
+
+    MayFail verify(const EventLog& log);
+    MayFail look_into_it(const std::function<MayFail(EventLog&)>& look) const;
+    void know_cluster(EventLog& log);
+    MayFail choose_end(const EventLog& log);
+    MayFail choose_other_key();
+    MayFail bring_all();
+    MayFail bring_some();
+    // What stands beside the ledger.
+    std::vector<std::string> files() const {
+        return {signing_key_path(data_), checkpoint_path(data_), verifier_keys_path(data_)};
+    }
+    void remove_unfinished() const;
+
+    const CommandLine& line_;
+    const KeptBackup& backup_;
+    std::optional<Moment> until_;
+    const std::string data_, unfinished_;
+    OpenedLedger source_;  // with --until: what the events come from
+    KnownCluster cluster_;
+    RemovalsByDetails removals_{};        // from the backup's events
+    std::uint64_t events_ = 0;            // that are kept
+    std::string told_of_erasures_;
+    bool is_other_log_ = false;           // it must not sign as the log that it was
+    std::optional<SigningKeys> signing_;  // none: it can't be served yet
+    std::optional<DirectoryLock> lock_;   // of the target
+    bool is_under_way_ = false;
+};
+
+void Restoration::remove_unfinished() const {
+    std::error_code ignored;
+    fs::remove_all(unfinished_, ignored);
+    for (const std::string& file : files()) fs::remove(file, ignored);
+}
+
+Restoration::~Restoration() {
+    if (is_under_way_) remove_unfinished();
+}
+
+MayFail Restoration::run() {
+    using Step = MayFail (Restoration::*)();
+    for (const Step step :
+         {&Restoration::look_at_target, &Restoration::look_at_events, &Restoration::choose_key,
+          &Restoration::make_target, &Restoration::bring_events, &Restoration::bring_key,
+          &Restoration::bring_checkpoint, &Restoration::give_name}) {
+        if (auto failure = (this->*step)()) return failure;
+    }
+    return {};
+}
+
+MayFail Restoration::look_at_target() {
+    return why_not_restored_to(data_, unfinished_, files());
+}
+
+MayFail Restoration::look_at_events() {
+    is_other_log_ = line_.has("origin");
+    if (!until_) return {};
+    if (auto failure = backup_.check_all()) return failure;
+    source_ = open_ledger_to_read(backup_.directory(), {});
+    if (!source_.log) return failed(source_.problem, source_.exit_code);
+    if (auto failure = verify(*source_.log)) return failure;
+    know_cluster(*source_.log);
+    return choose_end(*source_.log);
+}
+
+// All of it, as `audit verify` does: a ledger that was altered is not made anew from what it says.
+MayFail Restoration::verify(const EventLog& log) {
+    if (log.next_seq() != backup_.manifest().events)
+        return failed("the number of events does not match the manifest", ExitCode::integrity);
+    ProgressLine progress;
+    const Verification found =
+        verify_log(log, {backup_.checkpoint().checkpoint.tree}, progress_on(progress));
+    removals_ = found.removals;
+    return found.wrong ? failed(to_text(*found.wrong), ExitCode::integrity) : std::nullopt;
+}
+
+// At the ledger that was brought.
+MayFail Restoration::look_into_it(const std::function<MayFail(EventLog&)>& look) const {
+    OpenOptions options;
+    options.directory = unfinished_;
+    options.mode = OpenOptions::Mode::read_only;
+    const auto opened = RocksdbLog::open(std::move(options));
+    if (const auto* fault = std::get_if<LogFault>(&opened))
+        return failed(fault->what, ExitCode::integrity);
+    return look(*std::get<std::unique_ptr<RocksdbLog>>(opened));
+}
+
+// Before what is restored leaves it. For a warning alone, so that nothing depends on it.
+void Restoration::know_cluster(EventLog& log) {
+    if (!is_one_of_several(log)) return;
+    auto known = known_cluster(log, backup_.keys().front().name, Including::own_node);
+    if (auto* cluster = std::get_if<KnownCluster>(&known)) cluster_ = std::move(*cluster);
+}
+
+MayFail Restoration::choose_end(const EventLog& log) {
+    const KeptEvents kept = events_until(log, *until_);
+    events_ = kept.in_place;
+    if (events_ == 0) return failed("the ledger did not exist at that time", ExitCode::usage);
+    if (auto why = why_too_short(log, removals_, events_))
+        return failed(std::move(*why), ExitCode::conflict);
+    is_other_log_ = is_other_log_ || events_ < backup_.checkpoint().checkpoint.tree.size;
+    if (kept.behind > 0 && kept.behind < kept.behind_all)
+        return failed("--until can't stop within the last " + std::to_string(kept.behind_all) +
+                          " events, which are still in the backup's Raft log; choose an earlier "
+                          "event, or omit --until",
+                      ExitCode::conflict);
+    // Nothing is left out.
+    if (events_ == log.next_seq() && kept.behind == kept.behind_all) until_.reset();
+    return {};
+}
+
+MayFail Restoration::choose_other_key() {
+    auto made = keys_of_other_log(line_, backup_.checkpoint().checkpoint.origin);
+    if (auto* failure = std::get_if<Failure>(&made)) return std::move(*failure);
+    signing_.emplace(std::move(std::get<SigningKeys>(made)));
+    return {};
+}
+
+// The one that was given, or that of the backup, or none.
+MayFail Restoration::choose_key() {
+    if (is_other_log_) return choose_other_key();
+    const BackupFile* const in_backup = backup_.manifest().find(backup_signing_key);
+    std::string file = line_.value("log-key").value_or("");
+    if (file.empty() && in_backup) {
+        if (auto failure = backup_.check(*in_backup)) return failure;
+        file = backup_.path(backup_signing_key);
+    }
+    if (file.empty()) return {};
+    SigningKeyFile read = read_signing_key_file(file);
+    if (!read.key) return failed(read.fault->what, ExitCode::error);
+    if (!open_checkpoint(to_text(backup_.checkpoint().note), read.verifiers()))
+        return failed(file + " is not the key that signed the backup's checkpoint",
+                      ExitCode::integrity);
+    signing_.emplace(SigningKeys{std::move(*read.key), std::move(read.previous)});
+    return {};
+}
+
+MayFail Restoration::make_target() {
+    if (auto failure = unless_good(make_private_directory(data_))) return failure;
+    lock_.emplace(data_);
+    if (!lock_->is_held()) return failed(already_making(data_), ExitCode::unavailable);
+    // Another may have been there between the first look and the lock.
+    if (auto failure = look_at_target()) return failure;
+    is_under_way_ = true;
+    remove_unfinished();
+    return {};
+}
+
+MayFail Restoration::bring_events() {
+    if (auto failure = until_ ? bring_some() : bring_all()) return failure;
+    return erase_again(unfinished_, events_, line_.value("erasures").value_or(""),
+                       until_ ? source_.log.get() : nullptr, told_of_erasures_);
+}
+
+MayFail Restoration::bring_all() {
+    if (auto failure = unless_good(make_private_directory(unfinished_))) return failure;
+    ProgressLine progress;
+    std::uint64_t done = 0;
+    for (const BackupFile& file : backup_.manifest().files) {
+        progress.show({.doing = "restored",
+                       .done = done,
+                       .things = "files",
+                       .bytes_done = done,
+                       .bytes_all = backup_.manifest().files.size()});
+        ++done;
+        if (!file.name.starts_with(backup_ledger_folder)) continue;
+        const std::string name = file.name.substr(backup_ledger_folder.size());
+        if (auto failure = backup_.copy(file, unfinished_ + "/" + name)) return failure;
+    }
+    progress.clear();
+    const auto look = [this](EventLog& log) {
+        auto failure = verify(log);
+        if (!failure) know_cluster(log);
+        return failure;
+    };
+    if (auto failure = look_into_it(look)) return failure;
+    const auto alone = leave_cluster(unfinished_);
+    if (const auto* problem = std::get_if<std::string>(&alone))
+        return failed(*problem, ExitCode::error);
+    events_ = std::get<std::uint64_t>(alone);
+    return std::nullopt;
+}
+
+MayFail Restoration::bring_some() {
+    ProgressLine progress;
+    const auto show_progress = [&](std::uint64_t done, std::uint64_t total) {
+        progress.show({.doing = "restored",
+                       .done = done,
+                       .things = "events",
+                       .bytes_done = done,
+                       .bytes_all = total});
+    };
+    const auto problem = make_shorter_ledger(
+        *source_.log, events_, unsaid_removals(removals_, events_), unfinished_, show_progress);
+    return problem ? failed(*problem, ExitCode::integrity) : std::nullopt;
+}
+
+MayFail Restoration::bring_key() {
+    if (!signing_)
+        return backup_.copy(*backup_.manifest().find(backup_verifier_keys),
+                            verifier_keys_path(data_));
+    // One from before a rotation has signed the backup's checkpoint too, for a while.
+    const auto is_newest = [this](const EventLog& log) {
+        if (is_other_log_ || !other_key_than_stated(log, signing_->verifiers())) return MayFail();
+        return failed("the signing key was rotated after this one; use the newest log.key",
+                      ExitCode::integrity);
+    };
+    if (auto failure = look_into_it(is_newest)) return failure;
+    return unless_good(replace_signing_key_file(signing_key_path(data_), *signing_));
+}
+
+// The backup's; of another log, its own over all that it holds.
+MayFail Restoration::bring_checkpoint() {
+    SignedNote note = backup_.checkpoint().note;
+    if (is_other_log_) {
+        const SignerKey& key = signing_->current;
+        const auto made = make_other_log(unfinished_, backup_.keys().front(), key.verifier());
+        if (const auto* problem = std::get_if<std::string>(&made))
+            return failed(*problem, ExitCode::integrity);
+        note = sign_checkpoint(std::get<TreeHead>(made), key);
+    }
+    return unless_good(write_checkpoint_file(checkpoint_path(data_), note));
+}
+
+MayFail Restoration::give_name() {
+    for (const std::string& directory : {unfinished_, data_}) {
+        if (auto failure = unless_good(sync_directory(directory))) return failure;
+    }
+    std::error_code error;
+    fs::rename(unfinished_, ledger_path(data_), error);
+    if (error) return failed(ledger_path(data_) + ": " + error.message(), ExitCode::error);
+    is_under_way_ = false;
+    if (auto failure = unless_good(sync_directory(data_))) return failure;
+    return unless_good(sync_entry_of(data_));
+}
+
+std::string Restoration::summary() const {
+    std::string text = "restored " + grouped(events_) + " events from the backup of " +
+                       to_rfc3339(backup_.manifest().made) + " to " + data_ + "\n" +
+                       std::string(advice_after_loss) + told_of_retention(data_);
+    text += told_of_erasures_ + (is_other_log_ ? "" : told_of_webhooks(data_));
+    if (is_other_log_)
+        text += "this is now a separate ledger, no longer " + backup_.keys().front().name +
+                "; its verifier key is:\n" + to_text(signing_->current.verifier()) + "\n";
+    if (!signing_)
+        text +=
+            "it has no signing key yet: before you start the server, copy log.key into the data "
+            "directory (mode 0600), or use --signing-key\n";
+    return text;
+}
+
+}  // namespace
+
+ExitCode run_restore(const CommandLine& line) {
+    std::optional<Moment> until;
+    if (const auto text = line.value("until")) {
+        until = parse_moment(*text, system_clock().now(), TimeRole::range_last);
+        if (!until)
+            return say(line,
+                       "--until must be a seq, a time such as 2026-11-21T20:53:04Z, or a relative "
+                       "time such as -24h",
+                       ExitCode::usage);
+    }
+    const auto read = KeptBackup::read(*line.value("from"));
+    if (const auto* failure = std::get_if<Failure>(&read))
+        return say(line, failure->what, failure->exit_code);
+    Restoration restoration(line, std::get<KeptBackup>(read), until);
+    if (const MayFail failure = restoration.run())
+        return say(line, failure->what, failure->exit_code);
+    warn_of_living_cluster(line, restoration.cluster());
+    return show(restoration.summary());
+}
+
+}}  // namespace keyledger::tools

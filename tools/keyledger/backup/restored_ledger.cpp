@@ -1,0 +1,128 @@
+#include "tools/keyledger/backup/restored_ledger.hpp"
+
+#include "ledger/base/clock.hpp"
+#include "ledger/base/random.hpp"
+#include "ledger/log/tree_rows.hpp"
+#include "ledger/rocksdb/rocksdb_log.hpp"
+#include "ledger/stored/event_codec.hpp"
+#include "projections/history/history.hpp"
+#include "projections/indexes/notice_rows.hpp"
+#include "projections/indexes/use_tail.hpp"
+#include "projections/replay/replay.hpp"
+#include "replication/cluster/bootstrap.hpp"
+#include "replication/cluster/stopped_node.hpp"
+#include "replication/raft/node_identity.hpp"
+#include "replication/raft/raft_tail.hpp"
+#include "tools/keyledger/datadir/data_directory.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+constexpr std::size_t batch_bytes = 4 * 1024 * 1024;
+
+// What is asked here is in the events alone.
+const UseTail no_tail;
+
+std::variant<std::unique_ptr<RocksdbLog>, LogFault> open_in(const std::string& directory,
+                                                            OpenOptions::Mode mode) {
+    OpenOptions options;
+    options.directory = directory;
+    options.mode = mode;
+    return RocksdbLog::open(std::move(options));
+}
+
+// The events before `end`, byte for byte, and the id of the node that wrote them.
+std::optional<LogFault> copy_events(const EventLog& from, std::uint64_t end, EventLog& to,
+                                    const EventProgress& progress) {
+    const std::unique_ptr<EventCursor> cursor = from.scan(0);
+    LogBatch batch;
+    if (const auto node = from.row(Family::meta, node_id_row))
+        batch.rows.push_back({Family::meta, std::string(node_id_row), *node});
+    std::size_t bytes = 0;
+    for (std::uint64_t seq = 0; seq < end; ++seq) {
+        const auto item = cursor->next();
+        if (!item || item->seq != seq) {
+            return cursor->fault().value_or(
+                LogFault{"event seq=" + std::to_string(seq) + " is missing"});
+        }
+        batch.events.push_back({std::string(item->leaf), std::string(item->personal)});
+        bytes += item->leaf.size() + item->personal.size();
+        if (bytes < batch_bytes && seq + 1 < end) continue;
+        if (auto fault = to.append(batch)) return fault;
+        batch = {.first_seq = seq + 1, .events = {}, .rows = {}};
+        bytes = 0;
+        if (progress) progress(seq + 1, end);
+    }
+    return std::nullopt;
+}
+
+}  // namespace
+
+KeptEvents events_until(const EventLog& log, const Moment& until) {
+    const auto* last = std::get_if<std::uint64_t>(&until);
+    const auto* time = std::get_if<Timestamp>(&until);
+    const std::uint64_t newest = log.next_seq() - 1;
+    const auto seq = last ? std::min(*last, newest) : History(log, no_tail).seq_at(*time, newest);
+    KeptEvents kept{.in_place = seq ? *seq + 1 : 0};
+    for (const StoredEvent& stored : events_behind(log)) {
+        const auto event = decode(stored.leaf, stored.personal);
+        kept.behind_all += 1;
+        if (event && (last ? event->envelope.seq <= *last : event->envelope.time <= *time))
+            kept.behind += 1;
+    }
+    return kept;
+}
+
+std::optional<std::string> make_shorter_ledger(const EventLog& from, std::uint64_t end,
+                                               const std::vector<DetailsRemoved>& removals,
+                                               const std::string& directory,
+                                               const EventProgress& progress) {
+    auto made = open_in(directory, OpenOptions::Mode::create);
+    if (const auto* fault = std::get_if<LogFault>(&made)) return fault->what;
+    RocksdbLog& log = *std::get<std::unique_ptr<RocksdbLog>>(made);
+    if (const auto fault = copy_events(from, end, log, progress)) return fault->what;
+    // All rows beside the events, the tree too, come from the events alone.
+    Tables tables;
+    const RestoreResult restored = restore(log, tables, Rebuild::always, progress);
+    if (auto problem = problem_of(restored)) return problem;
+    if (!removals.empty()) {
+        const auto fault = state_removals(log, tables, system_clock(), system_random(), removals);
+        if (fault) return fault->what;
+    }
+    if (const auto fault = forget_cluster(log)) return fault->what;
+    if (const auto fault = log.write_out()) return fault->what;
+    return std::nullopt;
+}
+
+std::variant<TreeHead, std::string> make_other_log(const std::string& directory,
+                                                   const VerifierKey& before,
+                                                   const VerifierKey& after) {
+    auto opened = open_in(directory, OpenOptions::Mode::existing);
+    if (const auto* fault = std::get_if<LogFault>(&opened)) return fault->what;
+    RocksdbLog& log = *std::get<std::unique_ptr<RocksdbLog>>(opened);
+    Tables tables;
+    if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed))) return *problem;
+    if (!TreeWriter::open(log)) return "the stored tree does not match the events";
+    const std::string reason = "restored from a backup as a separate ledger; the first " +
+                               std::to_string(log.next_seq()) + " events come from " + before.name;
+    const LogKeyRotated rotated{.before = to_text(before), .after = to_text(after)};
+    const auto fault =
+        state_other_key(log, tables, system_clock(), system_random(), rotated, reason);
+    if (fault) return fault->what;
+    const auto range = stored_range(log, log.next_seq());
+    if (!range) return "the stored tree can't be read";
+    return range->head();
+}
+
+std::string told_of_webhooks(const std::string& data) {
+    const OpenedLedger ledger = open_ledger_to_read(data, {});
+    if (!ledger.log || !has_webhooks(*ledger.log)) return {};
+    return "it has webhooks: once it is served, it calls their receivers and may repeat notices; "
+           "for a trial copy, restore with --origin\n";
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,232 @@
+// The commands of `keyledger audit` (declared in command_rows.hpp).
+
+#include "tools/keyledger/cli/command_rows.hpp"
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+constexpr CommandFlag replay_flags[] = {
+    {"data", "DIR", "Data directory"},
+    {"until", "SEQ|TIME", "As of this event or time [now]"},
+    {"key", "ID", "Only this key"},
+    {"signing-key", "FILE", "Signing key, if not DIR/log.key"},
+};
+
+constexpr CommandFlag export_flags[] = {
+    {"data", "DIR", "Data directory"},
+    {"format", "FORMAT", "ndjson, cloudevents, ocsf, or tiles [ndjson]"},
+    {"from", "SEQ|TIME", "First event, or the first one at or after this time"},
+    {"until", "SEQ|TIME", "Last event, or the last one at or before this time"},
+    {"to", "FILE", "New file to write [standard output]; for tiles, a new directory"},
+    {"archive", "DIR", "For tiles: earlier export to extend; otherwise: export to read from"},
+    {"signing-key", "FILE", "Signing key, if not DIR/log.key"},
+};
+
+constexpr CommandFlag verify_flags[] = {
+    {"data", "DIR", "Data directory"},
+    {"file", "FILE",
+     "Verify this instead: an export directory, a receipt, or a key's proof bundle"},
+    {"key", "VKEY", "Verifier key of the ledger, repeatable; without it, the directory's own key"},
+    {"checkpoint", "FILE",
+     "Checkpoint that you kept elsewhere; the ledger, export or proof must not be older"},
+    {"id", "KEY", "For a proof: the key that it must be about"},
+    {"max-age", "DURATION", "For a proof: fail with exit code 6 if it is older than this"},
+    {"derived", "", "Also verify indexes and snapshots against the events"},
+    {"signing-key", "FILE", "Signing key, if not DIR/log.key"},
+};
+
+constexpr CommandFlag receipt_flags[] = {
+    {"key", "VKEY", "Verifier key of the ledger; repeat for each key that it has had"},
+    {"witness", "VKEY",
+     "Verifier key of a witness that must have cosigned, such as a cluster node; repeatable"},
+    {"quorum", "N", "How many of these witnesses are enough [all]"},
+};
+
+constexpr CommandFlag watch_flags[] = {
+    {"state", "FILE", "File that keeps the last verified checkpoint"},
+    {"key", "VKEY", "Verifier key of the ledger [the one that the server gives the first time]"},
+    {"once", "", "Check once and exit, for cron"},
+    {"max-age", "DURATION",
+     "Fail with exit code 6 if the ledger has not grown for this long [never]"},
+    {"interval", "DURATION", "Time between checks [10s]"},
+    {"archive", "DIR", "Export with the events whose details the server has removed"},
+};
+
+constexpr CommandFlag report_flags[] = {
+    {"workspace", "SLUG", "Only this workspace"},
+    {"as-of", "SEQ|TIME", "As of this event or time, instead of now"},
+    {"since", "TIME", "For revocations and access-log: from this time on, such as -90d"},
+    {"until", "TIME", "For revocations and access-log: before this time"},
+    {"unused-since", "TIME", "For dormant: not used since this time [-90d]"},
+    {"rotated-before", "TIME", "For over-age: not rotated since this time [-365d]"},
+    {"scope", "LIST",
+     "For privileged: these scopes, instead of wildcards and the scopes of `system`"},
+    {"key", "VKEY",
+     "Verifier key of the ledger [the server's]; repeat for each key that it has had"},
+    {"witness", "VKEY",
+     "For integrity: verifier key of a witness whose cosignature to check; repeatable"},
+    {"checkpoint", "FILE", "For integrity: an earlier checkpoint that the ledger must extend"},
+    {"to", "DIR", "New directory for the reports, one file each, with their SHA-256 hashes"},
+    {.name = "output",
+     .value = "FORMAT",
+     .help = "json, ndjson, csv or table [table on a terminal; otherwise json]",
+     .letter = 'o'},
+    {"excel", "", "CSV for Excel: tab-separated, UTF-16, with IDs and names like 1-2 kept as text"},
+};
+
+constexpr CommandFlag rotate_flags[] = {
+    {"data", "DIR", "Data directory"},
+    {"overlap", "DURATION", "How long the old key also signs checkpoints [30d]"},
+    {"signing-key", "FILE", "Signing key, if not DIR/log.key"},
+};
+
+constexpr CommandRow rows[] = {
+    {Command::audit_replay, "audit replay",
+     "Show keys as of any event or time, from a stopped server's data",
+     "Rebuilds the keys from the events in a data directory that no server is using. Prints one\n"
+     "JSON document per line, in the format of GET /v1/keys/{id}. Also verifies that the events\n"
+     "form unbroken chains: exit code 6 names the first one that does not fit. Changes no files.\n",
+     "keyledger audit replay --data /var/lib/keyledger --until 2026-11-21T20:53:04Z\n"
+     "keyledger audit replay --data /var/lib/keyledger --until 1042 --key key_...\n",
+     std::nullopt, replay_flags, ""},
+    {Command::audit_export, "audit export", "Export the event history, one event per line",
+     "Reads a data directory that no server is using. Prints one JSON document per line: events\n"
+     "in the format of GET /v1/events (ndjson), CloudEvents 1.0, or OCSF 1.8.0. Changes no\n"
+     "files.\n\n"
+     "--format tiles exports the whole signed ledger, even while a server runs, as a C2SP\n"
+     "tlog-tiles directory with checkpoint and key. tools/verify_export.py and other C2SP tools\n"
+     "can verify it. It leaves out erasable values, such as names and addresses.\n\n"
+     "--archive takes what an earlier export has from there, with hard links where possible, and\n"
+     "doesn't change it. You need this once a retention rule has removed old details from the\n"
+     "ledger. With the other formats and without --data, it prints the events of that export.\n",
+     "keyledger audit export --data /var/lib/keyledger > history.ndjson\n"
+     "keyledger audit export --data /var/lib/keyledger --format ocsf --from -30d --to "
+     "ocsf.ndjson\n"
+     "keyledger audit export --data /var/lib/keyledger --format tiles --to export-2026-11\n"
+     "keyledger audit export --data /var/lib/keyledger --format tiles --archive 2026-11 --to "
+     "2026-12\n"
+     "keyledger audit export --archive 2026-12 --from 2026-11-03 --until 2026-11-03\n",
+     std::nullopt, export_flags, ""},
+    {.command = Command::audit_verify,
+     .words = "audit verify",
+     .summary = "Verify a ledger, an export or a receipt offline",
+     .about =
+         "Recomputes every hash, compares it with the stored tree and the signed checkpoint, and\n"
+         "follows the event chain of every key. Changes nothing. If anything does not match, it\n"
+         "names the first wrong event or file and exits with code 6.\n\n"
+         "Pass a --checkpoint that you kept elsewhere to detect a directory replaced by an older\n"
+         "copy. Without --key, an export is verified with the key that it contains, which anyone\n"
+         "could have put there: compare the key in the output with one that you trust.\n",
+     .example =
+         "keyledger audit verify --data /var/lib/keyledger\n"
+         "keyledger audit verify --data /var/lib/keyledger --checkpoint kept/checkpoint\n"
+         "keyledger audit verify --file export-2026-11 --key keys.example.com/ledger+1c2d...\n",
+     .settings = std::nullopt,
+     .flags = verify_flags,
+     .argument = ""},
+    {.command = Command::audit_verify_receipt,
+     .words = "audit verify-receipt",
+     .summary = "Verify a receipt, using only the ledger's verifier key",
+     .about = "A receipt (C2SP tlog-proof) holds an event, its position in the tree, and the "
+              "signed root.\nGET /v1/ledger/key returns the verifier key: save it at a time when "
+              "you trust the server.\n",
+     .example =
+         "keyledger audit verify-receipt --key keys.example.com/ledger+1c2d... 1042.tlog-proof\n",
+     .settings = std::nullopt,
+     .flags = receipt_flags,
+     .argument = "FILE"},
+    {.command = Command::audit_watch,
+     .words = "audit watch",
+     .summary = "Monitor a server: verify new events, and that its ledger only grows",
+     .about =
+         "Keeps the newest checkpoint in the --state file, and makes the server prove that each\n"
+         "later one extends it. If the proof fails, the ledger's history was changed, or other\n"
+         "clients see a different one: the exit code is 6, and FILE.fork has both checkpoints and\n"
+         "the server's answer. A signed checkpoint without a proof is kept in FILE.pending; after\n"
+         "five attempts it counts as a failure. Key rotations are followed while both keys "
+         "sign.\n\n"
+         "With an API key that has the scope events:read for all workspaces (KEYLEDGER_TOKEN), it\n"
+         "also reads all events, and then each new one: each must be the one that was signed, and\n"
+         "continue the history of its key, and each seal must match the events before it. If not,\n"
+         "the exit code is 6, and FILE.mismatch has the evidence. FILE.heads remembers what was\n"
+         "verified; without it, all events are read again. If the key stops working, the exit "
+         "code\n"
+         "is 4 with --once. If a retention rule has removed events that were not verified yet, "
+         "use\n"
+         "--archive.\n\n"
+         "A server can hide new events by repeating an old checkpoint. --max-age detects this, if\n"
+         "you know that the ledger grows more often: each check of a key adds an event.\n\n"
+         "Run it where the server's operator can't change the files. If the server does not "
+         "answer,\n"
+         "that is reported once, then every ten minutes, and again when it is back.\n",
+     .example =
+         "keyledger audit watch --url https://keys.example.com --state ledger.state\n"
+         "keyledger audit watch --url https://keys.example.com --state ledger.state --once\n",
+     .settings = std::nullopt,
+     .flags = watch_flags,
+     .argument = "",
+     .client = ClientUse::reaches},
+    {.command = Command::audit_report,
+     .words = "audit report",
+     .summary = "Create audit reports, each tied to a signed checkpoint",
+     .about =
+         "REPORT is one of\n"
+         "  inventory      all keys: owner, purpose, status, created, used, rotated, expiry\n"
+         "  dormant        usable keys that were not used since --unused-since\n"
+         "  over-age       usable keys that were not rotated since --rotated-before\n"
+         "  no-expiry      usable keys that never expire\n"
+         "  over-lifetime  usable keys that outlive the maxKeyLifetime of their workspace\n"
+         "  privileged     who had wildcard scopes, scopes of `system`, or those of --scope\n"
+         "  revocations    who revoked keys, when and why; later checks of these keys, and\n"
+         "                 whether any of them was allowed\n"
+         "  access-log     who read the history, from where, and which part\n"
+         "  integrity      signatures, cosignatures, and proof that an earlier checkpoint was "
+         "extended\n"
+         "  all            all of the above, as files (--to)\n"
+         "  key KEY        the full history of one key, each event verified against its proof;\n"
+         "                 texts and addresses appear in the proof only as commitments\n\n"
+         "Each report starts with the ledger's origin, the size and root of the checkpoint, the\n"
+         "event and time it refers to, who asked and when, and the filters. An incomplete report\n"
+         "ends with an error, and without the final count. Relative times such as -90d count from\n"
+         "--as-of. Your key needs the scopes keys:read and events:read, and workspaces:read "
+         "unless\n"
+         "you give --workspace. Exit code 6 if a proof or signature is invalid.\n",
+     .example =
+         "keyledger audit report inventory --as-of 2026-01-01T00:00:00Z -o csv > inventory.csv\n"
+         "keyledger audit report revocations --workspace acme --since -30d\n"
+         "keyledger audit report key key_01J00000000000000000000000 --to key-2026\n"
+         "keyledger audit report all --to audit-2026 --checkpoint kept/checkpoint\n",
+     .settings = std::nullopt,
+     .flags = report_flags,
+     .argument = "REPORT [KEY]",
+     .client = ClientUse::reaches,
+     .argument_words = "inventory dormant over-age no-expiry over-lifetime privileged revocations "
+                       "access-log integrity key all"},
+    {.command = Command::audit_rotate_key,
+     .words = "audit rotate-key",
+     .summary = "Give a stopped ledger a new signing key",
+     .about =
+         "Replaces log.key and prints the new verifier key. The next start records the change in "
+         "the\n"
+         "ledger, as LogKeyRotated. Until --overlap ends, both keys sign checkpoints, so that "
+         "anyone\n"
+         "who knows only the old key can still verify them; then the old key is deleted. Rotating\n"
+         "again during the overlap deletes the oldest key immediately: there are never more than\n"
+         "two.\n\n"
+         "The secrets of webhooks are derived from the key that was current when they were\n"
+         "created, and end with it. Replace each webhook before the overlap ends: create a new\n"
+         "one, give the receiver its secret, and remove the old one. `doctor` lists them.\n",
+     .example = "keyledger audit rotate-key --data /var/lib/keyledger --overlap 90d\n",
+     .settings = std::nullopt,
+     .flags = rotate_flags,
+     .argument = ""},
+};
+
+}  // namespace
+
+std::span<const CommandRow> audit_command_rows() {
+    return rows;
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,145 @@
+// `keyledger backup`, `restore` and `recover` (declared in command_rows.hpp).
+
+#include "tools/keyledger/cli/command_rows.hpp"
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+constexpr CommandFlag backup_flags[] = {
+    {"to", "DIR", "New directory for the backup; it appears only when the backup is complete",
+     true},
+    {"data", "DIR", "Back up this data directory of a stopped server, instead of asking a server"},
+    {"with-log-key", "", "With --data: include the signing key. Protect the backup accordingly"},
+    {"signing-key", "FILE", "With --data: signing key, if not DIR/log.key"},
+    {"curl", "",
+     "Print the equivalent curl command, which returns a tar archive, without running it"},
+};
+
+constexpr CommandFlag restore_flags[] = {
+    {"from", "DIR", "Backup directory", true},
+    {"data", "DIR", "New data directory", true},
+    {"log-key", "FILE", "Signing key for checkpoints; copied to DIR/log.key"},
+    {"until", "SEQ|TIME", "Restore only up to this event or time"},
+    {"erasures", "FILE",
+     "Erase personal data again that was erased after the backup: `erasures list --for-restore`"},
+    {"origin", "NAME", "Make it a separate ledger, with this name and a new signing key"},
+};
+
+constexpr CommandFlag recover_flags[] = {
+    {"data", "DIR", "Data directory of the remaining node, with its server stopped", true},
+    {"force-new-cluster", "", "Confirm that the other nodes are permanently lost"},
+    {"config", "FILE",
+     "The node's settings file; its certificate is needed to ask whether other nodes run"},
+    {"peer-cert", "FILE", "The node's certificate, if its settings are not in a file"},
+    {"peer-key", "FILE", "Private key of --peer-cert"},
+    {"beside-live-cluster", "",
+     "Proceed while other nodes run: creates a second ledger, which accepts keys that theirs "
+     "revokes"},
+    {"before-damage", "",
+     "The write-ahead log is damaged: continue with the events before the damage"},
+    {"lost-log-key", "", "The signing key is lost: continue as a separate ledger with a new key"},
+    {"lost-checkpoint", "", "The last checkpoint is lost: sign a new one for the existing events"},
+    {"checkpoint", "FILE", "Also verify the remaining events against this saved checkpoint"},
+    {"signing-key", "FILE", "Signing key, if not DIR/log.key"},
+    {"origin", "NAME", "New name of the ledger; generated if not given"},
+};
+
+constexpr CommandRow rows[] = {
+    {.command = Command::backup,
+     .words = "backup",
+     .summary = "Back up a ledger, even while the server runs",
+     .about =
+         "Downloads everything from the server at --url or KEYLEDGER_URL; this needs a key of the\n"
+         "workspace `system` with the scope cluster:write, and only one backup can run at a time.\n"
+         "With --data it reads the directory of a stopped server instead. The backup is verified\n"
+         "against the last checkpoint; incomplete backups are deleted.\n\n"
+         "A backup holds every event with names, owners and addresses, but no tokens. It does not\n"
+         "include the signing key: keep a copy of log.key elsewhere. To check the files later, "
+         "run\n"
+         "`sha256sum -c manifest` in DIR.\n",
+     .example = "keyledger backup --url https://keys.example.com --to 2026-12-01\n"
+                "keyledger backup --data /var/lib/keyledger --to 2026-12-01 --with-log-key\n",
+     .settings = std::nullopt,
+     .flags = backup_flags,
+     .argument = "",
+     .client = ClientUse::reaches},
+    {.command = Command::restore,
+     .words = "restore",
+     .summary = "Restore a backup",
+     .about =
+         "Exit code 6 if a file does not match the backup's manifest (its name is shown), 5 if "
+         "the\n"
+         "directory already holds a ledger. Without a signing key you can verify the restored\n"
+         "ledger, but not serve it: give --log-key here, or `serve --signing-key` later.\n\n"
+         "Changes made after the backup are lost. If the original ledger continued after the "
+         "backup,\n"
+         "the restored one is a fork of it, and anyone with a later checkpoint will detect that.\n"
+         "--origin avoids this: it makes a separate ledger with its own name and key, and records\n"
+         "that in the ledger. If --until cuts off events that the backup's checkpoint covers, the\n"
+         "result is always a separate ledger; without --origin its name is generated.\n",
+     .example =
+         "keyledger restore --from 2026-12-01 --data /var/lib/keyledger --log-key log.key\n"
+         "keyledger restore --from 2026-12-01 --data before --until -24h --origin day-before\n",
+     .settings = std::nullopt,
+     .flags = restore_flags,
+     .argument = ""},
+    {.command = Command::recover,
+     .words = "recover",
+     .summary = "Last resort: continue without permanently lost nodes or events",
+     .about =
+         "If a majority of the voting nodes can still come back, start them instead: then nothing "
+         "is\n"
+         "lost. Otherwise pick the remaining node with the highest seq. Changes that only the "
+         "lost\n"
+         "nodes had are gone, including revocations, even if they were confirmed. Never start the\n"
+         "other nodes again; keep their directories for auditors.\n\n"
+         "The command first asks all nodes that the ledger knows, at both of their addresses, and\n"
+         "refuses (exit code 5) if one of them runs: two ledgers would issue and revoke keys\n"
+         "independently. It lists the nodes that it can't reach. With TLS, nodes only answer a "
+         "node's\n"
+         "certificate: use --config.\n\n"
+         "The result is a separate ledger with its own name and signing key, because the lost "
+         "nodes\n"
+         "may have signed more than this one has. This is recorded in the ledger. New nodes can "
+         "join\n"
+         "as usual.\n\n"
+         "--before-damage is for a single node whose write-ahead log is damaged (the server exits "
+         "with\n"
+         "code 6) or truncated (the ledger is in quarantine), for example by a disk that lost "
+         "writes,\n"
+         "or in a copied image. A backup may have more events. The command keeps everything "
+         "written\n"
+         "before the damage, verifies it against the newest checkpoint, lists the lost events, "
+         "and\n"
+         "moves the damaged files to DIR/damaged-TIME. If signed events are lost, the result is a\n"
+         "separate ledger.\n\n"
+         "--lost-log-key is for a single node that lost log.key and all copies of it. Nobody can "
+         "sign\n"
+         "for the old ledger any more, so it continues as a separate one; the output says what to "
+         "tell\n"
+         "auditors. In a cluster, the node receives the key from the others when it starts.\n\n"
+         "--lost-checkpoint is for a single node whose `checkpoint` file is missing or older than "
+         "the\n"
+         "ledger. The ledger is in quarantine, because events may have been removed together with "
+         "the\n"
+         "proof. Restore a saved copy if you can. Without one, the command verifies all events "
+         "and\n"
+         "signs them again. It can't prove that none are missing at the end, and records that in "
+         "the\n"
+         "ledger. The ledger keeps its name, or becomes a separate one with --origin.\n",
+     .example = "keyledger recover --force-new-cluster --data /var/lib/keyledger\n"
+                "keyledger recover --before-damage --data /var/lib/keyledger --checkpoint kept\n"
+                "keyledger recover --lost-log-key --data /var/lib/keyledger\n",
+     .settings = std::nullopt,
+     .flags = recover_flags,
+     .argument = ""},
+};
+
+}  // namespace
+
+std::span<const CommandRow> backup_command_rows() {
+    return rows;
+}
+
+}}  // namespace keyledger::tools

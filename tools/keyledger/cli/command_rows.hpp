@@ -1,0 +1,28 @@
+#pragma once
+// The parts that the table of commands is put together from (commands_table in command_line.hpp).
+
+#include "tools/keyledger/cli/command_line.hpp"
+
+#include <span>
+
+namespace keyledger { inline namespace tools {
+
+// Commands that ask a running server: what is about keys, and the others.
+std::span<const CommandRow> key_command_rows();
+std::span<const CommandRow> client_command_rows();
+// `keyledger accounts`, `keys charge` and `keys credit`.
+std::span<const CommandRow> limit_command_rows();
+// Those of `keyledger cluster`.
+std::span<const CommandRow> cluster_command_rows();
+// `keyledger retention` and `keyledger archive`.
+std::span<const CommandRow> retention_command_rows();
+// `keyledger erase` and `keyledger erasures`.
+std::span<const CommandRow> erasure_command_rows();
+// `keyledger webhooks` and `keyledger leaks`.
+std::span<const CommandRow> webhook_command_rows();
+// Those of `keyledger audit`.
+std::span<const CommandRow> audit_command_rows();
+// `keyledger backup` and `keyledger restore`.
+std::span<const CommandRow> backup_command_rows();
+
+}}  // namespace keyledger::tools

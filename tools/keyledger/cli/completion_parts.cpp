@@ -1,0 +1,93 @@
+#include "tools/keyledger/cli/completion_parts.hpp"
+
+#include "tools/keyledger/settings/settings_table.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <utility>
+#include <variant>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+using Words = std::vector<std::string>;
+
+Words words_of(const CommandRow& row, std::string_view flag) {
+    if (flag == "output" && row.command == Command::audit_report)
+        return {"json", "ndjson", "csv", "table"};
+    if (flag == "output") return {"json", "ndjson", "table"};
+    if (flag == "bucket") return {"1m", "1h", "1d"};
+    if (flag == "status") return {"active", "suspended", "expired", "revoked", "pending"};
+    return {};
+}
+
+CompletedFlag completed(const Setting& setting) {
+    CompletedFlag flag{.name = flag_of(setting),
+                       .value = std::string(setting.value),
+                       .help = std::string(setting.help),
+                       .words = {}};
+    Settings defaults;
+    const Field field = setting.field(defaults);
+    if (const auto* choice = std::get_if<ChoiceField>(&field))
+        flag.words.assign(choice->names.begin(), choice->names.end());
+    return flag;
+}
+
+}  // namespace
+
+std::vector<CompletedWord> words_after(std::string_view before) {
+    std::map<std::string, std::string> found;
+    for (const CommandRow& row : commands_table()) {
+        const std::size_t space = row.words.find(' ');
+        const bool has_two = space != std::string_view::npos;
+        const std::string_view first = row.words.substr(0, space);
+        if (before.empty()) {
+            found.emplace(first, has_two ? std::string_view() : row.summary);
+        } else if (first == before && has_two) {
+            found.emplace(row.words.substr(space + 1), row.summary);
+        }
+    }
+    std::vector<CompletedWord> words;
+    words.reserve(found.size());
+    for (auto& [word, help] : found) words.push_back({word, std::move(help)});
+    return words;
+}
+
+Words command_groups() {
+    Words groups;
+    for (const CompletedWord& first : words_after(""))
+        if (!words_after(first.word).empty()) groups.push_back(first.word);
+    return groups;
+}
+
+std::vector<CompletedFlag> completed_flags(const CommandRow& row) {
+    std::vector<CompletedFlag> flags;
+    for (const CommandFlag& flag : flags_of(row)) {
+        flags.push_back({.name = std::string(flag.name),
+                         .letter = flag.letter,
+                         .value = std::string(flag.value),
+                         .help = std::string(flag.help),
+                         .words = words_of(row, flag.name)});
+    }
+    if (row.settings) {
+        for (const Setting& setting : settings_table())
+            if (has_flag(setting, *row.settings)) flags.push_back(completed(setting));
+    }
+    flags.push_back({.name = "help", .value = {}, .help = "Explain this command", .words = {}});
+    return flags;
+}
+
+bool names_file(const CompletedFlag& flag) {
+    constexpr std::array<std::string_view, 3> files{"FILE", "DIR", "PATH"};
+    return std::ranges::find(files, flag.value) != files.end();
+}
+
+std::string joined(const Words& words) {
+    std::string out;
+    for (const std::string& word : words) out += (out.empty() ? "" : " ") + word;
+    return out;
+}
+
+}}  // namespace keyledger::tools

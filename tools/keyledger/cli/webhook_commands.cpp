@@ -1,0 +1,144 @@
+// `keyledger webhooks ...` and `keyledger leaks report` (declared in command_rows.hpp).
+
+#include "tools/keyledger/cli/command_rows.hpp"
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+constexpr CommandFlag to = {"to", "URL", "URL of the receiver"};
+constexpr CommandFlag to_file = {
+    "to-file", "FILE", "File with the receiver's URL, if it holds a secret; - is standard input"};
+constexpr CommandFlag if_match = {"if-match", "REVISION",
+                                  "Proceed only if the webhook is still at this revision"};
+constexpr CommandFlag yes = {"yes", "", "Skip the confirmation; required without a terminal"};
+
+constexpr CommandFlag create_flags[] = {
+    to,
+    to_file,
+    {"workspace", "SLUG", "Send only the notices of this workspace [all]"},
+    {"types", "LIST", "Send only these types of notices, comma-separated [all]"},
+    {"quiet", "", "Print only the signing secret"},
+};
+constexpr CommandFlag change_flags[] = {
+    to,
+    to_file,
+    {"types", "LIST", "The new list of types, comma-separated, or all"},
+    {"after", "SEQ|now", "Continue after this event: send notices again, or skip them"},
+    if_match,
+};
+constexpr CommandFlag remove_flags[] = {yes, if_match};
+constexpr CommandFlag report_flags[] = {
+    {"source", "TEXT", "Who found the tokens, such as gitleaks; recorded in the events"},
+    yes,
+    {"force", "", "Proceed even if no administrator key would remain"},
+};
+
+constexpr CommandRow rows[] = {
+    {.command = Command::webhooks_create,
+     .words = "webhooks create",
+     .summary = "Create a webhook and show its signing secret, once",
+     .about =
+         "From now on the server posts notices about keys to the URL, signed as the Standard\n"
+         "Webhooks specification describes. Needs --to or --to-file; --url is the keyledger\n"
+         "server, as in every command. Only the URL's scheme, host and port are shown later.\n"
+         "http:// and private addresses need the server's setting notices.allowed_networks.\n\n"
+         "Types: api_key.created, api_key.updated, api_key.rotated, api_key.suspended,\n"
+         "api_key.resumed, api_key.revoked, api_key.expiring, api_key.quota_reached,\n"
+         "api_key.used_after_end.\n\n"
+         "Creating, changing, testing and removing webhooks needs the scopes workspaces:write and\n"
+         "events:read.\n",
+     .example = "keyledger webhooks create --to https://hooks.example.com/keyledger\n"
+                "keyledger webhooks create --to-file url.txt --workspace acme --quiet > secret\n"
+                "keyledger webhooks create --to-file - --types api_key.revoked,api_key.expiring\n",
+     .settings = std::nullopt,
+     .flags = create_flags,
+     .argument = "",
+     .client = ClientUse::commands},
+    {.command = Command::webhooks_list,
+     .words = "webhooks list",
+     .summary = "List webhooks, and how far behind they are",
+     .about = "Needs the scope events:read. States:\n"
+              "  ok              no notice is waiting for another attempt\n"
+              "  retrying        some notices failed and were set aside; newer ones are sent\n"
+              "  blocked         so many failed that newer ones wait\n"
+              "  secret_missing  the leader lacks the log key that the secret is derived from\n",
+     .example = "keyledger webhooks list\n",
+     .settings = std::nullopt,
+     .flags = {},
+     .argument = "",
+     .client = ClientUse::reads},
+    {.command = Command::webhooks_show,
+     .words = "webhooks show",
+     .summary = "Show a webhook, and the notices that failed",
+     .about = "Lists the notices that are set aside for another attempt, and the newest 100 that\n"
+              "were given up. `webhooks change --after` sends them again.\n",
+     .example = "keyledger webhooks show wh_01J00000000000000000000000\n",
+     .settings = std::nullopt,
+     .flags = {},
+     .argument = "WEBHOOK",
+     .client = ClientUse::reads},
+    {.command = Command::webhooks_change,
+     .words = "webhooks change",
+     .summary = "Change a webhook, send notices again, or skip them",
+     .about =
+         "What you leave out stays as it is, and so does the secret. To replace a secret, create\n"
+         "a second webhook and remove the first.\n\n"
+         "--after continues with the first notice after that event, and forgets those that were\n"
+         "set aside. An earlier event sends notices again, with the same webhook-id; `now` skips\n"
+         "all that are waiting.\n",
+     .example = "keyledger webhooks change wh_01J00000000000000000000000 --to-file url.txt\n"
+                "keyledger webhooks change wh_01J00000000000000000000000 --types api_key.revoked\n"
+                "keyledger webhooks change wh_01J00000000000000000000000 --after 48210\n"
+                "keyledger webhooks change wh_01J00000000000000000000000 --after now\n",
+     .settings = std::nullopt,
+     .flags = change_flags,
+     .argument = "WEBHOOK",
+     .client = ClientUse::commands},
+    {.command = Command::webhooks_remove,
+     .words = "webhooks remove",
+     .summary = "Remove a webhook",
+     .about = "Asks for confirmation. Notices that are still waiting are not sent.\n",
+     .example = "keyledger webhooks remove wh_01J00000000000000000000000 --reason replaced\n",
+     .settings = std::nullopt,
+     .flags = remove_flags,
+     .argument = "WEBHOOK",
+     .client = ClientUse::commands},
+    {.command = Command::webhooks_test,
+     .words = "webhooks test",
+     .summary = "Send a signed ping to a webhook's receiver",
+     .about = "Exit code 1 if it was not delivered, with the cause and what to do about it. If it\n"
+              "was, notices that are set aside are retried at once. At most 10 tests a minute.\n",
+     .example = "keyledger webhooks test wh_01J00000000000000000000000\n",
+     .settings = std::nullopt,
+     .flags = {},
+     .argument = "WEBHOOK",
+     .client = ClientUse::reads},
+    {.command = Command::leaks_report,
+     .words = "leaks report",
+     .summary = "Report leaked tokens, which revokes them",
+     .about =
+         "Finds tokens anywhere in FILE (- reads standard input): a list, a log, or the output of\n"
+         "a secret scanner. A key's current token revokes the key; a token that rotation has\n"
+         "replaced ends alone. The reason of a revocation names --source, the file and the line.\n"
+         "Asks for confirmation.\n\n"
+         "Needs only the scope keys:verify, because it sends the tokens themselves, along with\n"
+         "every word that could be an imported token. `tokens revoke` sends only digests, and\n"
+         "needs keys:write.\n\n"
+         "Exit code 0 also if the file has no tokens; 1 if a token with a valid checksum matches\n"
+         "no key; 5 if the last administrator key was kept.\n",
+     .example = "keyledger leaks report build.log --source 'CI logs'\n"
+                "keyledger leaks report - --source gitleaks --yes < findings.json\n",
+     .settings = std::nullopt,
+     .flags = report_flags,
+     .argument = "FILE|-",
+     .client = ClientUse::reads},
+};
+
+}  // namespace
+
+std::span<const CommandRow> webhook_command_rows() {
+    return rows;
+}
+
+}}  // namespace keyledger::tools

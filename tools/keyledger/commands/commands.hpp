@@ -1,0 +1,64 @@
+#pragma once
+// The commands that ask a server. Each says its own mistakes on standard error, and returns what
+// the program ends with; with_api (api.hpp) runs it.
+
+#include "tools/keyledger/commands/api.hpp"
+
+namespace keyledger { inline namespace tools {
+
+ExitCode create_workspace(Api& api);
+ExitCode list_workspaces(Api& api);
+ExitCode get_workspace(Api& api);
+ExitCode update_workspace(Api& api);
+
+ExitCode create_key(Api& api);
+ExitCode list_keys(Api& api);
+ExitCode get_key(Api& api);
+ExitCode update_key(Api& api);
+ExitCode set_key_scopes(Api& api);
+ExitCode rotate_key(Api& api);
+ExitCode retire_secrets(Api& api);
+ExitCode suspend_key(Api& api);
+ExitCode resume_key(Api& api);
+ExitCode list_key_events(Api& api);
+ExitCode show_key_usage(Api& api);
+
+ExitCode charge_key_quota(Api& api);
+ExitCode credit_key_quota(Api& api);
+ExitCode create_shared_account(Api& api);
+ExitCode list_shared_accounts(Api& api);
+
+ExitCode revoke_keys(Api& api);
+ExitCode find_tokens(Api& api);
+ExitCode revoke_tokens(Api& api);
+ExitCode import_keys(Api& api);
+ExitCode compare_keys(Api& api);
+
+ExitCode verify_token(Api& api);
+ExitCode show_events(Api& api);
+ExitCode list_access(Api& api);
+ExitCode explain_key(Api& api);
+ExitCode print_console_link(Api& api);
+
+ExitCode show_cluster(Api& api);
+ExitCode add_node(Api& api);
+ExitCode remove_node(Api& api);
+ExitCode replace_node(Api& api);
+ExitCode transfer_leadership(Api& api);
+
+ExitCode show_retention_rule(Api& api);
+ExitCode set_retention_rule(Api& api);
+ExitCode confirm_events_archived(Api& api);
+
+ExitCode erase_person(Api& api);
+ExitCode list_past_erasures(Api& api);
+
+ExitCode create_webhook(Api& api);
+ExitCode list_webhooks(Api& api);
+ExitCode show_webhook(Api& api);
+ExitCode change_webhook(Api& api);
+ExitCode remove_webhook(Api& api);
+ExitCode test_webhook(Api& api);
+ExitCode report_leaked_tokens(Api& api);
+
+}}  // namespace keyledger::tools

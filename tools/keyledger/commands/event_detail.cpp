@@ -1,0 +1,173 @@
+#include "tools/keyledger/commands/event_detail.hpp"
+
+#include "ledger/rules/notice_facts.hpp"
+#include "tools/keyledger/terminal/json_build.hpp"
+#include "tools/keyledger/terminal/json_view.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <map>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+std::string text_of(const JsonValue& value, std::string_view name) {
+    const JsonValue* const member = value.find(name);
+    return member && member->kind == JsonKind::string ? member->text : std::string();
+}
+
+std::uint64_t number_of(const JsonValue& value, std::string_view name) {
+    const JsonValue* const member = value.find(name);
+    std::uint64_t number = 0;
+    if (!member || member->kind != JsonKind::number) return number;
+    std::from_chars(member->text.data(), member->text.data() + member->text.size(), number);
+    return number;
+}
+
+void append(std::string& out, std::string_view separator, const std::string& piece) {
+    if (piece.empty()) return;
+    if (!out.empty()) out += separator;
+    out += piece;
+}
+
+std::string times_of(const std::string& first, const std::string& last) {
+    return first == last ? first : first + " to " + last;
+}
+
+// A row without checks: a charge, or what a key's check took from its account.
+std::string cost_detail(const JsonValue& row) {
+    const JsonValue* const remaining = row.find("remaining");
+    const bool has_remaining = remaining && remaining->kind == JsonKind::number;
+    const std::string cost = cell_text(row.find("cost")), id = text_of(row, "keyId");
+    if (!has_remaining) return "a check took " + cost + " from account " + id;
+    return "charged " + cost + " to " + id + ", " + remaining->text + " left";
+}
+
+// Rows are told apart by scope, address and more; here only outcomes are.
+std::string uses_detail(const JsonValue& rows) {
+    std::map<std::string, std::uint64_t> counts;
+    std::string first, last, costs;
+    for (const JsonValue& row : rows.items) {
+        if (const std::uint64_t count = number_of(row, "count"); count > 0) {
+            counts[text_of(row, "outcome")] += count;
+        } else {
+            append(costs, "; ", cost_detail(row));
+        }
+        // RFC 3339 of one length each: as text they stand in the order of time.
+        const std::string begin = text_of(row, "first");
+        if (first.empty() || begin < first) first = begin;
+        last = std::max(last, text_of(row, "last"));
+    }
+    std::string out;
+    for (const auto& [outcome, count] : counts) {
+        append(out, ", ", outcome + " " + std::to_string(count));
+    }
+    append(out, "; ", costs);
+    append(out, "; ", times_of(first, last));
+    return out;
+}
+
+std::string read_detail(const JsonValue& data) {
+    std::string out = text_of(data, "route");
+    append(out, " ", text_of(data, "keyId"));
+    append(out, " ", text_of(data, "workspace"));
+    append(out, "?", text_of(data, "filter"));
+    const std::uint64_t count = number_of(data, "count");
+    append(out, ", ", count > 1 ? std::to_string(count) + " times" : std::string());
+    return out;
+}
+
+std::string change_detail(const JsonValue& before, const JsonValue& after) {
+    std::string out;
+    for (const JsonValue& member : after.items) {
+        append(
+            out, "; ",
+            member.name + ": " + cell_text(before.find(member.name)) + " -> " + cell_text(&member));
+    }
+    // Newer settings are left out when they are unset.
+    for (const JsonValue& member : before.items) {
+        if (!after.find(member.name))
+            append(out, "; ", member.name + ": " + cell_text(&member) + " -> -");
+    }
+    return out;
+}
+
+bool stands_elsewhere(std::string_view name) {
+    return name == "keyId" || name == "node" || name == "boot" || name == "flush";
+}
+
+std::string members_detail(const JsonValue& data) {
+    std::string out;
+    for (const JsonValue& member : data.items) {
+        const std::string text = cell_text(&member);
+        if (text != "-" && !stands_elsewhere(member.name))
+            append(out, " ", member.name + "=" + text);
+    }
+    return out;
+}
+
+std::string webhook_detail(const JsonValue& data) {
+    std::string out = text_of(data, "webhookId");
+    if (const JsonValue* const removed = data.find("removed"); removed && removed->truth)
+        return out + " removed";
+    append(out, " to ", text_of(data, "url"));
+    const std::string workspace = text_of(data, "workspace");
+    out += workspace.empty() ? "; all workspaces" : "; workspace " + workspace;
+    out += "; types: " + notice_types_text(data);
+    if (const auto after = number_at(data, "after"))
+        out += "; sends after event " + std::to_string(*after);
+    return out;
+}
+
+std::string notice_detail(const JsonValue& data) {
+    const std::string notice = text_of(data, "notice");
+    const auto cell = [&data](std::string_view name) { return cell_text(data.find(name)); };
+    std::string out = notice + ": " + text_of(data, "keyId");
+    if (notice == "api_key.expiring")
+        return out + " expires within " + cell("in") + ", at " + cell("expiresAt");
+    if (notice == "api_key.used_after_end")
+        return out + " was used on " + cell("day") + " (" + cell("cause") + ")";
+    if (notice != "api_key.quota_reached") return out + " " + members_detail(data);
+    out += " has used " + cell("percent") + " % of " + cell("limit");
+    append(out, "; resets at ", text_of(data, "resetsAt"));
+    return out;
+}
+
+// Counts, since a list may have hundreds of seqs.
+std::string deliveries_detail(const JsonValue& data) {
+    std::string out = text_of(data, "webhookId") + " is at event " + cell_text(data.find("cursor"));
+    if (const std::size_t aside = items_at(data, "aside").size(); aside > 0)
+        out += "; " + std::to_string(aside) + " set aside";
+    if (const std::size_t given_up = items_at(data, "givenUp").size(); given_up > 0)
+        out += "; " + std::to_string(given_up) + " given up";
+    return out;
+}
+
+}  // namespace
+
+std::string notice_types_text(const JsonValue& webhook) {
+    const bool has_all = items_at(webhook, "types").size() == notice_types_count;
+    return has_all ? "all" : cell_text(webhook.find("types"));
+}
+
+std::string event_detail(const JsonValue& event) {
+    const JsonValue* const data = event.find("data");
+    if (!data) return "-";
+    const std::string type = text_of(event, "type");
+    if (type == "WebhookSet") return webhook_detail(*data);
+    if (type == "NoticeRaised") return notice_detail(*data);
+    if (type == "DeliveriesStated") return deliveries_detail(*data);
+    const JsonValue* const rows = data->find("rows");
+    const JsonValue* const before = data->find("before");
+    const JsonValue* const after = data->find("after");
+    const bool changes = before && after && after->kind == JsonKind::object;
+    const std::string out = rows                  ? uses_detail(*rows)
+                            : data->find("route") ? read_detail(*data)
+                            : changes             ? change_detail(*before, *after)
+                                                  : members_detail(*data);
+    return out.empty() ? "-" : out;
+}
+
+}}  // namespace keyledger::tools

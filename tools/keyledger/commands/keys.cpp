@@ -1,0 +1,243 @@
+// `keyledger keys ...`: one key at a time, and lists of them.
+
+#include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/commands/event_detail.hpp"
+#include "tools/keyledger/commands/new_keys.hpp"
+#include "tools/keyledger/terminal/terminal.hpp"
+
+#include <string>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+constexpr Column key_columns[] = {
+    {"ID", "id"},
+    {"STATUS", "status"},
+    {"ENVIRONMENT", "environment"},
+    {"OWNER", "owner"},
+    {"LAST USED", "lastUsedAt"},
+    {"EXPIRES", "expiresAt"},
+    {"SCOPES", "scopes"},
+    {"NAME", "name"},
+};
+constexpr Column history_columns[] = {
+    {"SEQ", "seq"},     {"TIME", "time"},     {"TYPE", "type"},
+    {"ACTOR", "actor"}, {"REASON", "reason"}, {"DETAIL", "data", event_detail},
+};
+
+std::string path_of(const Api& api, const std::string& behind = {}) {
+    return "/v1/keys/" + url_encoded(api.line().arguments.front()) + behind;
+}
+
+std::string list_path(const Api& api) {
+    return "/v1/workspaces/" + url_encoded(*api.line().value("workspace")) + "/keys";
+}
+
+// What create and rotate answer: the key, and the one sight of its token.
+std::string key_and_token(const JsonValue& value) {
+    const JsonValue* const token = value.find("token");
+    std::string out = table_text(details_of(*value.find("key")), terminal_columns());
+    if (token->kind != JsonKind::string) {
+        return out +
+               "\nThis request was already made. Its token was shown then, and can't be shown "
+               "again.\n";
+    }
+    const bool has_full_access = value.find("fullAccess") != nullptr;
+    if (has_full_access) out += "\nIt has full access, because its scope list is empty.\n";
+    return out + "\n" + token->text +
+           "\n\nThis is the token. Save it now: it can't be shown again.\n";
+}
+
+}  // namespace
+
+ExitCode show_token(Api& api, const HttpCall& call) {
+    if (api.prints_curl()) return api.print_curl(call);
+    const Understood answer = api.understand(api.ask(call), {"key", "token"});
+    if (!answer.value) return answer.exit_code;
+    const JsonValue& token = *answer.value->find("token");
+    // It goes from here into files, variables and terminals: nothing else may go as one.
+    const bool is_token =
+        token.kind == JsonKind::string && !token.text.empty() && may_be_token(token.text);
+    if (!is_token && token.kind != JsonKind::null) {
+        return api.fail("the server's response does not contain a valid token", ExitCode::error);
+    }
+    if (!api.line().has("quiet")) return api.show(*answer.value, key_and_token);
+    if (!is_token) {
+        return api.fail("this Idempotency-Key was already used, and the token can't be shown again",
+                        ExitCode::conflict);
+    }
+    return print_all(token.text + "\n") ? ExitCode::success : ExitCode::error;
+}
+
+namespace {
+
+// A body that may be without any member but its remarks.
+ExitCode act(Api& api, const std::string& action) {
+    RequestBody body(api.line());
+    body.remarks();
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    return api.show(api.call("POST", path_of(api, ":" + action), body.text()), {"id"});
+}
+
+void add_settings(RequestBody& body) {
+    body.text("name", "name");
+    body.text("owner", "owner");
+    body.json("metadata", "metadata");
+    body.text("expires-at", "expiresAt");
+    body.limit("rate-limit", "rateLimit");
+    body.quota();
+    body.text("account", "account");
+    body.words("allowed-ips", "allowedIps");
+    body.words("allowed-origin", "allowedOrigins");
+    body.resource("resource", "resource");
+    body.text("not-before", "notBefore");
+}
+
+std::string usage_text(const JsonValue& usage) {
+    constexpr Column columns[] = {
+        {"FROM", "start"}, {"CHECKS", "total"}, {"COST", "cost"}, {"OUTCOMES", "outcomes"}};
+    Table table{titles_of(columns), {}};
+    for (const JsonValue& item : usage.find("items")->items) {
+        table.rows.push_back(row_of(item, columns));
+    }
+    table.rows.push_back({"total", cell_text(usage.find("total")), cell_text(usage.find("cost")),
+                          cell_text(usage.find("outcomes"))});
+    return "last used " + cell_text(usage.find("lastUsedAt")) + "\n\n" +
+           table_text(table, terminal_columns());
+}
+
+// What a key must not get because a flag was left out.
+std::optional<ExitCode> refused_as_all(Api& api) {
+    const CommandLine& line = api.line();
+    const bool is_said = !line.value("scopes").value_or("").empty() || line.has("all");
+    if (is_said || line.has("file") || api.prints_curl()) return {};
+    const HttpAnswer workspace =
+        api.ask(api.call("GET", "/v1/workspaces/" + url_encoded(*line.value("workspace"))));
+    if (!none_means_all(workspace)) return {};
+    return api.fail(
+        "in this workspace, a key without scopes has full access; use --scopes, or --all to "
+        "confirm",
+        ExitCode::conflict);
+}
+
+}  // namespace
+
+bool none_means_all(const HttpAnswer& workspace) {
+    const auto document = parse_answer(workspace.body);
+    return workspace.status == 200 && document && text_at(*document, "emptyScopes") == "all";
+}
+
+void add_new_key_flags(RequestBody& body) {
+    add_settings(body);
+    body.text("environment", "environment");
+    body.words("scopes", "scopes");
+    body.remarks();
+}
+
+ExitCode create_key(Api& api) {
+    const CommandLine& line = api.line();
+    if (line.has("like") || line.has("like-ids-file") || line.has("like-owner"))
+        return create_keys_like(api);
+    if (line.has("as-of"))
+        return api.fail("--as-of works only with --like, --like-ids-file or --like-owner",
+                        ExitCode::usage);
+    if (!line.has("workspace")) return api.fail("--workspace is missing", ExitCode::usage);
+    if (const auto refused = refused_as_all(api)) return *refused;
+    RequestBody body(api.line());
+    if (!api.line().has("file")) body.set("scopes", json_array({}));
+    body.start_from_file();
+    add_new_key_flags(body);
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    return show_token(api, api.call("POST", list_path(api), body.text()));
+}
+
+ExitCode list_keys(Api& api) {
+    return api.list(list_path(api),
+                    parameters_of(api.line(), {{"status", "status"},
+                                               {"environment", "environment"},
+                                               {"owner", "owner"},
+                                               {"account", "account"},
+                                               {"scope", "scope"},
+                                               {"unused-since", "unusedSince"},
+                                               {"expires-before", "expiresBefore"},
+                                               {"rotated-before", "rotatedBefore"},
+                                               {"search", "q"},
+                                               {"as-of", "asOf"},
+                                               {"order", "order"}}),
+                    key_columns);
+}
+
+ExitCode get_key(Api& api) {
+    const Parameters parameters = parameters_of(api.line(), {{"as-of", "asOf"}});
+    return api.show(api.call("GET", path_of(api) + query_text(parameters)), {"id"});
+}
+
+ExitCode update_key(Api& api) {
+    RequestBody body(api.line());
+    body.start_from_file();
+    add_settings(body);
+    if (body.is_empty() && body.problem().empty()) {
+        return api.fail("nothing to change; see `keyledger help keys update`", ExitCode::usage);
+    }
+    body.remarks();
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    return api.show(api.call("PATCH", path_of(api), body.text()), {"id"});
+}
+
+ExitCode set_key_scopes(Api& api) {
+    RequestBody body(api.line());
+    body.words("scopes", "scopes");
+    body.truth("all", "all");
+    body.remarks();
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    return api.show(api.call("PUT", path_of(api, "/scopes"), body.text()), {"id"});
+}
+
+ExitCode rotate_key(Api& api) {
+    RequestBody body(api.line());
+    body.text("grace", "grace");
+    body.remarks();
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    return show_token(api, api.call("POST", path_of(api, ":rotate"), body.text()));
+}
+
+ExitCode retire_secrets(Api& api) {
+    return act(api, "retire");
+}
+
+ExitCode suspend_key(Api& api) {
+    return act(api, "suspend");
+}
+
+ExitCode resume_key(Api& api) {
+    return act(api, "resume");
+}
+
+ExitCode list_key_events(Api& api) {
+    Parameters parameters = parameters_of(api.line(), {{"order", "order"}});
+    if (api.line().has("uses")) parameters.emplace_back("uses", "true");
+    return api.list(path_of(api, "/events"), parameters, history_columns);
+}
+
+ExitCode show_key_usage(Api& api) {
+    const Parameters parameters =
+        parameters_of(api.line(), {{"since", "since"}, {"until", "until"}, {"bucket", "bucket"}});
+    const HttpCall call = api.call("GET", path_of(api, "/usage") + query_text(parameters));
+    if (api.prints_curl()) return api.print_curl(call);
+    const Understood usage = api.understand(api.ask(call), {"items", "total"});
+    if (!usage.value) return usage.exit_code;
+    if (!api.items_of(*usage.value)) return ExitCode::error;
+    const ExitCode shown = api.show(*usage.value, usage_text);
+    if (const std::string from = text_at(*usage.value, "detailsFrom"); !from.empty())
+        api.fail("counts before " + from +
+                     " were removed by the retention rule; --bucket 1d shows them by day",
+                 shown);
+    const JsonValue* const next = usage.value->find("nextCursor");
+    if (next && next->kind == JsonKind::string) {
+        api.fail("some lines are not shown; use a later --since or a longer --bucket", shown);
+    }
+    return shown;
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,275 @@
+// `keyledger keys create --like`: a revoked key never works again, and its owner needs one like it.
+
+#include "ledger/base/clock.hpp"
+#include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/commands/new_keys.hpp"
+#include "tools/keyledger/commands/revocation.hpp"
+#include "tools/keyledger/terminal/terminal.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+// What a key's document has of what can be said of a new one.
+constexpr std::array<std::string_view, 13> copied_members{
+    "name",      "environment", "scopes", "owner",      "resource", "metadata",      "notBefore",
+    "expiresAt", "rateLimit",   "quota",  "allowedIps", "account",  "allowedOrigins"};
+// What is so at the moment, and no setting.
+constexpr std::array<std::string_view, 3> quota_state{"remaining", "resetsAt", "credits"};
+
+constexpr const char* end_has_passed = " got no new key: it has expired, so use --expires-at";
+constexpr const char* is_an_account = " got no new key: it is an account, so use --account";
+
+constexpr Column made_columns[] = {
+    {"LIKE", "like"},       {"ID", "key.id"},     {"TOKEN", "token"},
+    {"OWNER", "key.owner"}, {"NAME", "key.name"},
+};
+
+JsonValue settings_of(const JsonValue& key) {
+    JsonValue settings = json_object();
+    for (const std::string_view name : copied_members) {
+        const JsonValue* const member = key.find(name);
+        if (!member || member->kind == JsonKind::null) continue;
+        JsonValue copy = *member;
+        if (name == "quota")
+            std::erase_if(copy.items, [](const JsonValue& item) {
+                return std::ranges::find(quota_state, item.name) != quota_state.end();
+            });
+        settings.items.push_back(std::move(copy));
+    }
+    return settings;
+}
+
+// A new key must not be born ended.
+bool has_passed_end(const CommandLine& line, const JsonValue& key) {
+    const auto end = time_at(key, "expiresAt");
+    return end && *end <= system_clock().now() && !line.has("expires-at");
+}
+
+// Why no key can be modeled on this one, or null.
+const char* obstacle_to_copy(const CommandLine& line, const JsonValue& key) {
+    if (text_at(key, "origin") == "account") return is_an_account;
+    return has_passed_end(line, key) ? end_has_passed : nullptr;
+}
+
+// Credits were paid for, so they must neither be duplicated nor be left behind unnoticed.
+void mention_credits(const Api& api, const JsonValue& key) {
+    const JsonValue* const quota = key.find("quota");
+    const std::uint64_t credits = quota ? number_at(*quota, "credits").value_or(0) : 0;
+    if (credits == 0) return;
+    api.fail(text_at(key, "id") + " has " + counted(credits, "credit", "credits") +
+                 " that the new key doesn't get; use `keyledger keys credit` to add them",
+             ExitCode::success);
+}
+
+HttpCall call_for(const Api& api, const JsonValue& key, std::string& problem) {
+    RequestBody body(api.line());
+    body.start_from(settings_of(key));
+    add_new_key_flags(body);
+    problem = body.problem();
+    const std::string workspace = api.line().value("workspace").value_or(text_at(key, "workspace"));
+    return api.call("POST", "/v1/workspaces/" + url_encoded(workspace) + "/keys", body.text());
+}
+
+Understood read_key(Api& api, const std::string& id) {
+    HttpCall call;
+    call.target =
+        "/v1/keys/" + url_encoded(id) + query_text(parameters_of(api.line(), {{"as-of", "asOf"}}));
+    return api.understand(api.ask_patiently(call), {"id", "workspace", "scopes"});
+}
+
+// Shows each new key at once: its token is told this once.
+class NewKeys {
+public:
+    explicit NewKeys(Api& api) : api_(api), items_(api.list_format(), made_columns) {}
+
+    // The new key is suspended if `state` says so. False where the others must not be tried.
+    enum class State : bool { active, suspended };
+    bool make(const JsonValue& old_key, State state = State::active) {
+        const std::string id = text_at(old_key, "id");
+        if (const char* const obstacle = obstacle_to_copy(api_.line(), old_key))
+            return fail(id + obstacle, ExitCode::conflict);
+        std::string problem;
+        HttpCall call = call_for(api_, old_key, problem);
+        if (!problem.empty()) return fail(problem, ExitCode::usage);
+        // One for each, since they differ.
+        for (HttpHeader& header : call.headers)
+            if (header.name == "Idempotency-Key") header.value += "-" + id;
+        if (api_.prints_curl()) return api_.print_curl(call) == ExitCode::success;
+        Understood answer = api_.understand(api_.ask(call), {"key", "token"});
+        if (!answer.value) {
+            const bool is_known = answer.exit_code != ExitCode::unavailable;
+            fail(id + (is_known ? " got no new key"
+                                : " may have a new key whose token was lost: find and revoke it, "
+                                  "then start again with this ID"),
+                 answer.exit_code);
+            return is_known;
+        }
+        const JsonValue& token = *answer.value->find("token");
+        if (token.kind != JsonKind::string)
+            fail(id + " already got its new key, with the same Idempotency-Key",
+                 ExitCode::conflict);
+        JsonValue made = json_object();
+        add_member(made, "like", json_text(id));
+        if (state == State::suspended) suspend(*answer.value);
+        for (JsonValue& member : answer.value->items) made.items.push_back(std::move(member));
+        ++made_;
+        mention_credits(api_, old_key);
+        return show(made);
+    }
+
+    // A key without a new one; the program does not end with 0 then.
+    bool fail(const std::string& what, ExitCode exit_code) {
+        worst_ = api_.fail(what, exit_code);
+        return exit_code != ExitCode::usage;
+    }
+
+    std::size_t made() const { return made_; }
+    ExitCode end() {
+        const bool is_shown =
+            api_.prints_curl() || api_.line().has("quiet") || is_table() || items_.end();
+        if (can_ask() && !api_.prints_curl())
+            print_error(counted(made_, "key", "keys") + " created");
+        return is_shown ? worst_ : ExitCode::error;
+    }
+
+private:
+    // Before anybody has its token.
+    void suspend(JsonValue& made) {
+        JsonValue& key = *std::ranges::find(made.items, "key", &JsonValue::name);
+        const std::string id = text_at(key, "id");
+        RequestBody body(api_.line());
+        body.remarks();
+        HttpCall call = api_.call("POST", "/v1/keys/" + id + ":suspend", body.text());
+        for (HttpHeader& header : call.headers)
+            if (header.name == "Idempotency-Key") header.value += "-suspend-" + id;
+        Understood answer = api_.understand(api_.ask(call), {"id"});
+        if (!answer.value) {
+            fail(id + " is active, but the old key was suspended: use `keyledger keys suspend`",
+                 answer.exit_code);
+            return;
+        }
+        answer.value->name = "key";
+        key = std::move(*answer.value);
+    }
+
+    bool is_table() const { return api_.list_format() == OutputFormat::table; }
+
+    bool show(const JsonValue& made) {
+        if (api_.line().has("quiet")) return print_all(text_at(made, "token") + "\n");
+        if (!is_table()) return items_.show({made});
+        // Ids are of one length, so that lines printed apart are in columns all the same.
+        Table table{made_ == 1 ? titles_of(made_columns) : TableRow{},
+                    {row_of(made, made_columns)}};
+        return print_all(table_text(table, 0));
+    }
+
+    Api& api_;
+    ItemStream items_;
+    std::size_t made_ = 0;
+    ExitCode worst_ = ExitCode::success;
+};
+
+ExitCode create_for_ids(Api& api) {
+    const ListedLines ids = read_lines(*api.line().value("like-ids-file"));
+    if (!ids.problem.empty()) return api.fail(ids.problem, ExitCode::error);
+    if (ids.lines.empty()) return api.fail("the file contains no key IDs", ExitCode::usage);
+    NewKeys keys(api);
+    for (const ListedLine& id : ids.lines) {
+        const Understood old_key = read_key(api, id.text);
+        if (!old_key.value) {
+            keys.fail("line " + std::to_string(id.number) + ": " + id.text + " got no new key",
+                      old_key.exit_code);
+            if (old_key.exit_code == ExitCode::unavailable) break;
+        } else if (!keys.make(*old_key.value)) {
+            break;
+        }
+    }
+    return keys.end();
+}
+
+// Why a key of the owner gets no new one, and how many there are of each.
+struct Skipped {
+    std::size_t expired = 0;      // by then
+    std::size_t not_revoked = 0;  // since
+};
+
+void tell_skipped(const Api& api, const Skipped& skipped) {
+    if (skipped.expired > 0)
+        api.fail(counted(skipped.expired, "key", "keys") + " had already expired: skipped",
+                 ExitCode::success);
+    if (skipped.not_revoked > 0)
+        api.fail(counted(skipped.not_revoked, "key was", "keys were") +
+                     " not revoked since, and skipped",
+                 ExitCode::success);
+}
+
+// Of the keys that the owner had then: what still works needs no other one.
+ExitCode create_for_owner(Api& api) {
+    const CommandLine& line = api.line();
+    if (!line.has("workspace") || !line.has("as-of"))
+        return api.fail(
+            "--like-owner needs --workspace, and --as-of: a moment before the keys were "
+            "revoked",
+            ExitCode::usage);
+    NewKeys keys(api);
+    Skipped skipped;
+    const auto take = [&](const std::vector<JsonValue>& page) -> std::optional<ExitCode> {
+        for (const JsonValue& old_key : page) {
+            const std::string then = text_at(old_key, "status");
+            if (then == "revoked") continue;
+            HttpCall call;
+            call.target = "/v1/keys/" + url_encoded(text_at(old_key, "id"));
+            const Understood now = api.understand(api.ask_patiently(call), {"status"});
+            if (!now.value) return now.exit_code;
+            const bool is_revoked = text_at(*now.value, "status") == "revoked";
+            skipped.not_revoked += is_revoked ? 0 : 1;
+            skipped.expired += is_revoked && then == "expired" ? 1 : 0;
+            if (!is_revoked || then == "expired") continue;
+            const bool was_suspended = !text_at(old_key, "suspendedAt").empty();
+            if (!keys.make(old_key, NewKeys::State{was_suspended})) return ExitCode::error;
+        }
+        return std::nullopt;
+    };
+    const std::string path = "/v1/workspaces/" + url_encoded(*line.value("workspace")) + "/keys";
+    const ExitCode listed = api.pages(
+        path, {{"owner", *line.value("like-owner")}, {"asOf", *line.value("as-of")}}, take);
+    const ExitCode made = keys.end();
+    if (listed != ExitCode::success) return made == ExitCode::success ? listed : made;
+    tell_skipped(api, skipped);
+    if (keys.made() == 0 && made == ExitCode::success && !api.prints_curl())
+        return api.fail("this owner has no key that was valid then and is revoked now",
+                        ExitCode::not_found);
+    return made;
+}
+
+}  // namespace
+
+ExitCode create_keys_like(Api& api) {
+    const CommandLine& line = api.line();
+    const int ways = (line.has("like") ? 1 : 0) + (line.has("like-ids-file") ? 1 : 0) +
+                     (line.has("like-owner") ? 1 : 0);
+    if (ways != 1)
+        return api.fail("use only one of --like KEY, --like-ids-file FILE and --like-owner TEXT",
+                        ExitCode::usage);
+    if (line.has("file"))
+        return api.fail("--file can't be combined with --like, --like-ids-file or --like-owner",
+                        ExitCode::usage);
+    if (line.has("like-ids-file")) return create_for_ids(api);
+    if (line.has("like-owner")) return create_for_owner(api);
+    const Understood old_key = read_key(api, *line.value("like"));
+    if (!old_key.value) return old_key.exit_code;
+    if (const char* const obstacle = obstacle_to_copy(line, *old_key.value))
+        return api.fail(*line.value("like") + obstacle, ExitCode::conflict);
+    std::string problem;
+    const HttpCall call = call_for(api, *old_key.value, problem);
+    if (!problem.empty()) return api.fail(problem, ExitCode::usage);
+    const ExitCode shown = show_token(api, call);
+    if (shown == ExitCode::success) mention_credits(api, *old_key.value);
+    return shown;
+}
+
+}}  // namespace keyledger::tools

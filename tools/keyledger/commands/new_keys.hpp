@@ -1,0 +1,21 @@
+#pragma once
+// What the commands that make keys share.
+
+#include "tools/keyledger/commands/api.hpp"
+
+namespace keyledger { inline namespace tools {
+
+// Whether a key without scopes may do everything in the workspace of that answer. False where the
+// caller may not read it: the server has the last word.
+bool none_means_all(const HttpAnswer& workspace);
+
+// What the flags say of a new key, in place of what the body has by then.
+void add_new_key_flags(RequestBody& body);
+
+// Makes the call whose answer has a token, and shows it, or the token alone with --quiet.
+ExitCode show_token(Api& api, const HttpCall& call);
+
+// New keys with the settings of others.
+ExitCode create_keys_like(Api& api);
+
+}}  // namespace keyledger::tools

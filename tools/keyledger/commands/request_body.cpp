@@ -1,0 +1,186 @@
+#include "tools/keyledger/commands/request_body.hpp"
+
+#include "ledger/base/bytes.hpp"
+#include "ledger/base/log_value.hpp"
+#include "tools/keyledger/input/json_problem.hpp"
+#include "tools/keyledger/input/read_file.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+constexpr std::size_t body_file_max = 8u * 1024 * 1024;
+
+bool is_whole_number(std::string_view text) {
+    return !text.empty() && text.size() < 20 && (text.size() == 1 || text.front() != '0') &&
+           std::all_of(text.begin(), text.end(),
+                       [](char character) { return character >= '0' && character <= '9'; });
+}
+
+void add(JsonValue& object, std::string_view member, JsonValue value) {
+    value.name = member;
+    const auto found = std::ranges::find(object.items, member, &JsonValue::name);
+    if (found == object.items.end()) {
+        object.items.push_back(std::move(value));
+    } else {
+        *found = std::move(value);
+    }
+}
+
+bool has_calendar_window(const JsonValue& quota) {
+    const std::string window = text_at(quota, "window");
+    return window == "day" || window == "week" || window == "month";
+}
+
+}  // namespace
+
+std::vector<std::string> listed(std::string_view text) {
+    std::vector<std::string> items;
+    while (!text.empty()) {
+        const std::size_t comma = std::min(text.find(','), text.size());
+        std::string_view item = text.substr(0, comma);
+        while (item.starts_with(' ')) item.remove_prefix(1);
+        while (item.ends_with(' ')) item.remove_suffix(1);
+        if (!item.empty()) items.emplace_back(item);
+        text.remove_prefix(std::min(comma + 1, text.size()));
+    }
+    return items;
+}
+
+RequestBody::RequestBody(const CommandLine& line) : line_(line), value_(json_object()) {}
+
+void RequestBody::refuse(const std::string& place, const std::string& what) {
+    if (problem_.empty()) problem_ = place + ": " + what;
+}
+
+std::optional<JsonValue> RequestBody::parsed(const std::string& place, const std::string& text) {
+    FaultList faults;
+    std::optional<JsonValue> value = parse_json(text, faults);
+    if (value && faults.empty()) return value;
+    refuse(place, json_problem(text, faults));
+    return std::nullopt;
+}
+
+void RequestBody::start_from_file() {
+    const std::optional<std::string> file = line_.value("file");
+    if (!file) return;
+    const FileText read = *file == "-" ? read_descriptor(STDIN_FILENO, body_file_max)
+                                       : read_file(*file, body_file_max);
+    if (!read.problem.empty()) return refuse(*file, "can't be read: " + read.problem);
+    std::optional<JsonValue> value = parsed(*file, read.text);
+    if (!value) return;
+    if (value->kind != JsonKind::object) return refuse(*file, "is not a JSON object");
+    value_ = std::move(*value);
+}
+
+void RequestBody::set(std::string_view member, JsonValue value) {
+    add(value_, member, std::move(value));
+}
+
+std::optional<std::string> RequestBody::given(const std::string& flag, std::string_view member) {
+    std::optional<std::string> value = line_.value(flag);
+    if (value && !is_utf8(*value)) {
+        refuse("--" + flag, "is not UTF-8");
+        return std::nullopt;
+    }
+    if (!value || !value->empty()) return value;
+    set(member, {});
+    return std::nullopt;
+}
+
+void RequestBody::text(const std::string& flag, std::string_view member) {
+    if (const auto value = given(flag, member)) set(member, json_text(*value));
+}
+
+void RequestBody::words(const std::string& flag, std::string_view member) {
+    const auto found = line_.flags.find(flag);
+    if (found == line_.flags.end()) return;
+    std::vector<std::string> words;
+    for (const std::string& value : found->second) {
+        for (std::string& word : listed(value)) words.push_back(std::move(word));
+    }
+    if (!std::all_of(words.begin(), words.end(), is_utf8)) refuse("--" + flag, "is not UTF-8");
+    set(member, json_array(words));
+}
+
+void RequestBody::number(const std::string& flag, std::string_view member) {
+    const auto value = given(flag, member);
+    if (!value) return;
+    if (!is_whole_number(*value)) return refuse("--" + flag, "is not a whole number");
+    set(member, json_number(*value));
+}
+
+void RequestBody::json(const std::string& flag, std::string_view member) {
+    const auto value = given(flag, member);
+    if (!value) return;
+    if (std::optional<JsonValue> read = parsed("--" + flag, *value)) set(member, std::move(*read));
+}
+
+void RequestBody::limit(const std::string& flag, std::string_view member) {
+    const auto value = given(flag, member);
+    if (!value) return;
+    const std::size_t slash = value->find('/');
+    if (!is_whole_number(value->substr(0, slash))) {
+        const std::string example = member == "quota" ? "10000/month" : "300/1m";
+        return refuse("--" + flag, "must be like " + example + ", not " + log_value(*value));
+    }
+    JsonValue limit = json_object();
+    add(limit, "limit", json_number(value->substr(0, slash)));
+    if (slash != std::string::npos) {
+        const std::string window = value->substr(slash + 1);
+        add(limit, "window", window == "never" ? JsonValue{} : json_text(window));
+    }
+    set(member, std::move(limit));
+}
+
+void RequestBody::quota() {
+    const JsonValue* const earlier = value_.find("quota");
+    const std::string earlier_zone = earlier ? text_at(*earlier, "timeZone") : "";
+    limit("quota", "quota");
+    const JsonValue* const current = value_.find("quota");
+    JsonValue changed = current ? *current : json_object();
+    const std::optional<std::string> zone = line_.value("time-zone");
+    if (!zone) {
+        // A new limit keeps the zone from --like or --file, as a PATCH keeps the key's.
+        if (earlier_zone.empty() || !has_calendar_window(changed)) return;
+    } else if (!is_utf8(*zone)) {
+        return refuse("--time-zone", "is not UTF-8");
+    } else if (changed.kind != JsonKind::object) {
+        if (!zone->empty()) refuse("--time-zone", "needs a quota, such as --quota 10000/month");
+        return;
+    }
+    add(changed, "timeZone", json_text_or_null(zone.value_or(earlier_zone)));
+    set("quota", std::move(changed));
+}
+
+void RequestBody::resource(const std::string& flag, std::string_view member) {
+    const auto value = given(flag, member);
+    if (!value) return;
+    const std::size_t slash = value->find('/');
+    if (slash == std::string::npos) {
+        return refuse("--" + flag, "must be KIND/ID, not " + log_value(*value));
+    }
+    JsonValue resource = json_object();
+    add(resource, "kind", json_text(value->substr(0, slash)));
+    add(resource, "id", json_text(value->substr(slash + 1)));
+    set(member, std::move(resource));
+}
+
+void RequestBody::truth(const std::string& flag, std::string_view member) {
+    if (!line_.has(flag)) return;
+    JsonValue value;
+    value.kind = JsonKind::boolean;
+    value.truth = true;
+    set(member, std::move(value));
+}
+
+void RequestBody::remarks() {
+    if (const auto value = given("reason", "reason")) set("reason", json_text(*value));
+    truth("force", "force");
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,213 @@
+#include "tools/keyledger/commands/webhook_text.hpp"
+
+#include "tools/keyledger/commands/event_detail.hpp"
+#include "tools/keyledger/commands/revocation.hpp"
+#include "tools/keyledger/terminal/json_build.hpp"
+#include "tools/keyledger/terminal/progress.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string_view>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+constexpr std::chrono::hours webhook_behind_told{1};
+
+struct KnownFault {
+    std::string_view error, what, advice;
+};
+
+constexpr KnownFault known_delivery_faults[] = {
+    {"address_not_allowed", "the server may not call the receiver's address",
+     "add a private network to the setting notices.allowed_networks on every voter, and restart "
+     "it; http:// needs that for public addresses too. Link-local and cloud metadata addresses, "
+     "and the cluster's own ports, are always refused"},
+    {"name_not_resolved", "the server can't resolve the receiver's host name",
+     "check the spelling of the URL, and DNS on the server's machine"},
+    {"connection_failed", "the server can't connect to the receiver, or the connection broke",
+     "check that the receiver is running on that port, and that firewalls let every voter reach "
+     "it"},
+    {"tls_failed", "the TLS handshake with the receiver failed",
+     "check that the port speaks HTTPS, and that the certificate is valid for the host name and "
+     "comes with its chain; for a private CA, set notices.ca"},
+    {"timeout", "the receiver did not accept the connection within 5 s, or answer within 15 s",
+     "check the firewalls in between; a receiver should answer first, and do slow work afterwards"},
+    {"invalid_response", "the receiver's answer is not valid HTTP",
+     "check the scheme and port of the URL"},
+    {"secret_missing", "the leader lacks the signing key that the webhook's secret is derived from",
+     "create a new webhook, give the receiver its secret, and remove this one. In a trial copy "
+     "made with `restore --origin` this is intended"},
+};
+
+std::string status_advice(std::uint64_t status) {
+    if (status / 100 == 3)
+        return "redirects are not followed: set the final URL with `keyledger webhooks change "
+               "--to`";
+    if (status == 400 || status == 401 || status == 403)
+        return "check that the receiver has this webhook's secret, verifies the raw body, and has "
+               "the right time";
+    if (status == 404 || status == 405 || status == 410)
+        return "check the path of the URL, and that it accepts POST";
+    return "only 2xx counts as delivered: see the receiver's log";
+}
+
+std::chrono::seconds behind_of(const JsonValue& webhook) {
+    constexpr std::uint64_t seconds_max = std::uint64_t{1} << 40;  // fits milliseconds too
+    const std::uint64_t seconds = number_at(webhook, "behindSeconds").value_or(0);
+    return std::chrono::seconds(static_cast<std::int64_t>(std::min(seconds, seconds_max)));
+}
+
+std::string behind_cell(const JsonValue& webhook) {
+    const std::chrono::seconds behind = behind_of(webhook);
+    return behind.count() == 0 ? "-" : length_text(behind);
+}
+
+std::string aside_cell(const JsonValue& webhook) {
+    return std::to_string(items_at(webhook, "aside").size());
+}
+
+std::string workspace_cell(const JsonValue& webhook) {
+    const std::string workspace = text_at(webhook, "workspace");
+    return workspace.empty() ? "(all)" : workspace;
+}
+
+const JsonValue* last_attempt_of(const JsonValue& value) {
+    const JsonValue* const attempt = value.find("lastAttempt");
+    return attempt && attempt->kind == JsonKind::object ? attempt : nullptr;
+}
+
+std::string last_attempt_cell(const JsonValue& value) {
+    const JsonValue* const attempt = last_attempt_of(value);
+    return attempt ? text_at(*attempt, "time") + " " + attempt_text(*attempt) : "-";
+}
+
+constexpr Column listed_webhook_columns[] = {
+    {"ID", "id"},
+    {"STATE", "state"},
+    {"BEHIND", "behindSeconds", behind_cell},
+    {"ASIDE", "aside", aside_cell},
+    {"WORKSPACE", "workspace", workspace_cell},
+    {"URL", "url"},
+    {"TYPES", "types", notice_types_text},
+};
+constexpr Column aside_columns[] = {
+    {"SEQ", "seq"},
+    {"TYPE", "type"},
+    {"KEY", "keyId"},
+    {"ATTEMPTS", "attempts"},
+    {"LAST ATTEMPT", "lastAttempt", last_attempt_cell},
+};
+constexpr Column given_up_columns[] = {{"SEQ", "seq"}, {"TYPE", "type"}, {"KEY", "keyId"}};
+
+std::string failed_notices_text(const std::string& title, const std::vector<JsonValue>& notices,
+                                std::span<const Column> columns) {
+    if (notices.empty()) return {};
+    Table table{titles_of(columns), {}};
+    for (const JsonValue& notice : notices) table.rows.push_back(row_of(notice, columns));
+    return "\n" + title + ":\n" + table_text(table, 0);
+}
+
+// Of the newest attempt if that failed, else of the oldest notice that is set aside.
+std::string latest_error(const JsonValue& webhook) {
+    const JsonValue* attempt = last_attempt_of(webhook);
+    const std::vector<JsonValue>& aside = items_at(webhook, "aside");
+    if ((!attempt || text_at(*attempt, "error").empty()) && !aside.empty())
+        attempt = last_attempt_of(aside.front());
+    if (!attempt || text_at(*attempt, "error").empty()) return {};
+    return ": " + delivery_fault(*attempt).what;
+}
+
+void judge_webhook(const JsonValue& webhook, std::vector<Finding>& findings) {
+    const std::string id = text_at(webhook, "id");
+    const std::string name = id + " (" + text_at(webhook, "url") + ")";
+    const std::string state = text_at(webhook, "state");
+    const std::string test = "repair the receiver, then run `keyledger webhooks test " + id + "`";
+    const std::string behind = length_text(behind_of(webhook)) + " behind";
+    if (state == "secret_missing") {
+        JsonValue attempt = json_object();
+        add_member(attempt, "error", json_text(state));
+        const DeliveryFault fault = delivery_fault(attempt);
+        findings.push_back(
+            {Health::fail, "webhook", name + " sends nothing: " + fault.what, fault.advice});
+    } else if (state == "blocked") {
+        findings.push_back({Health::warn, "webhook",
+                            name + " is blocked, and " + behind + latest_error(webhook),
+                            test + "; `keyledger webhooks change " + id +
+                                " --after now` skips the notices that are waiting"});
+    } else if (behind_of(webhook) >= webhook_behind_told) {
+        findings.push_back({Health::warn, "webhook", name + " is " + behind + latest_error(webhook),
+                            test + "; `keyledger webhooks show " + id + "` lists what failed"});
+    }
+    if (const std::string end = text_at(webhook, "secretExpiresAt"); !end.empty()) {
+        findings.push_back(
+            {Health::warn, "webhook",
+             "the secret of " + name + " expires at " + end + ", since the signing key was rotated",
+             "before then, create a new webhook, give the receiver its secret, and remove this "
+             "one"});
+    }
+}
+
+}  // namespace
+
+std::span<const Column> webhook_columns() {
+    return listed_webhook_columns;
+}
+
+std::string webhook_text(const JsonValue& webhook) {
+    Table table;
+    table.rows = {
+        {"id", cell_text(webhook.find("id"))},
+        {"url", cell_text(webhook.find("url"))},
+        {"workspace", workspace_cell(webhook)},
+        {"types", notice_types_text(webhook)},
+        {"state", cell_text(webhook.find("state"))},
+        {"cursor", cell_text(webhook.find("cursor"))},
+        {"behind", behind_cell(webhook)},
+        {"last attempt", last_attempt_cell(webhook)},
+        {"secret expires", cell_text(webhook.find("secretExpiresAt"))},
+        {"created", cell_text(webhook.find("createdAt"))},
+        {"changed", cell_text(webhook.find("changedAt"))},
+        {"revision", cell_text(webhook.find("revision"))},
+    };
+    return table_text(table, 0) +
+           failed_notices_text("Set aside, and still retried", items_at(webhook, "aside"),
+                               aside_columns) +
+           failed_notices_text("Given up", items_at(webhook, "givenUp"), given_up_columns);
+}
+
+std::string attempt_text(const JsonValue& attempt) {
+    const std::string error = text_at(attempt, "error");
+    std::string text = error.empty() ? "delivered" : error;
+    if (const auto status = number_at(attempt, "status"))
+        text += ", status " + std::to_string(*status);
+    return text + ", " + cell_text(attempt.find("ms")) + " ms";
+}
+
+DeliveryFault delivery_fault(const JsonValue& attempt) {
+    const std::string error = text_at(attempt, "error");
+    if (const auto status = number_at(attempt, "status"); status && error == "bad_status")
+        return {"the receiver answered with status " + std::to_string(*status),
+                status_advice(*status)};
+    for (const KnownFault& known : known_delivery_faults)
+        if (known.error == error) return {std::string(known.what), std::string(known.advice)};
+    return {"the attempt failed", "see the server's log"};
+}
+
+std::vector<Finding> judge_webhooks(const std::vector<JsonValue>& webhooks) {
+    std::vector<Finding> findings;
+    for (const JsonValue& webhook : webhooks) judge_webhook(webhook, findings);
+    if (findings.empty() && !webhooks.empty()) {
+        std::string text = counted(webhooks.size(), "webhook", "webhooks");
+        text += ", less than an hour behind";
+        for (const JsonValue& webhook : webhooks)
+            if (text_at(webhook, "state") == "retrying")
+                text += "; " + text_at(webhook, "id") + " is retrying" + latest_error(webhook);
+        findings.push_back({Health::ok, "webhook", text, {}});
+    }
+    return findings;
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,182 @@
+// `keyledger webhooks ...`: where the server sends notices about keys.
+
+#include "ledger/base/bytes.hpp"
+#include "ledger/rules/webhook.hpp"
+#include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/commands/webhook_text.hpp"
+#include "tools/keyledger/input/read_file.hpp"
+#include "tools/keyledger/terminal/terminal.hpp"
+
+#include <unistd.h>
+
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+constexpr const char* webhooks_path = "/v1/webhooks";
+const Promised webhook_members{"id", "url", "state"};
+
+std::string webhook_path(const Api& api) {
+    return std::string(webhooks_path) + "/" + url_encoded(api.line().arguments.front());
+}
+
+// Adds the URL of --to or --to-file, if there is one. It is never repeated in a message.
+std::optional<ExitCode> add_receiver(const Api& api, RequestBody& body) {
+    const std::optional<std::string> file = api.line().value("to-file");
+    std::optional<std::string> url = api.line().value("to");
+    if (url && file) return api.fail("--to and --to-file exclude each other", ExitCode::usage);
+    if (file && api.prints_curl()) {
+        body.set("url", json_text(std::string(webhook_url_placeholder)));
+        return std::nullopt;
+    }
+    if (file) {
+        FileText read = read_token_file(*file);
+        if (!read.problem.empty())
+            return api.fail("--to-file: can't be read: " + read.problem, ExitCode::error);
+        url = std::move(read.text);
+    }
+    if (!url) return std::nullopt;
+    const std::string flag = file ? "--to-file" : "--to";
+    if (url->empty()) return api.fail(flag + ": is empty", ExitCode::usage);
+    if (!is_utf8(*url)) return api.fail(flag + ": is not UTF-8", ExitCode::usage);
+    // The server takes a bare origin for the shortened URL that it showed, and changes nothing.
+    if (origin_of_url(*url) == *url) *url += '/';
+    body.set("url", json_text(std::move(*url)));
+    return std::nullopt;
+}
+
+void add_notice_types(const Api& api, RequestBody& body) {
+    if (api.line().value("types") == "all")
+        body.set("types", JsonValue{});
+    else
+        body.words("types", "types");
+}
+
+std::optional<ExitCode> add_after(Api& api, RequestBody& body) {
+    const std::optional<std::string> after = api.line().value("after");
+    if (after == "") return api.fail("--after: is not a whole number", ExitCode::usage);
+    if (after != "now") {
+        body.number("after", "after");
+        return std::nullopt;
+    }
+    // Asked of the leader, which knows the newest event.
+    const HttpAnswer answer = api.ask({"GET", webhook_path(api), {}, {}});
+    if (answer.status != 200) return api.fail(answer);
+    const std::string seq(answer.header("X-Ledger-Seq"));
+    if (seq.empty() || seq.find_first_not_of("0123456789") != std::string::npos)
+        return api.fail("the server's response does not name its newest event", ExitCode::error);
+    body.set("after", json_number(seq));
+    return std::nullopt;
+}
+
+std::string webhook_and_secret(const JsonValue& webhook) {
+    return webhook_text(webhook) + "\n" + text_at(webhook, "secret") +
+           "\n\nThis is the signing secret. Give it to the receiver now: it can't be shown again.\n"
+           "Then try it: keyledger webhooks test " +
+           cell_text(webhook.find("id")) + "\n";
+}
+
+}  // namespace
+
+ExitCode create_webhook(Api& api) {
+    const CommandLine& line = api.line();
+    if (!line.has("to") && !line.has("to-file")) {
+        return api.fail("--to or --to-file is missing; see `keyledger help webhooks create`",
+                        ExitCode::usage);
+    }
+    // An unset variable in a script must not send the notices of all workspaces.
+    if (line.value("workspace") == "")
+        return api.fail("--workspace: is empty; leave it out for all workspaces", ExitCode::usage);
+    RequestBody body(line);
+    if (const auto failed = add_receiver(api, body)) return *failed;
+    body.text("workspace", "workspace");
+    add_notice_types(api, body);
+    body.remarks();
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    const HttpCall call = api.call("POST", webhooks_path, body.text());
+    if (api.prints_curl()) return api.print_curl(call);
+    const Understood made = api.understand(api.ask(call), {"id", "secret"});
+    if (!made.value) return made.exit_code;
+    const std::string secret = text_at(*made.value, "secret");
+    if (secret.empty() || !may_be_token(secret)) {
+        return api.fail("the server's response does not contain a valid secret; remove " +
+                            cell_text(made.value->find("id")) + " and create another webhook",
+                        ExitCode::error);
+    }
+    if (!line.has("quiet")) return api.show(*made.value, webhook_and_secret);
+    return print_all(secret + "\n") ? ExitCode::success : ExitCode::error;
+}
+
+ExitCode list_webhooks(Api& api) {
+    const HttpCall call = api.call("GET", webhooks_path);
+    if (api.prints_curl()) return api.print_curl(call);
+    const Understood list = api.understand(api.ask(call), {"items"});
+    if (!list.value) return list.exit_code;
+    const std::vector<JsonValue>* const items = api.items_of(*list.value);
+    if (!items) return ExitCode::error;
+    const bool is_table = api.list_format() == OutputFormat::table;
+    if (items->empty() && is_table && is_terminal(STDERR_FILENO)) print_error("none");
+    ItemStream stream(api.list_format(), webhook_columns());
+    return stream.show(*items) && stream.end() ? ExitCode::success : ExitCode::error;
+}
+
+ExitCode show_webhook(Api& api) {
+    return api.show(api.call("GET", webhook_path(api)), webhook_members, webhook_text);
+}
+
+ExitCode change_webhook(Api& api) {
+    RequestBody body(api.line());
+    if (const auto failed = add_receiver(api, body)) return *failed;
+    add_notice_types(api, body);
+    if (const auto failed = add_after(api, body)) return *failed;
+    const bool has_change = !body.is_empty();
+    body.remarks();
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    if (!has_change) {
+        return api.fail("nothing to change; use --to, --to-file, --types or --after",
+                        ExitCode::usage);
+    }
+    return api.show(api.call("PATCH", webhook_path(api), body.text()), webhook_members,
+                    webhook_text);
+}
+
+ExitCode remove_webhook(Api& api) {
+    const std::string& id = api.line().arguments.front();
+    RequestBody body(api.line());
+    body.remarks();
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    const HttpCall call =
+        api.call("DELETE", webhook_path(api), body.is_empty() ? std::string() : body.text());
+    if (api.prints_curl()) return api.print_curl(call);
+    const std::string question =
+        "Remove webhook " + id + "? Its secret is lost, and waiting notices are not sent.";
+    if (const auto refused = refused_by_person(api, "remove", question)) return *refused;
+    const HttpAnswer answer = api.ask(call);
+    if (answer.status / 100 != 2) return api.fail(answer);
+    if (answer.status != 204)
+        return api.fail("the server's response does not confirm the removal", ExitCode::error);
+    JsonValue removed = json_object();
+    add_member(removed, "id", json_text(id));
+    add_member(removed, "removed", json_truth(true));
+    return api.show(removed);
+}
+
+ExitCode test_webhook(Api& api) {
+    const HttpCall call = api.call("POST", webhook_path(api) + ":test");
+    if (api.prints_curl()) return api.print_curl(call);
+    const Understood answer = api.understand(api.ask(call), {"delivered", "error"});
+    if (!answer.value) return answer.exit_code;
+    const JsonValue& attempt = *answer.value;
+    const ExitCode shown =
+        api.show(attempt, [](const JsonValue& value) { return attempt_text(value) + "\n"; });
+    if (attempt.find("delivered")->truth) return shown;
+    const DeliveryFault fault = delivery_fault(attempt);
+    api.fail(fault.what + " (" + cell_text(attempt.find("error")) + ")", ExitCode::error);
+    return api.fail(fault.advice, ExitCode::error);
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,123 @@
+// `keyledger workspaces ...`.
+
+#include "tools/keyledger/commands/commands.hpp"
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+constexpr Column workspace_columns[] = {
+    {"SLUG", "slug"},         {"PREFIX", "prefix"}, {"REVISION", "revision"},
+    {"CREATED", "createdAt"}, {"NAME", "name"},
+};
+
+std::string workspace_path(const Api& api) {
+    return "/v1/workspaces/" + url_encoded(api.line().arguments.front());
+}
+
+// --environment NAME[:TAG], each a member of the document; a tag is the name if it is not given.
+void add_environments(const CommandLine& line, RequestBody& body) {
+    const auto found = line.flags.find("environment");
+    if (found == line.flags.end()) return;
+    JsonValue environments;
+    environments.kind = JsonKind::array;
+    for (const std::string& given : found->second) {
+        const std::size_t colon = given.find(':');
+        const std::string name = given.substr(0, colon);
+        JsonValue entry;
+        entry.kind = JsonKind::object;
+        entry.items = {json_text(name),
+                       json_text(colon == std::string::npos ? name : given.substr(colon + 1))};
+        entry.items[0].name = "name";
+        entry.items[1].name = "tag";
+        environments.items.push_back(std::move(entry));
+    }
+    body.set("environments", std::move(environments));
+}
+
+void add_catalogue(const CommandLine& line, RequestBody& body) {
+    const std::optional<std::string> given = line.value("scopes");
+    if (!given) return;
+    JsonValue scopes;
+    scopes.kind = JsonKind::array;
+    for (const std::string& name : listed(*given)) {
+        JsonValue entry;
+        entry.kind = JsonKind::object;
+        entry.items = {json_text(name)};
+        entry.items[0].name = "name";
+        scopes.items.push_back(std::move(entry));
+    }
+    body.set("scopes", std::move(scopes));
+}
+
+// The document of the server's profile that --profile names. Returns what the command ends with if
+// there is none.
+std::optional<ExitCode> start_from_profile(Api& api, RequestBody& body) {
+    const std::optional<std::string> name = api.line().value("profile");
+    if (!name) return {};
+    if (api.line().has("file"))
+        return api.fail("--file and --profile can't be combined", ExitCode::usage);
+    const Understood answer = api.understand(api.ask(api.call("GET", "/v1/profiles")), {"items"});
+    if (!answer.value) return answer.exit_code;
+    const std::vector<JsonValue>* const profiles = api.items_of(*answer.value);
+    if (!profiles) return ExitCode::error;
+    std::string known;
+    for (const JsonValue& profile : *profiles) {
+        const std::string slug = text_at(profile, "slug");
+        if (slug == *name) {
+            body.start_from(profile);
+            return {};
+        }
+        known += (known.empty() ? "" : ", ") + slug;
+    }
+    return api.fail("unknown profile " + *name + "; the server has " + known, ExitCode::not_found);
+}
+
+}  // namespace
+
+ExitCode create_workspace(Api& api) {
+    RequestBody body(api.line());
+    if (const auto ended = start_from_profile(api, body)) return *ended;
+    body.start_from_file();
+    body.text("slug", "slug");
+    body.text("name", "name");
+    body.text("prefix", "prefix");
+    body.text("max-key-lifetime", "maxKeyLifetime");
+    add_environments(api.line(), body);
+    add_catalogue(api.line(), body);
+    if (body.is_empty() && body.problem().empty()) {
+        return api.fail(
+            "nothing to create; use --file, --profile, or --slug, --name, --prefix and "
+            "--environment",
+            ExitCode::usage);
+    }
+    body.remarks();
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    return api.show(api.call("POST", "/v1/workspaces", body.text()), {"slug"});
+}
+
+ExitCode list_workspaces(Api& api) {
+    return api.list("/v1/workspaces", {}, workspace_columns);
+}
+
+ExitCode get_workspace(Api& api) {
+    Parameters parameters;
+    if (api.line().has("counts")) parameters.emplace_back("counts", "true");
+    return api.show(api.call("GET", workspace_path(api) + query_text(parameters)), {"slug"});
+}
+
+ExitCode update_workspace(Api& api) {
+    RequestBody body(api.line());
+    body.start_from_file();
+    body.text("name", "name");
+    body.text("max-key-lifetime", "maxKeyLifetime");
+    if (body.is_empty() && body.problem().empty()) {
+        return api.fail("nothing to change; use --file PATCH, --name or --max-key-lifetime",
+                        ExitCode::usage);
+    }
+    body.remarks();
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    return api.show(api.call("PATCH", workspace_path(api), body.text()), {"slug"});
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,48 @@
+#include "tools/keyledger/datadir/copied_ledger.hpp"
+
+#include "ledger/log/directory.hpp"
+#include "ledger/log/file_owner.hpp"
+#include "tools/keyledger/datadir/data_directory.hpp"
+
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+
+namespace fs = std::filesystem;
+
+// Files with rows in order never change, so that a second name will do for them.
+std::optional<LogFault> copy_ledger(const std::string& data, const std::string& to) {
+    const std::string copy = ledger_path(to);
+    if (auto fault = make_private_directory(copy)) return fault;
+    std::error_code error;
+    for (const auto& file : fs::directory_iterator(ledger_path(data), error)) {
+        const fs::path target = fs::path(copy) / file.path().filename();
+        if (file.path().filename() == "LOCK") continue;
+        if (file.path().extension() == ".sst") fs::create_hard_link(file.path(), target, error);
+        if (file.path().extension() != ".sst" || error) {
+            error.clear();
+            fs::copy_file(file.path(), target, error);
+            keep_for_owner(target.string());
+        }
+        if (error) break;
+    }
+    if (!error) return {};
+    return LogFault{"copy " + ledger_path(data) + " to " + copy + ": " + error.message()};
+}
+
+std::variant<std::unique_ptr<CopiedLedger>, LogFault> CopiedLedger::make(const std::string& data,
+                                                                         const std::string& to) {
+    if (auto fault = check_unused(to)) return std::move(*fault);
+    std::unique_ptr<CopiedLedger> copied(new CopiedLedger(to));
+    if (auto fault = copy_ledger(data, to)) return std::move(*fault);
+    return copied;
+}
+
+CopiedLedger::~CopiedLedger() {
+    std::error_code ignored;
+    fs::remove_all(data_, ignored);
+}
+
+}}  // namespace keyledger::tools

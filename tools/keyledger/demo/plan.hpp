@@ -1,0 +1,89 @@
+#pragma once
+// What is to happen in the sample ledger: every change with its time, and who uses the keys.
+
+#include "ledger/rules/command.hpp"
+#include "tools/keyledger/demo/dice.hpp"
+#include "tools/keyledger/demo/products.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace keyledger { inline namespace tools {
+
+struct DemoStep {
+    Timestamp time{};
+    std::optional<KeyId> key;  // that it changes: its uses are counted up to then first
+    Submission submission;
+};
+
+// Somebody's program, with a key.
+struct DemoClient {
+    KeyId key;
+    const DemoProgram* program = nullptr;
+    int hours_from_utc = 0;
+    double size = 1;      // of its customer: an average one has 1
+    Timestamp counted{};  // its requests before this are in the ledger, or it had not begun
+    Timestamp until{};    // it sends none from here on
+    std::string address;
+    double late_share = 0;      // of its requests, with the key's secret before the current one
+    bool is_each_told = false;  // every request is a row of its own, with the address
+};
+
+struct DemoPlan {
+    std::vector<DemoStep> steps;  // in order
+    std::vector<DemoClient> clients;
+};
+
+struct DemoActor {
+    Authority authority;
+    std::string address;
+};
+
+// Puts a plan together.
+class DemoPlanner {
+public:
+    // Everything happens between the two times.
+    DemoPlanner(Timestamp begin, Timestamp now, Dice& dice) : begin(begin), now(now), dice(dice) {}
+
+    const Timestamp begin, now;
+    Dice& dice;
+
+    // Fills in the id and the secret. Nobody has a token for it: its digest is drawn, too.
+    KeyId create(Timestamp time, const DemoActor& by, CreateKey key, std::string reason = {});
+    void rotate(Timestamp time, const DemoActor& by, const KeyId& key, Duration grace,
+                std::string reason);
+    void change(Timestamp time, const DemoActor& by, const KeyId& key, Command command,
+                std::string reason = {});
+    void add_client(DemoClient client) { clients_.push_back(std::move(client)); }
+    // Without anybody who asked for it, and whatever key it is of.
+    void add_step(DemoStep step) { steps_.push_back(std::move(step)); }
+
+    // Later than `from`, before `until`, and while people work.
+    Timestamp moment(Timestamp from, Timestamp until);
+    Digest digest();
+
+    DemoPlan finish();
+
+private:
+    std::vector<DemoStep> steps_;
+    std::vector<DemoClient> clients_;
+};
+
+// A key of that program, without what else may be set.
+CreateKey key_for(const DemoProduct& product, const DemoCustomer& customer,
+                  const DemoProgram& program);
+std::vector<std::string> split_scopes(std::string_view scopes);
+
+struct DemoStaff {
+    DemoActor administrator, support, backend, horneross_backend;
+};
+
+// The parts of the plan.
+DemoStaff plan_staff(DemoPlanner& planner, const KeyId& root);
+void plan_customers(DemoPlanner& planner, const DemoProduct& product, const DemoActor& backend,
+                    const DemoActor& support);
+void plan_scenes(DemoPlanner& planner, const DemoStaff& staff);
+
+}}  // namespace keyledger::tools

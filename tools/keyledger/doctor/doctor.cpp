@@ -1,0 +1,230 @@
+#include "tools/keyledger/doctor/doctor.hpp"
+
+#include "ledger/base/log_value.hpp"
+#include "replication/cluster/way_back.hpp"
+#include "tools/keyledger/commands/api.hpp"
+#include "tools/keyledger/commands/cluster_view.hpp"
+#include "tools/keyledger/commands/webhook_text.hpp"
+#include "tools/keyledger/doctor/doctor_certificates.hpp"
+#include "tools/keyledger/doctor/doctor_checks.hpp"
+#include "tools/keyledger/doctor/doctor_cluster.hpp"
+#include "tools/keyledger/doctor/doctor_forgeries.hpp"
+#include "tools/keyledger/doctor/doctor_ledger.hpp"
+#include "tools/keyledger/doctor/doctor_log_files.hpp"
+#include "tools/keyledger/doctor/doctor_zones.hpp"
+#include "tools/keyledger/terminal/progress.hpp"
+#include "tools/keyledger/terminal/terminal.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <iterator>
+#include <optional>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+using std::chrono::milliseconds;
+
+// A node that is well answers in some milliseconds, and in a second where it waits for the leader.
+constexpr std::chrono::seconds answer_deadline{3};
+constexpr std::size_t subject_columns = 13;  // "clock, server"
+
+// Shows each finding when it is there: the next one may take a while.
+class DoctorReport {
+public:
+    void add(const Finding& finding) {
+        has_failure_ = has_failure_ || finding.health == Health::fail;
+        std::string line(to_text(finding.health));
+        line.resize(std::max<std::size_t>(line.size(), 4), ' ');
+        std::string subject = finding.subject;
+        subject.resize(std::max(subject.size(), subject_columns), ' ');
+        line += "  " + subject + "  " + finding.what;
+        if (!finding.advice.empty()) line += "; " + finding.advice;
+        is_printed_ = print_all(escape_controls(line) + "\n") && is_printed_;
+    }
+    void add(const std::vector<Finding>& findings) {
+        for (const Finding& finding : findings) add(finding);
+    }
+    ExitCode exit_code() const {
+        return has_failure_ || !is_printed_ ? ExitCode::error : ExitCode::success;
+    }
+
+private:
+    bool has_failure_ = false, is_printed_ = true;
+};
+
+// The value of a gauge without labels in a page of metrics.
+std::optional<double> gauge_of(std::string_view page, const std::string& name) {
+    const std::string line = "\n" + name + " ";
+    const std::size_t at = page.find(line);
+    if (at == page.npos) return std::nullopt;
+    return std::strtod(std::string(page.substr(at + line.size(), 32)).c_str(), nullptr);
+}
+
+HttpAnswer ask(HttpClient& client, std::string target, const std::string& token = {}) {
+    HttpCall call;
+    call.target = std::move(target);
+    if (!token.empty()) call.headers.push_back({"Authorization", "Bearer " + token});
+    return client.call(call, {.time = answer_deadline});
+}
+
+// What the server said of itself, before anything else is judged.
+struct AskedServer {
+    HttpClient& client;
+    HttpAnswer readiness{};
+    std::optional<milliseconds> ahead{};  // of this machine's clock
+    bool is_clock_off = false;            // as most nodes of its cluster have it
+
+    bool is_keyledger() const { return !readiness.header("X-Ledger-Seq").empty(); }
+};
+
+AskedServer ask_server(HttpClient& client) {
+    AskedServer server{.client = client};
+    const auto before = std::chrono::system_clock::now();
+    server.readiness = ask(server.client, "/readyz?verbose");
+    const auto here = before + (std::chrono::system_clock::now() - before) / 2;
+    // A date has whole seconds, cut: half of one is the best guess of the rest.
+    if (const auto there = server.readiness.date())
+        server.ahead = std::chrono::duration_cast<milliseconds>(*there + milliseconds(500) - here);
+    server.is_clock_off = has_clock_off(server.readiness);
+    return server;
+}
+
+// By a clock that is off, a good certificate has ended, or is not good yet.
+void doubt_certificates(std::vector<Finding>& findings, const AskedServer& server) {
+    const bool is_this_clock = server.ahead && judge_clock({}, *server.ahead).health == Health::ok;
+    if (!server.is_clock_off || !is_this_clock) return;
+    for (Finding& finding : findings)
+        if (finding.health != Health::ok)
+            finding.advice =
+                "this machine's clock is wrong: correct it first, then run doctor again";
+}
+
+std::vector<Finding> look_at_metrics(const AskedServer& server, const Settings& settings) {
+    std::vector<Finding> findings;
+    const HttpAnswer answer = ask(server.client, "/metrics");
+    if (server.ahead) {
+        const milliseconds length = *server.ahead;
+        Finding finding = judge_clock("clock, server", length);
+        if (finding.health != Health::ok) {
+            finding.what = "the server's clock is " + length_text(std::chrono::abs(length)) +
+                           (length.count() > 0 ? " ahead of" : " behind") + " this machine's";
+        }
+        findings.push_back(std::move(finding));
+    }
+    if (const auto behind = gauge_of(answer.body, "keyledger_clock_behind_seconds")) {
+        const auto length = milliseconds(static_cast<long long>(*behind * 1000));
+        Finding finding = judge_clock("clock, ledger", length);
+        if (finding.health != Health::ok) {
+            finding.what =
+                "the server's clock is " + length_text(length) + " behind its newest event";
+        }
+        // Where the server knows that its own clock is off, there is nothing to go back from.
+        if (length > ledger_ahead_told && !server.is_clock_off)
+            finding.advice =
+                way_back(std::chrono::floor<Duration>(std::chrono::system_clock::now()));
+        findings.push_back(std::move(finding));
+    }
+    const auto free =
+        static_cast<std::uint64_t>(gauge_of(answer.body, "keyledger_disk_free_bytes").value_or(0));
+    if (gauge_of(answer.body, "keyledger_disk_level").value_or(0) > 0) {
+        findings.push_back({Health::fail, "disk, server",
+                            room_text(free) + " free: no new keys can be created",
+                            "free some space there, or enlarge the disk"});
+    } else if (const auto full = gauge_of(answer.body, "keyledger_disk_full_seconds")) {
+        const std::chrono::duration<double> left(*full);
+        findings.push_back(
+            judge_filling(free, std::chrono::duration_cast<std::chrono::seconds>(left)));
+    }
+    std::vector<Finding> certificates = look_at_loaded_certificates(settings, answer.body);
+    doubt_certificates(certificates, server);
+    std::ranges::move(certificates, std::back_inserter(findings));
+    std::ranges::move(look_for_lost_witnesses(answer.body), std::back_inserter(findings));
+    if (auto stranger = look_for_other_ledger(answer.body))
+        findings.push_back(std::move(*stranger));
+    return findings;
+}
+
+std::vector<Finding> look_at_cluster(const HttpAnswer& answer,
+                                     const std::optional<JsonValue>& cluster) {
+    if (answer.status != 200 || !cluster)
+        return {{Health::warn, "cluster", "not checked: " + failure_lines(answer).front(),
+                 exit_code_of(answer.status) == ExitCode::not_authorised
+                     ? "use a token with the scope cluster:read"
+                     : ""}};
+    return judge_cluster(*cluster);
+}
+
+// Nothing if the server is too old to have webhooks, or the token may not read them.
+std::vector<Finding> look_at_webhooks(HttpClient& client, const std::string& token) {
+    if (token.empty()) return {};
+    const HttpAnswer answer = ask(client, "/v1/webhooks", token);
+    const std::optional<JsonValue> list = parse_answer(answer.body);
+    if (answer.status != 200 || !list) return {};
+    return judge_webhooks(items_at(*list, "items"));
+}
+
+void look_at_server(const AskedServer& server, const std::string& token, const Settings& settings,
+                    bool is_ledger_bad, DoctorReport& report) {
+    Finding readiness = judge_readiness(server.readiness);
+    if (server.readiness.status == 0 && is_ledger_bad)
+        readiness.advice = "if this is the server of this ledger, repair the ledger first";
+    if (!server.is_keyledger()) return report.add(readiness);
+    HttpAnswer answer;
+    if (!token.empty()) answer = ask(server.client, "/v1/cluster", token);
+    const std::optional<JsonValue> cluster = parse_answer(answer.body);
+    // Which must not end in a third ledger.
+    if (readiness.health != Health::ok && cluster && sees_other_ledger(*cluster))
+        readiness.advice = "two ledgers are running: don't recover this one; see below";
+    report.add(readiness);
+    report.add(look_at_metrics(server, settings));
+    if (!settings.data.empty())
+        if (const auto rotated =
+                look_for_rotation(settings, ask(server.client, "/v1/ledger/key").body))
+            report.add(*rotated);
+    if (token.empty())
+        report.add(Finding{Health::ok, "cluster", "not checked: this needs a token", {}});
+    else
+        report.add(look_at_cluster(answer, cluster));
+    // Only a leader can answer, and a server that is not ready may have none.
+    if (server.readiness.status != 200) return;
+    report.add(look_at_webhooks(server.client, token));
+    report.add(look_for_forged_keys(server.client, token));
+    report.add(look_at_time_zones(server.client, token));
+}
+
+}  // namespace
+
+ExitCode run_doctor(const CommandLine& line, const Settings& settings) {
+    const ApiAccess access = api_access(line);
+    if (!access.problem.empty()) {
+        print_error("keyledger doctor: " + access.problem);
+        return access.exit_code;
+    }
+    DoctorReport report;
+    report.add(look_at_file_limit(settings.limits.connections_max));
+    bool is_ledger_bad = false;
+    if (!settings.data.empty()) {
+        report.add(look_at_directory(settings));
+        const std::vector<Finding> ledger = look_at_ledger(settings);
+        is_ledger_bad = std::ranges::find(ledger, Health::fail, &Finding::health) != ledger.end();
+        report.add(ledger);
+        report.add(look_at_log_files(settings));
+    }
+    std::vector<Finding> certificates = look_at_certificates(settings);
+    if (!settings.data.empty() && !line.has("url") && !std::getenv("KEYLEDGER_URL")) {
+        report.add(certificates);
+        return report.exit_code();
+    }
+    HttpClient client(access.url, access.authority);
+    const AskedServer server = ask_server(client);
+    doubt_certificates(certificates, server);
+    report.add(certificates);
+    look_at_server(server, access.token, settings, is_ledger_bad, report);
+    return report.exit_code();
+}
+
+}}  // namespace keyledger::tools

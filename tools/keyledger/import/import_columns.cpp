@@ -1,0 +1,209 @@
+#include "tools/keyledger/import/import_columns.hpp"
+
+#include "ledger/base/characters.hpp"
+#include "ledger/base/unicode.hpp"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+using WordList = std::string_view;  // with a space on both sides of each
+
+// All words are as `plain` makes them.
+constexpr std::array<std::pair<std::string_view, WordList>, 9> member_columns{{
+    {"digest",
+     " digest sha256 hash tokenhash tokendigest hashedtoken keyhash keydigest hashedkey apikeyhash "
+     "secrethash hashedsecret token key apikey "},
+    {"name",
+     " name title label keyname description bezeichnung beschreibung nombre descripcion nom nome "
+     "descrizione descricao naam omschrijving "},
+    {"owner",
+     " owner ownerid userid user email tokenableid besitzer inhaber eigentumer benutzer "
+     "propietario "
+     "usuario proprietaire utilisateur proprietario utente eigenaar gebruiker "},
+    {"environment", " environment env umgebung entorno environnement ambiente omgeving "},
+    {"scopes", " scopes scope abilities permissions "},
+    {"expiresAt",
+     " expiresat expireson expires expire expiry expiryat expirydate expirytime expiration "
+     "expirationat "
+     "expirationdate expirationtime expiredat expiredate validuntil validto validtill "
+     "notafter gultigbis ablauf ablaufdatum lauftab lauftabam ablaufam expira "
+     "expiraen expiracion fechadeexpiracion caduca caducidad fechadecaducidad vence vencimiento "
+     "fechadevencimiento validohasta expirele expirationle dateexpiration datedexpiration "
+     "valablejusquau valablejusqua scade scadenza datadiscadenza validofinoa datadeexpiracao "
+     "expiraem validade vencimento validoate verloopt verlooptop vervaldatum geldigtot "},
+    {"notBefore",
+     " notbefore validfrom gultigab gultigvon validodesde "
+     "valableapartirdu validodal geldigvanaf "},
+    {"metadata", " metadata "},
+    {"allowedOrigins", " allowedorigins allowedorigin "},
+}};
+
+// Column names and values alike.
+constexpr WordList ended_words =
+    " revoked disabled inactive suspended blocked locked deleted removed deactivated cancelled "
+    "canceled terminated banned archived compromised withdrawn retired "
+    "widerrufen gesperrt deaktiviert inaktiv geloscht geloescht entfernt ausgesetzt "
+    "gekundigt gekuendigt blockiert archiviert zuruckgezogen stillgelegt entzogen "
+    "revocado revocada suspendido suspendida bloqueado bloqueada deshabilitado deshabilitada "
+    "inhabilitado inhabilitada desactivado desactivada inactivo inactiva eliminado eliminada "
+    "borrado borrada cancelado cancelada "
+    "anulado anulada archivado archivada "
+    "revoque revoquee suspendu suspendue bloque bloquee desactive desactivee inactif "
+    "supprime supprimee annule annulee archive archivee "
+    "revocato revocata sospeso sospesa bloccato bloccata disattivato disattivata disabilitato "
+    "disabilitata inattivo inattiva eliminato eliminata cancellato cancellata "
+    "annullato annullata "
+    "revogado revogada suspenso suspensa desativado desativada desabilitado desabilitada inativo "
+    "inativa excluido excluida removido removida "
+    "ingetrokken geblokkeerd uitgeschakeld gedeactiveerd inactief verwijderd opgeschort "
+    "geannuleerd ";
+constexpr WordList expired_words =
+    " expired abgelaufen caducado caducada expirado expirada vencido vencida expire expiree "
+    "scaduto scaduta verlopen ";
+constexpr WordList working_words =
+    " active enabled activated "
+    "aktiv aktiviert freigegeben "
+    "activo activa activado activada habilitado habilitada "
+    "actif activee "
+    "attivo attiva attivato attivata abilitato abilitata "
+    "ativo ativa ativado ativada "
+    "actief geactiveerd ingeschakeld ";
+// Which are too general for the name of a column.
+constexpr WordList ended_values =
+    " invalid closed off notactive notvalid notenabled ungultig nichtaktiv invalido invalida "
+    "nonvalide nonvalido nonattivo noactivo naoativo ongeldig nietactief baja debaja ";
+constexpr WordList working_values =
+    " valid ok good normal inuse gultig valido valida vigente valide geldig inordnung ";
+
+// For the name of a column: "revocation date", "Sperrung".
+constexpr WordList end_nouns =
+    " revocation deactivation suspension deletion cancellation widerruf sperrung sperre "
+    "deaktivierung loschung revocacion bloqueo desactivacion eliminacion anulacion cancelacion "
+    "baja desactivation suppression blocage revoca sospensione blocco disattivazione revogacao "
+    "suspensao bloqueio desativacao exclusao intrekking blokkering deactivering ";
+
+constexpr WordList standing_columns =
+    " status state standing lifecycle lifecyclestate zustand estado estatus situacion situacao "
+    "statut etat stato toestand ";
+
+// As Excel writes truths in its languages, and as people do.
+constexpr WordList true_words =
+    " 1 t true y yes x on wahr ja j verdadero si s vrai oui o vero verdadeiro sim waar sant sand "
+    "sann tosi prawda tak pravda ano igaz igen dogru doğru evet истина да ✓ ✔ ";
+constexpr WordList false_words =
+    " 0 f false n no off falsch nein falso faux non nao onwaar nee falskt falsk usann nej nei "
+    "epatosi fałsz falsz nie nepravda ne hamis nem yanlıs yanlis hayır hayir ложь нет ✗ ✘ ";
+constexpr WordList nothing_words = " null nil none na never nie niemals nunca jamais mai nooit ";
+
+constexpr WordList words_before =
+    " is was has ist es esta est key apikey token apitoken date time datum fecha fechade data "
+    "datade datadi datedela datede ";
+constexpr WordList words_behind =
+    " at on date time timestamp flag since am seit datum el fecha desde le depuis il dal data em "
+    "desde op sinds ";
+constexpr WordList words_of_traces =
+    " by reason von durch grund por motivo par raison da causa door reden ";
+
+// In lower case, without accents, blanks and punctuation.
+std::string plain(std::string_view text) {
+    std::string word = folded_without_marks(text);
+    constexpr CharacterSet letters = letters_digits_and("");
+    std::erase_if(
+        word, [&](char c) { return static_cast<unsigned char>(c) < 0x80U && !is_in(letters, c); });
+    return word;
+}
+
+bool is_one_of(WordList words, std::string_view word) {
+    return !word.empty() && words.find(" " + std::string(word) + " ") != words.npos;
+}
+
+std::optional<ColumnKind> kind_of(std::string_view word) {
+    if (is_one_of(ended_words, word) || is_one_of(end_nouns, word)) return ColumnKind::ended;
+    if (is_one_of(expired_words, word)) return ColumnKind::expired;
+    if (is_one_of(working_words, word)) return ColumnKind::working;
+    if (is_one_of(standing_columns, word)) return ColumnKind::standing;
+    return std::nullopt;
+}
+
+// "is_revoked", "revoked_at", "api key status".
+std::optional<ColumnKind> kind_within(std::string_view word) {
+    constexpr std::size_t name_max = 64;
+    for (std::size_t begin = 0; begin < std::min(word.size(), name_max); ++begin) {
+        if (begin > 0 && !is_one_of(words_before, word.substr(0, begin))) continue;
+        for (std::size_t end = word.size(); end > begin; --end) {
+            const std::string_view behind = word.substr(end);
+            const bool is_trace = is_one_of(words_of_traces, behind);
+            if (!behind.empty() && !is_trace && !is_one_of(words_behind, behind)) continue;
+            const auto kind = kind_of(word.substr(begin, end - begin));
+            if (is_trace && kind != ColumnKind::ended) continue;
+            if (kind == ColumnKind::standing && !behind.empty()) continue;  // "status date"
+            if (kind) return is_trace ? ColumnKind::trace : *kind;
+        }
+    }
+    return std::nullopt;
+}
+
+// A date, a time or a number of seconds since 1970.
+bool is_time(std::string_view cell) {
+    constexpr std::size_t digits_of_year = 4, digits_of_date = 6;
+    std::size_t digits = 0, together = 0, separators = 0;
+    for (const char c : cell) {
+        digits += is_digit(c) ? 1 : 0;
+        together = is_digit(c) ? together + 1 : 0;
+        separators += c == '/' || c == '.' || c == '-' ? 1 : 0;
+        if (together == digits_of_year || digits == digits_of_date) return true;
+    }
+    return separators == 2 && digits > 2;  // "1/2/26"
+}
+
+bool is_zero_date(std::string_view cell) {
+    return is_time(cell) && cell.find_first_of("123456789") == cell.npos;
+}
+
+Standing standing_in_word(std::string_view word) {
+    const auto is_in = [&](std::initializer_list<WordList> lists) {
+        return std::ranges::any_of(lists, [&](WordList words) { return is_one_of(words, word); });
+    };
+    if (is_in({ended_words, expired_words, ended_values})) return Standing::ended;
+    return is_in({working_words, working_values}) ? Standing::works : Standing::unclear;
+}
+
+}  // namespace
+
+ColumnUse use_of_column(std::string_view name) {
+    const std::string word = plain(name);
+    for (const auto& [member, words] : member_columns) {
+        if (is_one_of(words, word)) return {ColumnKind::member, member};
+    }
+    return {kind_within(word).value_or(ColumnKind::ignored), {}};
+}
+
+bool is_no_time(std::string_view cell) {
+    const std::string word = plain(cell);
+    return word.empty() || is_one_of(nothing_words, word) || is_zero_date(cell);
+}
+
+Standing standing_of(ColumnKind kind, std::string_view cell) {
+    if (without_blanks(cell).empty()) return Standing::works;
+    const std::string word = plain(cell);
+    if (kind == ColumnKind::trace) return is_no_time(cell) ? Standing::works : Standing::unclear;
+    // Nobody knows which state a number is.
+    if (kind == ColumnKind::standing) return standing_in_word(word);
+    const bool is_true = is_one_of(true_words, word), is_false = is_one_of(false_words, word);
+    const bool is_of_working = kind == ColumnKind::working;
+    if (is_true || is_false) return is_true == is_of_working ? Standing::works : Standing::ended;
+    const Standing said = standing_in_word(word);
+    if (said != Standing::unclear) return said;
+    if (is_of_working) return is_time(cell) ? Standing::works : Standing::unclear;
+    if (is_no_time(cell)) return Standing::works;
+    return is_time(cell) && kind == ColumnKind::ended ? Standing::ended : Standing::unclear;
+}
+
+}}  // namespace keyledger::tools

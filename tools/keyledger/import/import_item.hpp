@@ -1,0 +1,45 @@
+#pragma once
+// Writes one row of a table as a key of the import API, without building a tree of it.
+
+#include "http/requests/json_document.hpp"
+#include "ledger/base/json_writer.hpp"
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+namespace keyledger { inline namespace tools {
+
+// The value itself and all that are nested in it.
+std::size_t values_in(const JsonValue& value);
+
+class ImportItem {
+public:
+    // A dry run only finds out `has_empty_scopes`, and its JSON is an empty object.
+    explicit ImportItem(bool is_dry_run);
+    ~ImportItem() = default;
+    ImportItem(const ImportItem&) = delete;
+    ImportItem& operator=(const ImportItem&) = delete;
+
+    // Each member may be added once.
+    void add_text(std::string_view member, std::string_view text);
+    void add_value(std::string_view member, const JsonValue& value);
+    // A list as JSON has it, as PostgreSQL does ({a,b}), or with commas, semicolons or blanks.
+    void add_list(std::string_view member, std::string_view cell);
+    // As a text if the cell is not JSON.
+    void add_json(std::string_view member, std::string_view cell);
+
+    bool has_empty_scopes() const { return has_empty_scopes_; }
+    std::size_t values() const { return values_; }
+    // The JSON object. Nothing can be added afterwards.
+    std::string finish();
+
+private:
+    bool is_dry_run_;
+    std::string json_;
+    JsonWriter writer_{json_};
+    std::size_t values_ = 1;
+    bool has_empty_scopes_ = false;
+};
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,310 @@
+// `keyledger keys import`: a file of any size, in calls that are made whole or not at all.
+
+#include "http/requests/json_document.hpp"
+#include "ledger/base/bytes.hpp"
+#include "ledger/base/json_writer.hpp"
+#include "ledger/base/log_value.hpp"
+#include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/commands/curl.hpp"
+#include "tools/keyledger/commands/new_keys.hpp"
+#include "tools/keyledger/import/import_batches.hpp"
+#include "tools/keyledger/import/import_existing.hpp"
+#include "tools/keyledger/import/import_first_reading.hpp"
+#include "tools/keyledger/import/import_state.hpp"
+#include "tools/keyledger/input/input_file.hpp"
+#include "tools/keyledger/input/read_file.hpp"
+#include "tools/keyledger/terminal/progress.hpp"
+#include "tools/keyledger/terminal/terminal.hpp"
+
+#include <unistd.h>
+
+#include <charconv>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+constexpr std::size_t state_bytes_max = 64 * 1024;
+
+// One import from beginning to end. Its state is written after each call that was answered.
+class Import {
+public:
+    explicit Import(Api& api)
+        : api_(api),
+          options_(options_of(api.line())),
+          name_(api.line().arguments.front()),
+          file_(name_),
+          text_(file_),
+          format_(defaults_of(api.line())),
+          state_file_(
+              api.line().value("state").value_or(name_ == "-" ? "" : import_state_file(name_))) {
+        state_.workspace = *api.line().value("workspace");
+    }
+
+    ExitCode run() {
+        if (const auto failed = check()) return *failed;
+        if (api_.line().has("resume")) {
+            const std::string problem = resume();
+            if (!problem.empty()) return api_.fail(problem, ExitCode::error);
+        }
+        ImportBatches batches(options_, file_, text_, format_, digest_, state_);
+        for (bool more = true; more;) {
+            ImportBatch batch = batches.next();
+            const ImportPart& part = batch.part;
+            if (!batch.read_problem.empty()) return fail("can't be read: " + batch.read_problem);
+            if (!part.problem.empty()) return fail_line(part.problem);
+            if (const auto failed = send(batch)) return *failed;
+            ended_ += part.ended;
+            more = !part.is_last;
+        }
+        if (!state_file_.empty()) ::unlink(state_file_.c_str());
+        return report();
+    }
+
+private:
+    static ImportOptions options_of(const CommandLine& line) {
+        return {.workspace = *line.value("workspace"),
+                .reason = line.value("reason"),
+                .force = line.has("force"),
+                .skips_existing = line.has("skip-existing"),
+                .idempotency_prefix = line.value("idempotency-key").value_or("import")};
+    }
+
+    // What keys are to be of which the file does not say it.
+    static JsonValue defaults_of(const CommandLine& line) {
+        JsonValue defaults = json_object();
+        if (const auto environment = line.value("environment"))
+            add_member(defaults, "environment", json_text(*environment));
+        const auto scopes = line.value("scopes");
+        if (scopes || line.has("all"))
+            add_member(defaults, "scopes", json_array(listed(scopes.value_or(""))));
+        return defaults;
+    }
+
+    // What can be refused before the first key is made.
+    std::optional<ExitCode> check() {
+        const auto encoding = api_.line().value("encoding");
+        const auto known = parse_encoding(encoding.value_or(""));
+        if (encoding && !known)
+            return api_.fail("--encoding: must be one of " + names_of_encodings(), ExitCode::usage);
+        if (!file_.problem().empty()) return fail("can't be read: " + file_.problem());
+        const FirstReading first = read_first(file_, text_, format_, known);
+        if (!file_.problem().empty()) return fail("can't be read: " + file_.problem());
+        if (!first.notice.empty()) print_error(name_ + ": " + first.notice);
+        if (!first.problem.empty())
+            return api_.fail(name_ + ":" + first.problem + " (nothing was imported)",
+                             ExitCode::error);
+        return refused_as_all(first.lacks_scopes);
+    }
+
+    // `line` is that of a key without scopes, if there is one.
+    std::optional<ExitCode> refused_as_all(std::uint64_t line) {
+        if (line == 0 || api_.line().has("all") || none_means_none_) return std::nullopt;
+        const std::string path = "/v1/workspaces/" + url_encoded(state_.workspace);
+        none_means_none_ = !none_means_all(api_.ask_patiently(api_.call("GET", path)));
+        if (none_means_none_) return std::nullopt;
+        progress_.clear();
+        return api_.fail(name_ + ":" + std::to_string(line) +
+                             ": in this workspace, a key without scopes has full access; use "
+                             "--scopes, or --all to confirm",
+                         ExitCode::conflict);
+    }
+
+    ExitCode fail(const std::string& what) {
+        progress_.clear();
+        return api_.fail(name_ + ": " + what, ExitCode::error);
+    }
+
+    ExitCode fail_line(const std::string& line_and_what) {
+        progress_.clear();
+        api_.fail(name_ + ":" + line_and_what, ExitCode::error);
+        return say_how_far(ExitCode::error);
+    }
+
+    // Takes up the state of an earlier run, if there is one and the file begins as it did then.
+    std::string resume() {
+        if (state_file_.empty()) return "--resume needs --state FILE here";
+        if (::access(state_file_.c_str(), F_OK) != 0) return {};
+        const FileText text = read_file(state_file_, state_bytes_max);
+        const std::optional<ImportState> found = parse_import_state(text.text);
+        if (!text.problem.empty() || !found) return state_file_ + ": is not an import state file";
+        if (found->workspace != state_.workspace) {
+            return state_file_ + ": belongs to an import into workspace " +
+                   log_value(found->workspace);
+        }
+        std::string beginning;
+        for (std::uint64_t left = found->offset; left > 0;) {
+            std::string bytes;
+            if (!text_.read(bytes, left)) break;
+            left -= bytes.size();
+            digest_.add(bytes);
+            if (beginning.size() < import_bytes_max) beginning += bytes;
+        }
+        // How the rest is to be read stands in the first record.
+        const auto source = [&](std::string& out) {
+            out += beginning;
+            return false;
+        };
+        ImportCutter(source, format_).next();
+        if (digest_.hex() != found->sha256) {
+            return name_ + ": the part already imported has changed since (" + state_file_ +
+                   "); run without --resume to start from the beginning";
+        }
+        state_ = *found;
+        resumed_keys_ = found->keys + found->skipped;
+        return {};
+    }
+
+    std::optional<ExitCode> send(ImportBatch& batch) {
+        const ImportPart& part = batch.part;
+        if (const auto refused = refused_as_all(part.lacks_scopes)) return say_how_far(*refused);
+        if (const auto failed = make(batch)) return failed;
+        state_.offset = part.offset;
+        state_.lines = part.lines_end;
+        state_.keys += batch.left.size();
+        state_.skipped += part.lines.size() - batch.left.size();
+        progress_.show({.doing = "imported",
+                        .done = state_.keys + state_.skipped,
+                        .things = "keys",
+                        .bytes_done = state_.offset,
+                        .bytes_all = file_.bytes()});
+        if (state_file_.empty() || part.is_last) return std::nullopt;
+        state_.sha256 = batch.sha256;
+        const std::string problem = write_import_state(state_file_, state_);
+        return problem.empty() ? std::nullopt : std::optional(api_.fail(problem, ExitCode::error));
+    }
+
+    // Makes the keys of the items in `left`, all or none. What --skip-existing skips leaves it.
+    std::optional<ExitCode> make(ImportBatch& batch) {
+        std::vector<std::size_t>& left = batch.left;
+        for (bool is_first = true; !left.empty(); is_first = false) {
+            if (!is_first) batch.call = import_call(options_, batch);
+            const HttpAnswer answer = api_.ask_patiently(batch.call);
+            if (answer.status / 100 == 2) return judge(answer, left.size());
+            const std::vector<std::size_t> existing = existing_in(answer);
+            const bool may_skip = !existing.empty() && existing.back() < left.size();
+            if (!may_skip || !options_.skips_existing) return refuse(answer, batch.part, left);
+            erase_at(left, existing);
+            // The answer may name one of many; a question names all at once.
+            if (is_first && !left.empty()) erase_at(left, existing_of(api_, digests_left(batch)));
+        }
+        return std::nullopt;
+    }
+
+    std::optional<ExitCode> judge(const HttpAnswer& answer, std::size_t keys) {
+        if (has_made_all(answer, keys)) {
+            if (!answer.header("Idempotent-Replayed").empty()) there_before_ += keys;
+            return std::nullopt;
+        }
+        progress_.clear();
+        return say_how_far(
+            api_.fail("the server's response is not that of an import; check that the URL is that "
+                      "of a keyledger server",
+                      ExitCode::error));
+    }
+
+    ExitCode refuse(const HttpAnswer& answer, const ImportPart& part,
+                    const std::vector<std::size_t>& left) {
+        progress_.clear();
+        return say_how_far(api_.fail(
+            answer, [&](std::string_view pointer) { return place_in_file(part, left, pointer); }));
+    }
+
+    // An answer of 2xx alone may be anybody's.
+    static bool has_made_all(const HttpAnswer& answer, std::size_t keys) {
+        const std::optional<JsonValue> body = parse_answer(answer.body);
+        const JsonValue* const items = body ? body->find("items") : nullptr;
+        return items && items->kind == JsonKind::array && items->items.size() == keys;
+    }
+
+    // "/items/17/name" -> "FILE:LINE: /name".
+    std::string place_in_file(const ImportPart& part, const std::vector<std::size_t>& left,
+                              std::string_view pointer) const {
+        constexpr std::string_view items = "/items/";
+        if (!pointer.starts_with(items)) return std::string(pointer);
+        pointer.remove_prefix(items.size());
+        std::size_t index = 0;
+        const auto [end, error] =
+            std::from_chars(pointer.data(), pointer.data() + pointer.size(), index);
+        if (error != std::errc() || index >= left.size()) return std::string(pointer);
+        pointer.remove_prefix(static_cast<std::size_t>(end - pointer.data()));
+        return name_ + ":" + std::to_string(part.lines[left[index]]) +
+               (pointer.empty() ? "" : ": " + std::string(pointer) + instead_of(pointer));
+    }
+
+    // The flag that says for all keys what a table may have no column for.
+    std::string instead_of(std::string_view pointer) const {
+        for (const char* const flag : {"scopes", "environment"})
+            if (pointer == std::string("/") + flag && !api_.line().has(flag))
+                return " (or --" + std::string(flag) + ")";
+        return {};
+    }
+
+    ExitCode say_how_far(ExitCode failed) {
+        std::string how_far = grouped(state_.keys + state_.skipped) + " keys from the first " +
+                              grouped(state_.lines) + " lines are imported";
+        if (!state_file_.empty() && state_.offset > 0) how_far += "; use --resume to continue";
+        return api_.fail(how_far, failed);
+    }
+
+    ExitCode report() {
+        progress_.clear();
+        std::string out;
+        JsonWriter(out)
+            .begin_object()
+            .field("keys", state_.keys)
+            .field("skipped", state_.skipped)
+            .field("lines", state_.lines)
+            .field("resumedAfter", resumed_keys_)
+            .field("thereBefore", there_before_)
+            .end_object();
+        std::string columns;
+        for (const std::string& name : format_.ignored())
+            columns += (columns.empty() ? "" : ", ") + log_value(name);
+        if (!columns.empty()) print_error("ignored columns: " + columns);
+        if (ended_ > 0) {
+            print_error(grouped(ended_) +
+                        " keys were left out, because the file marks them as revoked, disabled or "
+                        "suspended");
+        }
+        FaultList faults;
+        return api_.show(*parse_json(out, faults), [](const JsonValue& value) {
+            return table_text(details_of(value), terminal_columns());
+        });
+    }
+
+    Api& api_;
+    ImportOptions options_;
+    std::string name_;
+    InputFile file_;
+    TextFile text_;
+    ImportFormat format_;
+    std::string state_file_;  // empty: none
+    ImportState state_;
+    RunningDigest digest_;
+    ProgressLine progress_;
+    std::uint64_t resumed_keys_ = 0;  // by the runs before
+    std::uint64_t there_before_ = 0;  // calls of before that were answered again
+    std::uint64_t ended_ = 0;         // revoked where they were made
+    bool none_means_none_ = false;    // keys without scopes may do nothing
+};
+
+}  // namespace
+
+ExitCode import_keys(Api& api) {
+    if (api.line().value("reason") && !is_utf8(*api.line().value("reason"))) {
+        return api.fail("--reason: is not UTF-8", ExitCode::usage);
+    }
+    if (!api.prints_curl()) return Import(api).run();
+    // One call: the file's first ten thousand lines.
+    HttpCall call = api.call(
+        "POST", "/v1/workspaces/" + url_encoded(*api.line().value("workspace")) + "/keys:import");
+    call.headers.push_back({"Content-Type", "application/json"});
+    const std::string& file = api.line().arguments.front();
+    const std::string before = "head -n " + std::to_string(import_items_max) +
+                               (file == "-" ? "" : " " + shell_quoted(file)) +
+                               " | jq -sc '{items: .}'";
+    return api.print_curl(call, before);
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,141 @@
+#include "tools/keyledger/leaks/leaked_text.hpp"
+
+#include "ledger/base/characters.hpp"
+#include "ledger/values/token_finder.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+constexpr std::size_t line_bytes_max = 64 * 1024;
+// What two pieces of a line have in common where no separator is near its cut, so that no token is
+// cut in two: the longest one, percent-encoded.
+constexpr std::size_t overlap_bytes = 3 * 512;
+constexpr std::string_view separators = " \t\",;'";
+
+constexpr std::size_t listed_token_bytes_min = 8;  // a shorter word is a command, or a brace
+
+constexpr std::size_t lines_named_max = 20;
+
+constexpr std::string_view digest_prefix = "sha256:";
+constexpr std::size_t digest_digits = 64;
+
+std::string_view trimmed(std::string_view text, std::string_view of) {
+    const std::size_t begin = text.find_first_not_of(of);
+    if (begin == text.npos) return {};
+    return text.substr(begin, text.find_last_not_of(of) - begin + 1);
+}
+
+// "NAME=value", as in a shell and in .env files.
+bool is_assignment(std::string_view word) {
+    constexpr CharacterSet name_characters = letters_digits_and("_.-");
+    const std::size_t sign = word.find('=');
+    const std::size_t value = word.find_first_not_of('=', std::min(sign, word.size()));
+    return sign != word.npos && sign > 0 && value != word.npos &&
+           are_all_in(name_characters, word.substr(0, sign));
+}
+
+// Whether somebody who lists tokens would write this: a single word, quoted perhaps.
+bool is_listed_token(std::string_view line) {
+    const std::string_view word = trimmed(line, "\"'`,;()[]{}<>");
+    const bool is_word = word.find_first_of(" \t\"'`[]{}<>") == word.npos;
+    return word.size() >= listed_token_bytes_min && is_word && !word.ends_with(':') &&
+           word.find("://") == word.npos && !is_assignment(word);
+}
+
+void find_digests(std::string_view line, std::vector<Digest>& found) {
+    for (std::size_t at = line.find(digest_prefix); at != line.npos;
+         at = line.find(digest_prefix, at + 1)) {
+        const auto bytes = from_hex(line.substr(at + digest_prefix.size(), digest_digits));
+        const auto digest = bytes ? digest_from_bytes(*bytes) : std::nullopt;
+        if (digest) found.push_back(*digest);
+    }
+}
+
+}  // namespace
+
+LeakedLine read_leaked_line(std::string_view line) {
+    LeakedLine result;
+    line = without_blanks(line);
+    find_digests(line, result.certain);
+    if (!result.certain.empty() && line.size() == digest_prefix.size() + digest_digits) {
+        result.form = LineForm::digest;
+        return result;
+    }
+    const bool has_words = line.find_first_of(" \t") != line.npos;
+    std::set<Digest> seen;
+    find_tokens(line, [&](std::string_view token, TokenForm form) {
+        if (has_words && token.size() == line.size()) return;  // no token has blanks
+        const Digest digest = digest_of_token(token);
+        if (!seen.insert(digest).second) return;
+        (form == TokenForm::minted ? result.certain : result.possible).push_back(digest);
+        (form == TokenForm::minted ? result.minted : result.words).emplace_back(token);
+    });
+    if (!result.certain.empty()) return result;
+    const bool is_digest = trimmed(line, "\"'`,;").starts_with(digest_prefix);
+    if (is_digest || (is_listed_token(line) && line.size() > token_bytes_max))
+        result.form = LineForm::malformed;
+    else if (is_listed_token(line))
+        result.form = LineForm::token;
+    return result;
+}
+
+std::optional<std::string_view> LeakedText::take_line() {
+    std::size_t end = buffer_.find(line_end_, begin_);
+    while (end == buffer_.npos && buffer_.size() - begin_ < line_bytes_max && !at_end_) {
+        buffer_.erase(0, std::exchange(begin_, 0));
+        const std::size_t searched = buffer_.size();
+        at_end_ = !text_.read(buffer_, line_bytes_max);
+        end = buffer_.find(line_end_, searched);
+    }
+    if (number_ == 0 && end == buffer_.npos) {
+        end = buffer_.find('\r');
+        if (end != buffer_.npos) line_end_ = '\r';
+    }
+    const std::string_view rest = std::string_view(buffer_).substr(begin_);
+    if (rest.empty()) return std::nullopt;
+    if (ends_line_) ++number_;
+    if (end != buffer_.npos && end - begin_ <= line_bytes_max) {
+        begin_ = end + 1;
+        ends_line_ = true;
+        return rest.substr(0, rest.find(line_end_));
+    }
+    if (rest.size() <= line_bytes_max) {
+        begin_ = buffer_.size();
+        return rest;
+    }
+    ends_line_ = false;
+    const std::string_view piece = rest.substr(0, line_bytes_max);
+    const std::size_t cut = piece.find_last_of(separators);
+    const bool is_far = cut == piece.npos || cut < line_bytes_max / 2;
+    begin_ += is_far ? piece.size() - overlap_bytes : cut + 1;
+    return is_far ? piece : piece.substr(0, cut);
+}
+
+std::optional<LeakedLine> LeakedText::next() {
+    while (const std::optional<std::string_view> text = take_line()) {
+        if (without_blanks(*text).empty()) continue;
+        LeakedLine line = read_leaked_line(*text);
+        line.number = number_;
+        return line;
+    }
+    return std::nullopt;
+}
+
+void LineNumbers::add(std::uint64_t number) {
+    if (count_++ < lines_named_max) named_.push_back(number);
+}
+
+std::string LineNumbers::text() const {
+    std::string text = count_ == 1 ? "line " : "lines ";
+    for (std::size_t i = 0; i < named_.size(); ++i)
+        text += (i == 0 ? "" : ", ") + std::to_string(named_[i]);
+    if (count_ > named_.size()) text += " and " + std::to_string(count_ - named_.size()) + " more";
+    return text;
+}
+
+}}  // namespace keyledger::tools

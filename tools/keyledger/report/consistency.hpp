@@ -1,0 +1,20 @@
+#pragma once
+// Whether one tree of the server's ledger extends another, by the server's own proof.
+
+#include "ledger/proof/merkle_tree.hpp"
+#include "tools/keyledger/commands/api.hpp"
+
+#include <optional>
+
+namespace keyledger { inline namespace tools {
+
+struct Consistency {
+    // Nothing if the server could not be asked: `exit_code` says why, and it was reported.
+    std::optional<bool> holds;
+    ExitCode exit_code = ExitCode::success;
+};
+
+// `from` is not larger than `to`.
+Consistency ask_consistency(Api& api, const TreeHead& from, const TreeHead& to);
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,101 @@
+#include "tools/keyledger/report/key_reports.hpp"
+
+#include "tools/keyledger/terminal/json_build.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+bool may_work(const JsonValue& key) {
+    const std::string status = text_at(key, "status");
+    return status != "revoked" && status != "expired";
+}
+
+std::uint64_t days_between(Timestamp from, Timestamp to) {
+    if (to <= from) return 0;
+    return static_cast<std::uint64_t>(std::chrono::floor<std::chrono::days>(to - from).count());
+}
+
+// A secret without an end, or one whose grace was not over.
+std::uint64_t working_secrets(const JsonValue& key, Timestamp at) {
+    if (!may_work(key)) return 0;
+    const auto works = [at](const JsonValue& secret) {
+        const std::optional<Timestamp> until = time_at(secret, "validUntil");
+        return !until || *until > at;
+    };
+    const auto& secrets = items_at(key, "secrets");
+    return static_cast<std::uint64_t>(std::count_if(secrets.begin(), secrets.end(), works));
+}
+
+void add_age(JsonValue& item, std::string_view since_name, std::string_view days_name,
+             Timestamp since, Timestamp at) {
+    add_member(item, since_name, json_time(since));
+    add_member(item, days_name, json_number(days_between(since, at)));
+}
+
+}  // namespace
+
+InventoryView::InventoryView(const JsonValue& key, Timestamp at)
+    : secrets_(json_number(working_secrets(key, at))) {
+    const auto of_key = [&](std::string_view name) {
+        const JsonValue* const value = key.find(name);
+        return MemberRef{name, value ? value : &null_};
+    };
+    members_ = std::to_array<MemberRef>(
+        {of_key("id"), of_key("workspace"), of_key("name"), of_key("owner"), of_key("environment"),
+         of_key("hint"), of_key("status"), of_key("scopes"), of_key("resource"),
+         of_key("createdAt"), of_key("notBefore"), of_key("lastUsedAt"), of_key("rotatedAt"),
+         of_key("expiresAt"), of_key("suspendedAt"), of_key("revokedAt"), of_key("rateLimit"),
+         of_key("quota"), of_key("allowedIps"), of_key("allowedOrigins"), of_key("account"),
+         {"secrets", &secrets_}, of_key("revision"), of_key("seq")});
+}
+
+JsonValue inventory_item(const JsonValue& key, Timestamp at) {
+    return json_object(InventoryView(key, at).members());
+}
+
+std::optional<JsonValue> dormant_item(const JsonValue& key, Timestamp cutoff, Timestamp at) {
+    const std::optional<Timestamp> created = time_at(key, "createdAt");
+    const std::optional<Timestamp> used = time_at(key, "lastUsedAt");
+    if (!created || !may_work(key)) return {};
+    const Timestamp idle_since = std::max(*created, used.value_or(*created));
+    if (idle_since >= cutoff) return {};
+    JsonValue item = inventory_item(key, at);
+    add_age(item, "idleSince", "idleDays", idle_since, at);
+    return item;
+}
+
+std::optional<JsonValue> over_age_item(const JsonValue& key, Timestamp cutoff, Timestamp at) {
+    const std::optional<Timestamp> created = time_at(key, "createdAt");
+    const std::optional<Timestamp> rotated = time_at(key, "rotatedAt");
+    if (!created || !may_work(key)) return {};
+    const Timestamp since = rotated.value_or(*created);
+    if (since >= cutoff) return {};
+    JsonValue item = inventory_item(key, at);
+    add_age(item, "secretSince", "secretDays", since, at);
+    return item;
+}
+
+std::optional<JsonValue> unending_item(const JsonValue& key, Timestamp at) {
+    const JsonValue* const expires = key.find("expiresAt");
+    const bool ends = expires && expires->kind != JsonKind::null;
+    if (ends || !may_work(key)) return {};
+    return inventory_item(key, at);
+}
+
+std::optional<JsonValue> over_lifetime_item(const JsonValue& key, Duration lifetime, Timestamp at) {
+    const std::optional<Timestamp> created = time_at(key, "createdAt");
+    if (!created || !may_work(key)) return {};
+    const Timestamp latest = time_at(key, "rotatedAt").value_or(*created) + lifetime;
+    const std::optional<Timestamp> expires = time_at(key, "expiresAt");
+    if (expires && *expires <= latest) return {};
+    JsonValue item = inventory_item(key, at);
+    add_member(item, "maxKeyLifetime", json_text(ledger::to_text(lifetime)));
+    add_member(item, "latestExpiry", json_time(latest));
+    return item;
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,346 @@
+#include "tools/keyledger/server/running_node.hpp"
+
+#include "http/metrics_page.hpp"
+#include "ledger/backup/backup_copy.hpp"
+#include "ledger/backup/backup_manifest.hpp"
+#include "ledger/base/thread_pace.hpp"
+#include "ledger/values/secret.hpp"  // wipe
+#include "replication/cluster/cosigning.hpp"
+#include "replication/commit/closed_commit_log.hpp"
+#include "replication/raft/node_identity.hpp"
+#include "replication/raft/raft_engine.hpp"
+#include "tools/keyledger/datadir/wanted_root_key.hpp"
+#include "tools/keyledger/profiles/profile.hpp"
+#include "tools/keyledger/server/join.hpp"
+#include "tools/keyledger/server/serve_settings.hpp"
+#include "tools/keyledger/server/served_directory.hpp"
+#include "tools/keyledger/server/unsaid_file.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <chrono>
+#include <cstdlib>
+#include <exception>
+#include <future>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+// For other nodes' requests that run when this one stops.
+constexpr std::chrono::seconds passed_deadline{10};
+
+MemberSettings member_settings(const Settings& settings, const EventLog& log) {
+    const std::uint64_t node = node_id(log).value_or(0);
+    MemberSettings member;
+    member.cluster_id = cluster_id(log).value_or("");
+    member.self = {.node = node,
+                   .peer = peer_address(settings),
+                   .api = api_address(settings),
+                   .edge = is_edge(log)};
+    member.format_max = static_cast<std::uint32_t>(settings.format_max);
+    member.lease.election_timeout = settings.cluster.election_timeout;
+    if (!settings.cluster.peer_listen.empty())
+        member.peers = peer_settings(settings, node, member.cluster_id);
+    for (const std::string& at : settings.cluster.peer_at) {
+        const std::size_t equals = at.find('=');
+        member.moved.push_back({NodeId{std::stoull(at.substr(0, equals))}, at.substr(equals + 1)});
+    }
+    return member;
+}
+
+// What it would read next it can't read, and others let it in no more.
+[[noreturn]] void end_left_behind(std::uint32_t format, const Settings& settings,
+                                  spdlog::logger& logger) {
+    logger.critical("not_serving what=\"{}\"", beyond_format_max(format, settings));
+    logger.flush();
+    std::_Exit(static_cast<int>(ExitCode::configuration));
+}
+
+}  // namespace
+
+void end_for(const LogFault& fault, spdlog::logger& logger) {
+    logger.critical("ledger_failed what=\"{}\"", fault.what);
+    logger.flush();
+    std::_Exit(static_cast<int>(ExitCode::error));
+}
+
+RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables& tables,
+                         AppliedSignal& signal, Replica* replica, std::unique_ptr<Server> server,
+                         DiskWatch& disk, spdlog::logger& logger)
+    : settings_(settings),
+      ledger_(ledger),
+      threads_(server->thread_count()),
+      tables_(tables),
+      disk_(disk),
+      logger_(logger),
+      end_for_fault_([&logger](const LogFault& fault) { end_for(fault, logger); }),
+      history_(*ledger.opened.log, tables.use_tail()),
+      signal_(signal),
+      replica_(replica),
+      uses_(threads_, settings.usage.detail),
+      member_(replica ? std::make_unique<ClusterMember>(
+                            ledger_context_, *ledger.opened.log, tables, *replica,
+                            member_settings(settings, *ledger.opened.log), logger, end_for_fault_)
+                      : nullptr),
+      closed_(replica ? nullptr : std::make_unique<ClosedCommitLog>()),
+      sequencer_(ledger_context_, *ledger.opened.log,
+                 member_ ? static_cast<CommitLog&>(member_->commit_log()) : *closed_, tables, uses_,
+                 member_ ? member_->ledger_clock() : system_clock(), system_random(), logger,
+                 end_for_fault_,
+                 sequencer_settings(settings, node_id(*ledger.opened.log).value_or(0))),
+      keys_(std::make_shared<const HeldKeys>(ledger.keys)),
+      signer_(*ledger.opened.log, tables, keys_, system_clock(),
+              checkpoint_places(settings, ledger, logger), std::move(ledger.before),
+              end_for_fault_),
+      sealer_(*ledger.opened.log, tables, sequencer_, settings.seal_interval, end_for_fault_),
+      use_indexer_(*ledger.opened.log, tables.use_tail(), end_for_fault_),
+      retention_(*ledger.opened.log, tables, sequencer_,
+                 member_ ? member_->ledger_clock() : system_clock(), end_for_fault_),
+      checker_(tables, history_, uses_, sequencer_.purses(),
+               member_ ? member_->check_clock() : system_clock(), threads_),
+      trust_({settings.trusted_networks, settings.trusted_proxies}),
+      portals_(checker_, keys_),
+      authenticator_(checker_, trust_, sequencer_, portals_),
+      data_(checker_, trust_, authenticator_, sequencer_, threads_),
+      newest_backup_(settings.data),
+      door_(tables, history_, sequencer_, authenticator_, checker_, system_random(),
+            history_thread_),
+      application_(tables, signal_, data_, door_,
+                   {.log = *ledger.opened.log, .signer = signer_, .sealer = sealer_, .keys = keys_},
+                   backups(ledger), portals_,
+                   {settings.limits.body_bytes_max, settings.limits.import_bytes_max}),
+      server_(std::move(server)) {
+    signer_.set_policy(published_policy(keys_, tables_, outside_witnesses(settings.witness)),
+                       witnessed_behind_max(settings.witness));
+    application_.set_console(settings.console);
+    application_.set_profiles(shipped_workspaces());
+    application_.set_portal_url(settings.portal_url);
+    application_.set_metrics([this] {
+        return metrics_page({tables_, checker_, sequencer_.counts(), server_->counts(),
+                             signer_.published()->head.size, member_ == nullptr, member_.get(),
+                             member_ ? &member_->commit_log().sync_times() : nullptr,
+                             certificates(),
+                             witnesses_ ? witnesses_->states() : std::vector<WitnessState>(),
+                             disk_.space(), disk_.full_in(), oldest_details(),
+                             webhook_statuses()});
+    });
+    application_.set_disk([this] { return disk_.space(); });
+}
+
+// The watch calls the ledger's log, which is gone soon.
+RunningNode::~RunningNode() {
+    disk_.stop();
+}
+
+std::string RunningNode::begin(const std::vector<std::uint16_t>& ports) {
+    watch_disk();
+    if (!member_) {
+        application_.set_quarantine(ledger_.quarantine);
+        sequencer_.refuse_all();
+        ledger_thread_ = std::thread([this] { run_ledger_thread(); });
+        return {};
+    }
+    application_.set_cluster(*member_);
+    peer_door_ =
+        std::make_unique<FollowerRequests>(*server_, application_, sequencer_, *member_, logger_);
+    signer_.set_leads([this] { return member_->leads(); });
+    sealer_.set_leads([this] { return member_->leads(); });
+    retention_.set_leads([this] { return member_->leads(); });
+    retention_.set_raft_log([this](std::uint64_t seq, std::function<void(bool)> told) {
+        boost::asio::post(ledger_context_, [this, seq, told = std::move(told)] {
+            member_->commit_log().forget_events(seq, told);
+        });
+    });
+    retention_.set_backups(
+        [this] { return mark_of_backup_copy(backup_copy_path(settings_.data)); });
+    sealer_.set_provable([this] { return signer_.cosigned()->head.size; });
+    sequencer_.set_leader([this](const Submission& said, std::function<void(bool)> told) {
+        member_->tell_leader(said, std::move(told));
+    });
+    sequencer_.set_disks([this] { return member_->disk_room(); });
+    use_indexer_.set_room([this] { return room_for_files(disk_.space()); });
+    if (!settings_.witness.witnesses.empty())
+        witnesses_ = std::make_unique<Witnesses>(
+            settings_.witness, *ledger_.opened.log, signer_, [this] { return member_->leads(); },
+            logger_);
+    if (std::string problem = open_cosigner(); !problem.empty()) return problem;
+    if (std::string problem = prepare_notices(ports); !problem.empty()) return problem;
+    if (std::string problem = member_->start(member_hooks()); !problem.empty()) return problem;
+    // A node of several must not wait for the others before it answers them.
+    const bool is_alone = member_->leads();
+    std::promise<void> begun;
+    // What was left unsaid is said before this start is.
+    sequencer_.start(
+        [this, &begun, is_alone] {
+            remove_unsaid_file(settings_.data);
+            if (is_alone) begun.set_value();
+        },
+        read_unsaid_file(settings_.data, logger_));
+    state_rotation(ledger_.keys.signing.get(), *ledger_.opened.log, sequencer_);
+    say_who_this_is();
+    sealer_.start();
+    use_indexer_.start();
+    retention_.start();
+    ledger_thread_ = std::thread([this] { run_beside_engines([this] { run_ledger_thread(); }); });
+    if (is_alone) begun.get_future().wait();
+    signer_.start();
+    if (witnesses_) witnesses_->start();
+    begin_notices();
+    forget_rotated_key();
+    return {};
+}
+
+void RunningNode::forget_rotated_key() {
+    if (member_) forget_older_key(settings_, *ledger_.opened.log, signer_, keys_, logger_);
+}
+
+// Of a node that may have others beside it; an edge signs nothing.
+std::string RunningNode::open_cosigner() {
+    const EventLog& log = *ledger_.opened.log;
+    if (settings_.cluster.peer_listen.empty() || is_edge(log)) return {};
+    auto key = own_cosigner(settings_.data, node_id(log).value_or(0));
+    if (auto* fault = std::get_if<LogFault>(&key)) return std::move(fault->what);
+    cosigner_.emplace(std::move(std::get<SignerKey>(key)));
+    signer_.set_cosigner(*cosigner_);
+    return {};
+}
+
+// The ledger names this node, with the addresses that it has now and the key that it cosigns with.
+void RunningNode::say_who_this_is() {
+    if (settings_.cluster.peer_listen.empty()) return;
+    NodeAdded self = member_settings(settings_, *ledger_.opened.log).self;
+    if (cosigner_) self.cosigner = to_text(cosigner_->cosigner());
+    sequencer_.submit_own(AddNode{self}, [](const Submitted&) {});
+}
+
+std::string RunningNode::log_key_for(const MemberNode& node) const {
+    const auto keys = keys_.load();
+    if (node.edge) return verifier_key_lines(keys->verifiers);
+    return keys->signing ? signing_key_lines(*keys->signing) : std::string();
+}
+
+MemberHooks RunningNode::member_hooks() {
+    return {.answer =
+                [this](std::string question, std::function<void(std::string)> answered) {
+                    peer_door_->answer(std::move(question), std::move(answered));
+                },
+            .say =
+                [this](Submission said, std::function<void(bool)> told) {
+                    if (is_stated_rotation(*ledger_.opened.log, said.command)) return told(true);
+                    auto answer = [told = std::move(told)](const Submitted& submitted) {
+                        told(!std::holds_alternative<Unavailable>(submitted));
+                    };
+                    sequencer_.submit_for_other(std::move(said), std::move(answer));
+                },
+            .checkpoint = [this] { return signer_.published()->note; },
+            .checkpoints =
+                [this] {
+                    return CheckpointsForAll{signer_.published()->note, signer_.cosigned()->note,
+                                             signer_.witnessed()->note};
+                },
+            .take_checkpoint =
+                [this](const std::string& note) {
+                    return answer_to_checkpoint(signer_, note, keys_.load()->verifiers,
+                                                cosigner_ ? &*cosigner_ : nullptr,
+                                                system_clock().now());
+                },
+            .take_cosigned =
+                [this](NodeId node, const std::string& answer) {
+                    const auto nodes = tables_.nodes();
+                    const auto known = nodes->find(static_cast<std::uint64_t>(node));
+                    const auto key =
+                        known == nodes->end() ? std::nullopt : cosigner_of(known->second);
+                    if (key) signer_.attach(answer, *key);
+                },
+            .log_key = [this](const MemberNode& node) { return log_key_for(node); },
+            .lacks_log_key = [this] { return lacks_log_key(*ledger_.opened.log, *keys_.load()); },
+            .take_log_key =
+                [this](const std::string& lines) {
+                    take_log_keys(settings_, *ledger_.opened.log, lines, signer_, keys_, logger_);
+                },
+            .left_behind =
+                [this](std::uint32_t format) { end_left_behind(format, settings_, logger_); },
+            .disk = [this] { return disk_.space(); },
+            .report = [this] { return report(); }};
+}
+
+void RunningNode::run_ledger_thread() {
+    begin_thread("ledger", Pace::busy);
+    try {
+        ledger_context_.run();
+    } catch (const std::exception& error) {
+        end_for({std::string("the ledger thread: ") + error.what()}, logger_);
+    }
+}
+
+void RunningNode::make_wanted_root_key() {
+    const auto wanted = wanted_root_key(settings_.data);
+    if (!wanted || !member_) return;
+    const auto is_made = std::make_shared<std::promise<bool>>();
+    std::future<bool> answer = is_made->get_future();
+    boost::asio::post(ledger_context_, [this, wanted = *wanted, is_made] {
+        const bool is_there = tables_.find_key(wanted.key) != nullptr;
+        if (!is_there && !asks_for_root_key_) ask_for_root_key(wanted);
+        is_made->set_value(is_there);
+    });
+    if (!answer.get()) return;
+    forget_wanted_root_key(settings_.data);
+    logger_.warn("root_key_recovered key={}", to_text(wanted->key));
+}
+
+// Of who leads. What was said twice is refused the second time, since the key is there.
+void RunningNode::ask_for_root_key(const WantedRootKey& wanted) {
+    Submission said;
+    said.command = create_root_key(wanted);
+    said.reason = "requested in the data directory of node " +
+                  std::to_string(node_id(*ledger_.opened.log).value_or(0)) + ", by init --recover";
+    asks_for_root_key_ = true;
+    if (!member_->leads())
+        return member_->tell_leader(said, [this](bool) { asks_for_root_key_ = false; });
+    sequencer_.submit_for_other(std::move(said), [this](const Submitted& submitted) {
+        asks_for_root_key_ = false;
+        if (std::holds_alternative<Rejection>(submitted))
+            logger_.error("root_key_not_recovered what=\"the ledger refused it\"");
+    });
+}
+
+std::string RunningNode::reload_certificates() {
+    const std::string listeners = server_->reload_certificates();
+    const std::string peers = member_ ? member_->reload_certificates() : std::string();
+    return listeners + (listeners.empty() || peers.empty() ? "" : "; ") + peers;
+}
+
+std::vector<CertificateInUse> RunningNode::certificates() const {
+    std::vector<CertificateInUse> all = server_->certificates();
+    if (!member_) return all;
+    for (CertificateInUse& one : member_->certificates()) all.push_back(std::move(one));
+    return all;
+}
+
+void RunningNode::end() {
+    announce_end();
+    end_notices();
+    if (witnesses_) witnesses_->stop();
+    // Others' requests are still answered until another node leads.
+    if (member_) member_->hand_over();
+    signal_.stop();
+    if (peer_door_) peer_door_->stop(passed_deadline);
+    server_->stop();
+    history_thread_.stop();
+    backup_thread_.stop();
+    if (member_) retention_.stop();
+    if (member_) sealer_.stop();
+    if (member_) sequencer_.stop();
+    ledger_thread_.join();
+    if (!member_) return;
+    member_->stop();
+    // Who reads the directory without the Raft log misses nothing.
+    if (const auto fault = replica_->sync_applied()) end_for(*fault, logger_);
+    write_unsaid_file(settings_.data, sequencer_.take_unsaid(), logger_);
+    // Over the event that says that it stopped.
+    signer_.stop();
+    use_indexer_.stop();
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,298 @@
+#include "tools/keyledger/server/serve.hpp"
+
+#include "http/front_door.hpp"
+#include "ledger/base/workers.hpp"
+#include "replication/cluster/stopped_node.hpp"
+#include "replication/disk/disk_watch.hpp"
+#include "replication/net/certificate_watch.hpp"
+#include "replication/raft/node_identity.hpp"
+#include "replication/raft/raft_disk.hpp"
+#include "tools/keyledger/datadir/directory_access.hpp"
+#include "tools/keyledger/profiles/profile.hpp"
+#include "tools/keyledger/server/dev_ledger.hpp"
+#include "tools/keyledger/server/join.hpp"
+#include "tools/keyledger/server/running_node.hpp"
+#include "tools/keyledger/server/serve_settings.hpp"
+#include "tools/keyledger/server/served_directory.hpp"
+#include "tools/keyledger/server/served_ledger.hpp"
+#include "tools/keyledger/server/sign_in_link.hpp"
+#include "tools/keyledger/server/stop_while_starting.hpp"
+#include "tools/keyledger/settings/file_limit.hpp"
+#include "tools/keyledger/terminal/terminal.hpp"
+
+#ifdef KEYLEDGER_TCMALLOC
+#include <gperftools/malloc_extension_c.h>
+#endif
+#include <spdlog/spdlog.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <chrono>
+#include <csignal>
+#include <ctime>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+constexpr std::chrono::seconds between_certificate_looks{1};
+
+// Taken by this thread alone, which waits for them; all threads that are started later inherit it.
+sigset_t block_signals() {
+    sigset_t signals;
+    sigemptyset(&signals);
+    for (const int signal : {SIGTERM, SIGINT, SIGHUP}) sigaddset(&signals, signal);
+    pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+    return signals;
+}
+
+// What the start took and needs no more: a tenth of all, where there are a million keys. tcmalloc
+// keeps it otherwise.
+void give_back_memory() {
+#ifdef KEYLEDGER_TCMALLOC
+    MallocExtension_ReleaseFreeMemory();
+#endif
+}
+
+// As far as it goes. Who has no file left can't keep a ledger: so as many connections are taken as
+// leave it its own.
+Settings with_file_limit(Settings settings, spdlog::logger& logger) {
+    rlimit limit{};
+    if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return settings;
+    limit.rlim_cur = limit.rlim_max;
+    setrlimit(RLIMIT_NOFILE, &limit);
+    std::uint64_t& connections = settings.limits.connections_max;
+    const std::uint64_t most = connections_for(limit.rlim_max, connections);
+    if (most < connections)
+        logger.warn("connections_limited connections_max={} files_max={}", most, limit.rlim_max);
+    connections = most;
+    return settings;
+}
+
+// Until the program is told to stop. SIGHUP opens the log and the certificates anew.
+void wait_for_stop(const sigset_t& signals, RunningNode& running, spdlog::logger& logger) {
+    constexpr timespec between_looks{.tv_sec = 0, .tv_nsec = 250'000'000};
+    CertificateWatch certificates(logger);
+    const auto now = [] {
+        return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+    };
+    certificates.say_in_use(running.certificates(), now());
+    auto certificates_due = std::chrono::steady_clock::now();
+    for (;;) {
+        if (std::chrono::steady_clock::now() >= certificates_due) {
+            certificates.warn(running.certificates(), now());
+            certificates_due += between_certificate_looks;
+        }
+        const int signal = sigtimedwait(&signals, nullptr, &between_looks);
+        running.make_wanted_root_key();
+        running.forget_rotated_key();
+        running.keep_erasure_list();
+        running.report_summary_mismatches();
+        if (signal < 0) continue;
+        if (signal != SIGHUP) {
+            logger.info("stopping signal={}", signal == SIGTERM ? "SIGTERM" : "SIGINT");
+            return;
+        }
+        reopen_log(logger);
+        const std::string problem = running.reload_certificates();
+        if (!problem.empty()) logger.error("certificates_not_reloaded what=\"{}\"", problem);
+        certificates.say_in_use(running.certificates(), now());
+        certificates_due = std::chrono::steady_clock::now();
+    }
+}
+
+// What was committed, and not applied before the last stop, is in the tables when it returns.
+// Nothing if the Raft log is damaged.
+std::unique_ptr<Replica> open_replica(const Settings& settings, ServedLedger& ledger,
+                                      Tables& tables, Applier& applier, spdlog::logger& logger) {
+    EventLog& log = *ledger.opened.log;
+    if (const auto fault = found_if_none(log, tables, system_clock(), system_random()))
+        end_for(*fault, logger);
+    ReplicaSettings replica;
+    replica.raft.node = NodeId{*node_id(log)};
+    replica.raft.election_ticks =
+        static_cast<std::uint32_t>(settings.cluster.election_timeout / RaftCommitLog::tick);
+    auto opened = Replica::open(log, tables, applier, system_random(), replica, ledger.before.head);
+    if (const auto* fault = std::get_if<LogFault>(&opened)) {
+        logger.critical("ledger_damaged what=\"{}\"", fault->what);
+        return nullptr;
+    }
+    auto& made = std::get<std::unique_ptr<Replica>>(opened);
+    if (const auto fault = made->run_alone()) end_for(*fault, logger);
+    if (ledger.before.tree.size() != ledger.before.head.size) {
+        const auto tree = TreeWriter::read(log, ledger.before.head.size);
+        if (!tree) end_for({"the tree of the last checkpoint can't be read"}, logger);
+        ledger.before.tree = *tree;
+    }
+    return std::move(made);
+}
+
+// Where its removal has come to it. It would answer nobody, or by a ledger that goes on without it.
+bool was_removed(const EventLog& log, const Tables& tables, std::uint64_t node) {
+    const auto nodes = tables.nodes();
+    const auto named = nodes->find(node);
+    const bool is_copy = !cluster_id(log);  // which founds a cluster of its own
+    return named != nodes->end() && named->second.removed && !is_copy &&
+           !is_member(log, NodeId{node});
+}
+
+// What the settings ask for, and the directory does not allow.
+void warn_of_ignored(const Settings& settings, const EventLog& log, spdlog::logger& logger) {
+    // Who has joined is one of several from then on.
+    if (!settings.cluster.join.empty() && !is_one_of_several(log))
+        logger.warn(
+            "join_ignored what=\"{} already contains a ledger of its own: to join a cluster, move "
+            "it away and start again\"",
+            settings.data);
+    if (settings.cluster.edge && !is_edge(log))
+        logger.warn(
+            "edge_ignored what=\"{} belongs to a voting node; to run an edge, use an empty data "
+            "directory\"",
+            settings.data);
+}
+
+// The ledger with its tables, or what the program ends with; said by then.
+struct StartedLedger {
+    ServedLedger ledger;
+    std::unique_ptr<Replica> replica;  // null in quarantine
+    ExitCode exit_code = ExitCode::success;
+};
+
+StartedLedger start_ledger(const Settings& settings, Tables& tables, AppliedSignal& signal,
+                           std::optional<Applier>& applier, spdlog::logger& logger) {
+    StartedLedger started;
+    const auto refuse = [&](ExitCode exit_code) {
+        started.exit_code = exit_code;
+        return std::move(started);
+    };
+    if (const auto failure = why_no_ledger(settings.data, Access::write)) {
+        const bool is_missing = is_ledger_missing(settings.data);
+        logger.critical("ledger_not_opened what=\"{}{}\"", failure->what,
+                        is_missing ? "; " + how_to_begin(settings) : std::string());
+        return refuse(failure->exit_code);
+    }
+    started.ledger = open_with_tables(settings, tables, logger);
+    ServedLedger& ledger = started.ledger;
+    if (!ledger.opened.log) return refuse(ledger.opened.exit_code);
+    const std::optional<std::uint64_t> node = node_id(*ledger.opened.log);
+    if (!node) {
+        logger.critical("ledger_damaged what=\"the node's id is missing\"");
+        return refuse(ExitCode::integrity);
+    }
+    if (was_removed(*ledger.opened.log, tables, *node)) {
+        logger.critical(
+            "not_serving what=\"this node was permanently removed from its cluster: to rejoin, "
+            "move {} away and start with --join\"",
+            settings.data);
+        return refuse(ExitCode::configuration);
+    }
+    warn_of_ignored(settings, *ledger.opened.log, logger);
+    applier.emplace(*ledger.opened.log, tables, signal);
+    if (!ledger.quarantine.empty()) return started;
+    started.replica = open_replica(settings, ledger, tables, *applier, logger);
+    return started.replica ? std::move(started) : refuse(ExitCode::integrity);
+}
+
+// Goes on answering, so that a load balancer can see that it is to send no more. Another signal
+// ends that.
+void linger(const Settings& settings, spdlog::logger& logger) {
+    if (settings.stop_delay <= Duration::zero()) return;
+    logger.info("stop_delayed for={}", ledger::to_text(settings.stop_delay));
+    sigset_t signals;
+    sigemptyset(&signals);
+    for (const int signal : {SIGTERM, SIGINT}) sigaddset(&signals, signal);
+    const auto end = std::chrono::steady_clock::now() + settings.stop_delay;
+    for (;;) {
+        const auto left = end - std::chrono::steady_clock::now();
+        const auto seconds = std::chrono::floor<std::chrono::seconds>(left);
+        if (left <= left.zero()) return;
+        const timespec wait{.tv_sec = seconds.count(), .tv_nsec = (left - seconds).count()};
+        if (sigtimedwait(&signals, nullptr, &wait) >= 0) return;
+    }
+}
+
+ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const sigset_t& signals,
+                      const DevLedger* dev) {
+    FrontDoor door;
+    auto server = std::make_unique<Server>(server_settings(asked), door, logger);
+    const Started listening = server->start();
+    if (!listening) {
+        logger.critical("not_serving what=\"{}\"", listening.error);
+        return ExitCode::error;
+    }
+    const Workers workers(std::min(server->thread_count(), allowed_cores()));
+    if (!asked.cluster.join.empty()) {
+        const ExitCode joined = join_cluster(asked, logger);
+        if (joined != ExitCode::success) return joined;
+    }
+    SystemDisk disk(asked.data);
+    const Settings settings = with_disk_limits(asked, disk);
+    DiskWatch disk_watch(
+        disk, {.low_bytes = settings.disk.low, .reserve_bytes = settings.disk.reserve}, logger);
+    if (holds_ledger(settings.data)) disk_watch.prepare();
+    Tables tables;
+    AppliedSignal signal(tables);
+    std::optional<Applier> applier;
+    std::optional<StopWhileStarting> stop;
+    // A throw-away ledger is removed by who made it.
+    if (!dev) stop.emplace(logger, "stopped_starting");
+    StartedLedger started = start_ledger(settings, tables, signal, applier, logger);
+    stop.reset();
+    if (started.exit_code != ExitCode::success) return started.exit_code;
+    RunningNode running(settings, started.ledger, tables, signal, started.replica.get(),
+                        std::move(server), disk_watch, logger);
+    give_back_memory();
+    if (const std::string problem = running.begin(listening.ports); !problem.empty()) {
+        logger.critical("not_serving what=\"{}\"", problem);
+        return ExitCode::error;
+    }
+    door.open(running.application());
+    const std::string address = address_of(settings, listening.ports);
+    std::string ready = "ready " + address + "\n";
+    if (dev) ready += dev_help(*dev, address, sign_in_link(settings, listening.ports, dev->root));
+    print_all(ready);
+    logger.info("serving addresses={} seq={}", addresses_of(settings, listening.ports),
+                tables.applied());
+    wait_for_stop(signals, running, logger);
+    running.announce_end();
+    linger(settings, logger);
+    running.end();
+    logger.info("stopped seq={}", tables.applied());
+    return ExitCode::success;
+}
+
+}  // namespace
+
+ExitCode run_serve(const Settings& asked, spdlog::logger& logger) {
+    const sigset_t signals = block_signals();
+    const Settings settings = with_file_limit(asked, logger);
+    if (!settings.dev) return serve_ledger(settings, logger, signals, nullptr);
+    std::vector<WorkspaceDocument> workspaces;
+    std::vector<std::string> profiles = settings.profiles;
+    if (settings.demo) profiles.assign(demo_profiles.begin(), demo_profiles.end());
+    for (const std::string& name : profiles) {
+        LoadedProfile profile = load_profile(name);
+        if (!profile.document) {
+            print_error("--profile: " + profile.problem);
+            return ExitCode::configuration;
+        }
+        workspaces.push_back(std::move(*profile.document));
+    }
+    const MadeDevLedger made =
+        make_dev_ledger(std::move(workspaces), settings.demo ? SampleData::yes : SampleData::no);
+    if (!made.ledger) {
+        logger.critical("not_serving what=\"{}\"", made.problem);
+        return ExitCode::error;
+    }
+    const DevLedger& dev = *made.ledger;
+    Settings with_data = settings;
+    with_data.data = dev.directory;
+    const ExitCode exit_code = serve_ledger(with_data, logger, signals, &dev);
+    remove_dev_ledger(dev);
+    return exit_code;
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,28 @@
+#pragma once
+// What a process that may have so many files open has them for.
+
+#include <algorithm>
+#include <cstdint>
+
+namespace keyledger { inline namespace tools {
+
+// The ledger's own, most of them tables of RocksDB: without room for a new one it can't go on.
+inline constexpr std::uint64_t files_beside_connections = 640;
+
+// How many more than `connections` may be open for as long as it takes to refuse them.
+constexpr std::uint64_t refusals_beside(std::uint64_t connections) {
+    return connections / 8;
+}
+
+constexpr std::uint64_t files_needed(std::uint64_t connections) {
+    return connections + refusals_beside(connections) + files_beside_connections;
+}
+
+// How many connections to take: `wanted`, if there are files for them. The ledger keeps 640, or two
+// thirds where there are few.
+constexpr std::uint64_t connections_for(std::uint64_t files_max, std::uint64_t wanted) {
+    const std::uint64_t kept = std::min(files_max * 2 / 3, files_beside_connections);
+    return std::min(wanted, (files_max - kept) / 9 * 8);
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,46 @@
+// What a setting is called as a flag and as a variable, and which commands have it (declared in
+// settings_table.hpp).
+
+#include "tools/keyledger/settings/settings_table.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+// What `doctor` can say something about.
+constexpr std::array<std::string_view, 10> looked_at{
+    "config",        "data",      "signing_key", "tls_cert", "tls_key",
+    "tls_client_ca", "peer_cert", "peer_key",    "peer_ca",  "limits.connections_max"};
+
+}  // namespace
+
+std::string flag_of(const Setting& setting) {
+    std::string flag_text(setting.name);
+    for (char& c : flag_text) {
+        if (c == '.' || c == '_') c = '-';
+    }
+    return flag_text;
+}
+
+std::string variable_of(const Setting& setting) {
+    std::string variable = "KEYLEDGER_";
+    for (const char c : setting.name) {
+        const bool lower = c >= 'a' && c <= 'z';
+        variable += c == '.' ? '_' : lower ? static_cast<char>(c - 'a' + 'A') : c;
+    }
+    return variable;
+}
+
+bool has_flag(const Setting& setting, SettingsUse use) {
+    if (use == SettingsUse::doctor) {
+        return std::find(looked_at.begin(), looked_at.end(), setting.name) != looked_at.end();
+    }
+    if (use == SettingsUse::health) return setting.name == "config";
+    if (setting.of == SettingOf::both) return true;
+    return (setting.of == SettingOf::init) == (use == SettingsUse::init);
+}
+
+}}  // namespace keyledger::tools

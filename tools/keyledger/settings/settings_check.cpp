@@ -1,0 +1,196 @@
+#include "tools/keyledger/settings/settings_check.hpp"
+
+#include "tools/keyledger/input/read_file.hpp"
+#include "tools/keyledger/settings/witness_setting.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+constexpr std::size_t pem_bytes_max = 1024 * 1024;
+
+std::string place_of(const LoadedSettings& loaded, std::string_view name, std::string_view flag) {
+    const auto found = loaded.places.find(name);
+    return found == loaded.places.end() ? "--" + std::string(flag) : found->second;
+}
+
+void check_readable(LoadedSettings& loaded, std::string_view name, std::string_view flag,
+                    const std::string& file) {
+    if (file.empty()) return;
+    const FileText read = read_file(file, pem_bytes_max);
+    if (read.problem.empty()) return;
+    loaded.problems.push_back(place_of(loaded, name, flag) + ": " + file +
+                              " can't be read: " + read.problem);
+}
+
+void check_tls(LoadedSettings& loaded) {
+    const Settings& settings = loaded.settings;
+    if (settings.tls_key.empty() && !settings.tls_cert.empty()) {
+        loaded.problems.push_back(place_of(loaded, "tls_cert", "tls-cert") +
+                                  ": also needs the private key: tls_key (--tls-key)");
+    }
+    if (settings.tls_cert.empty() && !settings.tls_key.empty()) {
+        loaded.problems.push_back(place_of(loaded, "tls_key", "tls-key") +
+                                  ": also needs the certificate: tls_cert (--tls-cert)");
+    }
+    if (settings.tls_cert.empty() && !settings.tls_client_ca.empty()) {
+        loaded.problems.push_back(place_of(loaded, "tls_client_ca", "tls-client-ca") +
+                                  ": needs TLS: set tls_cert (--tls-cert) and tls_key (--tls-key)");
+    }
+    check_readable(loaded, "tls_cert", "tls-cert", settings.tls_cert);
+    check_readable(loaded, "tls_key", "tls-key", settings.tls_key);
+    check_readable(loaded, "tls_client_ca", "tls-client-ca", settings.tls_client_ca);
+}
+
+// Keys would cross the network in the clear: who wants that must say so.
+void check_listeners(LoadedSettings& loaded) {
+    const Settings& settings = loaded.settings;
+    for (const Endpoint& endpoint : settings.listen) {
+        if (is_local(endpoint)) continue;
+        if (settings.dev) {
+            loaded.problems.push_back(place_of(loaded, "listen", "listen") + ": " +
+                                      to_text(endpoint) +
+                                      " is reachable from other machines, but --dev is for this "
+                                      "machine only; listen on 127.0.0.1 or a unix socket");
+        } else if (settings.tls_cert.empty() && !settings.plain_http) {
+            loaded.problems.push_back(
+                place_of(loaded, "listen", "listen") + ": " + to_text(endpoint) +
+                " is reachable from other machines, so keys would cross the network unencrypted; "
+                "set --tls-cert and --tls-key, listen on 127.0.0.1 or a unix socket, or set "
+                "--plain-http if a proxy in front handles TLS");
+        }
+    }
+}
+
+// With what the nodes say to each other goes every token's digest and the key that signs.
+void check_cluster(LoadedSettings& loaded) {
+    const ClusterSettings& cluster = loaded.settings.cluster;
+    const auto complain = [&](std::string_view name, std::string_view flag, std::string_view what) {
+        loaded.problems.push_back(place_of(loaded, name, flag) + ": " + std::string(what));
+    };
+    if (cluster.peer_listen.empty()) {
+        if (!cluster.join.empty())
+            complain(
+                "join", "join",
+                "needs peer_listen (--peer-listen), so that the other nodes can reach this one");
+        return;
+    }
+    if (loaded.settings.dev)
+        complain("peer_listen", "peer-listen",
+                 "can't be combined with --dev; to try a cluster, run tools/cluster");
+    const bool has_tls =
+        !cluster.peer_cert.empty() && !cluster.peer_key.empty() && !cluster.peer_ca.empty();
+    const bool has_some =
+        !cluster.peer_cert.empty() || !cluster.peer_key.empty() || !cluster.peer_ca.empty();
+    if (cluster.peer_insecure ? has_some : !has_tls) {
+        complain("peer_listen", "peer-listen",
+                 "needs peer_cert, peer_key and peer_ca; on loopback, --peer-insecure works "
+                 "without them");
+    }
+    check_readable(loaded, "peer_cert", "peer-cert", cluster.peer_cert);
+    check_readable(loaded, "peer_key", "peer-key", cluster.peer_key);
+    check_readable(loaded, "peer_ca", "peer-ca", cluster.peer_ca);
+}
+
+void check_witnesses(LoadedSettings& loaded) {
+    const WitnessSettings& settings = loaded.settings.witness;
+    const auto complain = [&](std::string_view name, std::string_view flag,
+                              const std::string& what) {
+        loaded.problems.push_back(place_of(loaded, name, flag) + ": " + what);
+    };
+    std::vector<VerifierKey> keys;
+    for (const std::string& text : settings.witnesses) {
+        const VerifierKey key = parse_witness(text)->key;
+        const bool is_there = std::ranges::any_of(keys, [&](const VerifierKey& other) {
+            return other.name == key.name || other.public_key == key.public_key;
+        });
+        if (is_there) complain("witness", "witness", key.name + " is there twice");
+        keys.push_back(key);
+    }
+    if (keys.size() > witnesses_max)
+        complain("witness", "witness",
+                 "there can be at most " + std::to_string(witnesses_max) + " witnesses");
+    if (settings.quorum > keys.size())
+        complain("witness_quorum", "witness-quorum",
+                 "is " + std::to_string(settings.quorum) + ", but the number of witnesses is " +
+                     std::to_string(keys.size()));
+}
+
+// Deleting the reserve must not look as if somebody had made room.
+void check_disk(LoadedSettings& loaded) {
+    const DiskSettings& disk = loaded.settings.disk;
+    if (disk.low == 0 || disk.reserve <= disk.low / 2) return;
+    loaded.problems.push_back(place_of(loaded, "disk.reserve", "disk-reserve") +
+                              ": must be at most half of disk.low");
+}
+
+void check_data(LoadedSettings& loaded, SettingsUse use) {
+    const Settings& settings = loaded.settings;
+    if (settings.dev && !settings.data.empty()) {
+        loaded.problems.push_back(
+            "--dev: creates its own temporary data directory, but another one is set by " +
+            place_of(loaded, "data", "data"));
+    }
+    if (!settings.dev && !settings.profiles.empty()) {
+        loaded.problems.push_back(
+            "--profile: works only with --dev; in a permanent ledger, create the workspace with "
+            "`keyledger workspaces create`");
+    }
+    if (settings.demo && !settings.dev)
+        loaded.problems.push_back("--demo: works only with --dev; a permanent ledger starts empty");
+    if (settings.demo && !settings.profiles.empty()) {
+        loaded.problems.push_back(
+            "--demo: can't be combined with --profile: it has the workspaces hostreach and "
+            "horneross");
+    }
+    if (settings.dev && settings.rebuild) {
+        loaded.problems.push_back("--rebuild: can't be combined with --dev");
+    }
+    const bool missing = settings.data.empty() && !settings.dev &&
+                         (use == SettingsUse::serve || use == SettingsUse::init);
+    if (missing && use == SettingsUse::serve) {
+        loaded.problems.push_back(
+            "--data: is missing; name the data directory (`keyledger init --data DIR` creates "
+            "one), or use --dev to try it out");
+    }
+    if (missing && use == SettingsUse::init) {
+        loaded.problems.push_back("--data: is missing; name the data directory to create");
+    }
+    if (settings.recover && place_of(loaded, "origin", "") == "--origin") {
+        loaded.problems.push_back(
+            "--origin: can't be combined with --recover: a ledger keeps the name that it was "
+            "created with");
+    }
+    if (!settings.root_key_from.empty() && (settings.recover || !settings.root_key_file.empty())) {
+        loaded.problems.push_back(
+            "--root-key-from: the key is there already; not with --recover or --root-key-file");
+    }
+    if (settings.if_missing && settings.recover)
+        loaded.problems.push_back("--if-missing: can't be combined with --recover");
+    if (missing && loaded.problems.size() == 1) loaded.exit_code = ExitCode::usage;
+}
+
+}  // namespace
+
+void check_settings(LoadedSettings& loaded, SettingsUse use) {
+    // What one wrong value alone brings about would only hide it.
+    if (!loaded.problems.empty()) return;
+    // It only asks the server, which may be another user's with files that nobody else can read.
+    if (use == SettingsUse::health) return;
+    if (use != SettingsUse::init) {
+        check_tls(loaded);
+        check_listeners(loaded);
+        check_cluster(loaded);
+        check_witnesses(loaded);
+        check_disk(loaded);
+    }
+    check_data(loaded, use);
+}
+
+}}  // namespace keyledger::tools

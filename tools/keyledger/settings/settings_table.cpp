@@ -1,0 +1,327 @@
+#include "tools/keyledger/settings/settings_table.hpp"
+
+#include "tools/keyledger/settings/witness_setting.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::size_t path_bytes_max = 4095;
+constexpr std::size_t origin_bytes_max = 255;
+
+constexpr std::array<std::string_view, 2> usage_details{"folded", "each"};
+constexpr std::array<std::string_view, 5> log_levels{"debug", "info", "warning", "error",
+                                                     "critical"};
+constexpr std::array<std::string_view, 2> log_formats{"text", "json"};
+
+std::string_view path_problem(std::string_view text) {
+    if (text.empty()) return "must not be empty";
+    if (text.size() > path_bytes_max) return "is too long for a path";
+    if (text.find('\0') != std::string_view::npos) return "must not contain a zero byte";
+    return {};
+}
+
+// The name stands in every checkpoint's first line and in the verifier key, between '+' signs.
+std::string_view origin_problem(std::string_view text) {
+    if (text.empty()) return "must be a name such as keys.example.com/ledger, not empty";
+    if (text.size() > origin_bytes_max) return "is longer than 255 bytes";
+    const auto is_allowed = [](char c) { return c > ' ' && c < '\x7f' && c != '+'; };
+    if (std::all_of(text.begin(), text.end(), is_allowed)) return {};
+    return "must be ASCII, without spaces or '+'";
+}
+
+// HOST:PORT: a name, an IPv4 address, or an IPv6 one in brackets.
+std::string_view peer_problem(std::string_view text) {
+    const std::size_t colon = text.rfind(':');
+    if (colon == std::string_view::npos || colon == 0) return "must be HOST:PORT";
+    const std::string_view host = text.substr(0, colon), port = text.substr(colon + 1);
+    if (host.find(':') != std::string_view::npos && (host.front() != '[' || host.back() != ']'))
+        return "must have the IPv6 address in brackets, such as [::1]:8480";
+    const bool is_number = std::ranges::all_of(port, [](char c) { return c >= '0' && c <= '9'; });
+    unsigned number = 0;
+    std::from_chars(port.data(), port.data() + port.size(), number);
+    if (!is_number || port.size() > 5 || number == 0 || number > 65'535)
+        return "must have a port from 1 to 65535";
+    return host.find_first_of(" /@") == std::string_view::npos ? "" : "must be HOST:PORT";
+}
+
+std::string_view peer_at_problem(std::string_view text) {
+    const std::size_t equals = std::min(text.find('='), text.size());
+    std::uint64_t node = 0;
+    const auto read = std::from_chars(text.data(), text.data() + equals, node);
+    if (read.ec != std::errc() || read.ptr != text.data() + equals || node == 0)
+        return "must be NODE=HOST:PORT, with a node ID from `keyledger cluster status`";
+    return equals == text.size() ? "must be NODE=HOST:PORT" : peer_problem(text.substr(equals + 1));
+}
+
+std::string_view url_problem(std::string_view text) {
+    const bool is_http = text.starts_with("http://") || text.starts_with("https://");
+    if (!is_http) return "must begin with http:// or https://";
+    return text.size() <= path_bytes_max ? "" : "is too long";
+}
+
+Field path(std::string& value) {
+    return TextField{value, "a path", path_problem};
+}
+
+Field bytes(std::uint64_t& value, std::uint64_t min, std::uint64_t max) {
+    return BytesField{value, min, max};
+}
+
+Field duration(Duration& value, Duration min, Duration max) {
+    return DurationField{value, min, max};
+}
+
+template <class Enumeration>
+Field choice(std::span<const std::string_view> names, Enumeration& value) {
+    Enumeration* const target = &value;
+    return ChoiceField{names, static_cast<std::size_t>(value),
+                       [target](std::size_t index) { *target = static_cast<Enumeration>(index); }};
+}
+
+constexpr auto serve = SettingOf::serve;
+constexpr auto init = SettingOf::init;
+constexpr auto both = SettingOf::both;
+constexpr auto anywhere = SettingPlace::anywhere;
+constexpr auto flag = SettingPlace::flag;
+
+// In the order in which a newcomer needs them.
+const Setting settings[] = {
+    {"config", both, SettingPlace::flag_or_environment, "FILE", "Read settings from this TOML file",
+     [](Settings& s) { return path(s.config); }},
+    {"data", both, anywhere, "DIR", "Data directory; create it with `keyledger init`",
+     [](Settings& s) { return path(s.data); }},
+    {"dev", serve, flag, "",
+     "Try it out: serve a temporary ledger on this machine only, and print a root key",
+     [](Settings& s) -> Field { return SwitchField{s.dev}; }},
+    {"demo", serve, flag, "",
+     "With --dev: fill the ledger with sample data: customers, keys and their use over four months",
+     [](Settings& s) -> Field { return SwitchField{s.demo}; }},
+    {"profile", serve, flag, "NAME",
+     "With --dev: create these workspaces: hostreach, horneross, or a JSON file",
+     [](Settings& s) -> Field {
+         return TextsField{s.profiles, "a profile's name or a path", path_problem};
+     }},
+    {"rebuild", serve, flag, "", "Rebuild indexes and snapshots from the events before serving",
+     [](Settings& s) -> Field { return SwitchField{s.rebuild}; }},
+    {"signing_key", serve, anywhere, "FILE",
+     "Signing key for checkpoints, if not DIR/log.key; a systemd credential `log.key` is found "
+     "automatically",
+     [](Settings& s) { return path(s.signing_key); }},
+    {"checkpoint_copy", serve, anywhere, "FILE",
+     "Also write each checkpoint to this file, on another disk: detects a data directory replaced "
+     "by an older copy",
+     [](Settings& s) { return path(s.checkpoint_copy); }},
+    {"witness", serve, anywhere, "'VKEY URL'",
+     "Outside witness that signs the checkpoints, for example 'w.example+1a2b3c4d+BA... "
+     "https://w.example' (docs/audits.md); the same on all nodes",
+     [](Settings& s) -> Field {
+         return TextsField{s.witness.witnesses, "VKEY URL", witness_problem};
+     }},
+    {"witness_quorum", serve, anywhere, "N",
+     "Number of outside witnesses that must sign a checkpoint before receipts use it",
+     [](Settings& s) -> Field {
+         return CountField{s.witness.quorum, 0, witnesses_max};
+     }},
+    {"witness_interval", serve, anywhere, "DURATION",
+     "How often outside witnesses get the newest checkpoint",
+     [](Settings& s) { return duration(s.witness.interval, 100ms, 1min); }},
+    {"skip_file_check", serve, anywhere, "",
+     "Start without verifying the checksums of all files: faster, but damage may go unnoticed",
+     [](Settings& s) -> Field { return SwitchField{s.skip_file_check}; }},
+    {"origin", init, anywhere, "NAME",
+     "Name of the ledger in its checkpoints, such as keys.example.com/ledger; generated if not "
+     "given",
+     [](Settings& s) -> Field {
+         return TextField{s.origin, "a name", origin_problem};
+     }},
+    {"recover", init, flag, "",
+     "Create another root key for an existing ledger, recorded as an event; the server may be "
+     "running",
+     [](Settings& s) -> Field { return SwitchField{s.recover}; }},
+    {"root_key_file", init, flag, "FILE",
+     "Write the root key to this new file, which only you can read, instead of standard output",
+     [](Settings& s) { return path(s.root_key_file); }},
+    {"root_key_from", init, flag, "FILE",
+     "Take this root key, which `keyledger token new` made, in place of a new one",
+     [](Settings& s) { return path(s.root_key_from); }},
+    {"if_missing", init, flag, "",
+     "Succeed without changing anything if the directory already holds a ledger",
+     [](Settings& s) -> Field { return SwitchField{s.if_missing}; }},
+    {"listen", serve, anywhere, "HOST:PORT",
+     "Address to listen on: 127.0.0.1:8470, [::1]:8470 or unix:/run/keyledger/api.sock; port 0 "
+     "picks a free port",
+     [](Settings& s) -> Field { return EndpointsField{s.listen}; }},
+    {"tls_cert", serve, anywhere, "FILE",
+     "TLS certificate chain (PEM), together with tls_key; unix sockets stay without TLS",
+     [](Settings& s) { return path(s.tls_cert); }},
+    {"tls_key", serve, anywhere, "FILE", "Private key of tls_cert (PEM)",
+     [](Settings& s) { return path(s.tls_key); }},
+    {"tls_client_ca", serve, anywhere, "FILE",
+     "Clients with a certificate signed by one of these CAs (PEM) may check keys without a token",
+     [](Settings& s) { return path(s.tls_client_ca); }},
+    {"plain_http", serve, anywhere, "",
+     "Allow HTTP without TLS on addresses that other machines can reach",
+     [](Settings& s) -> Field { return SwitchField{s.plain_http}; }},
+    {"console", serve, anywhere, "", "Serve the web console at /console/",
+     [](Settings& s) -> Field { return SwitchField{s.console}; }},
+    {"portal_url", serve, anywhere, "URL",
+     "Where customers reach the portal: https://keys.example.com; default: the address by which "
+     "their session was requested",
+     [](Settings& s) -> Field {
+         return TextField{s.portal_url, "a URL", url_problem};
+     }},
+    {"threads", serve, anywhere, "N",
+     "Threads that serve requests, and that share the recording of many checks; 0 means one per "
+     "CPU core",
+     [](Settings& s) -> Field {
+         return CountField{s.threads, 0, 256};
+     }},
+    {"trusted_networks", serve, anywhere, "CIDR",
+     "Callers from these networks may check keys without a token of their own",
+     [](Settings& s) -> Field { return RangesField{s.trusted_networks}; }},
+    {"trusted_proxies", serve, anywhere, "CIDR",
+     "Proxies and gateways whose X-Forwarded-For header is trusted, on all routes",
+     [](Settings& s) -> Field { return RangesField{s.trusted_proxies}; }},
+    {"peer_listen", serve, anywhere, "HOST:PORT",
+     "Run as a cluster node, and listen here for the other nodes",
+     [](Settings& s) -> Field {
+         return TextField{s.cluster.peer_listen, "HOST:PORT", peer_problem};
+     }},
+    {"peer_address", serve, anywhere, "HOST:PORT",
+     "Address at which other nodes reach this one, if peer_listen is 0.0.0.0 or behind NAT",
+     [](Settings& s) -> Field {
+         return TextField{s.cluster.peer_address, "HOST:PORT", peer_problem};
+     }},
+    {"peer_cert", serve, anywhere, "FILE",
+     "This node's certificate for connections between nodes (PEM)",
+     [](Settings& s) { return path(s.cluster.peer_cert); }},
+    {"peer_key", serve, anywhere, "FILE", "Private key of peer_cert (PEM)",
+     [](Settings& s) { return path(s.cluster.peer_key); }},
+    {"peer_ca", serve, anywhere, "FILE",
+     "CA that signs the certificates of all nodes, and no others (PEM)",
+     [](Settings& s) { return path(s.cluster.peer_ca); }},
+    {"peer_insecure", serve, anywhere, "",
+     "Connect to other nodes without TLS; allowed on loopback only",
+     [](Settings& s) -> Field { return SwitchField{s.cluster.peer_insecure}; }},
+    {"peer_at", serve, anywhere, "NODE=HOST:PORT",
+     "Current address of another node, if all nodes moved at once; used until the ledger has it",
+     [](Settings& s) -> Field {
+         return TextsField{s.cluster.peer_at, "NODE=HOST:PORT", peer_at_problem};
+     }},
+    {"join", serve, anywhere, "URL",
+     "Join the cluster of the node with this API URL; ignored once DIR holds a ledger",
+     [](Settings& s) -> Field {
+         return TextField{s.cluster.join, "a URL", url_problem};
+     }},
+    {"join_token_file", serve, anywhere, "FILE",
+     "File with the token to join with; its key needs the scope cluster:write",
+     [](Settings& s) { return path(s.cluster.join_token_file); }},
+    {"edge", serve, anywhere, "",
+     "Join as an edge: answers checks and reads, never votes, has no signing key",
+     [](Settings& s) -> Field { return SwitchField{s.cluster.edge}; }},
+    {"api_address", serve, anywhere, "URL",
+     "URL at which clients and other nodes reach this node's API; the first listener if not given",
+     [](Settings& s) -> Field {
+         return TextField{s.cluster.api_address, "a URL", url_problem};
+     }},
+    {"election_timeout", serve, anywhere, "DURATION",
+     "Time without a leader before an election starts (up to double); must be the same on all "
+     "nodes",
+     [](Settings& s) { return duration(s.cluster.election_timeout, 200ms, 10s); }},
+    {"format_max", serve, anywhere, "N",
+     "Highest ledger format to write, so that older versions can read the ledger "
+     "(docs/upgrading.md)",
+     [](Settings& s) -> Field {
+         return CountField{s.format_max, ledger_format_oldest, ledger_format_newest};
+     }},
+    {"seal_interval", serve, anywhere, "DURATION",
+     "How often to seal the state of all key histories in the ledger, so that they can be proved "
+     "complete",
+     [](Settings& s) { return duration(s.seal_interval, 100ms, 24h); }},
+    {"stop_delay", serve, anywhere, "DURATION",
+     "After SIGTERM, /readyz returns 503 immediately, and other requests are served for this long",
+     [](Settings& s) { return duration(s.stop_delay, 0ms, 10min); }},
+    {"usage.flush_interval", serve, anywhere, "DURATION",
+     "Maximum delay before a check is recorded in the ledger",
+     [](Settings& s) { return duration(s.usage.flush_interval, 10ms, 10s); }},
+    {"usage.detail", serve, anywhere, "WORD",
+     "folded: one row for identical checks within an interval; each: one row per check, with the "
+     "client's address",
+     [](Settings& s) { return choice(usage_details, s.usage.detail); }},
+    {"limits.connections_max", serve, anywhere, "N",
+     "Maximum number of open connections, capped by the file limit; further ones get 503",
+     [](Settings& s) -> Field {
+         return CountField{s.limits.connections_max, 1, 1'000'000};
+     }},
+    {"limits.body_bytes_max", serve, anywhere, "BYTES",
+     "Maximum size of a request body; larger ones get 413",
+     [](Settings& s) { return bytes(s.limits.body_bytes_max, kibibyte, 16 * mebibyte); }},
+    {"limits.import_bytes_max", serve, anywhere, "BYTES",
+     "Maximum body size of a key import; larger ones get 413",
+     [](Settings& s) { return bytes(s.limits.import_bytes_max, kibibyte, 8 * mebibyte); }},
+    {"limits.request_timeout", serve, anywhere, "DURATION",
+     "Time to receive a whole request, longer for large bodies; slower ones get 408",
+     [](Settings& s) { return duration(s.limits.request_timeout, 1s, 10min); }},
+    {"limits.idle_timeout", serve, anywhere, "DURATION",
+     "Close a connection after this time without a request",
+     [](Settings& s) { return duration(s.limits.idle_timeout, 1s, 1h); }},
+    {"limits.queue_max", serve, anywhere, "N",
+     "Maximum number of changes waiting to be written; further ones get 503",
+     [](Settings& s) -> Field {
+         return CountField{s.limits.queue_max, 1, 10'000'000};
+     }},
+    {"limits.batch_events_max", serve, anywhere, "N",
+     "Maximum number of events written to disk together",
+     [](Settings& s) -> Field {
+         return CountField{s.limits.batch_events_max, 1, 100'000};
+     }},
+    {"snapshot.every_events", serve, anywhere, "N",
+     "Write a snapshot every N events, so that the server starts quickly",
+     [](Settings& s) -> Field {
+         return CountField{s.snapshot.every_events, 1, 1'000'000'000'000};
+     }},
+    {"snapshot.keep", serve, anywhere, "N", "Number of snapshots to keep; older ones are deleted",
+     [](Settings& s) -> Field {
+         return CountField{s.snapshot.keep, 1, 100};
+     }},
+    {"disk.low", serve, anywhere, "BYTES",
+     "Create no new keys while less is free on the ledger's disk; 0: 5 % of it, at most 10GiB",
+     [](Settings& s) { return bytes(s.disk.low, 0, 1024 * gibibyte); }},
+    {"disk.reserve", serve, anywhere, "BYTES",
+     "Room kept to revoke keys when the disk is full; 0: half of disk.low, at most 1GiB",
+     [](Settings& s) { return bytes(s.disk.reserve, 0, 512 * gibibyte); }},
+    {"notices.allowed_networks", serve, anywhere, "CIDR",
+     "Private networks that webhooks may call, also with plain http; the same on all nodes",
+     [](Settings& s) -> Field { return RangesField{s.notices.allowed_networks}; }},
+    {"notices.ca", serve, anywhere, "FILE",
+     "Certificate authorities (PEM) that webhooks trust in addition to the system's",
+     [](Settings& s) { return path(s.notices.ca); }},
+    {"leaks.github_keys", serve, anywhere, "FILE",
+     "GitHub's secret scanning keys (docs/leaks.md); without them, its leak reports are refused",
+     [](Settings& s) { return path(s.leaks.github_keys); }},
+    {"leaks.self_revocation", serve, anywhere, "",
+     "Let whoever holds a token revoke it at /v1/revoke; turn it off if tokens are in public pages",
+     [](Settings& s) -> Field { return SwitchField{s.leaks.self_revocation}; }},
+    {"log.level", serve, anywhere, "WORD", "Minimum log level",
+     [](Settings& s) { return choice(log_levels, s.log.level); }},
+    {"log.format", serve, anywhere, "WORD", "text for people, or json with one object per line",
+     [](Settings& s) { return choice(log_formats, s.log.format); }},
+    {"log.file", serve, anywhere, "FILE",
+     "Log file; SIGHUP reopens it; standard error if not given",
+     [](Settings& s) { return path(s.log.file); }},
+};
+
+}  // namespace
+
+std::span<const Setting> settings_table() {
+    return settings;
+}
+
+}}  // namespace keyledger::tools
