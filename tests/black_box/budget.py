@@ -5,9 +5,18 @@ By default every run is the same, so that a failure belongs to the change under 
 """
 
 import os
+import sys
+
+
+def chosen_seed():
+    text = os.environ.get("KEYLEDGER_TEST_SEED") or "1"
+    if not (text.isascii() and text.isdigit()):
+        sys.exit(f"KEYLEDGER_TEST_SEED must be a whole number such as 7, not {text!r}")
+    return int(text)
+
 
 LONG = os.environ.get("KEYLEDGER_TEST_LONG") == "1"
-SEED = int(os.environ.get("KEYLEDGER_TEST_SEED") or 1)
+SEED = chosen_seed()
 
 
 def budget(short, long):

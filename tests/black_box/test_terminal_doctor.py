@@ -6,7 +6,6 @@ import shutil
 import subprocess
 import tempfile
 import time
-import unittest
 
 from cases import LedgerCase
 from harness import BINARY, Server, free_port, run_program, tool
@@ -118,8 +117,9 @@ class Doctor(LedgerCase):
         )
         self.assertEqual(rotated.returncode, SUCCESS, rotated)
 
-    @unittest.skipUnless(has_private_mounts(), needs_privilege("mount a file system"))
     def test_a_credential_that_only_the_service_sees_is_not_missing(self):
+        if not has_private_mounts():
+            self.skipTest(needs_privilege("mount a file system"))
         credentials = self.directory / "credentials"
         credentials.mkdir()
         source = shutil.move(self.data / "log.key", self.directory / "source.key")
