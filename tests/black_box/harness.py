@@ -111,7 +111,11 @@ class Deadline:
 
 
 def eventually(condition, deadline=5.0, what="the condition"):
-    """Asks until `condition()` gives something true, and returns that."""
+    """Asks until `condition()` gives something true, and returns that.
+
+    Polling slows down to four calls a second. So the condition must stay true once it is true, and
+    must not need a certain number or rate of calls to become true.
+    """
     end = Deadline(deadline * PATIENCE)
     while True:
         result = condition()

@@ -1,10 +1,11 @@
-"""A loopback TCP proxy in front of a test's server that can lose answers."""
+"""A loopback TCP proxy in front of a test's server that can lose or hold back answers."""
 
 import contextlib
 import select
 import socket
 import socketserver
 import threading
+import time
 
 
 class LossyProxy(socketserver.ThreadingTCPServer):
@@ -19,7 +20,21 @@ class LossyProxy(socketserver.ThreadingTCPServer):
         self.connections = 0
         self.refused = 0  # connections closed because the server was down
         self.to_lose = 0  # how many of the next answers are dropped, with their connections
+        self.answered_bytes = 0
+        self.is_holding = lambda: False
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+
+    @contextlib.contextmanager
+    def holding(self, condition):
+        """Passes on no answers once `condition()` is true, so a client can't finish in the block.
+
+        The end of the block closes the connections that were held.
+        """
+        self.is_holding = condition
+        try:
+            yield
+        finally:
+            self.is_holding = lambda: False
 
     def close(self):
         self.shutdown()
@@ -52,4 +67,17 @@ class Relay(socketserver.BaseRequestHandler):
                 if end is upstream and self.server.to_lose:
                     self.server.to_lose -= 1
                     return
+                if end is upstream:
+                    if self.hold():
+                        return
+                    self.server.answered_bytes += len(data)
                 other[end].sendall(data)
+
+    def hold(self):
+        """Waits for the end of the `holding` block if its condition is true; says if it was."""
+        condition = self.server.is_holding
+        if not condition():
+            return False
+        while self.server.is_holding is condition:
+            time.sleep(0.01)
+        return True

@@ -11,7 +11,9 @@ RULES = (
 ).split()
 
 
-class Reads(LedgerCase):
+class Reads(MovedClockCase):
+    """Reads are summed up when their hour ends, which must not happen during a test."""
+
     def reads(self, reader, **data):
         """The reads of that key that are stated so far, and say that."""
         query = f"/v1/events?type=HistoryRead&actor={reader.id}&limit=1000"

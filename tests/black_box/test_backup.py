@@ -1,5 +1,6 @@
 """Backups: of a running server while it is written to, of a directory, cut, killed, refused."""
 
+import concurrent.futures
 import os
 import shutil
 import subprocess
@@ -10,6 +11,7 @@ from backups import (CONFLICT, ERROR, INTEGRITY, NOT_AUTHORISED, NOT_FOUND, UNAV
                      run_with_file_limit)
 from client import Client
 from harness import eventually, run_program
+from lossy_proxy import LossyProxy
 
 
 class Backup(BackupCase):
@@ -203,15 +205,18 @@ class SlowReaders(BackupCase):
 
     def test_a_server_that_dies_in_mid_backup_leaves_no_backup(self):
         to = self.place("cut")
-        url = f"http://{self.server.host}:{self.server.port}"
         partial = to.with_name(to.name + ".partial")
-        dying = threading.Thread(
-            target=lambda: (eventually(partial.exists, 10), self.server.kill())
-        )
-        dying.start()
-        result = run_program("backup", "--url", url, "--to", to,
-                             environment={"KEYLEDGER_TOKEN": self.server.root_token})
-        dying.join()
+        proxy = LossyProxy(self.server)
+        self.addCleanup(proxy.close)
+        with (
+            concurrent.futures.ThreadPoolExecutor(1) as pool,
+            proxy.holding(lambda: proxy.answered_bytes > 200_000),
+        ):
+            backup = pool.submit(run_program, "backup", "--url", proxy.url, "--to", to,
+                                 environment={"KEYLEDGER_TOKEN": self.server.root_token})
+            eventually(lambda: partial.exists() and proxy.is_holding(), 10, "a part of the backup")
+            self.server.kill()
+        result = backup.result()
         self.server.start()
         self.connect()
         self.assertEqual(result.returncode, UNAVAILABLE, result.stderr)

@@ -63,7 +63,8 @@ class AnyNode(ClusterCase):
 
     def test_a_rate_window_takes_what_other_nodes_counted(self):
         first, second = self.cluster.nodes[:2]
-        rate = {"limit": 50, "window": "1d"}
+        # The limit is so high that the polling below can't reach it by itself.
+        rate = {"limit": 300, "window": "1d"}
         key = self.key(first, self.workspace(first), rateLimit=rate)
         self.cluster.wait_until_applied()
         while self.code(first, key.token) == "valid":

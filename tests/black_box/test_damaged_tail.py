@@ -47,12 +47,14 @@ class DamagedTail(LedgerCase):
     def test_what_was_signed_and_is_lost_is_named_and_another_log_goes_on(self):
         home = self.workspace()
         key, other = self.key(home), self.key(home)
+        # The damage goes here, since the server may append an unsigned event before the kill.
+        size = max(path.stat().st_size for path in (self.data / "ledger").glob("*.log"))
         last = self.act(other.id, "suspend")["seq"]
         eventually(lambda: self.signed_events() > last, 10, "a checkpoint over all")
         self.server.kill()
         signed = self.signed_events()
         before = (self.data / "checkpoint").read_bytes()
-        log, damaged = self.damage()
+        log, damaged = self.damage(at=size + 16)
         for command in ("serve", "--listen", "127.0.0.1:0"), ("backup", "--to", self.data / "b"):
             refused = run_program(*command, "--data", self.data)
             self.assertEqual(refused.returncode, INTEGRITY, refused)
@@ -72,7 +74,7 @@ class DamagedTail(LedgerCase):
 
     def test_where_nothing_that_was_signed_is_lost_the_same_log_goes_on(self):
         key = self.key(self.workspace())
-        eventually(lambda: self.signed_events() > key.document["revision"] + 5, 10, "a checkpoint")
+        eventually(lambda: self.signed_events() > key.document["seq"], 10, "a checkpoint")
         kept = shutil.copy(self.data / "checkpoint", self.server.directory / "kept")
         self.act(key.id, "suspend")
         self.server.kill()

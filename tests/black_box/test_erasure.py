@@ -154,6 +154,7 @@ class OneNode(BackupCase):
         listed = self.root.get(f"{PATH}?format=list").body
         saved = copy.with_name(copy.name + ".erasures")
         saved.write_bytes(listed)
+        self.enterContext(saved.open())  # so that no later list can get the same inode
         before = saved.stat().st_ino
         self.restore(backup, data, "--log-key", self.log_key)
         self.serve(data, "--checkpoint-copy", copy)

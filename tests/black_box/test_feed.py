@@ -5,7 +5,6 @@ import threading
 import time
 
 from cases import LedgerCase, rfc3339, wait_past
-from harness import eventually
 
 
 class Feed(LedgerCase):
@@ -124,7 +123,9 @@ class Feed(LedgerCase):
         head = self.root.get("/v1/workspaces").seq
         self.server_sent(response, head + 1)
         key = self.key(self.home)
-        eventually(lambda: self.server_sent(response, 1)[0][1]["stream"] == key.id, 5)
+        while (event := self.server_sent(response, 1)[0][1])["seq"] < key.document["seq"]:
+            pass
+        self.assertEqual(event["stream"], key.id)
         quiet = self.root.get("/v1/workspaces").seq
         wait_past(time.time() + 1)  # ten flush intervals in which nobody does anything
         grown = self.root.get("/v1/workspaces").seq - quiet

@@ -103,7 +103,8 @@ class FullDisk(OnSmallDisk):
 
     def test_a_full_disk_still_takes_revocations_and_loses_no_check(self):
         keys = [self.key(self.home) for _ in range(200)]
-        exact = self.key(self.home, quota={"limit": 100, "window": "1d"})
+        # The polling below spends from this quota, and must not use it up.
+        exact = self.key(self.home, quota={"limit": 100_000, "window": "1d"})
         leave_free(self.disk, 1)
         eventually(lambda: self.level() == "critical", what="a full disk")
         self.assertFalse((self.disk / "ledger" / "reserve").exists())

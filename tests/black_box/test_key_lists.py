@@ -3,11 +3,11 @@
 import time
 import urllib.parse
 
-from cases import LedgerCase, rfc3339
+from cases import LedgerCase, MovedClockCase, rfc3339
 from harness import eventually
 
 
-class KeyLists(LedgerCase):
+class ListCase(LedgerCase):
     def list(self, workspace, **filters):
         """The ids of all keys that the filters leave, in one page."""
         query = urllib.parse.urlencode({"limit": 1000} | filters)
@@ -15,6 +15,29 @@ class KeyLists(LedgerCase):
         self.assertIsNone(page["nextCursor"])
         return {item["id"] for item in page["items"]}
 
+
+class Statuses(ListCase, MovedClockCase):
+    def test_status_filters(self):
+        workspace = self.workspace()
+        now = self.clock.now()
+        keys = {
+            "active": self.key(workspace),
+            "suspended": self.key(workspace),
+            "revoked": self.key(workspace),
+            "pending": self.key(workspace, notBefore=rfc3339(now + 3600)),
+            "expired": self.key(workspace, expiresAt=rfc3339(now + 600)),
+        }
+        self.act(keys["suspended"].id, "suspend")
+        self.act(keys["revoked"].id, "revoke")
+        self.clock.move_past(now + 600)
+        for status, key in keys.items():
+            with self.subTest(status):
+                self.assertEqual(self.list(workspace, status=status), {key.id})
+                self.assertEqual(self.document(key.id)["status"], status)
+        self.assertEqual(self.list(workspace), {key.id for key in keys.values()})
+
+
+class KeyLists(ListCase):
     def test_pages_hold_every_key_once(self):
         workspace = self.workspace()
         made = {self.key(workspace).id for _ in range(23)}
@@ -60,25 +83,6 @@ class KeyLists(LedgerCase):
         ids = [item["id"] for item in first["items"] + rest["items"]]
         self.assertEqual(len(ids), len(set(ids)))
         self.assertLessEqual(made, set(ids))
-
-    def test_status_filters(self):
-        workspace = self.workspace()
-        now = time.time()
-        keys = {
-            "active": self.key(workspace),
-            "suspended": self.key(workspace),
-            "revoked": self.key(workspace),
-            "pending": self.key(workspace, notBefore=rfc3339(now + 3600)),
-            "expired": self.key(workspace, expiresAt=rfc3339(now + 1.5)),
-        }
-        self.act(keys["suspended"].id, "suspend")
-        self.act(keys["revoked"].id, "revoke")
-        eventually(lambda: self.document(keys["expired"].id)["status"] == "expired", 10, "expiry")
-        for status, key in keys.items():
-            with self.subTest(status):
-                self.assertEqual(self.list(workspace, status=status), {key.id})
-                self.assertEqual(self.document(key.id)["status"], status)
-        self.assertEqual(self.list(workspace), {key.id for key in keys.values()})
 
     def test_environment_owner_scope_and_text_filters(self):
         workspace = self.workspace()

@@ -1,7 +1,6 @@
 """The programs: init, serve, how they end, and what they say about bad settings."""
 
 import http.client
-import os
 import re
 import signal
 import threading
@@ -331,7 +330,6 @@ class Commands(unittest.TestCase):
         self.assertIsNotNone(token, said)
         connection = http.client.HTTPConnection(address.group(1).strip("[]"), int(address.group(2)))
         self.addCleanup(connection.close)
-        eventually(lambda: os.access(f"/proc/{child.process.pid}", os.F_OK))
         connection.request("GET", "/v1/me", headers={"Authorization": "Bearer " + token.group(0)})
         self.assertEqual(connection.getresponse().status, 200)
         child.signal(signal.SIGTERM)

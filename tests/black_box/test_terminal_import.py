@@ -1,5 +1,6 @@
 """`keys import`: files of any size, cut short anywhere, end as if nothing had happened."""
 
+import contextlib
 import hashlib
 import json
 import os
@@ -9,6 +10,7 @@ import tempfile
 from pathlib import Path
 
 from harness import BINARY, Deadline, environment_of, eventually, running, stop_by_id
+from lossy_proxy import LossyProxy
 from terminal import CONFLICT, ERROR, NOT_FOUND, SUCCESS, UNAVAILABLE, USAGE, TerminalCase
 
 
@@ -187,22 +189,35 @@ class Import(TerminalCase):
         self.cli("keys", "import", self.file(1), status=USAGE)
         self.run_import(self.file(1), "no-such-workspace", status=NOT_FOUND)
 
-    def test_resume_goes_on_after_kill_9(self):
-        slug, path = self.workspace(), self.file(60_000)
-        for _ in range(2):
+    def proxy(self):
+        return self.enterContext(contextlib.closing(LossyProxy(self.server)))
+
+    @contextlib.contextmanager
+    def import_under_way(self, proxy, path, slug, *more):
+        """The process of an import that has saved progress and gets no further in the block."""
+        def saved():
+            return self.state(path).read_text() if self.state(path).exists() else ""
+
+        before = saved()
+        with proxy.holding(lambda: saved() != before):
             process = subprocess.Popen(
-                [BINARY, "keys", "import", path, "--workspace", slug, "--resume"],
-                env=environment_of(self.environment()), stdout=subprocess.DEVNULL,
-                stderr=subprocess.DEVNULL)
-            running.add(process)
-            before = self.state(path).read_text() if self.state(path).exists() else ""
-            eventually(lambda: self.state(path).exists() and self.state(path).read_text() != before,
-                       20)
-            process.send_signal(signal.SIGKILL)
-            stop_by_id(process)
+                [BINARY, "keys", "import", path, "--workspace", slug, *more],
+                env=environment_of(self.environment() | {"KEYLEDGER_URL": proxy.url}),
+                stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+            running.add(self.enterContext(process))
+            self.addCleanup(stop_by_id, process)
+            eventually(proxy.is_holding, 20, "saved progress")
+            yield process
+
+    def test_resume_goes_on_after_kill_9(self):
+        slug, path, proxy = self.workspace(), self.file(60_000), self.proxy()
+        for _ in range(2):
+            with self.import_under_way(proxy, path, slug, "--resume") as process:
+                stop_by_id(process)
         far = json.loads(self.state(path).read_text())
         self.assertGreaterEqual(far["keys"], 20_000)
-        result = json.loads(self.run_import(path, slug, "--resume").stdout)
+        resumed = self.run_import(path, slug, "--resume", environment={"KEYLEDGER_URL": proxy.url})
+        result = json.loads(resumed.stdout)
         self.assertEqual(result["keys"], 60_000)
         self.assertEqual(result["resumedAfter"], far["keys"])
         self.assertEqual(self.count(slug), 60_000)
@@ -222,21 +237,12 @@ class Import(TerminalCase):
 
     def test_a_server_that_restarts_meanwhile_is_waited_for(self):
         slug, path = self.workspace(), self.file(40_000)
-        port = self.server.port
-        process = subprocess.Popen(
-            [BINARY, "keys", "import", path, "--workspace", slug],
-            env=environment_of(self.environment()), stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-        running.add(process)
-        try:
-            eventually(self.state(path).exists, 20)
-            self.server.kill()
+        with self.import_under_way(self.proxy(), path, slug) as process:
             # Its attempts must not run out while a busy machine starts the server.
             process.send_signal(signal.SIGSTOP)
-            self.server.start(listen=f"127.0.0.1:{port}")
-            process.send_signal(signal.SIGCONT)
-            out, errors = Deadline(60).wait(lambda seconds: process.communicate(timeout=seconds))
-        finally:
-            stop_by_id(process)
+            self.server.crash()
+        process.send_signal(signal.SIGCONT)
+        out, errors = Deadline(60).wait(lambda seconds: process.communicate(timeout=seconds))
         self.connect()
         self.assertEqual(process.returncode, SUCCESS, errors)
         self.assertEqual(json.loads(out)["keys"], 40_000)

@@ -57,12 +57,9 @@ class Watch(AuditCase):
         self.assertEqual(self.watch().returncode, INTEGRITY)
         self.assertEqual(self.state.read_text(), kept)
         size = int(kept.split("\n\n")[1].split("\n")[1])
-
-        def beyond():
-            self.key(self.home)
-            return self.checkpoint_size() > size
-
-        eventually(beyond, 10, "another history that is longer")
+        while self.key(self.home).document["seq"] < size:
+            pass
+        eventually(lambda: self.checkpoint_size() > size, 10, "another history that is longer")
         self.assertEqual(self.watch().returncode, INTEGRITY)
         # What was kept also shows it offline.
         note = self.server.directory / "kept-note"
