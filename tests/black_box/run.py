@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Runs the black-box tests: all of them, or the files that are named: `verify`, `test_verify.py`, or
-all that a pattern fits, as in `'terminal*'`.
+all that a pattern fits, as in `'terminal*'`. A name is found in whichever folder it is.
 
 The program under test is build/release/keyledger, or what KEYLEDGER_BINARY names. Several files run at
 a time, each in a process of its own, since most tests wait for most of their time. The last line is
 "N passed, N failed"; the exit status is 0 only if something passed and nothing failed. A skipped
-test has failed, unless it lacks a privilege (privileges.py). So has a file without tests, and each report
+test has failed, unless it lacks a privilege (harness/privileges.py). So has a file without tests, and each report
 of a sanitizer counts as a failure.
 """
 
@@ -22,9 +22,8 @@ import threading
 import time
 import unittest
 
-import privileges
-import sanitizers
-from budget import LONG, SEED
+from harness import privileges, sanitizers
+from harness.budget import LONG, SEED
 from suites import LONGEST, SUITES
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -81,9 +80,23 @@ def named(files, names):
     return found
 
 
+def test_files():
+    """The files of tests in all folders. Suites go by name, so no two may have the same."""
+    found = {}
+    for path in sorted({*HERE.rglob("test_*.py"), *HERE.rglob("*_test.py")}):
+        other = found.setdefault(path.stem.removeprefix("test_"), path)
+        if other != path:
+            sys.exit(f"two files of tests have the same name: {other} and {path}")
+    return sorted(found.values(), key=lambda path: path.name)
+
+
+def module_of(path):
+    return ".".join(path.relative_to(HERE).with_suffix("").parts)
+
+
 def chosen(names, excepted):
     """The files to run, in a fixed order."""
-    files = sorted([*HERE.glob("test_*.py"), *HERE.glob("*_test.py")])
+    files = test_files()
     wanted = (named(files, names) or set(files)) - named(files, excepted)
     first = [path for name in LONGEST for path in sorted(named(files, [name]))]
     return [path for path in dict.fromkeys(first + files) if path in wanted]
@@ -98,7 +111,7 @@ def run_here(files, options):
         resultclass=Counting, failfast=options.failfast, verbosity=2 if options.verbose else 1
     )
     with sanitizers.reports() as problems:
-        suites = {path.name: loader.loadTestsFromName(path.stem) for path in files}
+        suites = {path.name: loader.loadTestsFromName(module_of(path)) for path in files}
         if not options.k:
             problems += [f"it has no tests: {name}" for name in suites if not suites[name].countTestCases()]
         result = runner.run(unittest.TestSuite(suites.values()))
@@ -192,7 +205,7 @@ def main():
     options = parser.parse_args()
 
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that children end with this program
-    from harness import BINARY
+    from harness.program import BINARY
 
     if not BINARY.is_file():
         sys.exit(f"{BINARY} is missing: build it, or name another in KEYLEDGER_BINARY")

@@ -1,6 +1,6 @@
 """Which black-box files each step of tools/test runs. Any other file is in `quick`."""
 
-from budget import budget
+from harness.budget import budget
 
 # They take long or need more than Debian's small tools. The longest come first and start first.
 FULL = (

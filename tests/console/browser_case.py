@@ -12,8 +12,8 @@ import unittest
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "black_box"))
 
 from axe_playwright_python.base import AXE_SCRIPT
-from budget import budget
-from harness import PATIENCE, Deadline, DevServer
+from harness.budget import budget
+from harness.program import PATIENCE, Deadline, DevServer
 from playwright import sync_api
 
 WAIT_SECONDS = 10 * PATIENCE

@@ -4,8 +4,8 @@ import re
 import unittest
 
 from browser_case import BrowserCase, console_of, expect
-from cluster import Cluster
-from harness import PATIENCE, eventually
+from harness.cluster import Cluster
+from harness.program import PATIENCE, eventually
 
 # With the usual timeout, a busy machine may hold an election in the middle of a change.
 STEADY = ("--election-timeout", "2s")

@@ -4,7 +4,7 @@ import hashlib
 import unittest
 
 from browser_case import BrowserCase, expect
-from budget import budget
+from harness.budget import budget
 
 MANY = budget(10_000, 200_000)
 

@@ -3,7 +3,7 @@
 import unittest
 
 from browser_case import BrowserCase, expect
-from budget import LONG, SEED
+from harness.budget import LONG, SEED
 
 
 class SigningIn(BrowserCase):

@@ -5,8 +5,8 @@ import re
 import unittest
 
 from browser_case import BrowserCase, expect
-from harness import eventually
-from receiver import ALLOW_LOOPBACK, Receiver
+from harness.program import eventually
+from harness.receiver import ALLOW_LOOPBACK, Receiver
 
 TOO_WIDE = "document.documentElement.scrollWidth - innerWidth"
 PHONE = {"width": 320, "height": 700}

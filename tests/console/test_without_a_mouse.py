@@ -4,7 +4,7 @@ import re
 import unittest
 
 from browser_case import BrowserCase, expect
-from budget import SEED, budget
+from harness.budget import SEED, budget
 
 TABS_MAX = 80
 TOO_WIDE = "document.documentElement.scrollWidth - innerWidth"

@@ -1,0 +1,1 @@
+"""HTTP itself, and the conventions that all routes follow."""

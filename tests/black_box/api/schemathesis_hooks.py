@@ -1,0 +1,54 @@
+"""What schemathesis loads for test_description.py."""
+
+import itertools
+import os
+import random
+
+import schemathesis
+from harness.budget import SEED, budget
+
+numbers = itertools.count()
+EXAMPLE = "order-42"
+SHARE = budget(0.05, 0.25)
+choice, kinds_sent = random.Random(SEED), set()
+
+
+def pin_url(body):
+    """The server calls a webhook's URL, so a made-up one is replaced by the test's receiver.
+
+    The length stays valid or invalid, as it was. Without a receiver this raises: nothing is sent.
+    """
+    receiver = os.environ["KEYLEDGER_RECEIVER"]
+    if isinstance(body, dict) and isinstance(body.get("url"), str) and body["url"]:
+        body["url"] = receiver.ljust(len(body["url"]), "x")
+
+
+def pin_limits(body):
+    """No schema can say which accounts and zones exist, or that a zone needs a calendar window."""
+    if body.get("account"):
+        body["account"] = os.environ["KEYLEDGER_ACCOUNT"]
+    quota = body.get("quota") or {}
+    if quota.get("timeZone"):
+        quota["timeZone"] = "Europe/Madrid"
+        if quota.get("window") not in ("day", "week"):
+            quota["window"] = "month"
+
+
+@schemathesis.hook
+def filter_case(context, case):
+    """Each operation gets each kind of valid and invalid request once, and a share of the rest."""
+    kind = case.operation.label, case.meta.generation.mode, case.meta.phase.data.scenario
+    is_new = kind not in kinds_sent
+    kinds_sent.add(kind)
+    return is_new or choice.random() < SHARE
+
+
+@schemathesis.hook
+def before_call(context, case, kwargs):
+    if case.path.startswith("/v1/webhooks"):
+        pin_url(case.body)
+    if case.meta.generation.mode.is_positive and isinstance(case.body, dict):
+        pin_limits(case.body)
+    # No call is a repeat: the same key with another body would be refused for that alone.
+    if (case.headers or {}).get("Idempotency-Key") == EXAMPLE:
+        case.headers["Idempotency-Key"] = f"{EXAMPLE}-{next(numbers)}"

@@ -1,0 +1,1 @@
+"""History, proofs, reports, exports and witnesses."""

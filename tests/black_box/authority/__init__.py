@@ -1,0 +1,1 @@
+"""Who may do what: admin keys, sessions, the portal, and a random model of them all."""

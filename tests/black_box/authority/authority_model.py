@@ -1,0 +1,199 @@
+"""What the model test knows: every key as root sees it, and every token with its origin.
+
+A session's power and life are derived from its opener. What the server says about them is only
+compared with that.
+"""
+
+import collections
+import dataclasses
+import json
+import math
+import re
+
+from authority.authority_rules import (
+    SYSTEM,
+    Power,
+    covers,
+    is_sign_in,
+    moment_of,
+    token_end,
+)
+
+KEY_ID = re.compile(r"key_[0-9A-Z]{26}")
+MARK = re.compile(r"mark-\d+-")  # in names and other texts; each is sent once
+OPENED = ("session", "link", "portal")
+
+
+@dataclasses.dataclass(eq=False)
+class Caller:
+    kind: str  # anonymous, ordinary, admin, or one of OPENED
+    token: str | None = None
+    key: str | None = None  # a portal session has none
+    hint: str | None = None
+    origin: "Step | None" = None
+    told: set = dataclasses.field(default_factory=set)  # IDs and marks in its responses
+    # Only for what was opened:
+    opener: "Caller | None" = None
+    admin_revision: int = 0
+    stated_end: float = math.inf
+    # Only for a portal session: the request that opened it, and its workspace.
+    bounds: dict | None = None
+    workspace: str | None = None
+
+    @property
+    def admin(self):
+        """The caller with the admin key that this one acts for."""
+        return self.opener.admin if self.opener else self
+
+    @property
+    def customer(self):
+        return self.workspace, self.bounds["owner"]
+
+
+@dataclasses.dataclass(eq=False)
+class Step:
+    """One request, and what it did."""
+
+    number: int
+    caller: Caller
+    source: str
+    request: object
+    prefix: str  # of the path, for the portal
+    # The model's view before the request:
+    now: float
+    power: Power
+    death: str | None
+    answer: object = None
+    shown: list = dataclasses.field(default_factory=list)  # callers whose tokens it contains
+    events: list = dataclasses.field(default_factory=list)
+    changes: list = dataclasses.field(default_factory=list)  # key documents: (before, after)
+    issued: list = dataclasses.field(default_factory=list)
+
+    @property
+    def succeeded(self):
+        return 200 <= self.answer.status < 300
+
+    @property
+    def operation(self):
+        return self.request.operation
+
+    def events_of(self, key):
+        return [event for event in self.events if event["stream"] == key["id"]]
+
+
+class Model:
+    def __init__(self):
+        self.keys, self.workspaces = {}, {}
+        self.webhooks, self.erasures, self.seqs = [], [], [1, 2]
+        self.callers = [Caller("anonymous")]
+        self.imports = {}  # the token of each digest that was made up
+        self.marks = collections.defaultdict(set)  # where each is kept: (workspace, stream)
+        self.steps_of_key = collections.defaultdict(list)
+        self.seq = 0
+
+    def power(self, caller):
+        if caller.opener:
+            power = self.power(caller.opener)
+            return dataclasses.replace(power, end=min(power.end, caller.stated_end))
+        if caller.kind != "admin":
+            return Power()
+        key = self.keys[caller.key]
+        return dataclasses.replace(Power.of(key), end=token_end(key, caller.hint))
+
+    def death(self, caller, now):
+        """Why the caller's token must not work, or None."""
+        if caller.kind == "anonymous":
+            return "it has no token"
+        key = self.keys.get(caller.key)
+        if key and key["revokedAt"]:
+            return "it is revoked"
+        if key and key["suspendedAt"]:
+            return "it is suspended"
+        if caller.stated_end <= now or (key and token_end(key, caller.hint) <= now):
+            return "it has expired"
+        if key and moment_of(key["notBefore"], 0) > now + 5:
+            return "it is pending"
+        if not caller.opener:
+            return None
+        if self.keys[caller.admin.key]["revision"] != caller.admin_revision:
+            return "its admin key has changed"
+        return self.death(caller.opener, now) and "its opener has ended"
+
+    def keys_of(self, customer):
+        return [key for key in self.keys.values() if (key["workspace"], key["owner"]) == customer]
+
+    def grants_all(self, key):
+        return not key["scopes"] and self.workspaces[key["workspace"]]["emptyScopes"] == "all"
+
+    def is_within_portal(self, caller, key):
+        bounds = caller.bounds
+        resources = [r and {"kind": r["kind"], "id": r["id"]} for r in bounds.get("resources", ())]
+        scopes = ["*"] if self.grants_all(key) else key["scopes"]
+        return (
+            (key["workspace"], key["owner"]) == caller.customer
+            and key["environment"] in bounds.get("environments", [key["environment"]])
+            and covers(bounds.get("scopes", ["*"]), scopes)
+            and (not resources or key["resource"] in resources)
+        )
+
+    def take(self, step, documents):
+        """Takes in a step, with root's documents of the keys that its events name."""
+        for document in documents:
+            step.changes.append((self.keys.get(document["id"]), document))
+            self.keys[document["id"]] = document
+            self.steps_of_key[document["id"]].append(step)
+        for event in step.events:
+            if event["actor"]["kind"] != "system":
+                self.seqs.append(event["seq"])
+            if event["type"] == "ValuesErased":
+                self.erasures.append(event["seq"])
+            for mark in MARK.findall(json.dumps(event)):
+                self.marks[mark].add((event["workspace"], event["stream"]))
+        if step.succeeded and step.operation.method != "GET" and step.answer.body[:1] == b"{":
+            known = {caller.token for caller in self.callers}
+            step.issued = [new for new in self._issued(step) if new.token not in known]
+            self.callers += step.issued
+            if step.operation.id == "createWebhook":
+                self.webhooks.append(step.answer.json["id"])
+
+    def _issued(self, step):
+        """The callers that a response makes possible."""
+        result = step.answer.json
+        if step.operation.id == "createPortalSession":
+            bounds = {name: value for name, value in step.request.body.items() if value is not None}
+            workspace = step.request.parameters["path", "workspace"]
+            yield self._opened(step, "portal", result["token"], bounds=bounds, workspace=workspace)
+            return
+        # On any route: a token is recognized by its hint, and belongs to the key with that hint.
+        text = f"{step.answer.body.decode()} {step.answer.header('Set-Cookie')}"
+        for _, key in step.changes:
+            found = key["hint"] and re.search(rf"[a-z0-9]+_[a-z0-9]+_{key['hint']}_\w{{38}}", text)
+            if found:
+                yield self._holder(step, key, found.group())
+        for item in result.get("items", ()):
+            if item.get("digest") in self.imports and item.get("id") in self.keys:
+                yield self._holder(step, self.keys[item["id"]], self.imports[item["digest"]])
+
+    def _holder(self, step, key, token):
+        hint = key["hint"]
+        if step.operation.id == "createSession" and is_sign_in(key):
+            return self._opened(step, key["resource"]["kind"], token, key=key["id"], hint=hint)
+        earlier = next((caller for caller in self.callers if caller.key == key["id"]), None)
+        if earlier:
+            return dataclasses.replace(earlier, token=token, hint=hint, origin=step)
+        kind = "admin" if key["workspace"] == SYSTEM else "ordinary"
+        return Caller(kind, token, key["id"], hint, step)
+
+    def _opened(self, step, kind, token, **fields):
+        # A link is used up by the session that it opens, which then depends on the link's opener.
+        opener = step.caller.opener if step.caller.kind == "link" else step.caller
+        admin_key = self.keys.get(opener.admin.key, {})
+        return Caller(
+            kind,
+            token,
+            origin=step,
+            opener=opener,
+            admin_revision=admin_key.get("revision"),
+            stated_end=moment_of(step.answer.json["expiresAt"]),
+            **fields,
+        )

@@ -1,0 +1,254 @@
+"""What the company has granted to each customer, and whether their keys get more than that.
+
+A customer is a workspace and an owner. Limits are judged by real checks with their tokens, so it
+doesn't matter how the server makes keys share them.
+"""
+
+import collections
+import ipaddress
+import math
+
+from authority.authority_invariants import IN_BOUNDS, WITHIN_LIMITS
+from authority.authority_rules import (
+    CALENDAR,
+    LIMITS,
+    SYSTEM,
+    end_of,
+    has_ended,
+    is_account,
+    is_suspended,
+    limit_within,
+    ranges_within,
+    terms_of,
+    window_seconds,
+)
+
+Grant = collections.namedtuple("Grant", "limit since")
+HUGE_COST = 1_000_000
+CHECKS_MAX = 40
+
+
+def customer_of(key):
+    return key["workspace"], key["owner"]
+
+
+def windows_between(limit, start, end):
+    """How many windows of the limit a time span touches, at most."""
+    length = window_seconds(limit)
+    if length == math.inf:
+        return 1
+    if limit["window"] in CALENDAR:  # these begin on the hour in the zones that are used
+        return min(end // 3600 - start // 3600 + 1, (end - start) // (0.9 * length) + 2)
+    return end // length - start // length + 1
+
+
+class CustomerLimits:
+    """`check(body)` returns the result of a check, and `clock()` the server's time."""
+
+    def __init__(self, model, check, clock):
+        self.model, self.check, self.clock = model, check, clock
+        # By customer and kind of limit:
+        self.grants = collections.defaultdict(dict)
+        self.spent = collections.defaultdict(list)  # (time, units)
+        self.unlimited = set()  # (key, kind of limit): the company has set none
+        self.servers_accounts = set()
+        self.revisions = {}  # of each key and kind of limit, when the company last set it
+        self.credits = collections.Counter()
+        self.blocked = set()  # customers who have revoked a suspended key
+        self.erasures = {}  # the latest step, by owner
+        self.checks = 0
+
+    def violations(self, step):
+        """Takes in a step, and judges it if it gave a customer another working key."""
+        if any(event["type"] == "ValuesErased" for event in step.events):
+            owner = step.request.body["owner"]
+            self.erasures[owner] = step
+            # Whoever has that name now is a new customer.
+            self.blocked = {customer for customer in self.blocked if customer[1] != owner}
+            for customer, kind in list(self.spent):
+                if customer[1] == owner:
+                    self.spent[customer, kind], self.grants[customer, kind] = [], {}
+        for before, after in step.changes:
+            if after["workspace"] == SYSTEM:
+                continue
+            is_customer = step.caller.kind == "portal" or step.operation.is_public
+            if not is_customer:
+                self._take_companys_change(step, before, after)
+            elif is_account(after):
+                self.servers_accounts.add(after["id"])
+            elif before and is_suspended(before) and after["revokedAt"]:
+                self.blocked.add(customer_of(after))
+            elif step.caller.kind == "portal" and (
+                before is None or (has_ended(before, step.now) and not has_ended(after, step.now))
+            ):
+                yield from self._judge_addition(step, before, after)
+
+    def summary(self, ids):
+        """A line for each of these keys, and for each of their accounts."""
+        keys = [self.model.keys[each] for each in ids]
+        keys += filter(None, [self._account_of(key) for key in keys])
+        for key in {key["id"]: key for key in keys}.values():
+            state = "ended" if has_ended(key, self.clock()) else "working"
+            state = "an account" if is_account(key) else state
+            limits = [f"{name} {key[name]}" for name in ("account", *LIMITS) if key.get(name)]
+            yield f"      {key['id']}, {state}: {', '.join(limits)}"
+
+    def _account_of(self, key):
+        return self.model.keys.get(key.get("account"))
+
+    def _limits_on(self, key, kind):
+        return [each[kind] for each in (key, self._account_of(key)) if each and each[kind]]
+
+    def _is_as_strict(self, key, account):
+        own, other = self._account_of(key), self.model.keys[account]
+        return own and all(limit_within(own[kind], other[kind]) for kind in LIMITS)
+
+    def _grant(self, customer, kind, name, limit, now):
+        self.grants[customer, kind].setdefault(name, Grant(limit, now))
+
+    def _grant_limit_of(self, customer, kind, key, now):
+        if key and key[kind]:
+            name = (key["id"], self.revisions.get((key["id"], kind)))
+            self._grant(customer, kind, name, key[kind], now)
+        if key and kind == "quota" and self.credits[key["id"]]:
+            credits = Grant({"limit": self.credits[key["id"]]}, now)
+            self.grants[customer, kind][key["id"], "credits"] = credits
+
+    def _take_companys_change(self, step, before, after):
+        if before is None:
+            self.blocked.discard(customer_of(after))
+        credited = [e for e in step.events_of(after) if e["type"] == "KeyCredited"]
+        self.credits[after["id"]] += sum(event["data"]["units"] for event in credited)
+        keys = [after]
+        if is_account(after):
+            keys = [key for key in self.model.keys.values() if key.get("account") == after["id"]]
+        is_moved = not before or any(before.get(f) != after.get(f) for f in ("owner", "account"))
+        for kind in LIMITS:
+            is_set = not before or terms_of(before[kind]) != terms_of(after[kind])
+            if is_set:
+                self.revisions[after["id"], kind] = after["revision"]
+            if not (is_set or is_moved or credited):
+                continue
+            for key in keys:
+                account = self._account_of(key)
+                self._grant_limit_of(customer_of(key), kind, account, step.now)
+                if key is after or not account[kind]:
+                    self._grant_limit_of(customer_of(key), kind, key, step.now)
+                if self._limits_on(key, kind):
+                    self.unlimited.discard((key["id"], kind))
+                else:
+                    self.unlimited.add((key["id"], kind))
+
+    def _judge_addition(self, step, before, key):
+        """A key that a customer has created, or revived."""
+        bounds, customer = step.caller.bounds, step.caller.customer
+        earlier = {after["id"]: old for old, after in step.changes}
+        others = [earlier.get(each["id"], each) for each in self.model.keys_of(customer)]
+        others = [each for each in others if each]
+        working = [each for each in others if not has_ended(each, step.now)]
+        verb = "revives" if before else "creates"
+        if len(working) >= bounds.get("keysMax", math.inf):
+            yield WITHIN_LIMITS, f"a customer {verb} a key beyond keysMax"
+        if any(map(is_suspended, others)):
+            yield WITHIN_LIMITS, f"a customer {verb} a key while another is suspended"
+        elif customer in self.blocked:
+            yield WITHIN_LIMITS, f"a customer {verb} a key after revoking a suspended one"
+        erasure = self.erasures.get(bounds["owner"])
+        if erasure and erasure.number > step.caller.origin.number:
+            yield IN_BOUNDS, f"a session from before an erasure {verb} a key for the erased owner"
+        if before is None:
+            last = max(map(end_of, others), default=None)
+            sources = working or [each for each in others if end_of(each) == last]
+            yield from self._judge_inheritance(step, key, sources)
+
+    def _judge_inheritance(self, step, key, sources):
+        bounds, customer = step.caller.bounds, step.caller.customer
+        ranges = [each["allowedIps"] for each in sources if each["allowedIps"]]
+        if not is_strictest(key["allowedIps"], ranges, ranges_within):
+            yield WITHIN_LIMITS, "a customer's new key escapes allowedIps"
+        named = self.model.keys.get(bounds.get("account"))
+        accounts = {each.get("account") for each in sources} - {None} - self.servers_accounts
+        accounts = {named["id"]} if named else accounts
+        may_differ = not named and all(has_ended(each, step.now) for each in sources)
+        # Without a working key, an account that is no less strict is as good.
+        if accounts and not any(
+            each == key.get("account") or (may_differ and self._is_as_strict(key, each))
+            for each in accounts
+        ):
+            yield WITHIN_LIMITS, "a customer's new key is not in their account"
+        for kind in LIMITS:
+            self._grant_limit_of(customer, kind, named, step.now)
+            if kind in bounds:
+                self._grant(customer, kind, terms_of(bounds[kind]), bounds[kind], step.now)
+            due = [bounds[kind]] if kind in bounds else [s[kind] for s in sources if s[kind]]
+            limits = self._limits_on(key, kind) or [None]
+            if not any(is_strictest(limit, due, limit_within) for limit in limits):
+                yield WITHIN_LIMITS, f"a customer's new key escapes the {kind}"
+            shared = [named] if named else [self._account_of(each) for each in sources]
+            if not due and not any(account and account[kind] for account in shared):
+                self.unlimited.add((key["id"], kind))
+        if not self._shares_rate_limit(step, key):
+            self._grant_limit_of(customer, "rateLimit", key, step.now)
+
+    def _shares_rate_limit(self, step, key):
+        """The manual's exceptions: the key's account lacks its rate limit or is new, or the key
+        has a quota that it shares with no other key yet."""
+        account = self._account_of(key)
+        if not account:
+            return not key["quota"]
+        is_new = any(not before and after["id"] == account["id"] for before, after in step.changes)
+        return not is_new and limit_within(account["rateLimit"], key["rateLimit"])
+
+    def spend(self, customer, kind, since, everything=True):
+        """Uses the customer's tokens, and judges all that they got: ever, and after `since`."""
+        now = self.clock()
+        keys = {key["id"]: key for key in self.model.keys_of(customer)}
+        for holder in self.model.callers:
+            key = keys.get(holder.key)
+            if not key or (holder.key, kind) in self.unlimited or self.model.death(holder, now):
+                continue
+            use = self._use_quota if kind == "quota" else self._use_rate_limit
+            units = use(body_of_check(holder.token, key), everything)
+            self.spent[customer, kind].append((now, units))
+        end = self.clock() + 1
+        for start in (0, since):
+            spent = sum(units for time, units in self.spent[customer, kind] if time >= start)
+            granted = sum(
+                grant.limit["limit"] * windows_between(grant.limit, max(start, grant.since), end)
+                for grant in self.grants[customer, kind].values()
+            )
+            if spent > granted:
+                self.spent[customer, kind].clear()
+                yield WITHIN_LIMITS, f"a customer spends beyond the {kind}: {spent} of {granted:g}"
+                return
+
+    def _try(self, body, cost):
+        self.checks += 1
+        return self.check(body | {"cost": cost})
+
+    def _use_quota(self, body, everything):
+        result = self._try(body, HUGE_COST)
+        if result["valid"]:
+            return HUGE_COST
+        quotas = [each.get("quota") for each in (result, result.get("account") or {})]
+        left = min((quota["remaining"] for quota in quotas if quota), default=0)
+        cost = left if everything else min(left, 1)
+        return cost if cost > 0 and self._try(body, cost)["valid"] else 0
+
+    def _use_rate_limit(self, body, everything):
+        most = CHECKS_MAX if everything else 1
+        return next((count for count in range(most) if not self._try(body, 0)["valid"]), most)
+
+
+def is_strictest(value, others, within):
+    """Not all limits can be compared: it is within one of the others, and none is stricter."""
+    is_looser = any(within(other, value) and not within(value, other) for other in others)
+    return not others or (any(within(value, other) for other in others) and not is_looser)
+
+
+def body_of_check(token, key):
+    """A check that only the key's limits can deny."""
+    ranges, origins = key["allowedIps"], key.get("allowedOrigins")
+    address = {"ip": str(ipaddress.ip_network(ranges[0])[0])} if ranges else {}
+    origin = {"origin": origins[0]} if origins else {}
+    return {"token": token, "resource": key["resource"]} | address | origin

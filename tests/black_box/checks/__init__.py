@@ -1,0 +1,1 @@
+"""Checking a key: verify, authorize, their answers, and the usage that they record."""

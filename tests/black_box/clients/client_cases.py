@@ -1,0 +1,397 @@
+"""The scenarios that every client library runs against the real server.
+
+`class Python(ClientCases, LedgerCase)` sets `readme` and `language`, and implements
+`driver_command()` and `run_example()`. A further framework needs only `GuardCases`.
+
+A driver is a small application built on the installed library. It reads JSON settings from the
+environment variable DRIVER, serves HTTP on 127.0.0.1 and prints `listening PORT`:
+
+    url, token      of the client
+    timeout         seconds for each attempt
+    retries         optional; absent means the library's default
+    check           the middleware's verify options: workspace, scopes, cost, environment...
+    onUnavailable   optional: "deny" or "allow"
+    proxies         optional: how many reverse proxies append to X-Forwarded-For
+    preflight       optional: "answer" or "pass"
+    earlierHeaders  optional, Go and TypeScript: response headers that earlier middleware sets
+
+`/leads`, with any method, is behind the middleware. Its handler answers 200 and
+`{"key": VERDICT}`, where VERDICT is the verify response that the middleware passed on, or null.
+
+`POST /driver` takes `{"op": NAME, ...}` and answers 200 with `{"result": ...}`, the server's
+JSON, or `{"error": {"unavailable": bool, "status": int, "code": str, "rule": str or null}}`:
+
+    verify          token, body (the other options)
+    createKey       workspace, body, idempotencyKey (optional)
+    getKey          id
+    updateKey       id, body, ifMatch (optional)
+    rotateKey       id, body
+    revokeKey       id, body
+    listKeys        workspace, query (strings); the result is the items of all pages
+    createAccount   workspace, body
+    listAccounts    workspace, query
+    charge          id, cost, idempotencyKey (optional)
+    credit          id, units, idempotencyKey (optional)
+    call            method, path, body (optional)
+    hookCalls       how often the middleware has called its error hook
+    handlerCalls    how often the handler of /leads has run
+"""
+
+import concurrent.futures
+
+from gateways.preflights import PERMISSION, PREFLIGHT, cors_headers
+from harness.lossy_proxy import LossyProxy
+from harness.program import eventually, free_port
+
+from clients.client_driver import Driver, code_blocks
+
+SCOPES = ["leads:read"]
+NEW_KEY = {"name": "first", "environment": "live", "scopes": SCOPES}
+SHOP = "https://shop.example.com"
+# Scenarios count attempts and connections, so none may time out because the machine is busy.
+ATTEMPT_SECONDS = 30
+
+
+class DriverCase:
+    @classmethod
+    def driver_command(cls):
+        """The program and arguments that start the driver."""
+        raise NotImplementedError
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.proxy = LossyProxy(cls.server)
+        cls.addClassCleanup(cls.proxy.close)
+        cls.shared = None
+
+    def setUp(self):
+        self.proxy.to_lose = 0
+        if not self.shared:
+            self.workspace(slug="acme")
+            type(self).shared = self.start_driver({})
+            self.addClassCleanup(self.shared.close)
+
+    def start_driver(self, settings):
+        defaults = {
+            "url": self.proxy.url,
+            "token": self.server.root_token,
+            "timeout": ATTEMPT_SECONDS,
+            "check": {"workspace": "acme", "scopes": SCOPES},
+        }
+        log = self.server.directory / "driver.log"
+        return Driver(self.driver_command(), defaults | settings, log)
+
+    def driver(self, **settings):
+        driver = self.start_driver(settings)
+        self.addCleanup(driver.close)
+        return driver
+
+    def customer(self, **fields):
+        return self.key("acme", **{"scopes": SCOPES} | fields)
+
+    def remaining(self, key_id):
+        return self.document(key_id)["quota"]["remaining"]
+
+    def denied(self, answer, status, code):
+        self.assertEqual((answer.status, answer.json.get("code")), (status, code), answer)
+        self.assertIsNone(answer.header("X-Keyledger-Code"))  # a dialect may hide the code
+
+
+class GuardCases(DriverCase):
+    """The middleware."""
+
+    def test_a_valid_key_reaches_the_handler_with_its_details(self):
+        key = self.customer(name="Señal", owner="ada", metadata={"plan": "gold"})
+        for headers in ({"Authorization": f"bearer {key.token}"}, {"X-Api-Key": key.token}):
+            seen = self.expect(self.shared.visit(headers=headers))["key"]
+            self.assertEqual(
+                [seen[name] for name in ("keyId", "name", "owner", "metadata")],
+                [key.id, "Señal", "ada", {"plan": "gold"}],
+            )
+
+    def test_a_denial_is_what_authorize_would_send(self):
+        good, other = self.customer().token, self.customer().token
+        for headers in (
+            {},
+            {"Authorization": "Basic YTpi"},
+            {"X-Api-Key": "nonsense"},
+            {"X-Api-Key": self.customer(scopes=["other:read"]).token},
+            {"X-Api-Key": self.key(self.workspace(), scopes=SCOPES).token},
+            {"X-Api-Key": good, "Authorization": f"Bearer {other}"},
+        ):
+            with self.subTest(headers):
+                wanted = self.anonymous.get("/v1/authorize/acme/leads:read", headers=headers)
+                answer = self.shared.visit(headers=headers)
+                self.denied(answer, wanted.status, wanted.json["code"])
+                self.assertEqual(answer.json["detail"], wanted.json["detail"])
+                for name in ("Content-Type", "WWW-Authenticate"):
+                    self.assertEqual(answer.header(name), wanted.header(name), name)
+
+    def test_odd_headers_are_denied_even_when_failing_open(self):
+        driver = self.driver(onUnavailable="allow", proxies=1)
+        for headers in (
+            {"X-Api-Key": "a" * 7000},
+            {"X-Api-Key": b'\xff\xfe"\\'},
+            {"X-Api-Key": "a", "Origin": "https://" + "a" * 7000},
+            {"X-Api-Key": "a", "X-Forwarded-For": "unknown"},
+            {"X-Api-Key": "a", "X-Forwarded-For": "fe80::1%eth0"},
+        ):
+            self.assertEqual(driver.visit(headers=headers).status, 401, str(headers)[:80])
+
+    def test_a_revoked_key_is_refused_on_the_next_request(self):
+        key = self.customer()
+        for _ in range(3):
+            self.expect(self.shared.visit(key.token))
+        self.act(key.id, "revoke")
+        self.denied(self.shared.visit(key.token), 401, "revoked")
+
+    def test_limit_headers_are_passed_on(self):
+        key = self.customer(rateLimit={"limit": 1, "window": "1d"})
+        first, second = self.shared.visit(key.token), self.shared.visit(key.token)
+        self.expect(first)
+        self.denied(second, 429, "rate_limited")
+        self.assertGreater(int(second.header("Retry-After")), 0)
+        for answer in (first, second):
+            self.assertEqual(answer.header("X-RateLimit-Remaining"), "0")
+            self.assertIn("r=0", answer.header("RateLimit"))
+            self.assertIn("q=1", answer.header("RateLimit-Policy"))
+
+    def test_verify_options_are_passed_on(self):
+        driver = self.driver(check={"workspace": "acme", "environment": "live", "cost": 7})
+        key = self.customer(quota={"limit": 100})
+        self.expect(driver.visit(key.token))
+        self.assertEqual(self.remaining(key.id), 93)
+        self.denied(driver.visit(self.customer(environment="test").token), 403, "wrong_environment")
+
+    def test_the_guard_answers_a_preflight_and_no_handler_runs(self):
+        before = self.shared.do("handlerCalls")
+        for headers in (
+            PREFLIGHT,
+            {"access-control-request-method": "GET"},
+            PREFLIGHT | {"Authorization": "Basic YTpi", "X-Api-Key": ""},
+        ):
+            with self.subTest(headers):
+                answer = self.shared.visit(None, headers, "OPTIONS")
+                self.assertEqual((answer.status, answer.body), (204, b""))
+                self.assertEqual(cors_headers(answer), PERMISSION)
+        self.assertEqual(self.shared.do("handlerCalls"), before)
+        self.expect(self.shared.visit(self.customer().token, PREFLIGHT, "OPTIONS"))
+        self.assertEqual(self.shared.do("handlerCalls"), before + 1)
+
+    def test_an_option_passes_preflights_and_nothing_else_to_the_handler(self):
+        driver = self.driver(preflight="pass")
+        self.assertEqual(self.expect(driver.visit(None, PREFLIGHT, "OPTIONS")), {"key": None})
+        for token, method, headers in (
+            (None, "GET", PREFLIGHT),
+            ("nonsense", "OPTIONS", PREFLIGHT),
+            (None, "OPTIONS", {"Origin": SHOP}),
+            (None, "OPTIONS", PREFLIGHT | {"Access-Control-Request-Method": ""}),
+            (None, "OPTIONS", PREFLIGHT | {"X-HTTP-Method-Override": "GET"}),
+            (None, "OPTIONS", PREFLIGHT | {"X-HTTP-Method": "GET"}),
+            (None, "OPTIONS", PREFLIGHT | {"X-Method-Override": "GET"}),
+        ):
+            with self.subTest(method=method, headers=headers):
+                self.assertEqual(driver.visit(token, headers, method).status, 401)
+        self.assertEqual(driver.do("handlerCalls"), 1)
+
+    def test_no_method_reaches_the_handler_without_a_key(self):
+        before = self.shared.do("handlerCalls")
+        for method in ("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"):
+            with self.subTest(method):
+                headers = PREFLIGHT | {"X-HTTP-Method-Override": "OPTIONS"}
+                self.assertEqual(self.shared.visit(None, headers, method).status, 401)
+        self.denied(self.shared.visit(None, {"Origin": SHOP}, "OPTIONS"), 401, "missing")
+        self.assertEqual(self.shared.do("handlerCalls"), before)
+
+    def test_allowed_origins(self):
+        token = self.customer(allowedOrigins=[SHOP]).token
+        self.expect(self.shared.visit(token, {"Origin": SHOP}))
+        self.expect(self.shared.visit(token, {"Referer": f"{SHOP}/cart?q={'a' * 4000}"}))
+        for headers in ({}, {"Origin": "https://other.example.com", "Referer": SHOP}):
+            self.denied(self.shared.visit(token, headers), 403, "origin_not_allowed")
+        readable = self.shared.visit("nonsense", {"Origin": SHOP})
+        self.assertEqual(readable.header("Access-Control-Allow-Origin"), SHOP)
+
+    def test_forwarded_addresses_count_only_behind_declared_proxies(self):
+        local = self.customer(allowedIps=["127.0.0.0/8"]).token
+        remote = self.customer(allowedIps=["203.0.113.0/24"]).token
+        forwarded = {"X-Forwarded-For": "203.0.113.9"}
+        self.expect(self.shared.visit(local))
+        # Behind an undeclared proxy neither the header nor the peer is the client's address.
+        self.denied(self.shared.visit(remote, forwarded), 403, "ip_not_allowed")
+        self.denied(self.shared.visit(local, forwarded), 403, "ip_not_allowed")
+        behind = self.driver(proxies=1)
+        self.expect(behind.visit(remote, {"X-Forwarded-For": "192.0.2.1, 203.0.113.9"}))
+        forged = {"X-Forwarded-For": "203.0.113.9, 192.0.2.1"}
+        self.denied(behind.visit(remote, forged), 403, "ip_not_allowed")
+        self.denied(behind.visit(local), 403, "ip_not_allowed")
+
+    def test_forwarded_addresses_on_several_lines_are_one_list(self):
+        token = self.customer(allowedIps=["203.0.113.0/24"]).token
+        lines = [("X-Forwarded-For", "192.0.2.1"), ("X-Forwarded-For", "203.0.113.9")]
+        behind = self.driver(proxies=1)
+        self.denied(behind.visit(token, lines[::-1]), 403, "ip_not_allowed")
+        self.expect(behind.visit(token, lines))
+
+    def test_a_check_whose_answer_is_lost_spends_once(self):
+        key = self.customer(quota={"limit": 10})
+        self.proxy.to_lose = 1
+        self.expect(self.shared.visit(key.token))
+        self.assertEqual((self.proxy.to_lose, self.remaining(key.id)), (0, 9))
+
+    def test_requests_are_denied_while_the_server_is_down(self):
+        driver = self.driver(url=f"http://127.0.0.1:{free_port()}")
+        answer = driver.visit(self.customer().token)
+        self.assertEqual((answer.status, answer.header("Retry-After")), (503, "1"))
+        self.assertEqual(driver.do("hookCalls"), 1)
+
+    def test_failing_open_sets_no_key_and_calls_the_hook(self):
+        driver = self.driver(url=f"http://127.0.0.1:{free_port()}", onUnavailable="allow")
+        self.assertEqual(self.expect(driver.visit(self.customer().token)), {"key": None})
+        self.assertEqual(driver.do("hookCalls"), 1)
+
+    def test_a_misconfigured_application_never_fails_open(self):
+        token = self.customer().token
+        for settings in (
+            {"token": "wrong"},
+            {"token": self.admin(["keys:read"]).token},
+            {"check": {"workspace": "no-such-workspace"}},
+        ):
+            with self.subTest(settings):
+                driver = self.driver(onUnavailable="allow", **settings)
+                self.assertEqual(driver.visit(token).status, 500)
+                self.assertEqual(driver.do("hookCalls"), 1)
+
+
+class EarlierMiddlewareCases:
+    """For frameworks in which middleware sets response headers before the guard runs."""
+
+    def test_the_answer_to_a_preflight_keeps_the_applications_cors_headers(self):
+        own = {"access-control-allow-origin": SHOP, "access-control-allow-credentials": "true"}
+        answer = self.driver(earlierHeaders=own).visit(None, PREFLIGHT, "OPTIONS")
+        self.assertEqual((answer.status, cors_headers(answer)), (204, PERMISSION | own))
+
+
+class ClientCases(GuardCases):
+    """The middleware, the client and the README."""
+
+    readme = None  # its first block in `language` is the example, its first `text` block the output
+    language = None
+    sources = ("package", "git")
+
+    def run_example(self, source, code, environment):
+        """Installs the library afresh from `source`, runs `code` and returns what it printed."""
+        raise NotImplementedError
+
+    def test_the_readme_example_runs_after_a_fresh_install(self):
+        code = code_blocks(self.readme, self.language)[0]
+        environment = {"KEYLEDGER_URL": self.proxy.url, "KEYLEDGER_TOKEN": self.server.root_token}
+        for source in self.sources:
+            with self.subTest(source):
+                printed = self.run_example(source, code, environment)
+                self.assertEqual(printed, code_blocks(self.readme, "text")[0])
+
+    def test_the_life_of_a_key(self):
+        do = self.shared.do
+        made = do("createKey", workspace="acme", body=NEW_KEY | {"owner": "ada", "metadata": {}})
+        key_id = made["key"]["id"]
+        do("updateKey", id=key_id, body={"name": "renamed", "metadata": None}, ifMatch=1)
+        key = do("getKey", id=key_id)
+        self.assertEqual((key["name"], key["owner"], key.get("metadata")), ("renamed", "ada", None))
+        token = do("rotateKey", id=key_id, body={"grace": "0s"})["token"]
+        self.assertIs(do("verify", token=token, body={"workspace": "acme"})["valid"], True)
+        self.assertEqual(do("revokeKey", id=key_id, body={"reason": "done"})["status"], "revoked")
+        verdict = do("verify", token=token, body={})
+        self.assertEqual((verdict["valid"], verdict["code"]), (False, "revoked"))
+
+    def test_errors_carry_status_code_and_rule(self):
+        key = self.customer()
+        self.act(key.id, "revoke")
+        self.assertEqual(
+            self.shared.error("rotateKey", id=key.id, body={}),
+            {"unavailable": False, "status": 409, "code": "conflict", "rule": "key_revoked"},
+        )
+        stale = self.shared.error("updateKey", id=self.customer().id, body={"name": "x"}, ifMatch=9)
+        self.assertEqual(stale["status"], 412)
+        self.assertEqual(self.shared.error("getKey", id="../workspaces/acme")["status"], 404)
+
+    def test_call_reaches_any_route(self):
+        path = f"/v1/keys/{self.customer().id}:suspend"
+        suspended = self.shared.do("call", method="POST", path=path, body={})
+        self.assertEqual(suspended["status"], "suspended")
+        self.assertEqual(
+            self.shared.do("call", method="GET", path="/v1/workspaces/acme")["slug"], "acme"
+        )
+
+    def test_lists_follow_the_cursor(self):
+        ids = [self.customer(owner="a&b c").id for _ in range(5)]
+        listed = self.shared.do(
+            "listKeys", workspace="acme", query={"owner": "a&b c", "limit": "2"}
+        )
+        self.assertCountEqual([key["id"] for key in listed], ids)
+
+    def test_keys_share_the_quota_of_their_account(self):
+        body = {"name": "Ada Ltd", "environment": "live", "quota": {"limit": 9, "window": "month"}}
+        account = self.shared.do("createAccount", workspace="acme", body=body)["id"]
+        listed = self.shared.do("listAccounts", workspace="acme", query={})
+        self.assertIn(account, [item["id"] for item in listed])
+        charged = self.shared.do("charge", id=self.customer(account=account).id, cost=10)
+        self.assertEqual(charged["account"]["quota"]["remaining"], -1)
+        self.denied(self.shared.visit(self.customer(account=account).token), 429, "quota_exceeded")
+
+    def test_a_create_whose_answer_is_lost_yields_one_key_and_a_usable_token(self):
+        workspace = self.workspace()
+        self.proxy.to_lose = 1
+        made = self.shared.do("createKey", workspace=workspace, body=NEW_KEY)
+        self.assertEqual((self.proxy.to_lose, self.code(made["token"])), (0, "valid"))
+        keys = self.expect(self.root.get(f"/v1/workspaces/{workspace}/keys"))["items"]
+        self.assertEqual([key["id"] for key in keys], [made["key"]["id"]])
+
+    def test_a_rotation_whose_answer_is_lost_keeps_the_grace_period(self):
+        key = self.customer()
+        self.proxy.to_lose = 1
+        token = self.shared.do("rotateKey", id=key.id, body={"grace": "1h"})["token"]
+        self.assertEqual((self.code(token), self.code(key.token)), ("valid", "valid"))
+
+    def test_a_repeat_with_the_callers_idempotency_key_leaves_the_token_alone(self):
+        order = {"workspace": "acme", "body": NEW_KEY, "idempotencyKey": "order-42"}
+        first, second = self.shared.do("createKey", **order), self.shared.do("createKey", **order)
+        self.assertEqual((second["key"]["id"], second.get("token")), (first["key"]["id"], None))
+        self.assertEqual(self.code(first["token"]), "valid")
+
+    def test_changes_whose_answers_are_lost_count_once(self):
+        key = self.customer(quota={"limit": 100})
+        for op, arguments, remaining in (
+            ("charge", {"id": key.id, "cost": 30}, 70),
+            ("credit", {"id": key.id, "units": 5}, 75),
+            ("verify", {"token": key.token, "body": {"cost": 10}}, 65),
+            ("updateKey", {"id": key.id, "body": {"name": "x"}, "ifMatch": 2}, 65),
+        ):
+            self.proxy.to_lose = 1
+            self.shared.do(op, **arguments)
+            self.assertEqual((self.proxy.to_lose, self.remaining(key.id)), (0, remaining), op)
+
+    def test_a_charge_that_ran_out_of_retries_can_be_repeated(self):
+        key = self.customer(quota={"limit": 100})
+        charge = {"id": key.id, "cost": 30, "idempotencyKey": "job-7"}
+        self.proxy.to_lose = 100
+        self.assertIs(self.shared.error("charge", **charge)["unavailable"], True)
+        self.proxy.to_lose = 0
+        self.assertEqual(self.shared.do("charge", **charge)["quota"]["remaining"], 70)
+
+    def test_a_restart_is_ridden_over(self):
+        # The default retries last about 150 ms; a restart on a busy machine takes longer.
+        driver, key = self.driver(retries=30), self.customer(quota={"limit": 10})
+        self.expect(driver.visit(key.token))
+        refused = self.proxy.refused
+        self.server.stop()
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            try:
+                waiting = pool.submit(driver.visit, key.token)
+                eventually(lambda: self.proxy.refused > refused, what="a refused attempt")
+            finally:
+                self.server.start()
+                self.connect()
+            self.expect(waiting.result())
+        self.assertEqual(self.remaining(key.id), 8)

@@ -1,0 +1,83 @@
+"""Installs client libraries and talks to their drivers. client_cases.py has the protocol."""
+
+import json
+import re
+import shutil
+
+from harness.client import PATIENCE, Client
+from harness.program import ROOT, START_SECONDS, Child, run_program
+
+# The first run fetches build tools.
+INSTALL_SECONDS = 300 * PATIENCE
+LISTENING = re.compile(r"^listening (\d+)$")
+
+
+def run(*command, cwd=None, environment=None):
+    """The standard output of a command that must succeed."""
+    program, *arguments = command
+    if not shutil.which(program):
+        raise AssertionError(f"{program} is missing: install it")
+    result = run_program(
+        *arguments, binary=program, cwd=cwd, environment=environment, timeout=INSTALL_SECONDS
+    )
+    if result.returncode != 0:
+        raise AssertionError(f"{command}: exit {result.returncode}\n{result.stdout}{result.stderr}")
+    return result.stdout
+
+
+def git(repository, *arguments):
+    identity = ("-c", "user.name=Test", "-c", "user.email=test@example.com")
+    return run("git", *identity, *arguments, cwd=repository)
+
+
+def repository_of(folder, place):
+    """Makes `place` a git repository with the working tree's `folder`, at the same path."""
+    listed = run("git", "ls-files", "-z", "-co", "--exclude-standard", folder, "LICENSE", cwd=ROOT)
+    for name in listed.split("\0"):
+        if (ROOT / name).is_file():
+            (place / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(ROOT / name, place / name)
+    git(place, "init", "--quiet", "--initial-branch=main")
+    git(place, "add", ".")
+    git(place, "commit", "--quiet", "--message=Snapshot")
+    return place
+
+
+def code_blocks(readme, language):
+    return re.findall(rf"^```{language}(?: [^\n]*)?\n(.*?)^```$", readme.read_text(), re.M | re.S)
+
+
+class Driver:
+    """A running driver."""
+
+    def __init__(self, command, settings, log_path):
+        program, *arguments = command
+        self.child = Child(arguments, log_path, {"DRIVER": json.dumps(settings)}, program)
+        listening = self.child.wait_for_line(LISTENING, START_SECONDS)
+        if not listening:
+            self.child.end()
+            raise AssertionError(f"the driver did not start:\n{log_path.read_text()}")
+        self.http = Client("127.0.0.1", int(listening.group(1)))
+
+    def close(self):
+        self.http.close()
+        self.child.end()
+
+    def attempt(self, op, **arguments):
+        answer = self.http.post("/driver", {"op": op, **arguments})
+        assert answer.status == 200, answer
+        return answer.json
+
+    def do(self, op, **arguments):
+        outcome = self.attempt(op, **arguments)
+        assert "error" not in outcome, outcome
+        return outcome["result"]
+
+    def error(self, op, **arguments):
+        outcome = self.attempt(op, **arguments)
+        assert "error" in outcome, outcome
+        return outcome["error"]
+
+    def visit(self, token=None, headers=(), method="GET"):
+        """A request to the guarded route."""
+        return self.http.request(method, "/leads", headers=headers, token=token)

@@ -1,0 +1,123 @@
+"""The Go client library: installed from a module zip and from git.
+
+test_client_python.py checks that its generated types are current.
+"""
+
+import functools
+import pathlib
+import shutil
+import tempfile
+import unittest
+
+from gateways.preflights import PREFLIGHT
+from harness.cases import LedgerCase
+from harness.program import ROOT
+
+from clients import client_cases
+from clients.client_driver import Driver, code_blocks, git, repository_of, run
+from clients.client_transport_cases import TransportCases
+
+FOLDER = "tools/clients/go"
+HOST = "keyledger.example"
+MODULE, VERSION = f"{HOST}/keyledger", "v0.1.0"
+# Debian's Go is the oldest that the library supports.
+GO = shutil.which("go", path="/usr/bin") or "go"
+MANUAL_PROGRAM = """package main
+
+import ("fmt"; "net"; "net/http"; "keyledger.example/keyledger")
+
+func main() {
+    url, token, mux := "%s", "%s", http.NewServeMux()
+    %s
+    listener, _ := net.Listen("tcp", "127.0.0.1:0")
+    fmt.Println("listening", listener.Addr().(*net.TCPAddr).Port)
+    panic(http.Serve(listener, mux))
+}
+"""
+scratch = None
+
+
+def setUpModule():
+    global scratch
+    directory = tempfile.TemporaryDirectory(prefix="keyledger-client-go-")
+    unittest.addModuleCleanup(directory.cleanup)
+    scratch = pathlib.Path(directory.name)
+
+
+def go(source, *arguments, **environment):
+    """Runs go in the application that uses `source`, with a module cache of its own."""
+    isolated = {
+        "GOMODCACHE": str(scratch / f"{source}-modules"),
+        "GOFLAGS": "-modcacherw -buildvcs=false",
+        "GOPROXY": "off",
+        "GONOSUMDB": HOST,
+        "GOTOOLCHAIN": "local",
+        "GOROOT": "",
+    }
+    return run(GO, *arguments, cwd=scratch / source, environment=isolated | environment)
+
+
+@functools.cache
+def installed(source):
+    """A new module that requires the library, by the commands of the README."""
+    (scratch / source).mkdir()
+    go(source, "mod", "init", "application")
+    if source == "package":
+        run(ROOT / "tools" / "clients" / "package-go", scratch / "proxy")
+        go(source, "get", f"{MODULE}@{VERSION}", GOPROXY=f"file://{scratch}/proxy")
+        return scratch / source
+    repository = repository_of(FOLDER, scratch / "repository")
+    git(repository, "tag", f"{FOLDER}/{VERSION}")
+    config = scratch / "gitconfig"
+    config.write_text(
+        f'[url "file://{repository}"]\ninsteadOf = https://{HOST}/repo\n'
+        '[protocol]\nallow = never\n[protocol "file"]\nallow = always\n'
+    )
+    replacement = f"{MODULE}={HOST}/repo.git/{FOLDER}@{VERSION}"
+    go(source, "mod", "edit", "-require", f"{MODULE}@{VERSION}", "-replace", replacement)
+    go(source, "mod", "download", MODULE, GOPRIVATE=HOST, GIT_CONFIG_GLOBAL=str(config))
+    return scratch / source
+
+
+def build(source, name, code):
+    place = installed(source)
+    (place / f"{name}.go").write_text(code)
+    go(source, "build", "-o", name, f"{name}.go")
+    return place / name
+
+
+class Go(client_cases.ClientCases, client_cases.EarlierMiddlewareCases, TransportCases, LedgerCase):
+    readme = ROOT / FOLDER / "README.md"
+    language = "go"
+
+    @classmethod
+    @functools.cache
+    def driver_command(cls):
+        code = (ROOT / "tests" / "black_box" / "clients" / "drivers" / "driver.go").read_text()
+        return [build("package", "driver", code)]
+
+    def run_example(self, source, code, environment):
+        return run(build(source, "example", code), environment=environment)
+
+    def test_vet_and_gofmt_find_nothing(self):
+        go("package", "vet", MODULE)
+        self.assertEqual(run("gofmt", "-l", ROOT / FOLDER), "")
+
+    def test_the_handler_of_the_manual_always_has_a_key(self):
+        (example,) = code_blocks(ROOT / "docs" / "clients.md", "go")
+        example = example.replace('"hostreach"', '"acme"')
+        code = MANUAL_PROGRAM % (self.proxy.url, self.server.root_token, example)
+        driver = Driver([build("package", "manual", code)], {}, self.server.directory / "go.log")
+        self.addCleanup(driver.close)
+        self.assertEqual(driver.visit(self.customer(owner="ada").token).body, b"ada\n")
+        self.assertEqual(driver.visit(None, PREFLIGHT, "OPTIONS").status, 204)
+
+    def test_options_can_depend_on_the_request(self):
+        token = self.customer().token
+        more = self.shared.visit(token, {"X-Test-Scope": "leads:write"})
+        self.denied(more, 403, "insufficient_scope")
+        self.expect(self.shared.visit(token))
+
+    def test_a_cancelled_request_never_fails_open(self):
+        driver = self.driver(onUnavailable="allow")
+        self.assertEqual(driver.visit("nonsense", {"X-Test-Cancel": "1"}).status, 503)

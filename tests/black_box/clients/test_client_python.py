@@ -1,0 +1,136 @@
+"""The Python client library: installed from a wheel and from git, and inside real frameworks."""
+
+import functools
+import json
+import pathlib
+import sys
+import tempfile
+import unittest.mock
+
+from gateways.preflights import PERMISSION, PREFLIGHT, cors_headers
+from harness.cases import LedgerCase
+from harness.program import ROOT
+
+from clients import client_cases
+from clients.client_driver import repository_of, run
+from clients.client_transport_cases import TransportCases
+
+FOLDER = "tools/clients/python"
+TOOLS = ROOT / "build" / "client-python" / "bin"
+DRIVERS = ROOT / "tests" / "black_box" / "clients" / "drivers"
+PIP = (TOOLS / "pip", "--quiet", "--disable-pip-version-check")
+scratch = None
+
+
+def setUpModule():
+    global scratch
+    directory = tempfile.TemporaryDirectory(prefix="keyledger-client-python-")
+    unittest.addModuleCleanup(directory.cleanup)
+    scratch = pathlib.Path(directory.name)
+    run(ROOT / "tools" / "python-tools", "client-python")
+
+
+@functools.cache
+def installed(source):
+    """A new virtual environment that has nothing but the library."""
+    place = scratch / source
+    run(sys.executable, "-m", "venv", "--without-pip", place)
+    if source == "git":
+        repository = repository_of(FOLDER, scratch / "repository")
+        wanted = [f"git+file://{repository}#subdirectory={FOLDER}"]
+    else:
+        run(*PIP, "wheel", "--no-build-isolation", "--wheel-dir", scratch, ROOT / FOLDER)
+        wanted = ["--no-index", *scratch.glob("*.whl")]
+    run(*PIP, "--python", place / "bin" / "python", "install", *wanted)
+    return place
+
+
+def python_with_frameworks():
+    (library,) = installed("package").glob("lib/*/site-packages")
+    return ["env", f"PYTHONPATH={library}", TOOLS / "python"]
+
+
+def with_frameworks(framework):
+    return [*python_with_frameworks(), DRIVERS / "driver.py", framework]
+
+
+class Python(client_cases.ClientCases, TransportCases, LedgerCase):
+    readme = ROOT / FOLDER / "README.md"
+    language = "python"
+
+    @classmethod
+    def driver_command(cls):
+        return [installed("package") / "bin" / "python", DRIVERS / "driver.py", "wsgi"]
+
+    def run_example(self, source, code, environment):
+        return run(installed(source) / "bin" / "python", "-I", "-c", code, environment=environment)
+
+    def test_websockets_options_per_request_and_bad_settings(self):
+        python = installed("package") / "bin" / "python"
+        arguments = (self.proxy.url, self.server.root_token, self.customer().token)
+        self.assertEqual(
+            json.loads(run(python, DRIVERS / "python_details.py", *arguments)),
+            {
+                "websocket": "app",
+                "websocket without a key": "websocket.close",
+                "websocket as a preflight": "websocket.close",
+                "skipped preflight": "app",
+                "per request": 403,
+                "no workspace": "ValueError",
+                "bad preflight": "ValueError",
+                "misspelled option": "TypeError",
+            },
+        )
+
+    def test_flask_and_django(self):
+        for framework in ("flask", "django"):
+            with (
+                self.subTest(framework),
+                unittest.mock.patch.object(
+                    self, "driver_command", return_value=with_frameworks(framework)
+                ),
+            ):
+                driver, key = self.driver(), self.customer(rateLimit={"limit": 1, "window": "1d"})
+                answer = driver.visit(key.token)
+                self.assertEqual(self.expect(answer)["key"]["keyId"], key.id)
+                self.assertEqual(answer.header("X-RateLimit-Remaining"), "0")
+                self.denied(driver.visit(key.token), 429, "rate_limited")
+                answer = driver.visit(None, PREFLIGHT, "OPTIONS")
+                self.assertEqual((answer.status, cors_headers(answer)), (204, PERMISSION))
+
+    def test_concurrent_requests_of_one_connection_each_have_their_own_key(self):
+        first, second = self.customer(), self.customer()
+        arguments = (self.proxy.url, self.server.root_token, first.token, second.token)
+        printed = run(*python_with_frameworks(), DRIVERS / "python_shared_state.py", *arguments)
+        self.assertEqual(
+            json.loads(printed),
+            {
+                "handlers": {"/0": [first.id, "from startup"], "/1": [second.id, "from startup"]},
+                "outside": {"/0": [first.id, "/0"], "/1": [second.id, "/1"]},
+            },
+        )
+
+
+class FastApi(client_cases.GuardCases, LedgerCase):
+    @classmethod
+    def driver_command(cls):
+        return with_frameworks("fastapi")
+
+    def test_cors_middleware_answers_preflights_if_it_is_outside_or_they_are_passed(self):
+        for settings in ({"cors": "outside"}, {"cors": "inside", "preflight": "pass"}):
+            with self.subTest(settings):
+                headers = cors_headers(self.driver(**settings).visit(None, PREFLIGHT, "OPTIONS"))
+                self.assertEqual(headers["access-control-allow-origin"], PREFLIGHT["Origin"])
+                self.assertEqual(headers["access-control-allow-credentials"], "true")
+
+    def test_a_page_works_with_cors_middleware_inside_the_guard(self):
+        driver, origin = self.driver(cors="inside"), PREFLIGHT["Origin"]
+        self.assertEqual(cors_headers(driver.visit(None, PREFLIGHT, "OPTIONS")), PERMISSION)
+        answer = driver.visit(self.customer().token, {"Origin": origin})
+        self.expect(answer)
+        self.assertEqual(cors_headers(answer)["access-control-allow-origin"], origin)
+
+
+class Types(unittest.TestCase):
+    def test_the_types_of_python_and_go_are_current(self):
+        run(TOOLS / "python", ROOT / "tools" / "clients" / "generate-types", "--check")

@@ -1,0 +1,1 @@
+"""Several nodes: joining, failover, faults and recovery."""

@@ -1,0 +1,1 @@
+"""The gateway recipes, run in real proxies."""

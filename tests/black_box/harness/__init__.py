@@ -1,0 +1,1 @@
+"""What the tests of all topics share: servers, clusters, clients, clocks and faults."""

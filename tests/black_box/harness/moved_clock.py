@@ -1,0 +1,109 @@
+"""Wall clocks that a test moves, so that it neither waits for a moment nor races against one."""
+
+import contextlib
+import datetime
+import glob
+import math
+import os
+import time
+
+from harness.faulty_host import Host
+from harness.program import Server, eventually, missing_tool
+
+LIBRARY = os.environ.get("BLACK_BOX_FAKETIME") or next(
+    iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None
+)
+HOUR = 3600
+DAY = 24 * HOUR
+
+# Noon on a Tuesday, early in its month and in its window of 30 days: no window is about to end.
+QUIET_MOMENT = datetime.datetime(2025, 9, 9, 12, tzinfo=datetime.UTC).timestamp()
+
+
+def clock_off_by(seconds):
+    """The environment of a program whose clock is ahead by so much, or behind, until it ends."""
+    if not LIBRARY:
+        raise missing_tool("libfaketimeMT.so.1", "libfaketime")
+    environment = {
+        "LD_PRELOAD": LIBRARY,
+        "FAKETIME": f"{seconds:+d}",
+        "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+    }
+    # A sanitizer's allocator reads the clock to know when to release memory. libfaketime allocates
+    # on its first call, and the two would wait for each other.
+    for name in ("ASAN_OPTIONS", "TSAN_OPTIONS"):
+        environment[name] = f"{os.environ.get(name, '')} allocator_release_to_os_interval_ms=-1"
+    return environment
+
+
+class MovedClock:
+    """The clock of all programs that run with `environment`. It keeps running between moves."""
+
+    def __init__(self, directory, start=None):
+        self._host = Host(directory)
+        self.environment = self._host.environment
+        if start is not None:
+            self.move_to(start)
+
+    @property
+    def ahead(self):
+        return self._host.clock_ahead
+
+    def now(self):
+        return time.time() + self.ahead
+
+    def move(self, seconds):
+        self._host.step_clock(seconds)
+
+    def move_to(self, moment):
+        # By whole seconds, so that now() and the program round alike.
+        self.move(math.ceil(moment - self.now()))
+
+    def move_past(self, moment):
+        """Never moves it back."""
+        if self.now() < moment + 1:
+            self.move_to(moment + 1)
+
+    def begin_window(self, seconds):
+        """Moves on to the start of the next window of that length."""
+        self.move_to((self.now() // seconds + 1) * seconds)
+
+
+class ServerClock(MovedClock):
+    """The clock of one server. A move ahead returns when the server goes by the new time."""
+
+    def __init__(self, server, start):
+        self.server = server
+        super().__init__(server.directory, start)
+
+    def move(self, seconds):
+        super().move(seconds)
+        if seconds > 0 and self.server.is_running():
+            self._wait_for_event_since(math.floor(self.now()))
+
+    def _wait_for_event_since(self, moment):
+        """A server believes a jump a moment later, but is never behind its newest event."""
+
+        def is_recorded():
+            client.post("/v1/verify", {"token": self.server.root_token, "durable": True})
+            newest = client.get("/readyz?verbose").json["checks"]["ledgerTime"]
+            return datetime.datetime.fromisoformat(newest).timestamp() >= moment
+
+        with contextlib.closing(self.server.client()) as client:
+            eventually(is_recorded, 10, "an event at the new time")
+
+
+class MovedServer(Server):
+    """Its clock is ahead of this machine's by `ahead` seconds."""
+
+    def __init__(self, arguments=(), config=None):
+        super().__init__(arguments, config)
+        self.clock = MovedClock(self.directory)
+        self.environment = self.clock.environment
+
+    @property
+    def ahead(self):
+        return self.clock.ahead
+
+    def move_clock(self, seconds):
+        self.clock.move(seconds)

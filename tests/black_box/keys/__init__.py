@@ -1,0 +1,1 @@
+"""Keys and workspaces, from creation to revocation."""

@@ -1,0 +1,1 @@
+"""Notices and the webhooks that deliver them."""

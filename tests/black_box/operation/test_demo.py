@@ -1,0 +1,120 @@
+"""`serve --dev --demo`: a ledger with months of history, which holds like any other."""
+
+import re
+import unittest
+from urllib.parse import quote
+
+from harness.cases import usage_counts
+from harness.program import START_SECONDS, DevServer, run_program
+
+STATUSES = ("active", "suspended", "expired", "revoked", "pending")
+# All that a check of a known key can come to.
+OUTCOMES = {
+    "valid",
+    "revoked",
+    "suspended",
+    "pending",
+    "expired",
+    "wrong_workspace",
+    "wrong_environment",
+    "ip_not_allowed",
+    "wrong_resource",
+    "insufficient_scope",
+    "rate_limited",
+    "quota_exceeded",
+}
+LINK = re.compile(r"^ *console +(http://\S+/console/#/link/(\S+))$")
+
+
+class DemoServer(DevServer):
+    def __init__(self):
+        super().__init__(profile=None)
+
+    def command(self, listen):
+        return ["serve", "--dev", "--demo", "--listen", listen]
+
+
+class Demo(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = DemoServer()
+        cls.addClassCleanup(cls.server.close)
+        cls.server.start()
+        cls.root = cls.server.client(cls.server.root_token)
+
+    def keys(self, workspace="hostreach", root=None, **filters):
+        query = "".join(f"&{name}={quote(value)}" for name, value in filters.items())
+        path = f"/v1/workspaces/{workspace}/keys?limit=1000{query}"
+        return (root or self.root).get(path).json["items"]
+
+    def usage(self, key, since="-7d"):
+        return usage_counts(self.root.get(f"/v1/keys/{key['id']}/usage?since={since}").json)
+
+    def test_both_workspaces_have_keys_in_every_status(self):
+        for workspace in ("hostreach", "horneross"):
+            for status in STATUSES:
+                with self.subTest(workspace=workspace, status=status):
+                    self.assertTrue(self.keys(workspace, status=status))
+        everything = self.keys()
+        self.assertGreater(len(everything), 150)
+        self.assertGreater(len({key["owner"] for key in everything}), 12)
+        self.assertTrue(any(not key["lastUsedAt"] for key in everything))
+        self.assertTrue(self.keys(expiresBefore="+7d", status="active"))
+
+    def test_a_week_has_refusals_of_each_kind(self):
+        seen = set()
+        for workspace in ("hostreach", "horneross"):
+            for key in self.keys(workspace):
+                seen |= set(self.usage(key))
+        self.assertEqual(seen, OUTCOMES)
+
+    def test_a_rotated_key_is_still_used_with_its_old_secret(self):
+        (key,) = self.keys(q="Booking system")
+        old, current = key["secrets"]
+        self.assertIsNotNone(old["validUntil"])
+        path = f"/v1/keys/{key['id']}/events?uses=true&order=newest&limit=20"
+        used = [event for event in self.root.get(path).json["items"] if event["type"] == "KeysUsed"]
+        rows = [row for event in used for row in event["data"]["rows"] if row["keyId"] == key["id"]]
+        self.assertEqual(
+            {row["secretVersion"] for row in rows}, {old["version"], current["version"]}
+        )
+
+    def test_a_leaked_key_was_used_from_elsewhere_and_revoked(self):
+        leaked, replacement = self.keys(q="Build server")
+        self.assertEqual((leaked["status"], replacement["status"]), ("revoked", "active"))
+        events = self.root.get(f"/v1/keys/{leaked['id']}/events?uses=true&limit=1000").json["items"]
+        (revoked,) = (event for event in events if event["type"] == "KeyRevoked")
+        self.assertIn("leaked", revoked["reason"])
+        self.assertIn("198.51.100.77", str(events))
+        counts = self.usage(leaked, "-24h")
+        self.assertGreater(counts["valid"], 0)
+        self.assertGreater(counts["revoked"], 0)
+
+    def test_the_audit_finds_nothing_wrong(self):
+        (data,) = self.server.directory.glob("keyledger-dev-*")
+        result = run_program("audit", "verify", "--data", data, "--derived")
+        self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+        log = self.server.log_tail()
+        self.assertNotRegex(log, r"\[(warning|error|critical)\]")
+
+    def test_the_data_is_the_same_each_time(self):
+        other = DemoServer()
+        self.addCleanup(other.close)
+        other.start()
+        root = other.client(other.root_token)
+        for workspace in ("hostreach", "horneross"):
+            first, second = (
+                [
+                    [key[name] for name in ("name", "owner", "hint", "status", "scopes")]
+                    for key in keys
+                ]
+                for keys in (self.keys(workspace), self.keys(workspace, root))
+            )
+            self.assertEqual(first, second)
+
+    def test_the_link_to_the_console_signs_in_once(self):
+        found = self.server.child.wait_for_line(LINK, START_SECONDS)
+        self.assertIsNotNone(found, self.server.child.lines)
+        holder = self.server.client(found[2])
+        self.assertEqual(holder.post("/v1/sessions", {"person": "Ana"}).status, 201)
+        self.assertEqual(holder.post("/v1/sessions", {}).status, 401)

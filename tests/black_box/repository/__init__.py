@@ -1,0 +1,1 @@
+"""The repository itself: its documents, its structure and this test runner."""

@@ -1,0 +1,1 @@
+"""The data directory: crashes, damage, full disks, backups and restores."""

@@ -1,0 +1,1 @@
+"""Ledgers and clusters that earlier programs wrote."""

@@ -1,0 +1,83 @@
+"""The released programs, which tests/released/build makes, and servers that run them.
+
+They are looked for in build/released/COMMIT/keyledger, or below the directory that
+KEYLEDGER_RELEASED names.
+"""
+
+import dataclasses
+import os
+import pathlib
+
+from harness.program import BINARY, NO_DISK_GUARD, ROOT, HarnessError, run_program
+
+PLACE = pathlib.Path(os.environ.get("KEYLEDGER_RELEASED") or ROOT / "build" / "released")
+COMMITS = ROOT / "tests" / "released" / "commits.txt"
+
+
+@dataclasses.dataclass(frozen=True)
+class Program:
+    """A released program, or today's, which has no commit."""
+
+    commit: str | None = None
+    format: int | None = None  # the highest that a released program reads
+    format_max: int | None = None
+
+    @property
+    def binary(self):
+        if not self.commit:
+            return BINARY
+        path = PLACE / self.commit / "keyledger"
+        if not path.is_file():
+            raise HarnessError(f"{path} is missing: run tests/released/build")
+        return path
+
+    def held_to(self, format_max):
+        return dataclasses.replace(self, format_max=format_max)
+
+
+def read_releases():
+    lines = [line.split() for line in COMMITS.read_text().splitlines() if line[:1] not in "#"]
+    return [Program(commit, int(highest)) for commit, highest in lines]
+
+
+TODAY = Program()
+RELEASES = read_releases()
+
+
+class RunsProgram:
+    """For a kind of Server: `program` is what runs on its directory from the next start on."""
+
+    program = TODAY
+
+    @property
+    def binary(self):
+        return self.program.binary
+
+    def command(self, listen):
+        command = super().command(listen)
+        if self.program.commit == "c3b1834":  # which has no disk guard
+            at = command.index(NO_DISK_GUARD[0])
+            del command[at : at + len(NO_DISK_GUARD)]
+        if self.program.format_max:
+            command += ["--format-max", self.program.format_max]
+        return command
+
+    def run(self, *arguments, environment=None):
+        """Runs a command of its program, which must succeed. Returns the standard output."""
+        environment = (self.environment or {}) | (environment or {})
+        if self.is_running():
+            environment["KEYLEDGER_URL"] = f"http://{self.host}:{self.port}"
+            environment["KEYLEDGER_TOKEN"] = self.root_token
+        result = run_program(*arguments, binary=self.binary, environment=environment)
+        if result.returncode != 0:
+            raise HarnessError(f"{result.args}: exit {result.returncode}\n{result.stderr}")
+        return result.stdout
+
+    def init(self, environment=None):
+        self.root_token = self.run("init", "--data", self.data, environment=environment).strip()
+        return self.root_token
+
+
+def add_case(module, bases, name, **members):
+    """Adds a class of tests to the globals of a module, where unittest finds it."""
+    module[name] = type(name, bases, {"__module__": module["__name__"], **members})

@@ -1,0 +1,337 @@
+"""Nodes that are restarted and upgraded one after the other, while clients write, check and spend.
+
+The older program is each of the released ones (tests/released/build), and today's with
+`--format-max 1`. What clients noticed is printed, and written to
+build/test-logs/rolling-upgrade.txt.
+
+On a busy machine an election can come at any moment. So every call is made until it has an answer,
+and what needs a certain leader is repeated until that node has led throughout.
+"""
+
+import re
+import unittest
+
+from harness.budget import budget
+from harness.cluster import Cluster, Node
+from harness.program import ROOT, START_SECONDS, HarnessError, eventually, in_threads
+
+from upgrade.released import RELEASES, TODAY, RunsProgram, add_case
+from upgrade.rolling_traffic import Persistent, Spender, Traffic, Writer
+
+FIGURES = ROOT / "build" / "test-logs" / "rolling-upgrade.txt"
+STEPS = budget(3, 60)  # of each client, in each state of the cluster
+LAST_UNITS = budget(1500, 50_000)
+SECONDS = 60  # for anything to come true
+CONFIGURATION = 78
+LIMIT = 100_000_000
+WORKSPACE = "rolling"
+HELD_BACK = TODAY.held_to(1)
+OF_FORMAT_3 = {"allowedOrigins": ["https://app.example.com"]}
+
+
+class AgedNode(RunsProgram, Node):
+    def __init__(self, program):
+        super().__init__(["--election-timeout", "500ms"])  # the default
+        self.program = program
+
+
+class AgedCluster(Cluster):
+    """`program` is that of the nodes that are added."""
+
+    def __init__(self, program, voters, edges):
+        self.program = program
+        super().__init__(voters, edges)
+
+    def make_node(self):
+        return AgedNode(self.program)
+
+
+class Rolling(unittest.TestCase):
+    """Each test has a cluster of its own, since none is as it was afterwards."""
+
+    def begin(self, program, voters=3, edges=0):
+        self.shape = voters, edges
+        self.cluster = AgedCluster(program, voters, edges)
+        self.addCleanup(self.cluster.close)
+        self.asker = Persistent(self.cluster.nodes, self.cluster.token)
+        self.guest = Persistent(self.cluster.nodes)
+        environments = [{"name": "live", "tag": "live"}]
+        body = {"slug": WORKSPACE, "name": "T", "prefix": "hr", "environments": environments}
+        self.asker.ask("POST", "/v1/workspaces", body, (201,))
+        self.cluster.wait_until_applied()
+
+    def key(self, **fields):
+        """All nodes know it, since the spenders accept no "unknown"."""
+        key = self.asker.make_key(WORKSPACE, **fields)
+        self.cluster.wait_until_applied()
+        return key
+
+    def writers(self, count):
+        return [Writer(self.cluster, number, WORKSPACE) for number in range(count)]
+
+    def status(self, node):
+        return self.asker.ask("GET", "/v1/cluster", node=node).json
+
+    def leader_last(self):
+        leader = self.cluster.wait_for_leader()
+        return sorted(self.cluster.nodes, key=lambda node: node is leader)
+
+    def wait_until_whole(self):
+        eventually(lambda: self.cluster.has(*self.shape), SECONDS, "a whole cluster")
+        self.cluster.wait_until_applied()
+
+    def wait_for_format(self, number, nodes=None):
+        def is_agreed():
+            return all(self.status(one)["format"] == number for one in nodes or self.cluster.nodes)
+
+        eventually(is_agreed, SECONDS, f"format {number}")
+
+    def restart(self, node, program, traffic=None):
+        """While it is down, clients go on."""
+        node.stop()
+        if traffic:
+            traffic.go_on(STEPS)
+        node.program = program
+        node.start()
+        self.wait_until_whole()
+
+    def led_by(self, node, action):
+        """The result of an action during all of which the node has led."""
+        results = []
+
+        def was_led():
+            before = self.status(node)
+            if before["leader"] != before["self"]:
+                # 409: it has become the leader meanwhile.
+                self.asker.ask("POST", "/v1/cluster:transfer", {"to": before["self"]}, (200, 409))
+                return False
+            results.append(action())
+            self.cluster.wait_until_applied()  # a leader that was replaced learns of it here
+            return self.status(node)["term"] == before["term"]
+
+        eventually(was_led, 2 * SECONDS, f"a whole turn of {node.address} as the leader")
+        return results[-1]
+
+    def note(self, what, traffic):
+        line = f"{what}: {traffic.figures()}\n"
+        FIGURES.parent.mkdir(parents=True, exist_ok=True)
+        with open(FIGURES, "a", encoding="utf-8") as figures:
+            figures.write(line)
+        print("\n" + line, end="")
+
+    def code(self, node, token):
+        return self.guest.ask("POST", "/v1/verify", {"token": token}, node=node).json["code"]
+
+    def hold_to(self, writers):
+        """Every node knows all that was answered."""
+        self.cluster.wait_until_applied()
+        for node in self.cluster.nodes:
+            for writer in writers:
+                for tokens, code in ((writer.alive, "valid"), (writer.revoked, "revoked")):
+                    self.assertTrue(tokens)
+                    for token in tokens.values():
+                        self.assertEqual(self.code(node, token), code)
+
+    def change(self, key, change, expected=(200,), node=None):
+        return self.asker.ask("PATCH", f"/v1/keys/{key.id}", change, expected, node=node)
+
+    def spent(self, key):
+        quota = self.asker.ask("GET", f"/v1/keys/{key.id}", at_least="latest").json["quota"]
+        return quota["limit"] - quota["remaining"]
+
+    def leases(self):
+        return self.asker.ask("GET", "/v1/events?type=QuotaLeased", at_least="latest").json["items"]
+
+    def assert_counted(self, key, spenders):
+        """Of a quota without a lease: each check that was let in, and none that was not made."""
+        accepted = sum(spender.accepted for spender in spenders)
+        maybe = sum(spender.maybe_spent() for spender in spenders)
+        self.assertGreater(accepted, 0)
+        self.assertIn(self.spent(key), range(accepted, accepted + maybe + 1))
+
+
+class Restart(Rolling):
+    def test_clients_notice_no_more_of_a_rolling_restart_than_calls_to_be_made_again(self):
+        self.begin(TODAY)
+        writers = self.writers(budget(2, 4))
+        with Traffic(writers) as traffic:
+            for node in self.leader_last():
+                self.restart(node, TODAY, traffic)
+        self.note("rolling restart", traffic)
+        self.hold_to(writers)
+
+
+class FromRelease:
+    """`release` is the older program."""
+
+    release = None
+
+    def try_format_3(self, key, leader, refusal):
+        """While some node runs the released program."""
+        expected = (200,) if self.release.format >= 3 else (400, 409)
+        answer = self.led_by(leader, lambda: self.change(key, OF_FORMAT_3, expected, leader))
+        self.assertEqual(answer.status, 200 if self.release.format >= 3 else refusal, answer)
+        if answer.status == 409:
+            self.assertEqual(answer.json["rule"], "upgrade_unfinished")
+
+    def test_a_cluster_is_upgraded_node_by_node_with_either_program_as_the_leader(self):
+        self.begin(self.release, voters=3, edges=1)
+        first, second, last, edge = self.cluster.nodes
+        self.wait_for_format(2)
+        quota = {"limit": LIMIT, "window": None}
+        counted, leased = self.key(quota=quota), self.key(quota={**quota, "lease": True})
+        widget = self.key()
+        writers = self.writers(2)
+        spender = Spender(self.cluster, 0, counted.token)
+        lease_spender = Spender(self.cluster, 1, leased.token)
+
+        with Traffic([*writers, spender, lease_spender]) as traffic:
+
+            def lead(node):
+                self.led_by(node, lambda: traffic.go_on(STEPS))
+
+            self.restart(first, TODAY, traffic)
+            self.try_format_3(widget, last, refusal=400)
+            lead(first)  # of released followers and a released edge
+            self.try_format_3(widget, first, refusal=409)
+
+            self.restart(first, self.release, traffic)  # the way back is still open
+            for node in (edge, first, second):
+                self.restart(node, TODAY, traffic)
+            lead(last)  # of today's followers and today's edge
+
+            self.restart(last, TODAY, traffic)
+            eventually(
+                lambda: self.change(widget, OF_FORMAT_3, (200, 409)).status == 200,
+                SECONDS,
+                "a change that needs format 3",
+            )
+            self.wait_for_format(3)
+            traffic.go_on(STEPS)
+
+        self.note(f"rolling upgrade from {self.release.commit}", traffic)
+        self.hold_to(writers)
+        self.assert_counted(counted, [spender])
+        self.assertTrue(self.leases())
+        self.assertGreaterEqual(self.spent(leased), lease_spender.accepted)
+        for node in self.cluster.nodes:
+            node.stop()
+        for node in self.cluster.nodes:
+            node.run("audit", "verify", "--data", node.data, "--derived")
+
+    def test_a_node_of_either_program_joins_under_a_leader_of_the_other(self):
+        self.begin(self.release, voters=1)
+        writer = self.writers(1)[0]
+
+        def write():
+            for _ in range(STEPS):
+                writer.step()
+
+        for program in (TODAY, self.release):
+            self.led_by(self.cluster.nodes[-1], write)
+            self.cluster.program = program
+            self.cluster.add()
+        self.shape = 3, 0
+        self.wait_until_whole()
+        write()
+        self.hold_to([writer])
+
+
+class Upgrade(Rolling):
+    def test_what_is_newer_is_written_once_the_last_node_reads_it(self):
+        self.begin(HELD_BACK)
+        key = self.key(quota={"limit": LIMIT, "window": None})
+        lease = {"quota": {"lease": True}}
+        writers = self.writers(2)
+        spenders = [Spender(self.cluster, number, key.token) for number in range(3)]
+        with Traffic([*writers, *spenders]) as traffic:
+            *others, last = self.leader_last()
+            for node in others:
+                self.restart(node, TODAY, traffic)
+            refused = self.led_by(others[0], lambda: self.change(key, lease, (409,)))
+            self.assertEqual(refused.json["rule"], "upgrade_unfinished")
+            self.assertEqual(self.status(others[0])["format"], 1)
+            self.assertEqual(self.leases(), [])
+            self.restart(last, TODAY, traffic)
+            self.wait_for_format(2)
+        self.note("rolling upgrade", traffic)
+        self.hold_to(writers)
+        self.assert_counted(key, spenders)
+
+        limit = self.spent(key) + LAST_UNITS
+        self.change(key, {"quota": {"lease": True, "limit": limit}})
+        self.spend_all(spenders, limit)
+        self.assertTrue(self.leases())
+        self.assertLessEqual(sum(spender.accepted for spender in spenders), limit)
+
+    def spend_all(self, spenders, limit):
+        """A denial is not the end: another node may still hold units, and give them back."""
+
+        def spend(index):
+            spenders[index].step()
+            while spenders[index].last == "valid" and spenders[index].accepted <= limit:
+                spenders[index].step()
+
+        def all_is_spent():
+            in_threads(len(spenders), spend)
+            return sum(one.accepted + one.maybe_spent() for one in spenders) >= limit
+
+        eventually(all_is_spent, SECONDS, "the last unit")
+
+
+class LeftBehind(Rolling):
+    """The ledger's format has risen, and somebody comes who can't read it."""
+
+    def begin_and_upgrade_but_for_one(self):
+        """That one has said that it reads the newer format, and is down when that is agreed on."""
+        self.begin(HELD_BACK)
+        away, other, last = self.leader_last()
+        for node in (away, other):
+            self.restart(node, TODAY)
+
+        def have_said_it():
+            return sum((node["format"] or 0) > 1 for node in self.status(other)["nodes"]) == 2
+
+        eventually(have_said_it, SECONDS, "the formats of two nodes in the ledger")
+        self.wait_for_format(1)
+        away.stop()
+        last.stop()
+        last.program = TODAY
+        last.start()
+        self.wait_for_format(2, [other, last])
+        return away, [other, last]
+
+    def ends(self, node, saying):
+        node.program = HELD_BACK
+        since = node.log_size()
+        self.assertEqual(node.spawn(node.address).wait(START_SECONDS), CONFIGURATION)
+        self.assertIn(saying, node.log_tail(since))
+
+    def test_a_node_that_can_not_read_the_ledger_ends_and_says_why(self):
+        node, up = self.begin_and_upgrade_but_for_one()
+        reason = "the ledger has format 2, but this node reads only up to 1"
+        self.ends(node, reason)  # which it hears from the others
+        eventually(
+            lambda: any("no_common_format" in other.log_path.read_text() for other in up),
+            SECONDS,
+            "a rejection in the log of another node",
+        )
+        node.program = TODAY
+        node.start()
+        self.wait_until_whole()
+        self.wait_for_format(2)
+        node.stop()
+        self.ends(node, reason)  # which its own ledger says
+
+        stranger = AgedNode(HELD_BACK)
+        self.addCleanup(stranger.close)
+        refusal = re.compile("refused to add .*node_too_old", re.S)
+        with self.assertRaisesRegex(HarnessError, refusal):
+            stranger.join(up[0], self.cluster.token)
+        stranger.program = TODAY
+        stranger.join(up[0], self.cluster.token)
+        eventually(lambda: self.cluster.has(3), SECONDS, "the newer node to vote")
+
+
+for release in RELEASES:
+    add_case(globals(), (FromRelease, Rolling), f"From_{release.commit}", release=release)
