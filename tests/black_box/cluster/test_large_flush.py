@@ -1,4 +1,4 @@
-"""Flushes so large that the workers share them reach every node whole, and the ledger verifies."""
+"""Very large flushes reach every node whole, and the ledger verifies."""
 
 import collections
 import itertools

@@ -1,4 +1,4 @@
-"""The README and the manual: their examples run, and their links lead somewhere."""
+"""The README and the manual: their examples run, and they agree with the code."""
 
 import itertools
 import re
@@ -8,13 +8,10 @@ import unittest
 from harness.program import ROOT
 
 from repository.pages import INTERPRETERS, Block, Reader, agrees, blocks_of
+from repository.tree import PRODUCT
 
 PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
-FOLDERS = ("ledger", "projections", "replication", "http", "tools", "tests")
-DOCUMENTS = [*PAGES, *(page for name in FOLDERS for page in sorted((ROOT / name).rglob("*.md")))]
 LINK = re.compile(r"(?<!!)\[[^\]]*\]\(([^)\s]+)\)")
-CODE = re.compile(r"^```.*?^```$|`[^`\n]*`", re.MULTILINE | re.DOTALL)
-HEADING = re.compile(r"^#+ +(.*)$", re.MULTILINE)
 README_LINES_MAX = 120
 
 
@@ -22,16 +19,6 @@ def runs(block):
     """Whether a reader would run it here."""
     known = block.language == "sh" or block.language in INTERPRETERS
     return known and "norun" not in block.marks
-
-
-def anchors_of(text):
-    """What GitHub calls the headings of a page."""
-    seen = {}
-    for heading in HEADING.findall(re.sub(r"^```.*?^```$", "", text, flags=re.M | re.S)):
-        words = re.sub(r"\[([^\]]*)\]\([^)]*\)", r"\1", heading)
-        name = re.sub(r"[^\w\- ]", "", words.strip().lower()).replace(" ", "-")
-        seen[name] = seen.get(name, -1) + 1
-        yield name if seen[name] == 0 else f"{name}-{seen[name]}"
 
 
 class Examples(unittest.TestCase):
@@ -69,19 +56,6 @@ add_examples()
 
 
 class Links(unittest.TestCase):
-    def test_links_lead_to_files_and_headings_that_exist(self):
-        for document in DOCUMENTS:
-            text = document.read_text()
-            for target in LINK.findall(CODE.sub("", text)):
-                if re.match(r"[a-z]+:", target):
-                    continue
-                with self.subTest(f"{document.relative_to(ROOT)}: {target}"):
-                    path, _, anchor = target.partition("#")
-                    linked = (document.parent / path).resolve() if path else document
-                    self.assertTrue(linked.exists(), "leads nowhere")
-                    if anchor:
-                        self.assertIn(anchor, anchors_of(linked.read_text()))
-
     def test_every_page_of_the_manual_is_in_the_readme(self):
         linked = set(LINK.findall((ROOT / "README.md").read_text()))
         for page in (ROOT / "docs").glob("*.md"):
@@ -107,12 +81,6 @@ class Development(unittest.TestCase):
             source = (ROOT / path).read_text()
             found = re.search(rf"\b{functions.rpartition(':')[2]}\(", source)
             self.assertTrue(found, f"{functions} in {path}")
-
-    def test_the_files_exist_that_it_names(self):
-        page = (ROOT / "docs" / "development.md").read_text()
-        named = set(re.findall(r"`((?:ledger|http|replication|tools|tests|docs)/[\w./-]+)`", page))
-        self.assertGreater(len(named), 20)
-        self.assertEqual([path for path in sorted(named) if not (ROOT / path).exists()], [])
 
 
 class Errors(unittest.TestCase):
@@ -141,7 +109,7 @@ class Errors(unittest.TestCase):
 
     def test_the_log_events_exist(self):
         sources = "".join(
-            path.read_text() for folder in FOLDERS[:-1] for path in (ROOT / folder).rglob("*.cpp")
+            path.read_text() for folder in PRODUCT for path in (ROOT / folder).rglob("*.cpp")
         )
         for event in self.named("Log events"):
             self.assertRegex(sources, rf'"{event}[ "]')

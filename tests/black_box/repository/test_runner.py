@@ -1,0 +1,39 @@
+"""run.py finds test files in any folder, and refuses what it can't run as asked."""
+
+import sys
+
+from harness.program import BINARY, ROOT, run_program
+
+from repository.tree import TreeCase
+
+BLACK_BOX = ROOT / "tests" / "black_box"
+ONE_TEST = "import unittest\nclass Case(unittest.TestCase):\n    def test(self): pass\n"
+
+
+class Runner(TreeCase):
+    def run_among(self, paths, *arguments, **variables):
+        """Runs a copy of the runner in a tree that has one test in each of these files."""
+        runner = {
+            "run.py": (BLACK_BOX / "run.py").read_text(),
+            "suites.py": "LONGEST = SUITES = {}",
+        }
+        root = self.plant(runner | dict.fromkeys(paths, ONE_TEST)).root
+        variables |= {"KEYLEDGER_BINARY": str(BINARY), "PYTHONPATH": str(BLACK_BOX)}
+        return run_program(
+            root / "run.py", *arguments, binary=sys.executable, environment=variables
+        )
+
+    def test_a_file_is_found_in_any_folder(self):
+        paths = ["test_one.py", "a/two_test.py", "a/b/test_three.py"]
+        self.assertIn("3 passed, 0 failed", self.run_among(paths).stdout)
+        self.assertEqual(self.run_among(paths, "three").stdout, "1 passed, 0 failed\n")
+
+    def test_two_files_of_one_name_are_refused(self):
+        result = self.run_among(["a/test_one.py", "b/test_one.py"])
+        self.assertEqual(result.returncode, 1)
+        self.assertRegex(result.stderr, "same name: .*a/test_one.py and .*b/test_one.py")
+
+    def test_a_seed_that_is_no_number_is_refused(self):
+        result = self.run_among(["test_one.py"], KEYLEDGER_TEST_SEED="seven")
+        self.assertEqual(result.returncode, 1)
+        self.assertRegex(result.stderr, "^KEYLEDGER_TEST_SEED must be a whole number")
