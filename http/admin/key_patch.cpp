@@ -37,19 +37,12 @@ constexpr std::array<ReadOnlyMember, 13> fixed_members{{
     {"seq"},
 }};
 
-constexpr std::array<ReadOnlyMember, 11> settings_members{{
-    {"name", FieldProblem::changed_elsewhere, by_patch},
-    {"owner", FieldProblem::changed_elsewhere, by_patch},
-    {"metadata", FieldProblem::changed_elsewhere, by_patch},
-    {"expiresAt", FieldProblem::changed_elsewhere, by_patch},
-    {"rateLimit", FieldProblem::changed_elsewhere, by_patch},
-    {"quota", FieldProblem::changed_elsewhere, by_patch},
-    {"allowedIps", FieldProblem::changed_elsewhere, by_patch},
-    {"resource", FieldProblem::changed_elsewhere, by_patch},
-    {"notBefore", FieldProblem::changed_elsewhere, by_patch},
-    {"account", FieldProblem::changed_elsewhere, by_patch},
-    {"allowedOrigins", FieldProblem::changed_elsewhere, by_patch},
-}};
+constexpr auto settings_members = [] {
+    std::array<ReadOnlyMember, settings_count> members{};
+    for (std::size_t i = 0; i < settings_count; ++i)
+        members[i] = {field_facts[i].name, FieldProblem::changed_elsewhere, by_patch};
+    return members;
+}();
 
 constexpr std::array<ReadOnlyMember, 3> quota_members{
     {{"remaining"}, {"resetsAt"}, {"credits", FieldProblem::changed_elsewhere, by_credit}}};
@@ -138,21 +131,14 @@ public:
         : patch_(patch), current_(current) {}
 
     std::uint32_t changed() const {
-        std::uint32_t bits = 0;
-        for (std::size_t i = 0; i < settings_count; ++i) {
-            if (patch_.find(setting_names[i])) bits |= 1U << i;
-        }
-        return bits;
+        return settings_where([&](const FieldFacts& field) { return patch_.find(field.name); });
     }
 
     JsonValue merged(bool& depends_on_current) const {
         JsonValue result = patch_;
         for (JsonValue& member : result.items) {
             if (member.kind != JsonKind::object) continue;
-            const std::string text = current_text(member.name);
-            FaultList none;
-            JsonValue target;
-            if (!text.empty()) target = parse_json(text, none).value_or(JsonValue{});
+            JsonValue target = current_object(member.name);
             depends_on_current |= target.kind == JsonKind::object;
             target.name = member.name;
             merge_patch(target, member);
@@ -163,17 +149,17 @@ public:
     }
 
 private:
-    std::string current_text(std::string_view name) const {
-        if (name == "metadata") return current_.metadata;
-        const auto& rate = current_.rate_limit;
-        const auto& quota = current_.quota;
-        const auto& resource = current_.resource;
+    // The field's current value if that is an object, else null.
+    JsonValue current_object(std::string_view name) const {
         std::string text;
         JsonWriter writer(text);
-        if (name == "resource" && resource) write_resource(writer, resource);
-        if (name == "rateLimit" && rate) write_rate_limit(writer, rate);
-        if (name == "quota" && quota) write_quota_limit(writer, quota);
-        return text;
+        write_settings(writer.begin_object(), current_,
+                       settings_where([&](const FieldFacts& field) { return field.name == name; }));
+        writer.end_object();
+        FaultList none;
+        const JsonValue settings = parse_json(text, none).value_or(JsonValue{});
+        const JsonValue* value = settings.find(name);
+        return value && value->kind == JsonKind::object ? *value : JsonValue{};
     }
 
     // A window that is no longer a calendar one takes its time zone with it.
@@ -224,10 +210,7 @@ Parsed<ChangeKeyBody> parse_change_key(std::string_view body, const PastKey& cur
             const KeyPatch patch(asked, settings);
             JsonValue merged = patch.merged(into.merged);
             const bool keeps_zone = hide_kept_zone(merged, settings);
-            const Members members(
-                merged, root, notes,
-                {"name", "owner", "metadata", "expiresAt", "rateLimit", "quota", "allowedIps",
-                 "resource", "notBefore", "account", "allowedOrigins", "reason", "force"});
+            const Members members(merged, root, notes, {"reason", "force"}, all_settings);
             into.command.changed = patch.changed();
             read_name_change(merged, settings, notes, into.command.settings);
             read_settings(members, notes, now, into.command.settings);

@@ -29,10 +29,7 @@ std::optional<Digest> read_digest(const JsonValue& value, const Place& place, Fa
 
 CreateKey read_imported_key(const JsonValue& value, const Place& place, FaultNotes& notes,
                             Timestamp now) {
-    const Members members(
-        value, place, notes,
-        {"digest", "name", "environment", "scopes", "resource", "owner", "metadata", "expiresAt",
-         "notBefore", "rateLimit", "quota", "allowedIps", "account", "allowedOrigins"});
+    const Members members(value, place, notes, {"digest", "environment", "scopes"}, all_settings);
     CreateKey command;
     command.origin = Origin::imported;
     if (const JsonValue* digest = members.required("digest")) {
@@ -54,11 +51,8 @@ Parsed<CreateKeyBody> parse_create_key(std::string_view body, OwnNames& names, T
             const Place root;
             std::optional<JsonValue> renamed;
             if (!names.empty()) names.to_ours(renamed.emplace(json));
-            const Members members(
-                renamed ? *renamed : json, root, notes,
-                {"name", "environment", "scopes", "resource", "owner", "metadata", "expiresAt",
-                 "notBefore", "rateLimit", "quota", "allowedIps", "account", "allowedOrigins",
-                 "reason", "force"});
+            const Members members(renamed ? *renamed : json, root, notes,
+                                  {"environment", "scopes", "reason", "force"}, all_settings);
             read_new_key(members, notes, now, into.command);
             read_remarks(members, notes, into.remarks);
         });

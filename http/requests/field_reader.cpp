@@ -288,7 +288,7 @@ std::vector<AddressRange> read_ranges(const JsonValue& value, const Place& place
 }
 
 Members::Members(const JsonValue& value, const Place& place, FaultNotes& notes,
-                 std::initializer_list<std::string_view> known)
+                 std::initializer_list<std::string_view> known, std::uint32_t settings)
     : object_(value.kind == JsonKind::object ? &value : nullptr), place_(place), notes_(notes) {
     if (!object_) {
         notes.add(place, FieldProblem::not_an_object);
@@ -296,6 +296,10 @@ Members::Members(const JsonValue& value, const Place& place, FaultNotes& notes,
     }
     for (const JsonValue& member : value.items) {
         if (notes.list.full()) return;
+        const auto is_it = [&](const FieldFacts& field) {
+            return field.is_in(settings) && field.name == member.name;
+        };
+        if (settings != 0 && std::ranges::any_of(field_facts, is_it)) continue;
         if (std::ranges::find(known, std::string_view(member.name)) == known.end()) {
             notes.add({place, member.name}, FieldProblem::unknown_field);
         }

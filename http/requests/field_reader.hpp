@@ -89,11 +89,12 @@ std::vector<AddressRange> read_ranges(const JsonValue& value, const Place& place
                                       FaultNotes& notes);
 
 // The members of an object. A value that is none is one fault, and then no member is there or
-// missed; a member whose name is not in `known` is a fault each.
+// missed; a member whose name is not in `known` is a fault each, unless it is a key's field in
+// the set `settings`.
 class Members {
 public:
     Members(const JsonValue& value, const Place& place, FaultNotes& notes,
-            std::initializer_list<std::string_view> known);
+            std::initializer_list<std::string_view> known, std::uint32_t settings = 0);
 
     // Null if it is missing or null, which is the same but in a patch.
     const JsonValue* optional(std::string_view name) const;

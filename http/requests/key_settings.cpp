@@ -36,6 +36,42 @@ std::vector<std::string> read_allowed_origins(const JsonValue& value, const Plac
     return origins;
 }
 
+// Reads a value of each type that a key's field can have.
+struct SettingReader {
+    const FieldFacts& field;
+    const JsonValue& value;
+    Place place;
+    FaultNotes& notes;
+    Timestamp now;
+
+    void read(std::string& text) {
+        if (field.is_json)
+            text = read_metadata(value, place, notes);
+        else if (field.setting == Setting::owner)
+            text = read_owner(value, place, notes).value_or("");
+        else
+            text = read_text(value, place, notes, name_characters_max).value_or("");
+    }
+    void read(std::optional<Timestamp>& time) {
+        time = read_time(value, place, notes, now, TimeRole::future);
+    }
+    void read(std::optional<RateLimit>& rate) { rate = read_rate_limit(value, place, notes); }
+    void read(std::optional<QuotaLimit>& quota) { quota = read_quota(value, place, notes); }
+    void read(std::optional<Resource>& resource) { resource = read_resource(value, place, notes); }
+    void read(std::vector<AddressRange>& ranges) { ranges = read_ranges(value, place, notes); }
+    void read(std::optional<KeyId>& id) {
+        id = parse_key_id(value.kind == JsonKind::string ? value.text : "");
+        if (!id) notes.add(place, FieldProblem::not_a_key_id);
+    }
+    void read(std::vector<std::string>& origins) {
+        constexpr std::uint32_t lists = settings_where([]<class Field>(const Field&) {
+            return std::is_same_v<typename Field::Value, std::vector<std::string>>;
+        });
+        static_assert(lists == bit_of(Setting::allowed_origins), "say how to read the new list");
+        origins = read_allowed_origins(value, place, notes);
+    }
+};
+
 }  // namespace
 
 void read_name_and_environment(const Members& members, FaultNotes& notes, CreateKey& command) {
@@ -52,40 +88,11 @@ void read_name_and_environment(const Members& members, FaultNotes& notes, Create
 
 void read_settings(const Members& members, FaultNotes& notes, Timestamp now,
                    KeySettings& settings) {
-    if (const JsonValue* owner = members.optional("owner")) {
-        settings.owner = read_owner(*owner, members.at("owner"), notes).value_or("");
-    }
-    if (const JsonValue* metadata = members.optional("metadata")) {
-        settings.metadata = read_metadata(*metadata, members.at("metadata"), notes);
-    }
-    if (const JsonValue* expires_at = members.optional("expiresAt")) {
-        settings.expires_at =
-            read_time(*expires_at, members.at("expiresAt"), notes, now, TimeRole::future);
-    }
-    if (const JsonValue* rate_limit = members.optional("rateLimit")) {
-        settings.rate_limit = read_rate_limit(*rate_limit, members.at("rateLimit"), notes);
-    }
-    if (const JsonValue* quota = members.optional("quota")) {
-        settings.quota = read_quota(*quota, members.at("quota"), notes);
-    }
-    if (const JsonValue* allowed_ips = members.optional("allowedIps")) {
-        settings.allowed_ranges = read_ranges(*allowed_ips, members.at("allowedIps"), notes);
-    }
-    if (const JsonValue* resource = members.optional("resource")) {
-        settings.resource = read_resource(*resource, members.at("resource"), notes);
-    }
-    if (const JsonValue* not_before = members.optional("notBefore")) {
-        settings.not_before =
-            read_time(*not_before, members.at("notBefore"), notes, now, TimeRole::future);
-    }
-    if (const JsonValue* account = members.optional("account")) {
-        settings.account = parse_key_id(account->kind == JsonKind::string ? account->text : "");
-        if (!settings.account) notes.add(members.at("account"), FieldProblem::not_a_key_id);
-    }
-    if (const JsonValue* origins = members.optional("allowedOrigins")) {
-        settings.allowed_origins =
-            read_allowed_origins(*origins, members.at("allowedOrigins"), notes);
-    }
+    for_each_field<Setting::owner>([&](const auto& field) {
+        const JsonValue* value = members.optional(field.name);
+        if (!value) return;
+        SettingReader{field, *value, members.at(field.name), notes, now}.read(field.of(settings));
+    });
 }
 
 }}  // namespace keyledger::http

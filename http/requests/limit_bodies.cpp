@@ -23,9 +23,7 @@ Parsed<UnitsBody> parse_units(std::string_view body, std::string_view name, std:
 
 void read_account(const JsonValue& json, FaultNotes& notes, CreateKeyBody& into) {
     const Place root;
-    const Members members(
-        json, root, notes,
-        {"name", "environment", "metadata", "rateLimit", "quota", "reason", "force"});
+    const Members members(json, root, notes, {"environment", "reason", "force"}, account_settings);
     into.command.origin = Origin::account;
     read_name_and_environment(members, notes, into.command);
     read_settings(members, notes, {}, into.command.settings);

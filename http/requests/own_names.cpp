@@ -1,5 +1,6 @@
 #include "http/requests/own_names.hpp"
 
+#include "ledger/rules/key_fields.hpp"
 #include "ledger/values/identifiers.hpp"
 
 #include <algorithm>
@@ -10,9 +11,7 @@ namespace {
 
 constexpr std::string_view scopes_name = "scopes", resource_name = "resource";
 constexpr std::string_view bound_to = "resource.";
-constexpr std::array<std::string_view, 13> key_members{
-    "name",      "environment", "scopes", "resource",   "owner",  "metadata", "expiresAt",
-    "notBefore", "rateLimit",   "quota",  "allowedIps", "reason", "force"};
+constexpr std::array<std::string_view, 4> key_members{"environment", "scopes", "reason", "force"};
 
 JsonValue text_member(std::string_view name, std::string_view text) {
     JsonValue value;
@@ -39,6 +38,9 @@ bool is_named_member(std::string_view text) {
 }
 
 bool is_free_name(std::string_view text) {
+    // The names of extensions stay free, since a workspace may have taken one before it existed.
+    for (const FieldFacts& field : field_facts)
+        if (field.name == text && !field.is_in(extension_settings)) return false;
     return is_name(text) && std::ranges::find(key_members, text) == key_members.end();
 }
 

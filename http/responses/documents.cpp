@@ -72,28 +72,30 @@ void append_key(std::string& out, const KeyState& key, const KeyUse& use, Timest
 
 void write_key_members(JsonWriter& writer, const KeyState& key, const KeyUse& use, Timestamp now,
                        const SecretTimes& secrets, KeyReader reader) {
-    const bool is_administrator = reader == KeyReader::administrator;
+    constexpr std::uint32_t for_customers = settings_where(
+        [](const FieldFacts& field) { return field.customer != CustomerAccess::none; });
+    const std::uint32_t visible = reader == KeyReader::administrator ? all_settings : for_customers;
+    const auto show = [&](Setting setting) {
+        write_settings(writer, key.settings, visible & bit_of(setting));
+    };
     writer.field("id", to_text(key.id)).field("workspace", key.workspace);
-    write_text_or_null(writer.key("name"), key.settings.name);  // none once it was erased
+    show(Setting::name);
     writer.field("environment", key.environment);
     write_text_or_null(writer.key("hint"), key.secrets.empty() ? "" : key.secrets.back().hint);
     write_texts(writer.key("scopes"), key.scopes);
-    write_resource(writer.key("resource"), key.settings.resource);
-    write_text_or_null(writer.key("owner"), key.settings.owner);
-    if (is_administrator) write_json_or_null(writer.key("metadata"), key.settings.metadata);
-    writer.field("status", to_text(status_of(key, now)))
-        .field("createdAt", key.created_at)
-        .field("notBefore", key.settings.not_before)
-        .field("expiresAt", key.settings.expires_at)
-        .field("rotatedAt", token_rotated_at(key))
+    for (const auto setting : {Setting::resource, Setting::owner, Setting::metadata}) show(setting);
+    writer.field("status", to_text(status_of(key, now))).field("createdAt", key.created_at);
+    show(Setting::not_before);
+    show(Setting::expires_at);
+    writer.field("rotatedAt", token_rotated_at(key))
         .field("suspendedAt", key.suspended_at)
         .field("revokedAt", key.revoked_at)
         .field("lastUsedAt", use.last_used_at);
-    write_rate_limit(writer.key("rateLimit"), key.settings.rate_limit);
-    write_quota_state(writer.key("quota"), key, use, now);
-    if (is_administrator) write_ranges(writer.key("allowedIps"), key.settings.allowed_ranges);
-    write_sharing_members(writer, is_administrator ? key.settings.account : std::nullopt,
-                          key.settings.allowed_origins);
+    show(Setting::rate_limit);
+    if (visible & bit_of(Setting::quota)) write_quota_state(writer.key("quota"), key, use, now);
+    show(Setting::allowed_ranges);
+    write_settings(writer, key.settings,
+                   visible & extension_settings & present_settings(key.settings));
     if (key.is_account()) writer.field("origin", "account");
     const bool is_told = secrets.empty() && key.secrets.size() == 1;
     write_secrets(writer.key("secrets"), key, is_told ? SecretTimes{use.last_used_at} : secrets);

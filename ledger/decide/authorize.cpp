@@ -20,6 +20,15 @@ struct Demand {
     const KeyId* key = nullptr;
 };
 
+// A new command fails to compile until it is listed here or in demand_of().
+template <OneOf<OpenSession, UseKey, RecordUses, RecordStart, RecordStop, RecordHistoryReads,
+                SealStreamHeads, RotateLogKey, RecordTablesDigest, LeaseQuota, ReturnQuota,
+                SummarizeUsage, RemoveDetails, FinishErasure, RaiseNotices, StateDeliveries>
+              C>
+Demand no_scope_allows(const C&) {
+    return {};
+}
+
 Demand demand_of(const Command& command) {
     constexpr std::string_view keys = "keys:write", verify = "keys:verify",
                                workspaces = "workspaces:write", cluster = "cluster:write";
@@ -44,7 +53,7 @@ Demand demand_of(const Command& command) {
                                      EraseValues>)
                 return {{cluster}, system_slug};
             else
-                return {};
+                return no_scope_allows(c);
         },
         command);
 }
@@ -74,9 +83,11 @@ bool signs_in_or_out(const Authority& authority, const Command& command) {
     return revoke && revoke->key == authority.key && authority.signed_in && !authority.is_link;
 }
 
-// Whether the event lets the key do anything that it couldn't do before. An event that isn't known
-// here does.
+// Whether the event lets the key do anything that it couldn't do before.
 bool widens(const KeyState& key, const EventBody& body) {
+    // Keys of `system` can have neither an account nor origins.
+    static_assert(restricting_settings < 2 * bit_of(Setting::allowed_origins),
+                  "handle the new restriction here, in Restrictions, judge and inherit_from_owner");
     return std::visit(
         Overloaded{
             [](const KeyRevoked&) { return false; },
@@ -93,7 +104,11 @@ bool widens(const KeyState& key, const EventBody& body) {
                        (before.resource && after.resource != before.resource) ||
                        after.not_before < before.not_before;
             },
-            [](const auto&) { return true; },
+            []<class Fact>(const Fact&) {
+                static_assert(!OfOneKey<Fact> || OneOf<Fact, KeyCreated, KeyResumed, KeyCredited>,
+                              "say whether the event widens its key");
+                return true;
+            },
         },
         body);
 }

@@ -39,10 +39,6 @@ const KeyState* key_of_token(const Circumstances& given, const Digest& digest) {
     return key && !key->is_account() && find_secret(*key, digest) ? key : nullptr;
 }
 
-bool can_administer(const KeyState& key, Timestamp now) {
-    return administers(key, now) == Administers::freely;
-}
-
 Result<void> require_administrator_without(const Circumstances& given,
                                            const std::function<bool(const KeyState&)>& removed) {
     if (given.submission.force) return {};

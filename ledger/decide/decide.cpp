@@ -22,13 +22,13 @@ Result<Decision> stated(EventBody body) {
     return decision;
 }
 
-Result<Decision> rotate_log_key(const Circumstances& given, const RotateLogKey& command) {
+Result<Decision> decision_on(const Circumstances& given, const RotateLogKey& command) {
     const std::string& named = given.state.log_key();
     const bool fits = named.empty() || named == command.rotated.before;
     return fits || command.whatever_is_named ? stated(command.rotated) : Decision{};
 }
 
-Result<Decision> record_reads(const RecordHistoryReads& command) {
+Result<Decision> decision_on(const Circumstances&, const RecordHistoryReads& command) {
     Decision decision;
     for (const HistoryRead& read : command.reads) {
         decision.events.push_back({.workspace = std::string(system_slug),
@@ -38,50 +38,26 @@ Result<Decision> record_reads(const RecordHistoryReads& command) {
     return decision;
 }
 
-Result<Decision> decide_command(const Circumstances& circumstances) {
-    return std::visit(
-        Overloaded{
-            [&](const CreateWorkspace& c) { return create_workspace(circumstances, c); },
-            [&](const ChangeWorkspace& c) { return change_workspace(circumstances, c); },
-            [&](const CreateKey& c) { return create_key(circumstances, c); },
-            [&](const ImportKeys& c) { return import_keys(circumstances, c); },
-            [&](const ScopeKey& c) { return scope_key(circumstances, c); },
-            [&](const ChangeKey& c) { return change_key(circumstances, c); },
-            [&](const RotateKey& c) { return rotate_key(circumstances, c); },
-            [&](const RetireSecrets& c) { return retire_secrets(circumstances, c); },
-            [&](const SuspendKey& c) { return suspend_key(circumstances, c); },
-            [&](const ResumeKey& c) { return resume_key(circumstances, c); },
-            [&](const RevokeKey& c) { return revoke_key(circumstances, c); },
-            [&](const RevokeKeys& c) { return revoke_keys(circumstances, c); },
-            [&](const RevokeDigests& c) { return revoke_digests(circumstances, c); },
-            [&](const OpenSession& c) { return open_session(circumstances, c); },
-            [&](const UseKey& c) { return use_key(circumstances, c); },
-            [&](const ChargeKey& c) { return charge_key(circumstances, c); },
-            [&](const CreditKey& c) { return credit_key(circumstances, c); },
-            [&](const RecordUses& c) { return record_uses(circumstances, c); },
-            [&](const RecordStart& c) { return record_start(circumstances, c); },
-            [&](const RecordStop& c) { return record_stop(circumstances, c); },
-            [&](const RecordHistoryReads& c) { return record_reads(c); },
-            [&](const SealStreamHeads& c) { return stated(c.heads); },
-            [&](const RotateLogKey& c) { return rotate_log_key(circumstances, c); },
-            [&](const RecordTablesDigest& c) { return stated(c.digest); },
-            [&](const AddNode& c) { return add_node(circumstances, c); },
-            [&](const RemoveNode& c) { return remove_node(circumstances, c); },
-            [&](const LeaseQuota& c) { return lease_quota(circumstances, c); },
-            [&](const ReturnQuota& c) { return return_quota(circumstances, c); },
-            [&](const SetRetention& c) { return set_retention(circumstances, c); },
-            [&](const SummarizeUsage& c) { return summarize_usage(circumstances, c); },
-            [&](const RemoveDetails& c) { return remove_details(circumstances, c); },
-            [&](const ConfirmArchive& c) { return confirm_archive(circumstances, c); },
-            [&](const EraseValues& c) { return erase_values(circumstances, c); },
-            [&](const FinishErasure& c) { return finish_erasure(circumstances, c); },
-            [&](const CreateWebhook& c) { return create_webhook(circumstances, c); },
-            [&](const ChangeWebhook& c) { return change_webhook(circumstances, c); },
-            [&](const RemoveWebhook& c) { return remove_webhook(circumstances, c); },
-            [&](const RaiseNotices& c) { return raise_notices(circumstances, c); },
-            [&](const StateDeliveries& c) { return state_deliveries(circumstances, c); },
-        },
-        circumstances.submission.command);
+Result<Decision> decision_on(const Circumstances&, const SealStreamHeads& command) {
+    return stated(command.heads);
+}
+
+Result<Decision> decision_on(const Circumstances&, const RecordTablesDigest& command) {
+    return stated(command.digest);
+}
+
+// Each command has its own overload of decision_on().
+Result<Decision> decide_command(const Circumstances& given) {
+    Result<Decision> decision = std::visit(
+        [&](const auto& command) { return decision_on(given, command); }, given.submission.command);
+    if (!decision) return decision;
+    // A new type of a key's event waits for the upgrade, even if its rule forgets to ask.
+    for (const Draft& event : decision->events) {
+        if (event.stream.kind != StreamKind::key) continue;
+        const std::uint32_t format = event_kind_of(event.body).format;
+        if (format > given.state.formats().agreed) TRY(require_format(given, format));
+    }
+    return decision;
 }
 
 }  // namespace

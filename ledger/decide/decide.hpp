@@ -33,7 +33,6 @@ public:
     virtual const WorkspaceState* workspace(std::string_view slug) const = 0;
     // The key that has a secret of that digest, or had one and has forgotten it; null if none.
     virtual const KeyState* key_of_digest(const Digest& digest) const = 0;
-    // Several threads may call this one, expect_uses and next_seq at once.
     virtual KeyUse use(const KeyId& id) const = 0;
     // The uses of these keys are asked for next, in this order: whoever must wait for each may
     // begin with the first uses_expected_at_once.
@@ -119,9 +118,5 @@ Result<Decision> decide(LedgerView& state, const Submission& submission, Timesta
 
 // The most text that one KeysUsed holds; a flush that is longer becomes several.
 inline constexpr std::size_t use_rows_bytes_max = 60 * 1024;
-
-// A key of `system` that could let every other one in, whenever and from wherever it is used: what
-// the last of is protected.
-bool can_administer(const KeyState& key, Timestamp now);
 
 }}  // namespace keyledger::ledger

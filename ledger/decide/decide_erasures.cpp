@@ -70,7 +70,7 @@ std::vector<Draft> erasures(const EraseValues& command, std::uint64_t next_seq) 
 }  // namespace
 
 // The values go first: so a reason that was given for the revocations stays.
-Result<Decision> erase_values(const Circumstances& given, const EraseValues& command) {
+Result<Decision> decision_on(const Circumstances& given, const EraseValues& command) {
     // Without an owner it is a ledger that was restored, and whoever did that can read it.
     if (!command.owner.empty() || given.authority) TRY(require_format(given, retention_format));
     const LivingKeys living = TRY(living_keys(given, command));
@@ -89,7 +89,7 @@ Result<Decision> erase_values(const Circumstances& given, const EraseValues& com
     return decision;
 }
 
-Result<Decision> finish_erasure(const Circumstances& given, const FinishErasure& command) {
+Result<Decision> decision_on(const Circumstances& given, const FinishErasure& command) {
     const RetentionState& now = given.state.retention();
     const auto& [node, until] = command.finished;
     if (now.has_erased(node, until) || until > now.erased_until) return Decision{};

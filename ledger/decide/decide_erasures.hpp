@@ -5,8 +5,8 @@
 
 namespace keyledger { inline namespace ledger {
 
-Result<Decision> erase_values(const Circumstances& given, const EraseValues& command);
+Result<Decision> decision_on(const Circumstances& given, const EraseValues& command);
 // Nothing happens where that is known.
-Result<Decision> finish_erasure(const Circumstances& given, const FinishErasure& command);
+Result<Decision> decision_on(const Circumstances& given, const FinishErasure& command);
 
 }}  // namespace keyledger::ledger

@@ -59,40 +59,46 @@ Result<void> require_lifetime(const auto& settings, const char* field = "/expire
     return {};
 }
 
+// About how much a value adds to a leaf. Those of a small, bounded size are not counted.
+struct LeafBytes {
+    static constexpr std::size_t entry_overhead = 24;
+
+    static std::size_t of(const std::string& text) { return text.size(); }
+    static std::size_t of(const std::optional<Resource>& resource) {
+        return resource ? resource->kind.size() + resource->id.size() : 0;
+    }
+    static std::size_t of(const std::vector<AddressRange>& ranges) {
+        return ranges.size() * 2 * entry_overhead;
+    }
+    static std::size_t of(const std::vector<std::string>& texts) {
+        std::size_t bytes = 0;
+        for (const std::string& text : texts) bytes += text.size() + entry_overhead;
+        return bytes;
+    }
+    template <OneOf<Timestamp, RateLimit, QuotaLimit, KeyId> Small>
+    static std::size_t of(const std::optional<Small>&) {
+        return 0;
+    }
+};
+
 // A key's texts must fit, old and new, into one leaf.
 Result<void> require_room(const KeySettings& settings, const std::vector<std::string>& scopes) {
-    const auto& resource = settings.resource;
-    constexpr std::size_t entry_overhead = 24;
-    std::size_t bytes = settings.name.size() + settings.owner.size() + settings.metadata.size();
-    if (resource) bytes += resource->kind.size() + resource->id.size();
-    for (const std::string& scope : scopes) bytes += scope.size() + entry_overhead;
-    bytes += settings.allowed_ranges.size() * 2 * entry_overhead;
-    for (const std::string& origin : settings.allowed_origins)
-        bytes += origin.size() + entry_overhead;
+    std::size_t bytes = LeafBytes::of(scopes);
+    for_each_field([&](const auto& field) { bytes += LeafBytes::of(field.of(settings)); });
     if (bytes <= document_bytes_max) return {};
     return Rejection{Refusal::document_too_large,
                      "",
                      {std::to_string(bytes) + " > " + std::to_string(document_bytes_max)}};
 }
 
-// The field to blame if older programs can't read these settings.
-std::string newer_field(const StatedSettings& settings) {
-    if (settings.account) return "/account";
-    if (!settings.allowed_origins.empty()) return "/allowedOrigins";
-    return settings.quota && settings.quota->is_calendar() ? "/quota/window" : "";
-}
-
-Result<void> require_readable(const Circumstances& given, const std::optional<QuotaLimit>& quota) {
+// Refuses settings that some node can't read yet.
+Result<void> require_readable(const Circumstances& given, const std::optional<QuotaLimit>& quota,
+                              const FormatNeed& need) {
     if (quota && quota->lease && given.state.formats().agreed < quota_leases_format)
         return Rejection{Refusal::upgrade_unfinished, "/quota/lease"};
-    return {};
-}
-
-Result<void> require_readable(const Circumstances& given, const KeyChanged& changed) {
-    TRY(require_readable(given, changed.after.quota));
-    std::string field = newer_field(changed.after);
-    if (field.empty()) field = changed.has(Setting::resource) ? "/resource" : "/notBefore";
-    return require_format(given, format_of(changed), std::move(field));
+    std::string pointer;
+    if (!need.field.empty()) pointer.append("/").append(need.field);
+    return require_format(given, need.format, std::move(pointer));
 }
 
 // Keys of `system` administer the ledger: they are neither public nor a customer's. `settings` are
@@ -137,8 +143,7 @@ Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& works
     TRY(require_lifetime(settings));
     TRY(require_room(command.settings, command.scopes));
     TRY(require_fit_for(given, workspace.slug, settings, command.settings));
-    TRY(require_readable(given, settings.quota));
-    TRY(require_format(given, format_of(created), newer_field(settings)));
+    TRY(require_readable(given, settings.quota, format_need(created)));
     if (given.state.key_of_digest(command.digest))
         return Rejection{Refusal::digest_taken, "/digest"};
     return on_new_key_stream(workspace.slug, std::move(created));
@@ -162,21 +167,9 @@ Result<Decision> create_customers_key(const Circumstances& given,
     return decision;
 }
 
-bool fits_account(const KeyChanged& changed) {
-    std::uint32_t others = changed.changed;
-    for (const auto own : {Setting::name, Setting::metadata, Setting::rate_limit, Setting::quota})
-        others &= ~(1U << static_cast<unsigned>(own));
-    return others == 0;
-}
-
 // A change that could shut the last administrator out, sooner or later.
 bool narrows(const KeyChanged& changed) {
-    return (changed.has(Setting::expires_at) && changed.after.expires_at) ||
-           (changed.has(Setting::allowed_ranges) && !changed.after.allowed_ranges.empty()) ||
-           (changed.has(Setting::rate_limit) && changed.after.rate_limit) ||
-           (changed.has(Setting::quota) && changed.after.quota) ||
-           (changed.has(Setting::resource) && changed.after.resource) ||
-           (changed.has(Setting::not_before) && changed.after.not_before);
+    return (present_settings(changed.after) & restricting_settings) != 0;
 }
 
 Decision one_event(Draft draft) {
@@ -187,13 +180,13 @@ Decision one_event(Draft draft) {
 
 }  // namespace
 
-Result<Decision> create_key(const Circumstances& given, const CreateKey& command) {
+Result<Decision> decision_on(const Circumstances& given, const CreateKey& command) {
     const WorkspaceDocument* workspace = TRY(workspace_of(given, command.workspace));
     if (given.customer()) return create_customers_key(given, *workspace, command);
     return one_event(TRY(drafted(given, *workspace, command)));
 }
 
-Result<Decision> import_keys(const Circumstances& given, const ImportKeys& command) {
+Result<Decision> decision_on(const Circumstances& given, const ImportKeys& command) {
     const WorkspaceDocument* workspace = TRY(workspace_of(given, command.workspace));
     if (command.keys.size() > items_per_command_max)
         return Rejection{Refusal::too_many_items, "/items"};
@@ -216,7 +209,7 @@ Result<Decision> import_keys(const Circumstances& given, const ImportKeys& comma
     return decision;
 }
 
-Result<Decision> scope_key(const Circumstances& given, const ScopeKey& command) {
+Result<Decision> decision_on(const Circumstances& given, const ScopeKey& command) {
     const KeyState* key = TRY(key_with_token(given, command.key));
     const WorkspaceDocument* workspace = TRY(workspace_of(given, key->workspace));
     TRY(require_grantable(*workspace, command.scopes));
@@ -230,10 +223,11 @@ Result<Decision> scope_key(const Circumstances& given, const ScopeKey& command) 
     return one_event(on_key_stream(*key, KeyScoped{key->id, key->scopes, std::move(after)}));
 }
 
-Result<Decision> change_key(const Circumstances& given, const ChangeKey& command) {
+Result<Decision> decision_on(const Circumstances& given, const ChangeKey& command) {
     const KeyState* key = TRY(living_key(given, command.key));
     KeyChanged changed = difference(key->settings, command.settings, command.changed);
-    if (key->is_account() && !fits_account(changed)) return Rejection{Refusal::is_account};
+    if (key->is_account() && (changed.changed & ~account_settings) != 0)
+        return Rejection{Refusal::is_account};
     // An expiry from before the workspace had its maximum may stay.
     if (changed.has(Setting::expires_at)) {
         const WorkspaceDocument* workspace = TRY(workspace_of(given, key->workspace));
@@ -253,7 +247,7 @@ Result<Decision> change_key(const Circumstances& given, const ChangeKey& command
         changed = difference(key->settings, after);
     }
     TRY(require_fit_for(given, key->workspace, changed.after, after));
-    TRY(require_readable(given, changed));
+    TRY(require_readable(given, changed.after.quota, format_need(changed)));
     if (changed.has(Setting::expires_at))
         TRY(require_lifetime(after));
     else if (changed.has(Setting::not_before))
@@ -266,11 +260,11 @@ Result<Decision> change_key(const Circumstances& given, const ChangeKey& command
     return decision;
 }
 
-Result<Decision> credit_key(const Circumstances& given, const CreditKey& command) {
+Result<Decision> decision_on(const Circumstances& given, const CreditKey& command) {
     const KeyState* key = TRY(living_key(given, command.key));
     const auto& quota = key->settings.quota;
     if (!quota) return Rejection{Refusal::no_quota};
-    TRY(require_format(given, limits_format));
+    TRY(require_format(given, KeyCredited::event_kind.format));
     const std::int64_t held = quota_balance(*quota, given.state.use(key->id), given.now).credits;
     if (std::cmp_greater(command.units, std::min(credits_max - held, credits_max)))
         return Rejection{Refusal::too_many_credits, "/units", {std::to_string(credits_max)}};
@@ -279,7 +273,7 @@ Result<Decision> credit_key(const Circumstances& given, const CreditKey& command
     return decision;
 }
 
-Result<Decision> rotate_key(const Circumstances& given, const RotateKey& command) {
+Result<Decision> decision_on(const Circumstances& given, const RotateKey& command) {
     const KeyState* key = TRY(key_with_token(given, command.key));
     if (given.state.key_of_digest(command.digest)) return Rejection{Refusal::digest_taken};
     KeyRotated rotated{.key = key->id,
@@ -303,7 +297,7 @@ Result<Decision> rotate_key(const Circumstances& given, const RotateKey& command
 
 // No event ends secrets alone. A rotation ends all older ones, and one to the token that the key
 // has already changes nothing else: older programs can read it too.
-Result<Decision> retire_secrets(const Circumstances& given, const RetireSecrets& command) {
+Result<Decision> decision_on(const Circumstances& given, const RetireSecrets& command) {
     const KeyState* key = TRY(key_with_token(given, command.key));
     const Secret& current = key->secrets.back();
     const bool others_are_good = std::ranges::any_of(key->secrets, [&](const Secret& secret) {
@@ -317,20 +311,20 @@ Result<Decision> retire_secrets(const Circumstances& given, const RetireSecrets&
                                                     .older_valid_until = given.now}));
 }
 
-Result<Decision> suspend_key(const Circumstances& given, const SuspendKey& command) {
+Result<Decision> decision_on(const Circumstances& given, const SuspendKey& command) {
     const KeyState* key = TRY(key_with_token(given, command.key));
     if (key->suspended_at) return Decision{};
     TRY(require_administrator_without(given, *key));
     return one_event(on_key_stream(*key, KeySuspended{key->id}));
 }
 
-Result<Decision> resume_key(const Circumstances& given, const ResumeKey& command) {
+Result<Decision> decision_on(const Circumstances& given, const ResumeKey& command) {
     const KeyState* key = TRY(key_with_token(given, command.key));
     if (!key->suspended_at) return Decision{};
     return one_event(on_key_stream(*key, KeyResumed{key->id}));
 }
 
-Result<Decision> revoke_key(const Circumstances& given, const RevokeKey& command) {
+Result<Decision> decision_on(const Circumstances& given, const RevokeKey& command) {
     const KeyState* key = TRY(key_to_change(given, command.key));
     if (key->is_account()) return Rejection{Refusal::is_account};
     if (key->revoked_at) return Decision{};

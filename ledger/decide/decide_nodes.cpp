@@ -28,7 +28,7 @@ Draft gap_after(const Circumstances& given, std::uint64_t node, const LedgerView
 
 }  // namespace
 
-Result<Decision> add_node(const Circumstances& given, const AddNode& command) {
+Result<Decision> decision_on(const Circumstances& given, const AddNode& command) {
     NodeAdded added = command.added;
     const MemberNodes& nodes = given.state.nodes();
     if (command.format && *command.format < given.state.formats().agreed)
@@ -66,7 +66,7 @@ bool can_decide_without(std::uint64_t node, const std::vector<SeenVoter>& voters
     return there > stay / 2;
 }
 
-Result<Decision> remove_node(const Circumstances& given, const RemoveNode& command) {
+Result<Decision> decision_on(const Circumstances& given, const RemoveNode& command) {
     const MemberNodes& nodes = given.state.nodes();
     const auto known = nodes.find(command.node);
     if (known == nodes.end() || known->second.removed) return Rejection(Refusal::node_not_found);
@@ -88,7 +88,7 @@ Result<Decision> remove_node(const Circumstances& given, const RemoveNode& comma
     return decision;
 }
 
-Result<Decision> record_start(const Circumstances& given, const RecordStart& command) {
+Result<Decision> decision_on(const Circumstances& given, const RecordStart& command) {
     const LedgerStarted& start = command.start;
     auto last = given.state.last_run(start.node);
     Decision decision;
@@ -103,7 +103,7 @@ Result<Decision> record_start(const Circumstances& given, const RecordStart& com
     return decision;
 }
 
-Result<Decision> record_stop(const Circumstances& given, const RecordStop& command) {
+Result<Decision> decision_on(const Circumstances& given, const RecordStop& command) {
     const auto run = given.state.open_run(command.stop.node);
     Decision decision;
     if (!run || run->boot != command.stop.boot) return decision;

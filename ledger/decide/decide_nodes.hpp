@@ -10,16 +10,16 @@ namespace keyledger { inline namespace ledger {
 // A thread may have counted a use a little after a later one, but not so long after it.
 inline constexpr Duration counted_late_max = std::chrono::seconds(1);
 
-Result<Decision> add_node(const Circumstances& given, const AddNode& command);
+Result<Decision> decision_on(const Circumstances& given, const AddNode& command);
 // A node that has not said that it stopped takes uses with it: a gap says so.
 // Whether more than half of those that vote would be there if the node were removed too. With two
 // of three there, the wrong one removed would stop all nodes, and for good if the third is lost.
 bool can_decide_without(std::uint64_t node, const std::vector<SeenVoter>& voters,
                         const MemberNodes& nodes);
 
-Result<Decision> remove_node(const Circumstances& given, const RemoveNode& command);
+Result<Decision> decision_on(const Circumstances& given, const RemoveNode& command);
 
-Result<Decision> record_start(const Circumstances& given, const RecordStart& command);
-Result<Decision> record_stop(const Circumstances& given, const RecordStop& command);
+Result<Decision> decision_on(const Circumstances& given, const RecordStart& command);
+Result<Decision> decision_on(const Circumstances& given, const RecordStop& command);
 
 }}  // namespace keyledger::ledger

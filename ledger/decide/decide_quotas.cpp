@@ -38,7 +38,7 @@ std::size_t members(const MemberNodes& nodes) {
 
 // Until all nodes can read leases, who leads decides each check of such a key, as of any other
 // quota.
-Result<Decision> lease_quota(const Circumstances& given, const LeaseQuota& command) {
+Result<Decision> decision_on(const Circumstances& given, const LeaseQuota& command) {
     if (given.state.formats().agreed < quota_leases_format) return Decision{};
     const KeyState* key = given.state.key(command.key);
     if (!key || status_of(*key, given.now) != KeyStatus::active) return Decision{};
@@ -65,7 +65,7 @@ Result<Decision> lease_quota(const Circumstances& given, const LeaseQuota& comma
     return decision;
 }
 
-Result<Decision> return_quota(const Circumstances& given, const ReturnQuota& command) {
+Result<Decision> decision_on(const Circumstances& given, const ReturnQuota& command) {
     const KeyState* key = given.state.key(command.key);
     if (!key || !key->settings.quota) return Decision{};
     const QuotaLease* held = find_lease(given.state.quota_leases(key->id), command.holder.node);

@@ -6,7 +6,7 @@
 namespace keyledger { inline namespace ledger {
 
 // Nothing happens where there is nothing to give, and for a repeat.
-Result<Decision> lease_quota(const Circumstances& given, const LeaseQuota& command);
-Result<Decision> return_quota(const Circumstances& given, const ReturnQuota& command);
+Result<Decision> decision_on(const Circumstances& given, const LeaseQuota& command);
+Result<Decision> decision_on(const Circumstances& given, const ReturnQuota& command);
 
 }}  // namespace keyledger::ledger

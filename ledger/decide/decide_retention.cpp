@@ -42,7 +42,7 @@ std::size_t stated_bytes(const StatedUse& row) {
            row.days.size() * day_bytes;
 }
 
-Result<Decision> set_retention(const Circumstances& given, const SetRetention& command) {
+Result<Decision> decision_on(const Circumstances& given, const SetRetention& command) {
     TRY(require_format(given, retention_format));
     const RetentionState& now = given.state.retention();
     const auto& if_match = given.submission.if_match;
@@ -52,7 +52,7 @@ Result<Decision> set_retention(const Circumstances& given, const SetRetention& c
     return on_whole_ledger(command.rule);
 }
 
-Result<Decision> summarize_usage(const Circumstances& given, const SummarizeUsage& command) {
+Result<Decision> decision_on(const Circumstances& given, const SummarizeUsage& command) {
     const RetentionState& now = given.state.retention();
     UsageSummarized part = command.part;
     const bool is_next = part.first == 0 || (now.open_summary && part.first == now.next_part);
@@ -76,7 +76,7 @@ Result<Decision> summarize_usage(const Circumstances& given, const SummarizeUsag
     return on_whole_ledger(std::move(part));
 }
 
-Result<Decision> remove_details(const Circumstances& given, const RemoveDetails& command) {
+Result<Decision> decision_on(const Circumstances& given, const RemoveDetails& command) {
     const RetentionState& now = given.state.retention();
     const DetailsRemoved& removed = command.removed;
     const bool goes_on = removed.until > now.removal(removed.details).until;
@@ -87,7 +87,7 @@ Result<Decision> remove_details(const Circumstances& given, const RemoveDetails&
     return on_whole_ledger(removed);
 }
 
-Result<Decision> confirm_archive(const Circumstances& given, const ConfirmArchive& command) {
+Result<Decision> decision_on(const Circumstances& given, const ConfirmArchive& command) {
     TRY(require_format(given, retention_format));
     // Nobody can have archived what is not there yet.
     if (command.archived.until > given.state.next_seq())

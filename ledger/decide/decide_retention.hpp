@@ -11,11 +11,11 @@ namespace keyledger { inline namespace ledger {
 inline constexpr std::size_t summary_part_bytes_max = std::size_t{56} * 1024;
 std::size_t stated_bytes(const StatedUse& row);
 
-Result<Decision> set_retention(const Circumstances& given, const SetRetention& command);
+Result<Decision> decision_on(const Circumstances& given, const SetRetention& command);
 // Nothing happens where there is no rule, or the part is not the one that comes next.
-Result<Decision> summarize_usage(const Circumstances& given, const SummarizeUsage& command);
+Result<Decision> decision_on(const Circumstances& given, const SummarizeUsage& command);
 // Nothing happens where the rule has changed meanwhile.
-Result<Decision> remove_details(const Circumstances& given, const RemoveDetails& command);
-Result<Decision> confirm_archive(const Circumstances& given, const ConfirmArchive& command);
+Result<Decision> decision_on(const Circumstances& given, const RemoveDetails& command);
+Result<Decision> decision_on(const Circumstances& given, const ConfirmArchive& command);
 
 }}  // namespace keyledger::ledger

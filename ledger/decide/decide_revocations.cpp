@@ -92,7 +92,7 @@ private:
 
 }  // namespace
 
-Result<Decision> revoke_keys(const Circumstances& given, const RevokeKeys& command) {
+Result<Decision> decision_on(const Circumstances& given, const RevokeKeys& command) {
     TRY(workspace_of(given, command.workspace));
     std::set<KeyId> named;
     for (std::size_t i = 0; i < command.keys.size(); ++i) {
@@ -124,7 +124,7 @@ Result<Decision> revoke_keys(const Circumstances& given, const RevokeKeys& comma
 
 // The last administrator is kept, and said to be. A token that was replaced takes no newer one with
 // it, unless that leaked too.
-Result<Decision> revoke_digests(const Circumstances& given, const RevokeDigests& command) {
+Result<Decision> decision_on(const Circumstances& given, const RevokeDigests& command) {
     if (command.digests.size() > items_per_command_max) return Rejection{Refusal::too_many_items};
     TokenRevocation revocation(given, command);
     Decision decision;

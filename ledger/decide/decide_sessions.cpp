@@ -34,7 +34,7 @@ KeySettings session_settings(const Authority& authority, const KeyState& admin,
 
 }  // namespace
 
-Result<Decision> open_session(const Circumstances& given, const OpenSession& command) {
+Result<Decision> decision_on(const Circumstances& given, const OpenSession& command) {
     const Authority* authority = given.authority;
     const KeyState* admin = authority ? given.state.key(authority->admin_key()) : nullptr;
     // A link needs room for its session.

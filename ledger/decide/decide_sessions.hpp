@@ -6,6 +6,6 @@
 namespace keyledger { inline namespace ledger {
 
 // A link that asks for a session is spent by the same command, so it works only once.
-Result<Decision> open_session(const Circumstances& given, const OpenSession& command);
+Result<Decision> decision_on(const Circumstances& given, const OpenSession& command);
 
 }}  // namespace keyledger::ledger

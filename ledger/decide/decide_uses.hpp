@@ -10,11 +10,11 @@ namespace keyledger { inline namespace ledger {
 // About how much a row takes in its event; use_rows_bytes_max is the most that all of them may.
 std::size_t stored_bytes(const UseRow& row);
 
-Result<Decision> use_key(const Circumstances& given, const UseKey& command);
+Result<Decision> decision_on(const Circumstances& given, const UseKey& command);
 // What a use comes to that was paid for already, and is asked again: the key is judged as it is
 // now, and nothing is taken from its limits.
 UseVerdict judge_again(const Circumstances& given, const UseKey& command);
-Result<Decision> charge_key(const Circumstances& given, const ChargeKey& command);
-Result<Decision> record_uses(const Circumstances& given, const RecordUses& command);
+Result<Decision> decision_on(const Circumstances& given, const ChargeKey& command);
+Result<Decision> decision_on(const Circumstances& given, const RecordUses& command);
 
 }}  // namespace keyledger::ledger

@@ -35,7 +35,7 @@ Result<const Webhook*> webhook_to_change(const Circumstances& given, const Webho
 
 }  // namespace
 
-Result<Decision> create_webhook(const Circumstances& given, const CreateWebhook& command) {
+Result<Decision> decision_on(const Circumstances& given, const CreateWebhook& command) {
     WebhookSet set = command.webhook;
     assert(set.types != 0 && !given.state.webhooks().contains(set.webhook));
     if (!set.of_workspace.empty()) TRY(workspace_of(given, set.of_workspace));
@@ -47,7 +47,7 @@ Result<Decision> create_webhook(const Circumstances& given, const CreateWebhook&
     return webhook_decision(set);
 }
 
-Result<Decision> change_webhook(const Circumstances& given, const ChangeWebhook& command) {
+Result<Decision> decision_on(const Circumstances& given, const ChangeWebhook& command) {
     const Webhook& now = *TRY(webhook_to_change(given, command.webhook));
     WebhookSet set{.webhook = now.id,
                    .of_workspace = now.workspace,
@@ -62,7 +62,7 @@ Result<Decision> change_webhook(const Circumstances& given, const ChangeWebhook&
     return webhook_decision(set);
 }
 
-Result<Decision> remove_webhook(const Circumstances& given, const RemoveWebhook& command) {
+Result<Decision> decision_on(const Circumstances& given, const RemoveWebhook& command) {
     const Webhook& now = *TRY(webhook_to_change(given, command.webhook));
     WebhookSet removed;
     removed.webhook = now.id;
@@ -70,7 +70,7 @@ Result<Decision> remove_webhook(const Circumstances& given, const RemoveWebhook&
     return webhook_decision(removed);
 }
 
-Result<Decision> raise_notices(const Circumstances& given, const RaiseNotices& command) {
+Result<Decision> decision_on(const Circumstances& given, const RaiseNotices& command) {
     Decision decision;
     if (given.state.webhooks().empty()) return decision;
     for (const NoticeRaised& notice : command.notices)
@@ -79,7 +79,7 @@ Result<Decision> raise_notices(const Circumstances& given, const RaiseNotices& c
     return decision;
 }
 
-Result<Decision> state_deliveries(const Circumstances& given, const StateDeliveries& command) {
+Result<Decision> decision_on(const Circumstances& given, const StateDeliveries& command) {
     const DeliveriesStated& deliveries = command.deliveries;
     const Webhooks& all = given.state.webhooks();
     const auto found = all.find(deliveries.webhook);

@@ -83,7 +83,7 @@ Result<void> require_environments_of_keys(const Circumstances& given,
 
 }  // namespace
 
-Result<Decision> create_workspace(const Circumstances& given, const CreateWorkspace& command) {
+Result<Decision> decision_on(const Circumstances& given, const CreateWorkspace& command) {
     const WorkspaceDocument& document = command.document;
     if (given.state.workspace(document.slug)) {
         return Rejection{Refusal::slug_taken, "/slug", {document.slug}};
@@ -96,7 +96,7 @@ Result<Decision> create_workspace(const Circumstances& given, const CreateWorksp
     return decision;
 }
 
-Result<Decision> change_workspace(const Circumstances& given, const ChangeWorkspace& command) {
+Result<Decision> decision_on(const Circumstances& given, const ChangeWorkspace& command) {
     const WorkspaceDocument& after = command.document;
     const WorkspaceState* current = given.state.workspace(after.slug);
     if (!current) return Rejection{Refusal::workspace_not_found, "", {after.slug}};

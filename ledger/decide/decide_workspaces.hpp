@@ -11,7 +11,7 @@ namespace keyledger { inline namespace ledger {
 // before it and after it.
 inline constexpr std::size_t workspace_bytes_max = 32'400;
 
-Result<Decision> create_workspace(const Circumstances& given, const CreateWorkspace& command);
-Result<Decision> change_workspace(const Circumstances& given, const ChangeWorkspace& command);
+Result<Decision> decision_on(const Circumstances& given, const CreateWorkspace& command);
+Result<Decision> decision_on(const Circumstances& given, const ChangeWorkspace& command);
 
 }}  // namespace keyledger::ledger

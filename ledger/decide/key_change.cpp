@@ -8,25 +8,12 @@ namespace keyledger { inline namespace ledger {
 
 KeyChanged difference(const KeySettings& before, const KeySettings& after, std::uint32_t named) {
     KeyChanged changed;
-    const StatedSettings from = stated(before), to = stated(after);
-    const auto compare = [&](Setting setting, auto member) {
-        if (!(named & bit_of(setting)) || from.*member == to.*member) return;
-        changed.changed |= bit_of(setting);
-        changed.before.*member = from.*member;
-        changed.after.*member = to.*member;
-    };
-    static_assert(settings_count == 11, "compare the new setting here");
-    compare(Setting::name, &StatedSettings::name);
-    compare(Setting::owner, &StatedSettings::owner);
-    compare(Setting::metadata, &StatedSettings::metadata);
-    compare(Setting::expires_at, &StatedSettings::expires_at);
-    compare(Setting::rate_limit, &StatedSettings::rate_limit);
-    compare(Setting::quota, &StatedSettings::quota);
-    compare(Setting::allowed_ranges, &StatedSettings::allowed_ranges);
-    compare(Setting::resource, &StatedSettings::resource);
-    compare(Setting::not_before, &StatedSettings::not_before);
-    compare(Setting::account, &StatedSettings::account);
-    compare(Setting::allowed_origins, &StatedSettings::allowed_origins);
+    for_each_field([&](const auto& field) {
+        if (!field.is_in(named) || field.of(before) == field.of(after)) return;
+        changed.changed |= bit_of(field.setting);
+        field.of(changed.before) = field.of(before);
+        field.of(changed.after) = field.of(after);
+    });
     return changed;
 }
 

@@ -1,19 +1,12 @@
 #include "ledger/decide/owner_bounds.hpp"
 
 #include "ledger/base/unicode.hpp"
-#include "ledger/decide/key_change.hpp"
 #include "ledger/rules/overloaded.hpp"
 
 #include <algorithm>
-#include <bit>
 
 namespace keyledger { inline namespace ledger {
 namespace {
-
-// The company decides every other setting, including those that are added later.
-constexpr std::uint32_t customers_settings =
-    bit_of(Setting::name) | bit_of(Setting::owner) | bit_of(Setting::resource) |
-    bit_of(Setting::expires_at) | bit_of(Setting::not_before);
 
 Result<void> require_right(bool has_right, std::string field = "") {
     if (!has_right) return Rejection{Refusal::beyond_authority, std::move(field)};
@@ -23,10 +16,12 @@ Result<void> require_right(bool has_right, std::string field = "") {
 Result<void> require_customers_fields(const OwnerBounds& bounds, const CreateKey& command) {
     TRY(require_right(bounds.may_create && command.origin == Origin::minted));
     TRY(require_right(tidied(command.settings.owner) == bounds.owner, "/owner"));
-    const std::uint32_t others = difference({}, command.settings, ~customers_settings).changed;
-    if (others == 0) return {};
-    const auto first = static_cast<std::size_t>(std::countr_zero(others));
-    return require_right(false, "/" + std::string(setting_names.at(first)));
+    const std::uint32_t present = present_settings(command.settings);
+    for (const FieldFacts& field : field_facts) {
+        if (field.is_in(present) && field.customer != CustomerAccess::set)
+            return require_right(false, "/" + std::string(field.name));
+    }
+    return {};
 }
 
 // A suspension outlasts a revocation by the customer, until the company gives them another key.

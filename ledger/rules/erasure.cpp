@@ -9,12 +9,7 @@ bool takes(const ErasedKey& erased, std::uint64_t seq, StatedValue value) {
 }
 
 void evolve(KeySettings& settings, const ErasedKey& erased) {
-    const auto lost = [&](Setting setting) {
-        return (erased.lost >> static_cast<unsigned>(setting)) & 1U;
-    };
-    if (lost(Setting::name)) settings.name.clear();
-    if (lost(Setting::owner)) settings.owner.clear();
-    if (lost(Setting::metadata)) settings.metadata.clear();
+    assign_settings(settings, {}, erased.lost & personal_settings);
 }
 
 }}  // namespace keyledger::ledger

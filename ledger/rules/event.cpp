@@ -7,17 +7,23 @@ namespace keyledger { inline namespace ledger {
 
 namespace {
 
-// In the order of EventBody.
-constexpr std::array<std::string_view, std::variant_size_v<AnyFact>> type_names{
-    "WorkspaceCreated", "WorkspaceChanged", "KeyCreated",        "KeyScoped",
-    "KeyChanged",       "KeyRotated",       "KeySuspended",      "KeyResumed",
-    "KeyRevoked",       "KeysUsed",         "UsageGap",          "LedgerStarted",
-    "LedgerStopped",    "HistoryRead",      "StreamHeadsSealed", "LogKeyRotated",
-    "TablesDigest",     "NodeAdded",        "NodeRemoved",       "QuotaLeased",
-    "QuotaReturned",    "RetentionSet",     "UsageSummarized",   "DetailsRemoved",
-    "EventsArchived",   "ValuesErased",     "ErasureFinished",   "WebhookSet",
-    "NoticeRaised",     "DeliveriesStated", "KeyCredited",       "EventRemoved",
-};
+template <class Fact>
+constexpr EventKind checked_kind() {
+    constexpr EventKind kind = Fact::event_kind;
+    static_assert(!kind.name.empty());
+    static_assert(kind.format >= ledger_format_oldest && kind.format <= ledger_format_newest);
+    static_assert(kind.notice.has_value() == OfOneKey<Fact>, "a key's event needs a notice");
+    static_assert(kind.notice != NoticeType::updated || !kind.changes.empty() ||
+                      std::is_same_v<Fact, KeyChanged>,
+                  "an update must name what it changes");
+    return kind;
+}
+
+template <class... Facts>
+const EventKind& kind_among(const std::variant<Facts...>& body) {
+    static constexpr std::array kinds{checked_kind<Facts>()...};
+    return kinds.at(body.index());
+}
 
 }  // namespace
 
@@ -32,8 +38,12 @@ bool operator==(const EventBody& one, const EventBody& other) {
     return static_cast<const AnyFact&>(one) == static_cast<const AnyFact&>(other);
 }
 
+const EventKind& event_kind_of(const EventBody& body) {
+    return kind_among(body);
+}
+
 std::string_view type_name(const EventBody& body) {
-    return type_names.at(body.index());
+    return event_kind_of(body).name;
 }
 
 const KeyId* key_of(const EventBody& body) {
@@ -57,22 +67,6 @@ const KeyId* key_of_lease(const EventBody& body) {
     if (const auto* leased = std::get_if<QuotaLeased>(&body)) return &leased->of_key;
     if (const auto* returned = std::get_if<QuotaReturned>(&body)) return &returned->of_key;
     return nullptr;
-}
-
-StatedSettings stated(const KeySettings& settings) {
-    StatedSettings said;
-    said.name = settings.name;
-    said.owner = settings.owner;
-    said.metadata = settings.metadata;
-    said.expires_at = settings.expires_at;
-    said.rate_limit = settings.rate_limit;
-    said.quota = settings.quota;
-    said.allowed_ranges = settings.allowed_ranges;
-    said.resource = settings.resource;
-    said.not_before = settings.not_before;
-    said.account = settings.account;
-    said.allowed_origins = settings.allowed_origins;
-    return said;
 }
 
 }}  // namespace keyledger::ledger

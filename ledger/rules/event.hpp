@@ -3,6 +3,7 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/time.hpp"
+#include "ledger/rules/event_kind.hpp"
 #include "ledger/rules/held_units.hpp"
 #include "ledger/rules/key_state.hpp"
 #include "ledger/rules/notice_facts.hpp"
@@ -65,30 +66,20 @@ struct Envelope {
 };
 
 struct WorkspaceCreated {
+    static constexpr EventKind event_kind{.name = "WorkspaceCreated", .format = 1};
     WorkspaceDocument document;
     friend bool operator==(const WorkspaceCreated&, const WorkspaceCreated&) = default;
 };
 
 struct WorkspaceChanged {
+    static constexpr EventKind event_kind{.name = "WorkspaceChanged", .format = 1};
     WorkspaceDocument before, after;
     friend bool operator==(const WorkspaceChanged&, const WorkspaceChanged&) = default;
 };
 
-// KeySettings as an event says them, with what may be erased as such.
-struct StatedSettings {
-    Erasable name, owner, metadata;
-    std::optional<Timestamp> expires_at;
-    std::optional<RateLimit> rate_limit;
-    std::optional<QuotaLimit> quota;
-    std::vector<AddressRange> allowed_ranges;
-    std::optional<Resource> resource;
-    std::optional<Timestamp> not_before;
-    std::optional<KeyId> account{};
-    std::vector<std::string> allowed_origins{};
-    friend bool operator==(const StatedSettings&, const StatedSettings&) = default;
-};
-
 struct KeyCreated {
+    static constexpr EventKind event_kind{
+        .name = "KeyCreated", .format = 1, .notice = NoticeType::created};
     KeyId key;
     std::string environment;
     StatedSettings settings;
@@ -100,35 +91,17 @@ struct KeyCreated {
 };
 
 struct KeyScoped {
+    static constexpr EventKind event_kind{
+        .name = "KeyScoped", .format = 1, .notice = NoticeType::updated, .changes = "scopes"};
     KeyId key;
     std::vector<std::string> before, after;
     friend bool operator==(const KeyScoped&, const KeyScoped&) = default;
 };
 
-// Which settings a KeyChanged speaks of; the others are empty in both `before` and `after`.
-enum class Setting : std::uint8_t {
-    name,
-    owner,
-    metadata,
-    expires_at,
-    rate_limit,
-    quota,
-    allowed_ranges,
-    resource,  // from here on since format 3 (node_formats.hpp)
-    not_before,
-    account,
-    allowed_origins
-};
-inline constexpr std::size_t settings_count = 11;
-// Their names in the API.
-inline constexpr std::array<std::string_view, settings_count> setting_names{
-    "name",       "owner",    "metadata",  "expiresAt", "rateLimit",     "quota",
-    "allowedIps", "resource", "notBefore", "account",   "allowedOrigins"};
-constexpr std::uint32_t bit_of(Setting setting) {
-    return 1U << static_cast<unsigned>(setting);
-}
-
+// The settings that did not change are empty in both `before` and `after`.
 struct KeyChanged {
+    static constexpr EventKind event_kind{
+        .name = "KeyChanged", .format = 1, .notice = NoticeType::updated};
     KeyId key;
     std::uint32_t changed = 0;  // bit 1 << Setting
     StatedSettings before, after;
@@ -138,6 +111,8 @@ struct KeyChanged {
 };
 
 struct KeyRotated {
+    static constexpr EventKind event_kind{
+        .name = "KeyRotated", .format = 1, .notice = NoticeType::rotated, .changes = "secrets"};
     KeyId key;
     std::uint32_t version = 0;  // of the new secret
     Digest digest{};
@@ -148,22 +123,30 @@ struct KeyRotated {
 };
 
 struct KeySuspended {
+    static constexpr EventKind event_kind{
+        .name = "KeySuspended", .format = 1, .notice = NoticeType::suspended};
     KeyId key;
     friend bool operator==(const KeySuspended&, const KeySuspended&) = default;
 };
 
 struct KeyResumed {
+    static constexpr EventKind event_kind{
+        .name = "KeyResumed", .format = 1, .notice = NoticeType::resumed};
     KeyId key;
     friend bool operator==(const KeyResumed&, const KeyResumed&) = default;
 };
 
 struct KeyRevoked {
+    static constexpr EventKind event_kind{
+        .name = "KeyRevoked", .format = 1, .notice = NoticeType::revoked};
     KeyId key;
     friend bool operator==(const KeyRevoked&, const KeyRevoked&) = default;
 };
 
 // Units are added to the key's quota. They outlast its window, and leave its limit alone.
 struct KeyCredited {
+    static constexpr EventKind event_kind{
+        .name = "KeyCredited", .format = 3, .notice = NoticeType::updated, .changes = "credits"};
     KeyId key;
     std::uint64_t units = 0;
     friend bool operator==(const KeyCredited&, const KeyCredited&) = default;
@@ -198,6 +181,7 @@ struct FlushTag {
 };
 
 struct KeysUsed {
+    static constexpr EventKind event_kind{.name = "KeysUsed", .format = 1};
     FlushTag flush;  // number 0: not a flush, but a use that was committed before its answer
     std::vector<UseRow> rows;
     // A charge has an event of its own.
@@ -207,18 +191,21 @@ struct KeysUsed {
 
 // Uses that a node had answered, and that may be missing, between two moments.
 struct UsageGap {
+    static constexpr EventKind event_kind{.name = "UsageGap", .format = 1};
     std::uint64_t node = 0, boot = 0;
     Timestamp from{}, until{};
     friend bool operator==(const UsageGap&, const UsageGap&) = default;
 };
 
 struct LedgerStarted {
+    static constexpr EventKind event_kind{.name = "LedgerStarted", .format = 1};
     std::uint64_t node = 0, boot = 0;
     std::string version;
     friend bool operator==(const LedgerStarted&, const LedgerStarted&) = default;
 };
 
 struct LedgerStopped {
+    static constexpr EventKind event_kind{.name = "LedgerStopped", .format = 1};
     std::uint64_t node = 0, boot = 0;
     friend bool operator==(const LedgerStopped&, const LedgerStopped&) = default;
 };
@@ -226,6 +213,7 @@ struct LedgerStopped {
 // The ledger's history was read, by the envelope's actor. Reads that differ only in where they
 // began and ended are one event an hour, beside the first of them (ReadBatcher, in replication).
 struct HistoryRead {
+    static constexpr EventKind event_kind{.name = "HistoryRead", .format = 1};
     std::string route;         // as http/openapi.yaml has it
     KeyId of_key;              // the one key that was asked for; all zero if none was
     std::string of_workspace;  // the one workspace that was asked for
@@ -240,6 +228,7 @@ struct HistoryRead {
 // The heads of all keys' streams as of `at_seq`: the root of an RFC 9162 tree over (key id,
 // revision, seq of its newest event of any kind), sorted.
 struct StreamHeadsSealed {
+    static constexpr EventKind event_kind{.name = "StreamHeadsSealed", .format = 1};
     Digest root{};
     std::uint64_t keys = 0;
     std::uint64_t at_seq = 0;
@@ -248,12 +237,14 @@ struct StreamHeadsSealed {
 
 // From here on checkpoints are signed with another key. Both as verifier keys (signed_note.hpp).
 struct LogKeyRotated {
+    static constexpr EventKind event_kind{.name = "LogKeyRotated", .format = 1};
     std::string before, after;
     friend bool operator==(const LogKeyRotated&, const LogKeyRotated&) = default;
 };
 
 // What the tables come to after `at_seq` (Tables::digest): every replay must come to the same.
 struct TablesDigest {
+    static constexpr EventKind event_kind{.name = "TablesDigest", .format = 1};
     std::uint64_t at_seq = 0;
     std::array<std::uint8_t, 16> digest{};
     friend bool operator==(const TablesDigest&, const TablesDigest&) = default;
@@ -261,6 +252,7 @@ struct TablesDigest {
 
 // From here on the node is a member of the cluster, or has other addresses. `edge`: it never votes.
 struct NodeAdded {
+    static constexpr EventKind event_kind{.name = "NodeAdded", .format = 1};
     std::uint64_t node = 0;
     std::string peer, api;  // "host:port", "http://host:port"
     bool edge = false;
@@ -271,12 +263,14 @@ struct NodeAdded {
 
 // From here on it is none, and never again: its id is not used twice.
 struct NodeRemoved {
+    static constexpr EventKind event_kind{.name = "NodeRemoved", .format = 1};
     std::uint64_t node = 0;
     friend bool operator==(const NodeRemoved&, const NodeRemoved&) = default;
 };
 
 // A node may spend so many units of a key's quota without asking. They count as spent from here on.
 struct QuotaLeased {
+    static constexpr EventKind event_kind{.name = "QuotaLeased", .format = 2};
     KeyId of_key;
     LeaseTag holder;
     std::uint64_t units = 0;         // beside those that it holds already
@@ -289,6 +283,7 @@ struct QuotaLeased {
 // It holds none any more: so many come back, and so many were spent, in uses that are counted as
 // all others are.
 struct QuotaReturned {
+    static constexpr EventKind event_kind{.name = "QuotaReturned", .format = 2};
     KeyId of_key;
     LeaseTag holder;
     std::uint64_t units = 0, spent = 0;
@@ -330,6 +325,8 @@ struct Event {
     friend bool operator==(const Event&, const Event&) = default;
 };
 
+const EventKind& event_kind_of(const EventBody& body);
+
 // "KeyCreated", as the event's type is written in answers.
 std::string_view type_name(const EventBody& body);
 
@@ -341,7 +338,5 @@ bool stream_fits_body(const Stream& stream, const EventBody& body);
 
 // The key whose quota the event speaks of; null for all but QuotaLeased and QuotaReturned.
 const KeyId* key_of_lease(const EventBody& body);
-
-StatedSettings stated(const KeySettings& settings);
 
 }}  // namespace keyledger::ledger

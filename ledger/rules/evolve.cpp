@@ -5,24 +5,9 @@
 
 #include <algorithm>
 #include <cassert>
-#include <utility>
 
 namespace keyledger { inline namespace ledger {
 namespace {
-
-void assign_settings(KeySettings& settings, const StatedSettings& stated) {
-    settings.name = stated.name.value;
-    settings.owner = stated.owner.value;
-    settings.metadata = stated.metadata.value;
-    settings.expires_at = stated.expires_at;
-    settings.rate_limit = stated.rate_limit;
-    settings.quota = stated.quota;
-    settings.allowed_ranges = stated.allowed_ranges;
-    settings.resource = stated.resource;
-    settings.not_before = stated.not_before;
-    settings.account = stated.account;
-    settings.allowed_origins = stated.allowed_origins;
-}
 
 void rotate(KeyState& key, const KeyRotated& rotated, Timestamp time) {
     for (Secret& older : key.secrets) {
@@ -41,19 +26,7 @@ void rotate(KeyState& key, const KeyRotated& rotated, Timestamp time) {
 }  // namespace
 
 KeySettings changed_settings(KeySettings now, const KeyChanged& changed) {
-    KeySettings after;
-    assign_settings(after, changed.after);
-    if (changed.has(Setting::name)) now.name = after.name;
-    if (changed.has(Setting::owner)) now.owner = after.owner;
-    if (changed.has(Setting::metadata)) now.metadata = after.metadata;
-    if (changed.has(Setting::expires_at)) now.expires_at = after.expires_at;
-    if (changed.has(Setting::rate_limit)) now.rate_limit = after.rate_limit;
-    if (changed.has(Setting::quota)) now.quota = after.quota;
-    if (changed.has(Setting::allowed_ranges)) now.allowed_ranges = after.allowed_ranges;
-    if (changed.has(Setting::resource)) now.resource = after.resource;
-    if (changed.has(Setting::not_before)) now.not_before = after.not_before;
-    if (changed.has(Setting::account)) now.account = after.account;
-    if (changed.has(Setting::allowed_origins)) now.allowed_origins = after.allowed_origins;
+    assign_settings(now, changed.after, changed.changed);
     return now;
 }
 
@@ -89,14 +62,18 @@ void evolve(KeyState& key, const Event& event, const Digest& leaf) {
     std::visit(Overloaded{
                    [&](const KeyScoped& scoped) { key.scopes = scoped.after; },
                    [&](const KeyChanged& changed) {
-                       key.settings = changed_settings(std::move(key.settings), changed);
+                       assign_settings(key.settings, changed.after, changed.changed);
                    },
                    [&](const KeyRotated& rotated) { rotate(key, rotated, time); },
                    [&](const KeySuspended&) { key.suspended_at = time; },
                    [&](const KeyResumed&) { key.suspended_at.reset(); },
                    [&](const KeyRevoked&) { key.revoked_at = time; },
                    [](const KeyCredited&) {},
-                   [](const auto&) { assert(false && "an event of a key's stream"); },
+                   [](const KeyCreated&) { assert(false && "a key is created once"); },
+                   []<class Fact>(const Fact&) {
+                       static_assert(!OfOneKey<Fact>, "say what the event does to its key");
+                       assert(false && "an event of a key's stream");
+                   },
                },
                event.body);
     key.revision = event.envelope.stream_revision;

@@ -3,9 +3,7 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/time.hpp"
-#include "ledger/values/address.hpp"
-#include "ledger/values/identifiers.hpp"
-#include "ledger/values/limits.hpp"
+#include "ledger/rules/key_fields.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -17,18 +15,9 @@
 namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t secrets_kept_max = 256;  // an older one is forgotten, and `unknown`
-inline constexpr std::size_t name_bytes_max = 200;
-inline constexpr std::size_t owner_bytes_max = 200;
 inline constexpr std::size_t metadata_bytes_max = 8 * 1024;
 inline constexpr std::size_t reason_bytes_max = 1000;
 inline constexpr std::size_t ranges_per_key_max = 100;
-
-// What a key may be bound to: it then works for that one alone.
-struct Resource {
-    std::string kind;
-    std::string id;
-    friend bool operator==(const Resource&, const Resource&) = default;
-};
 
 // One version of a key's credential.
 struct Secret {
@@ -43,22 +32,6 @@ struct Secret {
 // Whether a key was minted here, or only its digest was brought in. An account holds limits that
 // keys share; it is stored as a key whose digest is random, so that no token opens it.
 enum class Origin : std::uint8_t { minted, imported, account };
-
-// What an administrator sets, and may change.
-struct KeySettings {
-    std::string name;
-    std::string owner;     // empty: none
-    std::string metadata;  // a JSON object's text, empty: none
-    std::optional<Timestamp> expires_at;
-    std::optional<RateLimit> rate_limit;  // none: the environment's
-    std::optional<QuotaLimit> quota;
-    std::vector<AddressRange> allowed_ranges;  // empty: from everywhere
-    std::optional<Resource> resource;
-    std::optional<Timestamp> not_before;
-    std::optional<KeyId> account{};
-    std::vector<std::string> allowed_origins{};  // see web_origin.hpp; empty: no origin is needed
-    friend bool operator==(const KeySettings&, const KeySettings&) = default;
-};
 
 // What its uses have made of it; changes often, and is not part of its revision.
 struct KeyUse {

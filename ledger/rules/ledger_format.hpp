@@ -23,10 +23,11 @@ namespace keyledger { inline namespace ledger {
 // What this program reads and writes; and the oldest that it can still hold itself to.
 inline constexpr std::uint32_t ledger_format_newest = 3, ledger_format_oldest = 1;
 
-// The format that each thing needs which is not in the oldest.
-inline constexpr std::uint32_t quota_leases_format = 2, moved_keys_format = 3, portals_format = 3,
-                               use_lists_format = 3, retention_format = 3, packed_uses_format = 3,
-                               webhooks_format = 3, limits_format = 3;
+// Event types and a key's fields state their own formats (event_kind.hpp, key_fields.hpp). These
+// are the formats of other features.
+inline constexpr std::uint32_t quota_leases_format = 2, portals_format = 3, use_lists_format = 3,
+                               retention_format = 3, packed_uses_format = 3, webhooks_format = 3,
+                               limits_format = 3;
 
 // Each node says up to which format it reads whenever it starts, behind its version in
 // LedgerStarted: "0.1.0" alone for the oldest, "0.1.0+format.2", "0.1.0+reads.3+format.2". It

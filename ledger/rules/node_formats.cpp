@@ -12,9 +12,16 @@ void agree(NodeFormats& formats, const MemberNodes& members) {
     formats.agreed = std::max(formats.agreed, read);
 }
 
-bool has_newer_limits(const StatedSettings& settings) {
-    return settings.account || !settings.allowed_origins.empty() ||
-           (settings.quota && settings.quota->is_calendar());
+void raise_need(FormatNeed& need, std::uint32_t format, std::string_view field) {
+    if (format > need.format) need = {format, field};
+}
+
+void raise_need(FormatNeed& need, const StatedSettings& settings) {
+    for_each_field<first_extension>([&](const auto& field) {
+        if (has_value(field.of(settings))) raise_need(need, field.format, field.name);
+    });
+    if (settings.quota && settings.quota->is_calendar())
+        raise_need(need, limits_format, "quota/window");
 }
 
 std::uint32_t format_of_document(const WorkspaceDocument& document) {
@@ -46,13 +53,28 @@ std::uint32_t read_by_all(const NodeFormats& formats, const MemberNodes& members
     return all.empty() ? ledger_format_oldest : std::ranges::min(all);
 }
 
-std::uint32_t format_of(const KeyCreated& created) {
-    const bool is_newer = created.origin == Origin::account || has_newer_limits(created.settings);
-    return is_newer ? limits_format : ledger_format_oldest;
+FormatNeed format_need(const KeyCreated& created) {
+    FormatNeed need;
+    raise_need(need, created.settings);
+    if (created.origin == Origin::account) raise_need(need, limits_format, "");
+    return need;
 }
 
-std::uint32_t format_of(const KeyCredited&) {
-    return limits_format;
+FormatNeed format_need(const KeyChanged& changed) {
+    FormatNeed need;
+    raise_need(need, changed.after);
+    for (const FieldFacts& field : field_facts)
+        if (changed.has(field.setting)) raise_need(need, field.change_format, field.name);
+    raise_need(need, changed.before);
+    return need;
+}
+
+std::uint32_t format_of(const EventBody& body) {
+    return std::visit([](const auto& fact) { return format_of(fact); }, body);
+}
+
+std::uint32_t format_of(const KeyCreated& created) {
+    return format_need(created).format;
 }
 
 // Its other new fields appear only with keys that have raised the format already.
@@ -61,9 +83,7 @@ std::uint32_t format_of(const KeysUsed& used) {
 }
 
 std::uint32_t format_of(const KeyChanged& changed) {
-    if (has_newer_limits(changed.before) || has_newer_limits(changed.after)) return limits_format;
-    const bool is_moved = changed.has(Setting::resource) || changed.has(Setting::not_before);
-    return is_moved ? moved_keys_format : ledger_format_oldest;
+    return format_need(changed).format;
 }
 
 std::uint32_t format_of(const WorkspaceCreated& created) {
@@ -72,10 +92,6 @@ std::uint32_t format_of(const WorkspaceCreated& created) {
 
 std::uint32_t format_of(const WorkspaceChanged& changed) {
     return std::max(format_of_document(changed.before), format_of_document(changed.after));
-}
-
-std::uint32_t format_of(const WebhookSet&) {
-    return webhooks_format;
 }
 
 void evolve(NodeFormats& formats, const LedgerStarted& started, const MemberNodes& members) {

@@ -34,28 +34,33 @@ std::uint32_t read_by_all(const NodeFormats& formats, const MemberNodes& members
 std::vector<std::uint64_t> nodes_with_ledger(const NodeFormats& formats,
                                              const MemberNodes& members);
 
+// The format that a key's event needs, and the field to blame if some node can't read that.
+struct FormatNeed {
+    std::uint32_t format = ledger_format_oldest;
+    std::string_view field{};
+};
+FormatNeed format_need(const KeyCreated& created);
+FormatNeed format_need(const KeyChanged& changed);
+
 // The format that a ledger has from this event on, at least.
+std::uint32_t format_of(const EventBody& body);
+template <class Fact, class = decltype(Fact::event_kind)>
+std::uint32_t format_of(const Fact&) {
+    // These exist only with a WebhookSet or a DetailsRemoved, which raises the format.
+    if (OneOf<Fact, NoticeRaised, DeliveriesStated, EventRemoved>) return ledger_format_oldest;
+    return Fact::event_kind.format;
+}
+// For these it depends on the content.
 std::uint32_t format_of(const KeyCreated& created);
-std::uint32_t format_of(const KeyCredited& credited);
 std::uint32_t format_of(const KeysUsed& used);
 std::uint32_t format_of(const KeyChanged& changed);
 std::uint32_t format_of(const WorkspaceCreated& created);
 std::uint32_t format_of(const WorkspaceChanged& changed);
-// The other events of notice_facts.hpp exist only after this one.
-std::uint32_t format_of(const WebhookSet& set);
-template <OfRetention Fact>
-std::uint32_t format_of(const Fact&) {
-    return retention_format;
-}
-template <class Fact>
-concept NeedsFormat = requires(const Fact& fact) {
-    format_of(fact);
-};
 
 // `members` are those after the event.
 void evolve(NodeFormats& formats, const LedgerStarted& started, const MemberNodes& members);
 void evolve(NodeFormats& formats, const NodeRemoved& removed, const MemberNodes& members);
-template <NeedsFormat Fact>
+template <class Fact>
 void evolve(NodeFormats& formats, const Fact& fact, const MemberNodes&) {
     formats.agreed = std::max(formats.agreed, format_of(fact));
 }

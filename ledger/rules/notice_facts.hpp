@@ -2,6 +2,7 @@
 // The events about webhooks, and about what they announce.
 
 #include "ledger/base/time.hpp"
+#include "ledger/rules/event_kind.hpp"
 #include "ledger/values/erasable.hpp"
 #include "ledger/values/identifiers.hpp"
 
@@ -19,21 +20,6 @@ struct WebhookId {
     friend auto operator<=>(const WebhookId&, const WebhookId&) = default;
 };
 
-// Stored as numbers: append only.
-enum class NoticeType : std::uint8_t {
-    created,
-    updated,
-    rotated,
-    suspended,
-    resumed,
-    revoked,
-    // No other event says these: each is a NoticeRaised.
-    expiring,
-    quota_reached,
-    used_after_end,
-};
-inline constexpr std::size_t notice_types_count = 9;
-
 // Bit 1 << NoticeType for each type.
 using NoticeTypes = std::uint32_t;
 inline constexpr NoticeTypes all_notice_types = (1U << notice_types_count) - 1;
@@ -44,6 +30,7 @@ constexpr NoticeTypes bit_of(NoticeType type) {
 
 // All settings of a webhook from here on. One without types is removed.
 struct WebhookSet {
+    static constexpr EventKind event_kind{.name = "WebhookSet", .format = 3};
     WebhookId webhook;
     std::string of_workspace;  // empty: all workspaces
     Erasable url;              // often contains a secret of the receiver
@@ -71,6 +58,7 @@ struct NoticeSubject {
 };
 
 struct NoticeRaised {
+    static constexpr EventKind event_kind{.name = "NoticeRaised", .format = 3};
     NoticeType type = NoticeType::expiring;
     KeyId of_key;
     NoticeSubject subject;
@@ -79,6 +67,7 @@ struct NoticeRaised {
 
 // How far a webhook has come: the next leader continues from here.
 struct DeliveriesStated {
+    static constexpr EventKind event_kind{.name = "DeliveriesStated", .format = 3};
     WebhookId webhook;
     // The WebhookSet that last set `after`. A statement about an earlier one is outdated.
     std::uint64_t start_seq = 0;

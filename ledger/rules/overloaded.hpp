@@ -1,6 +1,8 @@
 #pragma once
 // Several lambdas as one visitor of a variant.
 
+#include <concepts>
+
 namespace keyledger { inline namespace ledger {
 
 template <class... Visitors>
@@ -9,5 +11,9 @@ struct Overloaded : Visitors... {
 };
 template <class... Visitors>
 Overloaded(Visitors...) -> Overloaded<Visitors...>;
+
+// Lets one visitor name several alternatives, where `auto` would also accept those added later.
+template <class Fact, class... Kinds>
+concept OneOf = (std::same_as<Fact, Kinds> || ...);
 
 }}  // namespace keyledger::ledger

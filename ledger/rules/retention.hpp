@@ -3,6 +3,7 @@
 // removed.
 
 #include "ledger/rules/event.hpp"
+#include "ledger/rules/overloaded.hpp"
 
 #include <algorithm>
 #include <array>
@@ -81,8 +82,6 @@ void evolve(RetentionState& state, const Envelope& envelope, const EventsArchive
 void evolve(RetentionState& state, const Envelope& envelope, const ValuesErased& erased);
 void evolve(RetentionState& state, const Envelope& envelope, const ErasureFinished& finished);
 
-template <class Fact, class... Kinds>
-concept OneOf = (std::same_as<Fact, Kinds> || ...);
 template <class Fact>
 concept OfRetention = OneOf<Fact, RetentionSet, UsageSummarized, DetailsRemoved, EventsArchived,
                             ValuesErased, ErasureFinished>;

@@ -6,6 +6,7 @@
 // its place behind (ledger/stored/removed_event.hpp).
 
 #include "ledger/base/time.hpp"
+#include "ledger/rules/event_kind.hpp"
 #include "ledger/rules/held_units.hpp"
 #include "ledger/rules/key_state.hpp"
 #include "ledger/rules/outcome.hpp"
@@ -25,6 +26,7 @@ enum class Details : std::uint8_t {
 
 // From here on details are kept for so long. 0: for ever.
 struct RetentionSet {
+    static constexpr EventKind event_kind{.name = "RetentionSet", .format = 3};
     Duration uses{}, reads{};
     bool needs_archive = false;  // only events that an archive holds are removed
     friend bool operator==(const RetentionSet&, const RetentionSet&) = default;
@@ -68,6 +70,7 @@ struct StatedRun {
 // A part of a summary. It names the keys whose numbers have changed since the summary before, in
 // the order of their creation.
 struct UsageSummarized {
+    static constexpr EventKind event_kind{.name = "UsageSummarized", .format = 3};
     // With which key it begins, counted from 1; 0: a summary begins.
     std::uint64_t first = 0;
     // With which key the next part begins, perhaps with more days of the last one; 0: it is
@@ -80,6 +83,7 @@ struct UsageSummarized {
 
 // Nodes delete these details among the events before `until` from here on.
 struct DetailsRemoved {
+    static constexpr EventKind event_kind{.name = "DetailsRemoved", .format = 3};
     Details details = Details::uses;
     std::uint64_t until = 0;  // a multiple of 256, so that no entry bundle has gaps
     Timestamp before{};       // midnight; all of them are older
@@ -88,6 +92,7 @@ struct DetailsRemoved {
 
 // Somebody has confirmed that an archive holds all events before `until`.
 struct EventsArchived {
+    static constexpr EventKind event_kind{.name = "EventsArchived", .format = 3};
     std::uint64_t until = 0;
     std::string label;
     friend bool operator==(const EventsArchived&, const EventsArchived&) = default;
@@ -105,18 +110,21 @@ struct ErasedKey {
 
 // Nodes delete these values from here on.
 struct ValuesErased {
+    static constexpr EventKind event_kind{.name = "ValuesErased", .format = 3};
     std::vector<ErasedKey> keys;
     friend bool operator==(const ValuesErased&, const ValuesErased&) = default;
 };
 
 // No file of the node holds a value any more that an event before `until` has erased.
 struct ErasureFinished {
+    static constexpr EventKind event_kind{.name = "ErasureFinished", .format = 3};
     std::uint64_t node = 0, until = 0;
     friend bool operator==(const ErasureFinished&, const ErasureFinished&) = default;
 };
 
 // A removed event, as it is read. Never written.
 struct EventRemoved {
+    static constexpr EventKind event_kind{.name = "EventRemoved", .format = 3};
     Digest leaf{};  // its leaf hash
     friend bool operator==(const EventRemoved&, const EventRemoved&) = default;
 };

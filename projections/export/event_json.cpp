@@ -51,11 +51,6 @@ private:
         if (value.erased) erased_.emplace_back(place);
     }
 
-    void metadata(const Erasable& value, const std::string& place) {
-        write_json_or_null(writer_.key("metadata"), value.value);
-        if (value.erased) erased_.push_back(place);
-    }
-
     void members(const WorkspaceCreated& created) {
         write_workspace_members(writer_, created.document);
     }
@@ -70,14 +65,13 @@ private:
 
     void members(const KeyCreated& created) {
         writer_.field("keyId", to_text(created.key)).field("environment", created.environment);
-        constexpr std::uint32_t all = (1U << static_cast<unsigned>(Setting::resource)) - 1;
-        write_settings(created.settings, all, "/data/");
-        write_sharing_members(writer_, created.settings.account, created.settings.allowed_origins);
+        constexpr std::uint32_t after_scopes =
+            bit_of(Setting::resource) | bit_of(Setting::not_before);
+        const std::uint32_t shown = ~extension_settings | present_settings(created.settings);
+        stated_settings(created.settings, shown & ~after_scopes, "/data/");
         write_texts(writer_.key("scopes"), created.scopes);
-        write_resource(writer_.key("resource"), created.settings.resource);
-        writer_.field("notBefore", created.settings.not_before)
-            .field("origin", origin_text(created.origin))
-            .field("secretVersion", 1);
+        stated_settings(created.settings, after_scopes, "/data/");
+        writer_.field("origin", origin_text(created.origin)).field("secretVersion", 1);
         write_text_or_null(writer_.key("hint"), created.hint);
     }
 
@@ -91,9 +85,9 @@ private:
 
     void members(const KeyChanged& changed) {
         writer_.field("keyId", to_text(changed.key)).key("before").begin_object();
-        write_settings(changed.before, changed.changed, "/data/before/");
+        stated_settings(changed.before, changed.changed, "/data/before/");
         writer_.end_object().key("after").begin_object();
-        write_settings(changed.after, changed.changed, "/data/after/");
+        stated_settings(changed.after, changed.changed, "/data/after/");
         writer_.end_object();
         if (changed.window != 0) writer_.field("windowEnd", Timestamp(Duration(changed.window)));
     }
@@ -271,31 +265,16 @@ private:
         writer_.field("node", number_text(node)).field("boot", number_text(boot));
     }
 
-    // Those that `which` has a bit for, as Setting numbers them; `place` is where they stand.
-    void write_settings(const StatedSettings& settings, std::uint32_t which,
-                        const std::string& place) {
-        const auto wanted = [&](Setting setting) {
-            return (which >> static_cast<unsigned>(setting)) & 1U;
-        };
-        if (wanted(Setting::name)) erasable("name", settings.name, place + "name");
-        if (wanted(Setting::owner)) erasable("owner", settings.owner, place + "owner");
-        if (wanted(Setting::metadata)) metadata(settings.metadata, place + "metadata");
-        if (wanted(Setting::expires_at)) writer_.field("expiresAt", settings.expires_at);
-        if (wanted(Setting::rate_limit)) {
-            write_rate_limit(writer_.key("rateLimit"), settings.rate_limit);
-        }
-        if (wanted(Setting::quota)) write_quota_limit(writer_.key("quota"), settings.quota);
-        if (wanted(Setting::allowed_ranges)) {
-            write_ranges(writer_.key("allowedIps"), settings.allowed_ranges);
-        }
-        if (wanted(Setting::resource)) write_resource(writer_.key("resource"), settings.resource);
-        if (wanted(Setting::not_before)) writer_.field("notBefore", settings.not_before);
-        if (wanted(Setting::account)) {
-            write_text_or_null(writer_.key("account"),
-                               settings.account ? to_text(*settings.account) : "");
-        }
-        if (wanted(Setting::allowed_origins))
-            write_texts(writer_.key("allowedOrigins"), settings.allowed_origins);
+    // Writes the fields in the set `which`, and notes the erased ones under the pointer `place`.
+    void stated_settings(const StatedSettings& settings, std::uint32_t which,
+                         std::string_view place) {
+        write_settings(writer_, settings, which);
+        for_each_field([&]<class Field>(const Field& field) {
+            if constexpr (Field::is_personal) {
+                if (field.is_in(which) && field.of(settings).erased)
+                    erased_.emplace_back(place).append(field.name);
+            }
+        });
     }
 
     void write_row(const UseRow& row, std::size_t index, bool is_charge) {

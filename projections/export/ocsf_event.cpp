@@ -39,42 +39,38 @@ constexpr Activity log_stopped{event_log_activity, 7, "Stop"};
 constexpr Activity log_removed{event_log_activity, 2, "Delete"};
 constexpr Activity log_stated{event_log_activity, 99, "Statement"};
 
+Activity activity_of(NoticeType notice) {
+    switch (notice) {
+        case NoticeType::created: return created;
+        case NoticeType::updated:
+        case NoticeType::rotated: return updated;
+        case NoticeType::suspended: return suspended;
+        case NoticeType::resumed: return resumed;
+        case NoticeType::revoked: return disabled;
+        case NoticeType::expiring:
+        case NoticeType::quota_reached:
+        case NoticeType::used_after_end: break;
+    }
+    return log_stated;
+}
+
 Activity activity_of(const EventBody& body) {
-    return std::visit(Overloaded{
-                          [](const WorkspaceCreated&) { return created; },
-                          [](const WorkspaceChanged&) { return updated; },
-                          [](const KeyCreated&) { return created; },
-                          [](const KeyScoped&) { return updated; },
-                          [](const KeyChanged&) { return updated; },
-                          [](const KeyRotated&) { return updated; },
-                          [](const KeyCredited&) { return updated; },
-                          [](const KeySuspended&) { return suspended; },
-                          [](const KeyResumed&) { return resumed; },
-                          [](const KeyRevoked&) { return disabled; },
-                          [](const KeysUsed&) { return checked; },
-                          [](const UsageGap&) { return log_stated; },
-                          [](const LedgerStarted&) { return log_started; },
-                          [](const LedgerStopped&) { return log_stopped; },
-                          [](const HistoryRead&) { return log_read; },
-                          [](const StreamHeadsSealed&) { return log_stated; },
-                          [](const LogKeyRotated&) { return log_stated; },
-                          [](const TablesDigest&) { return log_stated; },
-                          [](const NodeAdded&) { return log_stated; },
-                          [](const NodeRemoved&) { return log_stated; },
-                          [](const QuotaLeased&) { return log_stated; },
-                          [](const QuotaReturned&) { return log_stated; },
-                          [](const RetentionSet&) { return log_stated; },
-                          [](const UsageSummarized&) { return log_stated; },
-                          [](const DetailsRemoved&) { return log_removed; },
-                          [](const EventsArchived&) { return log_stated; },
-                          [](const ValuesErased&) { return log_removed; },
-                          [](const ErasureFinished&) { return log_stated; },
-                          [](const WebhookSet&) { return log_stated; },
-                          [](const NoticeRaised&) { return log_stated; },
-                          [](const DeliveriesStated&) { return log_stated; },
-                          [](const EventRemoved&) { return log_stated; },
-                      },
-                      body);
+    return std::visit(
+        Overloaded{
+            [](const WorkspaceCreated&) { return created; },
+            [](const WorkspaceChanged&) { return updated; },
+            []<OfOneKey Fact>(const Fact&) { return activity_of(*Fact::event_kind.notice); },
+            [](const KeysUsed&) { return checked; },
+            [](const LedgerStarted&) { return log_started; },
+            [](const LedgerStopped&) { return log_stopped; },
+            [](const HistoryRead&) { return log_read; },
+            [](const OneOf<DetailsRemoved, ValuesErased> auto&) { return log_removed; },
+            [](const OneOf<UsageGap, StreamHeadsSealed, LogKeyRotated, TablesDigest, NodeAdded,
+                           NodeRemoved, QuotaLeased, QuotaReturned, RetentionSet, UsageSummarized,
+                           EventsArchived, ErasureFinished, WebhookSet, NoticeRaised,
+                           DeliveriesStated, EventRemoved> auto&) { return log_stated; },
+        },
+        body);
 }
 
 struct Severity {

@@ -51,6 +51,39 @@ void write_portal(JsonWriter& writer, const std::optional<PortalSettings>& porta
     writer.end_object();
 }
 
+// Writes a value of each type that a key's field can have.
+struct SettingWriter {
+    JsonWriter& out;
+    const FieldFacts& field;
+
+    void write(const std::string& text) {
+        if (field.is_json && !text.empty())
+            out.raw(text);
+        else
+            write_text_or_null(out, text);
+    }
+    void write(Timestamp time) { out.value(time); }
+    void write(const KeyId& id) { out.value(to_text(id)); }
+    void write(const Resource& resource) {
+        out.begin_object().field("kind", resource.kind).field("id", resource.id).end_object();
+    }
+    void write(const std::optional<RateLimit>& limit) { write_rate_limit(out, limit); }
+    void write(const std::optional<QuotaLimit>& limit) { write_quota_limit(out, limit); }
+    void write(const std::vector<std::string>& texts) { write_texts(out, texts); }
+    void write(const std::vector<AddressRange>& ranges) {
+        out.begin_array();
+        for (const AddressRange& range : ranges) out.value(to_text(range));
+        out.end_array();
+    }
+    template <class Value>
+    void write(const std::optional<Value>& value) {
+        if (value)
+            write(*value);
+        else
+            out.value(nullptr);
+    }
+};
+
 }  // namespace
 
 void write_text_or_null(JsonWriter& writer, std::string_view text) {
@@ -60,22 +93,9 @@ void write_text_or_null(JsonWriter& writer, std::string_view text) {
         writer.value(text);
 }
 
-void write_json_or_null(JsonWriter& writer, std::string_view json) {
-    if (json.empty())
-        writer.value(nullptr);
-    else
-        writer.raw(json);
-}
-
 void write_texts(JsonWriter& writer, std::span<const std::string> texts) {
     writer.begin_array();
     for (const std::string& text : texts) writer.value(text);
-    writer.end_array();
-}
-
-void write_ranges(JsonWriter& writer, std::span<const AddressRange> ranges) {
-    writer.begin_array();
-    for (const AddressRange& range : ranges) writer.value(to_text(range));
     writer.end_array();
 }
 
@@ -123,19 +143,16 @@ void write_quota_limit(JsonWriter& writer, const std::optional<QuotaLimit>& limi
     writer.end_object();
 }
 
-void write_sharing_members(JsonWriter& writer, const std::optional<KeyId>& account,
-                           std::span<const std::string> allowed_origins) {
-    if (account) writer.field("account", to_text(*account));
-    if (!allowed_origins.empty()) write_texts(writer.key("allowedOrigins"), allowed_origins);
+template <class Text>
+void write_settings(JsonWriter& writer, const BasicKeySettings<Text>& settings,
+                    std::uint32_t which) {
+    for_each_field([&](const auto& field) {
+        if (!field.is_in(which)) return;
+        SettingWriter{writer.key(field.name), field}.write(plain_value(field.of(settings)));
+    });
 }
-
-void write_resource(JsonWriter& writer, const std::optional<Resource>& resource) {
-    if (!resource) {
-        writer.value(nullptr);
-        return;
-    }
-    writer.begin_object().field("kind", resource->kind).field("id", resource->id).end_object();
-}
+template void write_settings(JsonWriter&, const KeySettings&, std::uint32_t);
+template void write_settings(JsonWriter&, const StatedSettings&, std::uint32_t);
 
 void write_workspace_members(JsonWriter& writer, const WorkspaceDocument& document,
                              const WorkspaceDocument* other) {

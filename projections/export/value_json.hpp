@@ -14,19 +14,18 @@
 namespace keyledger { inline namespace projections {
 
 void write_text_or_null(JsonWriter& writer, std::string_view text);  // empty: null
-void write_json_or_null(JsonWriter& writer, std::string_view json);  // the same for JSON's own text
 void write_texts(JsonWriter& writer, std::span<const std::string> texts);
 // {language: {name: text}}
 void write_portal_texts(JsonWriter& writer, const std::optional<PortalSettings>& portal);
-void write_ranges(JsonWriter& writer, std::span<const AddressRange> ranges);
 void write_rate_limit(JsonWriter& writer, const std::optional<RateLimit>& limit);
 void write_quota_limit(JsonWriter& writer, const std::optional<QuotaLimit>& limit);
 // `limit`, `window` and any `timeZone`, into an object that is open.
 void write_quota_members(JsonWriter& writer, const QuotaLimit& quota);
-// `account` and `allowedOrigins`, likewise; each only if it is set.
-void write_sharing_members(JsonWriter& writer, const std::optional<KeyId>& account,
-                           std::span<const std::string> allowed_origins);
-void write_resource(JsonWriter& writer, const std::optional<Resource>& resource);
+
+// Writes the fields in the set `which` into an open object, in the order of Setting.
+template <class Text>
+void write_settings(JsonWriter& writer, const BasicKeySettings<Text>& settings,
+                    std::uint32_t which);
 
 // The members of a workspace document, into an object that is open: all of them, or only those in
 // which it differs from `other`.

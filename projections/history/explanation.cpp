@@ -5,6 +5,7 @@
 #include "ledger/rules/quota.hpp"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <limits>
 #include <span>
@@ -15,13 +16,20 @@ namespace {
 
 // Which event set what a rule looks at. A key's own making says all that no later one did.
 struct Origins {
-    std::uint64_t created = 0, scopes = 0, start = 0, expiry = 0, rate = 0, quota = 0;
-    std::uint64_t ranges = 0, resource = 0, web_origins = 0;
+    std::uint64_t created = 0, scopes = 0;
+    std::array<std::uint64_t, settings_count> settings{};
     std::uint64_t account_quota = 0;
     std::optional<std::uint64_t> suspension, revocation;
     std::optional<std::uint64_t> empty_scopes;  // of the workspace
     std::optional<std::uint64_t> ending;        // of the secret: the rotation that says when
     std::optional<Timestamp> ends;
+
+    std::uint64_t of(Setting setting) const { return settings[static_cast<std::size_t>(setting)]; }
+    // The event to cite for a setting: none if the key never had it.
+    std::optional<std::uint64_t> cited(Setting setting, const KeyState& key) const {
+        const bool is_set = (present_settings(key.settings) & bit_of(setting)) != 0;
+        return is_set || of(setting) != created ? std::optional(of(setting)) : std::nullopt;
+    }
 };
 
 // The rotation by which a secret ends first is the one that ends it.
@@ -42,19 +50,13 @@ Origins origins_of(const History& history, const KeyId& key, std::uint64_t as_of
         if (!past) break;
         std::visit(Overloaded{
                        [&](const KeyCreated&) {
-                           origins.created = origins.scopes = origins.expiry = seq;
-                           origins.rate = origins.quota = origins.ranges = seq;
-                           origins.start = origins.resource = origins.web_origins = seq;
+                           origins.created = origins.scopes = seq;
+                           origins.settings.fill(seq);
                        },
                        [&](const KeyScoped&) { origins.scopes = seq; },
                        [&](const KeyChanged& e) {
-                           if (e.has(Setting::expires_at)) origins.expiry = seq;
-                           if (e.has(Setting::rate_limit)) origins.rate = seq;
-                           if (e.has(Setting::quota)) origins.quota = seq;
-                           if (e.has(Setting::allowed_ranges)) origins.ranges = seq;
-                           if (e.has(Setting::resource)) origins.resource = seq;
-                           if (e.has(Setting::not_before)) origins.start = seq;
-                           if (e.has(Setting::allowed_origins)) origins.web_origins = seq;
+                           for (std::size_t i = 0; i < settings_count; ++i)
+                               if (field_facts[i].is_in(e.changed)) origins.settings[i] = seq;
                        },
                        [&](const KeyRotated& e) { note_ending(origins, seq, e, secret_version); },
                        [&](const KeySuspended&) { origins.suspension = seq; },
@@ -133,7 +135,7 @@ private:
 
     bool concerns_origins() const {
         return !past_.state.settings.allowed_origins.empty() || !question_.origin.empty() ||
-               origins_.web_origins != origins_.created;
+               origins_.of(Setting::allowed_origins) != origins_.created;
     }
 
     // What the rule is held to, and whether it is asked about.
@@ -143,9 +145,6 @@ private:
             const RuleResult result = asked ? RuleResult::passed : RuleResult::not_asked;
             return ExplainedRule{rule, result, std::move(detail), seq};
         };
-        const auto when = [](bool is_set, std::uint64_t seq) {
-            return is_set ? std::optional(seq) : std::nullopt;
-        };
         switch (rule) {
             case Outcome::revoked:
                 if (!key.revoked_at)
@@ -153,38 +152,30 @@ private:
                 return made(true, time_text(key.revoked_at), origins_.revocation);
             case Outcome::suspended:
                 return made(true, time_text(key.suspended_at), origins_.suspension);
-            case Outcome::pending: {
-                const auto& not_before = key.settings.not_before;
-                return made(true, time_text(not_before),
-                            when(not_before || origins_.start != origins_.created, origins_.start));
-            }
-            case Outcome::expired: {
-                const auto& expires_at = key.settings.expires_at;
-                return made(
-                    true, time_text(expires_at),
-                    when(expires_at || origins_.expiry != origins_.created, origins_.expiry));
-            }
+            case Outcome::pending:
+                return made(true, time_text(key.settings.not_before),
+                            origins_.cited(Setting::not_before, key));
+            case Outcome::expired:
+                return made(true, time_text(key.settings.expires_at),
+                            origins_.cited(Setting::expires_at, key));
             case Outcome::wrong_workspace:
                 return made(question_.workspace.has_value(), key.workspace, origins_.created);
             case Outcome::wrong_environment:
                 return made(question_.environment.has_value(), key.environment, origins_.created);
             case Outcome::ip_not_allowed: {
                 const bool is_set = !key.settings.allowed_ranges.empty();
-                const bool was_set = origins_.ranges != origins_.created;
                 return made(is_set || question_.address, listed_ranges(key),
-                            when(is_set || was_set, origins_.ranges));
+                            origins_.cited(Setting::allowed_ranges, key));
             }
             case Outcome::origin_not_allowed: {
                 const auto& patterns = key.settings.allowed_origins;
-                const bool was_set = origins_.web_origins != origins_.created;
                 return made(!patterns.empty() || !question_.origin.empty(), listed(patterns),
-                            when(!patterns.empty() || was_set, origins_.web_origins));
+                            origins_.cited(Setting::allowed_origins, key));
             }
             case Outcome::wrong_resource: {
                 const bool is_set = key.settings.resource.has_value();
-                const bool was_set = origins_.resource != origins_.created;
                 return made(is_set || question_.resource, resource_detail(),
-                            when(is_set || was_set, origins_.resource));
+                            origins_.cited(Setting::resource, key));
             }
             default:
                 return scopes_described(made(!question_.scopes.empty(), {}, {}));
@@ -213,7 +204,7 @@ private:
             return {Outcome::rate_limited, RuleResult::passed, {}, {}};
         }
         std::optional<std::uint64_t> seq;
-        if (past_.state.settings.rate_limit) seq = origins_.rate;
+        if (past_.state.settings.rate_limit) seq = origins_.of(Setting::rate_limit);
         return {Outcome::rate_limited, RuleResult::not_asked, std::string(not_in_ledger), seq};
     }
 
@@ -230,7 +221,7 @@ private:
 
     // The account's quota is shown if it alone denies, or if the key has none.
     ExplainedRule quota() const {
-        ExplainedRule own = quota_of(past_, origins_.quota);
+        ExplainedRule own = quota_of(past_, origins_.of(Setting::quota));
         if (!account_ || !account_->state.settings.quota) return own;
         ExplainedRule shared = quota_of(*account_, origins_.account_quota);
         own.limit = Limit::quota;
@@ -280,7 +271,8 @@ std::optional<Explanation> explain(const History& history, const PastKey& key, s
     Origins origins = origins_of(history, key.state.id, as_of, secret->version);
     const auto meanings = history.empty_scopes(slug, as_of);
     if (!meanings.empty()) origins.empty_scopes = meanings.back().first;
-    if (account) origins.account_quota = origins_of(history, account->state.id, as_of, 1).quota;
+    if (account)
+        origins.account_quota = origins_of(history, account->state.id, as_of, 1).of(Setting::quota);
     return Explainer(key, *secret, std::move(workspace->document), origins, at, question, account)
         .explained();
 }

@@ -5,18 +5,12 @@
 #include "projections/export/notice_json.hpp"
 #include "projections/export/value_json.hpp"
 
-#include <array>
 #include <string_view>
 #include <vector>
 
 namespace keyledger { inline namespace projections {
 
 namespace {
-
-// In the order of Setting.
-constexpr std::array<std::string_view, settings_count> changed_field_names{
-    "name",       "owner",    "metadata",  "expiresAt", "rateLimit",     "quota",
-    "allowedIps", "resource", "notBefore", "account",   "allowedOrigins"};
 
 std::optional<KeyState> key_after(const KeyId& id, std::uint64_t seq, const Tables& tables,
                                   const History& history) {
@@ -43,21 +37,16 @@ std::optional<NoticeType> type_of_rotation(const Envelope& envelope, const KeySt
 std::optional<NoticeType> notice_type_of(const Event& event, const KeyState& key) {
     const EventBody& body = event.body;
     if (const auto* raised = std::get_if<NoticeRaised>(&body)) return raised->type;
-    if (std::holds_alternative<KeyCreated>(body)) return NoticeType::created;
     if (std::holds_alternative<KeyRotated>(body)) return type_of_rotation(event.envelope, key);
-    if (std::holds_alternative<KeySuspended>(body)) return NoticeType::suspended;
-    if (std::holds_alternative<KeyResumed>(body)) return NoticeType::resumed;
-    if (std::holds_alternative<KeyRevoked>(body)) return NoticeType::revoked;
-    return NoticeType::updated;
+    return event_kind_of(body).notice;
 }
 
 std::vector<std::string> changed_fields(const EventBody& body) {
-    if (std::holds_alternative<KeyCredited>(body)) return {"credits"};
     const auto* const changed = std::get_if<KeyChanged>(&body);
-    if (!changed) return {std::holds_alternative<KeyScoped>(body) ? "scopes" : "secrets"};
+    if (!changed) return {std::string(event_kind_of(body).changes)};
     std::vector<std::string> fields;
-    for (std::size_t i = 0; i < settings_count; ++i)
-        if (changed->has(static_cast<Setting>(i))) fields.emplace_back(changed_field_names[i]);
+    for (const FieldFacts& field : field_facts)
+        if (changed->has(field.setting)) fields.emplace_back(field.name);
     return fields;
 }
 
@@ -81,8 +70,9 @@ std::string message_body(const Notice& notice, const EventBody& body, const KeyS
     if (raised) write_subject_members(writer, *raised);
     if (notice.type == NoticeType::updated)
         write_texts(writer.key("changed"), changed_fields(body));
-    if (notice.type == NoticeType::rotated)
-        writer.field("olderValidUntil", std::get<KeyRotated>(body).older_valid_until);
+    const auto* const rotated = std::get_if<KeyRotated>(&body);
+    if (rotated && notice.type == NoticeType::rotated)
+        writer.field("olderValidUntil", rotated->older_valid_until);
     writer.field("url", "/v1/keys/" + key_id).end_object().end_object();
     return json;
 }

@@ -26,7 +26,7 @@ bool is_written(Timestamp time) {
     return time >= first_written && time <= last_written;
 }
 
-bool is_written(const std::optional<Timestamp>& time) {
+bool is_sound(const std::optional<Timestamp>& time) {
     return !time || is_written(*time);
 }
 
@@ -47,9 +47,14 @@ bool is_sound(const std::optional<QuotaLimit>& quota) {
     return !quota || !quota->window || is_window(*quota->window);
 }
 
+// No arithmetic is done on these.
+bool is_sound(const OneOf<Erasable, std::string, std::vector<std::string>, std::optional<KeyId>,
+                          std::vector<AddressRange>, std::optional<Resource>> auto&) {
+    return true;
+}
+
 bool is_sound(const StatedSettings& settings) {
-    return is_written(settings.expires_at) && is_written(settings.not_before) &&
-           is_sound(settings.rate_limit) && is_sound(settings.quota);
+    return settings_where([&](const auto& field) { return !is_sound(field.of(settings)); }) == 0;
 }
 
 bool is_sound(const WorkspaceDocument& document) {
@@ -100,7 +105,12 @@ bool is_plausible(const Event& event) {
                 return e.uses >= Duration{} && e.uses <= duration_max && e.reads >= Duration{} &&
                        e.reads <= duration_max;
             },
-            [](const auto&) { return true; },
+            [](const OneOf<KeyScoped, KeySuspended, KeyResumed, KeyRevoked, LedgerStarted,
+                           LedgerStopped, StreamHeadsSealed, LogKeyRotated, TablesDigest, NodeAdded,
+                           NodeRemoved, QuotaReturned, EventsArchived, ValuesErased,
+                           ErasureFinished, WebhookSet, DeliveriesStated, EventRemoved> auto&) {
+                return true;
+            },
         },
         event.body);
 }

@@ -117,7 +117,7 @@ bool is_plain(std::string_view bytes, std::uint64_t& grant) {
     grant = in.number(Grants::grants_max);
     if (grant == 0) pass_grant(in);
     for (int text = 0; text < 3; ++text) pass_text(in);
-    if ((flags & ~std::uint64_t{imported}) != 0 || in.count() != 1) return false;
+    if ((flags & ~imported) != 0 || in.count() != 1) return false;
     in.number_u32();
     pass_text(in);
     in.number();
@@ -143,12 +143,15 @@ const KeyRecord* KeyRecord::make(const KeyState& key, Grants& grants) {
     thread_local std::size_t kept = 0;
     if (kept == 0 || kept > grants.size() || grants[kept] != grant.view())
         kept = grants.keep(grant.view());
+    thread_local std::string flagged;
+    flagged.clear();
+    const std::uint64_t flags = append_flagged(flagged, key);
     record.clear();
     record.bytes(view_of(key.secrets.back().digest));
     record.bytes(view_of(key.head));
     record.number(key.revision);
     record.number(key.seq);
-    record.number(flags_of(key));
+    record.number(flags);
     record.signed_number(distance(minted_at(key.id), key.created_at));
     record.number(key.seq - key.created_seq);
     record.number(kept);
@@ -156,9 +159,6 @@ const KeyRecord* KeyRecord::make(const KeyState& key, Grants& grants) {
     record.text(key.settings.name);
     record.text(key.settings.owner);
     record.text(key.settings.metadata);
-    thread_local std::string flagged;
-    flagged.clear();
-    append_flagged(flagged, key);
     record.bytes(flagged);
     append_secrets(record, key.secrets, key.created_at);
     return copy(record.view());
@@ -211,7 +211,7 @@ bool KeyRecord::has_allowed_origins() const {
     RecordReader in(bytes().substr(2 * digest_bytes));
     in.number();
     in.number();
-    return (in.number() & with_origins) != 0;
+    return (in.number() & extension_flag(Setting::allowed_origins)) != 0;
 }
 
 // Nearly all are asked for their current one.

@@ -12,9 +12,7 @@ void append_digest(std::string& out, const Digest& digest) {
 
 void append_rate(std::string& out, const std::optional<RateLimit>& rate) {
     append_number(out, rate ? 1 : 0);
-    if (!rate) return;
-    append_number(out, rate->limit);
-    append_signed(out, rate->window.count());
+    append_setting(out, rate);
 }
 
 void append_pairs(std::string& out, const std::vector<std::pair<std::string, std::string>>& pairs) {
@@ -32,12 +30,16 @@ void append_newer_facts(std::string& out, const KeySettings& settings) {
         append_number(out, static_cast<std::uint64_t>(settings.quota->unit));
         append_text(out, settings.quota->time_zone);
     }
-    if (const auto& account = settings.account)
-        out.append("a").append(account->uuid.begin(), account->uuid.end());
-    for (const std::string& origin : settings.allowed_origins) {
-        out += 'o';
-        append_text(out, origin);
-    }
+    for_each_field<first_extension>([&]<class Field>(const Field& field) {
+        if (Field::is_personal || !has_value(field.of(settings))) return;
+        // Ledgers hold digests in which these two fields have letters as their tags.
+        if (field.setting == Setting::allowed_origins) {
+            for (const auto& origin : settings.allowed_origins) append_text(out += 'o', origin);
+            return;
+        }
+        out += field.setting == Setting::account ? 'a' : static_cast<char>(field.setting);
+        append_setting(out, field.of(settings));
+    });
 }
 
 }  // namespace
@@ -69,6 +71,42 @@ void append_text(std::string& out, std::string_view text) {
     out += text;
 }
 
+void append_setting(std::string& out, const std::string& text) {
+    append_text(out, text);
+}
+
+void append_setting(std::string& out, Timestamp time) {
+    append_time(out, time);
+}
+
+void append_setting(std::string& out, const RateLimit& rate) {
+    append_number(out, rate.limit);
+    append_signed(out, rate.window.count());
+}
+
+// The flags of the key's record say which parts follow the limit.
+void append_setting(std::string& out, const QuotaLimit& quota) {
+    append_number(out, quota.limit);
+    if (quota.window) append_signed(out, quota.window->count());
+    if (!quota.is_calendar()) return;
+    append_number(out, static_cast<std::uint64_t>(quota.unit) - 1);
+    append_text(out, quota.time_zone);
+}
+
+void append_setting(std::string& out, const AddressRange& range) {
+    out.append(reinterpret_cast<const char*>(range.base.bytes.data()), range.base.bytes.size());
+    append_number(out, range.prefix_bits);
+}
+
+void append_setting(std::string& out, const Resource& resource) {
+    append_text(out, resource.kind);
+    append_text(out, resource.id);
+}
+
+void append_setting(std::string& out, const KeyId& id) {
+    out.append(id.uuid.begin(), id.uuid.end());
+}
+
 void append_facts(std::string& out, const KeyState& key) {
     out.append(reinterpret_cast<const char*>(key.id.uuid.data()), key.id.uuid.size());
     append_text(out, key.workspace);
@@ -81,18 +119,10 @@ void append_facts(std::string& out, const KeyState& key) {
         append_number(out, quota->limit);
         append_signed(out, quota->window ? quota->window->count() : 0);
     }
-    append_number(out, key.settings.allowed_ranges.size());
-    for (const AddressRange& range : key.settings.allowed_ranges) {
-        out.append(reinterpret_cast<const char*>(range.base.bytes.data()), range.base.bytes.size());
-        append_number(out, range.prefix_bits);
-    }
-    append_number(out, key.scopes.size());
-    for (const std::string& scope : key.scopes) append_text(out, scope);
+    append_setting(out, key.settings.allowed_ranges);
+    append_setting(out, key.scopes);
     append_number(out, key.settings.resource ? 1 : 0);
-    if (key.settings.resource) {
-        append_text(out, key.settings.resource->kind);
-        append_text(out, key.settings.resource->id);
-    }
+    append_setting(out, key.settings.resource);
     append_time(out, key.settings.not_before);
     append_time(out, key.created_at);
     append_time(out, key.rotated_at);

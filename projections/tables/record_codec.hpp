@@ -32,6 +32,24 @@ void append_text(std::string& out, std::string_view text);
 void append_time(std::string& out, Timestamp time);
 void append_time(std::string& out, const std::optional<Timestamp>& time);
 
+// A key's field that is set, by its type.
+void append_setting(std::string& out, const std::string& text);
+void append_setting(std::string& out, Timestamp time);
+void append_setting(std::string& out, const RateLimit& rate);
+void append_setting(std::string& out, const QuotaLimit& quota);
+void append_setting(std::string& out, const AddressRange& range);
+void append_setting(std::string& out, const Resource& resource);
+void append_setting(std::string& out, const KeyId& id);
+template <class Value>
+void append_setting(std::string& out, const std::optional<Value>& value) {
+    if (value) append_setting(out, *value);
+}
+template <class Item>
+void append_setting(std::string& out, const std::vector<Item>& items) {
+    append_number(out, items.size());
+    for (const Item& item : items) append_setting(out, item);
+}
+
 // Reads what the functions above wrote. After the first thing that is not there or not right,
 // `failed` is true and all further values are empty.
 class RecordReader {

@@ -5,6 +5,7 @@
 #include "ledger/rules/erasure.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/overloaded.hpp"
+#include "ledger/values/scope.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -315,6 +316,13 @@ Draft started_newest() {
             .stream = {.kind = StreamKind::ledger, .key = {}},
             .body = LedgerStarted{
                 .node = 1, .boot = 1, .version = version_with_format("1", ledger_format_newest)}};
+}
+
+bool administers_freely(const KeyState& key, Timestamp now) {
+    const KeySettings& settings = key.settings;
+    return key.workspace == system_slug && status_of(key, now) == KeyStatus::active &&
+           covers(key.scopes, "keys:write") && !settings.resource && !settings.expires_at &&
+           !settings.quota && settings.allowed_ranges.empty();
 }
 
 Authority authority(std::uint32_t number, std::vector<std::string> scopes) {

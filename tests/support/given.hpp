@@ -158,6 +158,9 @@ Draft of_key(std::uint32_t number, EventBody body, std::string workspace = "acme
 // A single node, with a program that reads all formats.
 Draft started_newest();
 
+// Whether the key can manage keys now, and nothing will shut it out later.
+bool administers_freely(const KeyState& key, Timestamp now);
+
 // What the root key, number 1, may do; what a lesser one may.
 Authority authority(std::uint32_t number, std::vector<std::string> scopes);
 Authority bound_authority(std::uint32_t number, std::string workspace);

@@ -170,7 +170,7 @@ private:
 
     std::size_t administrators(const ModelView& view) const {
         return static_cast<std::size_t>(std::ranges::count_if(
-            view.keys, [&](const auto& entry) { return can_administer(entry.second, now_); }));
+            view.keys, [&](const auto& entry) { return administers_freely(entry.second, now_); }));
     }
 
     void check_administrators(const Submission& submission, const ModelView& before) {

@@ -12,6 +12,8 @@ namespace keyledger {
 
 namespace {
 
+constexpr std::size_t name_bytes_max = 200, owner_bytes_max = 200;
+
 constexpr std::size_t slug_bytes_max = 64;
 constexpr std::size_t request_id_bytes_max = 128;
 

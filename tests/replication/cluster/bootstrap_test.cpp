@@ -34,7 +34,7 @@ void check_opens(const Tables& tables, const RootKey& root) {
     REQUIRE(entry);
     CHECK(entry->id == root.key);
     CHECK(entry->workspace.slug == system_slug);
-    CHECK(can_administer(entry->state(), noon));
+    CHECK(administers_freely(entry->state(), noon));
     CHECK(entry->state().scopes == std::vector<std::string>{"*"});
     CHECK(inspect_token(root.token.text()));
 }

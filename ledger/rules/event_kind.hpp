@@ -1,0 +1,34 @@
+#pragma once
+// What is true of all events of one type. Each event's struct has it as its member `event_kind`.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+namespace keyledger { inline namespace ledger {
+
+// Stored as numbers: append only.
+enum class NoticeType : std::uint8_t {
+    created,
+    updated,
+    rotated,
+    suspended,
+    resumed,
+    revoked,
+    // No other event says these: each is a NoticeRaised.
+    expiring,
+    quota_reached,
+    used_after_end,
+};
+inline constexpr std::size_t notice_types_count = 9;
+
+struct EventKind {
+    std::string_view name{};   // in JSON
+    std::uint32_t format = 0;  // the ledger format that introduced it
+    // How webhooks and OCSF announce it. Exactly the events of a key's stream have this.
+    std::optional<NoticeType> notice{};
+    std::string_view changes{};  // the field that a notice of type `updated` names
+};
+
+}}  // namespace keyledger::ledger
