@@ -1,18 +1,12 @@
 // Calls to the server. Paths are relative to the page, so they work below any proxy path.
 
+import type * as schema from './schema';
 import { Shared } from './store';
 
-export interface FieldProblem {
-  pointer: string;
-  detail: string;
-}
+export type FieldProblem = NonNullable<schema.Problem['errors']>[number];
 
-interface ProblemDocument {
-  code?: string;
-  rule?: string;
-  detail?: string;
-  errors?: FieldProblem[];
-}
+// A proxy's response, or a failed connection, has none of the fields. The page adds its own rules.
+type ProblemDocument = Partial<Omit<schema.Problem, 'rule'>> & { rule?: string };
 
 // What went wrong with a request. `unknown`: nobody knows whether a change was saved; the same
 // request, sent again, does nothing twice.

@@ -8,6 +8,12 @@ export interface Route {
   query: URLSearchParams;
 }
 
+export interface ScreenProperties {
+  // What follows the screen's name in the address: #/keys/ID
+  id: string;
+  query: URLSearchParams;
+}
+
 function parse(hash: string): Route {
   const [path = '', search = ''] = hash.replace(/^#\/?/, '').split('?', 2);
   const [screen = '', ...rest] = path.split('/');

@@ -3,20 +3,9 @@
 import { asProblem, call, caller, Problem } from './api';
 import { change } from './confirmation';
 import { pastMoment } from './routes';
+import type { Session } from './schema';
 import { Shared } from './store';
 import * as text from './text';
-
-export interface Session {
-  id: string;
-  // As they said themselves: nobody checks it.
-  person: string | null;
-  // The admin key that signed in.
-  key: { id: string; name: string | null };
-  scopes: string[];
-  // The only workspace that the key may see; null: all.
-  workspace: string | null;
-  expiresAt: string;
-}
 
 // undefined: not known yet. null: nobody.
 export const session = new Shared<Session | null | undefined>(undefined);

@@ -1,13 +1,23 @@
-// Prints src/schema.ts: the types that openapi-typescript derives from the OpenAPI description,
-// reduced to those that the library uses. Run it through ./generate.
+// Writes the TypeScript types that openapi-typescript derives from the OpenAPI description, reduced
+// to those that are used. Run it through ./generate.
+//
+//     node generate-schema.mjs OPENAPI.yaml CLIENT.ts CONSOLE.ts
+import { writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import openapiTS, { astToString } from "openapi-typescript";
 
-const SCHEMAS = [
+// The schemas that these refer to are added.
+const CLIENT_SCHEMAS = [
   "Account", "ChargeKey", "ChargeResult", "CreateAccount", "CreateKeyRequest", "CreditKey",
   "KeyAndToken", "KeyPatch", "Problem", "Remarks", "RevokedKey", "RotateKeyRequest",
   "VerifyAllowed", "VerifyDenied", "VerifyRequest",
 ];
+const CONSOLE_SCHEMAS = [
+  "AccessItem", "Cluster", "Event", "Explanation", "FoundTokens", "KeyAndToken", "KeyUsage",
+  "Problem", "Retention", "RevokedKeys", "Session", "WebhookAndSecret", "Workspace",
+  "WorkspaceUsage",
+];
+const NOTICE = "// Generated from http/openapi.yaml, which describes each field. Do not edit.";
 const COLUMNS = 100;
 
 function member(node, ...path) {
@@ -27,13 +37,9 @@ function wrap(line) {
   return `${line.slice(0, end)}\n${wrap(indent + line.slice(end + 1))}`;
 }
 
-async function main() {
-  const nodes = await openapiTS(pathToFileURL(process.argv[2]), { defaultNonNullable: false });
-  const declaration = (name) => nodes.find((node) => node.name?.text === name);
-  const schema = (name) => member(declaration("components"), "schemas", name);
-
-  const types = new Map(SCHEMAS.map((name) => [name, schema(name)]));
-  types.set("KeyQuery", member(declaration("operations"), "listKeys", "parameters", "query"));
+// `roots` are pairs of a name and a type.
+function source(components, roots) {
+  const types = new Map(roots);
   const printed = [];
   // Iterating over a Map also visits the entries that are added on the way.
   for (const [name, type] of types) {
@@ -41,14 +47,24 @@ async function main() {
       .trim()
       .replace(/components\["(schemas|parameters)"\]\["(\w+)"\]/g, (_, section, used) => {
         const alias = used[0].toUpperCase() + used.slice(1);
-        types.set(alias, member(declaration("components"), section, used));
+        types.set(alias, member(components, section, used));
         return alias;
       })
       .replace(/^ +/gm, (indent) => indent.slice(indent.length / 2));
     printed.push(`export type ${name} = ${text};`.split("\n").map(wrap).join("\n"));
   }
-  console.log("// Generated from http/openapi.yaml, which describes each field. Do not edit.\n");
-  console.log(printed.sort().join("\n"));
+  return `${NOTICE}\n\n${printed.sort().join("\n")}\n`;
 }
 
-await main();
+async function main(description, clientFile, consoleFile) {
+  const nodes = await openapiTS(pathToFileURL(description), { defaultNonNullable: false });
+  const declaration = (name) => nodes.find((node) => node.name?.text === name);
+  const components = declaration("components");
+  const schemas = (names) => names.map((name) => [name, member(components, "schemas", name)]);
+  const query = member(declaration("operations"), "listKeys", "parameters", "query");
+
+  writeFileSync(clientFile, source(components, [...schemas(CLIENT_SCHEMAS), ["KeyQuery", query]]));
+  writeFileSync(consoleFile, source(components, schemas(CONSOLE_SCHEMAS)));
+}
+
+await main(...process.argv.slice(2));

@@ -5,12 +5,16 @@ import { Facts } from '../parts/facts';
 import { Icon } from '../parts/icons';
 import { Table, type Column } from '../parts/table';
 import { Hint, When } from '../parts/when';
-import type { Key } from '../types';
-import type { Doing } from './keys';
+import type { Key, KeyAndToken } from '../types';
 import { QuotaFacts } from './quota';
 import type { Session } from './session';
 import { exact, nameOf, relative, text } from './text';
 import { UsageChart } from './usage';
+
+export type Doing =
+  | { what: 'create' }
+  | { what: 'renew' | 'revoke'; item: Key }
+  | { what: 'reveal'; made: KeyAndToken; isRenewed: boolean };
 
 interface Properties {
   session: Session;

@@ -1,6 +1,6 @@
 // The customer's keys, newest first, and the dialog that is open over them.
 
-import { useEffect, useRef, useState, type ReactElement } from 'react';
+import { useEffect, useRef, useState, type ReactElement, type RefObject } from 'react';
 import { usePages, type Pages } from '../pages';
 import { Cut, Icon } from '../parts/icons';
 import { useReturn } from '../reading';
@@ -9,7 +9,7 @@ import type { Key, KeyAndToken } from '../types';
 import { RenewDialog, RevokeDialog } from './dialogs';
 import { findVisible } from './frame';
 import { Gone } from './gone';
-import { KeyTable } from './key_table';
+import { KeyTable, type Doing } from './key_table';
 import { NewKey } from './new_key';
 import { Reveal } from './reveal';
 import { isOver, type Session } from './session';
@@ -17,11 +17,6 @@ import { months, nameOf, text, withoutPlus } from './text';
 import { Trouble } from './trouble';
 
 const pageSize = 50;
-
-export type Doing =
-  | { what: 'create' }
-  | { what: 'renew' | 'revoke'; item: Key }
-  | { what: 'reveal'; made: KeyAndToken; isRenewed: boolean };
 
 export function Keys({ session }: { session: Session }): ReactElement {
   const hasEnded = useShared(isOver);
@@ -78,7 +73,7 @@ interface ListProperties {
   session: Session;
   keys: Pages<Key>;
   start: (next: Doing) => void;
-  heading: React.RefObject<HTMLHeadingElement>;
+  heading: RefObject<HTMLHeadingElement>;
 }
 
 function List({ session, keys, start, heading }: ListProperties): ReactElement {

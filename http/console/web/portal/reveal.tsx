@@ -11,7 +11,7 @@ import { text } from './text';
 import { Trouble } from './trouble';
 
 interface Properties {
-  made: KeyAndToken & { fullAccess?: boolean };
+  made: KeyAndToken;
   isRenewed: boolean;
   rights: Right[];
   onDone: () => void;

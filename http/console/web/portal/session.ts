@@ -5,7 +5,7 @@ import { asProblem, call, caller, type Problem } from '../api';
 import { Shared } from '../store';
 import type { Scope } from '../types';
 import { isFramed, tell } from './frame';
-import { chooseTexts, type Labels, type Language } from './text';
+import { chooseTexts, type Wording } from './text';
 
 export type Right = 'create' | 'rotate' | 'revoke';
 
@@ -15,7 +15,8 @@ export interface Resource {
   label?: string | null;
 }
 
-export interface Session {
+// Only this page reads the portal's session, so openapi.yaml doesn't describe it.
+export interface Session extends Wording {
   workspace: { slug: string; name: string };
   owner: string;
   person: string | null;
@@ -28,8 +29,6 @@ export interface Session {
   // What a new key can be bound to; null among them: nothing. Without a list there is no choice.
   resources: (Resource | null)[] | null;
   keysMax: number | null;
-  locale: Language | null;
-  texts: Partial<Record<Language, Partial<Labels>>>;
   expiresAt: string;
 }
 

@@ -1,6 +1,6 @@
 // Audit: who could use a scope on a day. Its other pages are in changes.tsx and readings.tsx.
 
-import { useState, type ReactElement, type ReactNode } from 'react';
+import { useState, type ReactElement } from 'react';
 import { query as toQuery } from '../api';
 import { dayOf, endOf, fullDate, isDay, startOf, timeZone } from '../days';
 import { usePages } from '../pages';
@@ -13,31 +13,15 @@ import { Trouble } from '../parts/trouble';
 import { Who } from '../parts/who';
 import { Hint, When } from '../parts/words';
 import { useReading } from '../reading';
-import { address, pastMoment } from '../routes';
+import { address, pastMoment, type ScreenProperties } from '../routes';
 import { expecting } from '../parts/fields';
 import { offeredScopes } from '../scopes';
 import * as text from '../text';
 import { clock } from '../text/formats';
-import type { Actor, Page, Workspace } from '../types';
-import { asker, Changes } from './changes';
-import type { ScreenProperties } from './index';
+import type { AccessItem, Page, Workspace } from '../types';
+import { asker, Changes, Field } from './changes';
 import { Readings } from './readings';
 import { resourcePattern } from './key_form';
-
-interface AccessItem {
-  keyId: string;
-  name?: string | null;
-  owner: string | null;
-  hint?: string | null;
-  // null: the key has no scopes, and may use all.
-  scope: string | null;
-  sinceSeq: number;
-  since: string;
-  actor: Actor;
-  reason?: string | null;
-  from: string;
-  to: string;
-}
 
 const tabs = { '': 'could', changes: 'happened', readings: 'read' } as const;
 
@@ -153,22 +137,6 @@ function Answer({ path, day, ofAdmins }: AnswerProperties): ReactElement {
       <More of={found} />
       <p className="muted small note">{text.auditRecorded}</p>
     </section>
-  );
-}
-
-export function Field({
-  name,
-  label,
-  children,
-}: {
-  name: string;
-  label: string;
-  children: ReactNode;
-}): ReactElement {
-  return (
-    <span>
-      <label htmlFor={name}>{label}</label> {children}
-    </span>
   );
 }
 

@@ -1,6 +1,6 @@
 // Audit: what happened between two days.
 
-import type { FormEvent, ReactElement } from 'react';
+import type { FormEvent, ReactElement, ReactNode } from 'react';
 import { query as toQuery } from '../api';
 import { dayOf, daysAgo, endOf, fullDate, isDay, startOf } from '../days';
 import { usePages } from '../pages';
@@ -12,7 +12,6 @@ import { useReading } from '../reading';
 import { address, go } from '../routes';
 import * as text from '../text';
 import type { LedgerEvent, Page, Workspace } from '../types';
-import { Field } from './access';
 import { HistoryItem } from './history';
 
 const kinds = {
@@ -32,6 +31,22 @@ const kinds = {
 };
 type Kind = keyof typeof kinds;
 const isKind = (name: string | null): name is Kind => name !== null && name in kinds;
+
+export function Field({
+  name,
+  label,
+  children,
+}: {
+  name: string;
+  label: string;
+  children: ReactNode;
+}): ReactElement {
+  return (
+    <span>
+      <label htmlFor={name}>{label}</label> {children}
+    </span>
+  );
+}
 
 interface RangeProperties {
   from: string;

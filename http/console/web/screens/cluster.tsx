@@ -11,14 +11,10 @@ import { may } from '../session';
 import * as text from '../text';
 import { duration, fill, number } from '../text/formats';
 import type { Cluster, Node } from '../types';
-import { RemoveNode, Transfer } from './cluster_dialogs';
+import { nameOf, RemoveNode, Transfer } from './cluster_dialogs';
 import { Retention } from './retention';
 
 const readEvery = 5000;
-
-export function nameOf(node: Node): string {
-  return node.api ? new URL(node.api).host : node.id;
-}
 
 export function ClusterScreen(): ReactElement {
   const { body, problem, again } = useReading<Cluster>('cluster');

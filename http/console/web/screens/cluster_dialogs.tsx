@@ -7,8 +7,11 @@ import { useWriting } from '../reading';
 import { announce } from '../store';
 import * as text from '../text';
 import type { Node } from '../types';
-import { nameOf } from './cluster';
 import { Typed } from './key_dialogs';
+
+export function nameOf(node: Node): string {
+  return node.api ? new URL(node.api).host : node.id;
+}
 
 interface TransferProperties {
   nodes: Node[];

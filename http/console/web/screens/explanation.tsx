@@ -15,22 +15,11 @@ import { When } from '../parts/words';
 import { useReading } from '../reading';
 import * as text from '../text';
 import { capital, fill } from '../text/formats';
-import type { GroupedUsage, Key, LedgerEvent, UsageGroup } from '../types';
+import type { Explanation, GroupedUsage, Key, UsageGroup } from '../types';
 import { words as wordsIn } from './limit_form';
 
-type Cause = Pick<LedgerEvent, 'seq' | 'type' | 'time' | 'actor' | 'reason'>;
-
-interface Rule {
-  rule: string;
-  result: 'passed' | 'failed' | 'not_reached' | 'not_asked';
-  detail: string | null;
-  event: Cause | null;
-}
-
-interface Explanation {
-  code: string;
-  rules: Rule[];
-}
+type Rule = Explanation['rules'][number];
+type Cause = NonNullable<Rule['event']>;
 
 // Of the key's checks by secret or by scope, the group in which most were refused.
 function useMostRefused(path: string, by: string): UsageGroup | undefined {

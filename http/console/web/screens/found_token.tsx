@@ -9,12 +9,9 @@ import { Status } from '../parts/words';
 import { address } from '../routes';
 import * as text from '../text';
 import { fill } from '../text/formats';
-import type { Key, KeyStatus } from '../types';
+import type { FoundTokens } from '../types';
 
-interface Found {
-  key: Key | null;
-  tokenStatus?: KeyStatus;
-}
+type Found = Pick<FoundTokens['items'][number], 'key' | 'tokenStatus'>;
 
 // Such as a token with a typing error, which is still nearly the secret.
 const looksIssued = /\w_\w+_\w{32}/;
@@ -34,7 +31,7 @@ function candidates(entered: string): string[] {
 async function find(entered: string, signal: AbortSignal): Promise<Found> {
   const body = { digests: await Promise.all(candidates(entered).map(digestOf)) };
   const options = { method: 'POST', reads: true, body, signal } as const;
-  const { items } = (await call<{ items: Found[] }>('tokens:find', options)).body;
+  const { items } = (await call<FoundTokens>('tokens:find', options)).body;
   return items.find(({ key }) => key) ?? { key: null };
 }
 

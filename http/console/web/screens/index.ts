@@ -2,6 +2,7 @@
 // one, add a line here.
 
 import type { ReactElement } from 'react';
+import type { ScreenProperties } from '../routes';
 import { may, session } from '../session';
 import type * as text from '../text';
 import { Audit } from './access';
@@ -11,12 +12,6 @@ import { Events } from './events';
 import { Keys } from './keys';
 import { Webhooks } from './webhooks';
 import { Workspaces } from './workspaces';
-
-export interface ScreenProperties {
-  // What follows the screen's name in the address: #/keys/ID
-  id: string;
-  query: URLSearchParams;
-}
 
 export interface ScreenEntry {
   name: keyof typeof text.screens;

@@ -2,13 +2,9 @@
 
 import type { ReactElement } from 'react';
 import { useReading } from '../reading';
+import type { Retention as Rule } from '../schema';
 import * as text from '../text';
 import { date, duration, fill } from '../text/formats';
-
-interface Rule {
-  details: string | null;
-  removed: { details: { before: string } | null };
-}
 
 const day = 24 * 3600e3;
 

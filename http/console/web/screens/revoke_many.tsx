@@ -5,7 +5,7 @@ import { Ask } from '../parts/ask';
 import { When } from '../parts/words';
 import { useWriting } from '../reading';
 import * as text from '../text';
-import type { Key } from '../types';
+import type { Key, RevokedKeys } from '../types';
 import { tellRevoked, Typed } from './key_dialogs';
 import { ReasonChoice, reasonOf, type ReasonForm } from './reason';
 
@@ -26,7 +26,7 @@ export function RevokeMany({ workspace, keys, onClose }: Properties): ReactEleme
     const body = { ids: keys.map((key) => key.id), reason: reasonOf(form) };
     const options = { method: 'POST', body } as const;
     const path = `workspaces/${workspace}/keys:revoke`;
-    const answer = await writing.write<{ revoked: number }>(path, options);
+    const answer = await writing.write<RevokedKeys>(path, options);
     if (!answer) return;
     const { revoked } = answer.body;
     tellRevoked(answer.headers, text.countKeys(revoked), (event) =>

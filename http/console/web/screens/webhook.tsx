@@ -14,7 +14,7 @@ import { may } from '../session';
 import { announce } from '../store';
 import * as text from '../text';
 import { duration, exact, fill, number } from '../text/formats';
-import type { Attempt, FailedNotice, Webhook } from '../types';
+import type { Attempt, UndeliveredNotice, Webhook } from '../types';
 import { allTypes, RemoveWebhook, SendAgain, WebhookForm } from './webhook_dialogs';
 
 const looks = { ok: 'active', retrying: 'expiring', blocked: 'revoked', secret_missing: 'revoked' };
@@ -32,7 +32,7 @@ function outcomeOf({ error, status, ms }: Attempt): ReactNode {
   return fill(error ? text.attemptErrors[error] ?? error : text.attemptDelivered, { status, ms });
 }
 
-function noticeOf({ type }: FailedNotice): string {
+function noticeOf({ type }: UndeliveredNotice): string {
   return type ? text.noticeTypes[type] ?? type : text.eventTypes.DetailsRemoved;
 }
 
@@ -127,7 +127,7 @@ interface DetailProperties {
 function Details({ item, onSendAgain }: DetailProperties): ReactElement {
   const { aside, givenUp, lastAttempt, secretExpiresAt, behindSeconds } = item;
   const help = text.webhookStateHelp[item.state];
-  const sendAgain = ({ seq, type }: FailedNotice): ReactNode =>
+  const sendAgain = ({ seq, type }: UndeliveredNotice): ReactNode =>
     type &&
     may('workspaces:write') && (
       <button type="button" onClick={() => onSendAgain(seq)}>
@@ -184,16 +184,20 @@ function Details({ item, onSendAgain }: DetailProperties): ReactElement {
   );
 }
 
-interface FailureProperties {
+interface FailureProperties<Notice> {
   title: string;
-  items: FailedNotice[];
-  columns: Column<FailedNotice>[];
+  items: Notice[];
+  columns: Column<Notice>[];
 }
 
 // There can be hundreds, and the name of each key is a request.
 const step = 10;
 
-function Failures({ title, items, columns }: FailureProperties): ReactElement | null {
+function Failures<Notice extends UndeliveredNotice>({
+  title,
+  items,
+  columns,
+}: FailureProperties<Notice>): ReactElement | null {
   const [shown, setShown] = useState(step);
   if (items.length === 0) return null;
   return (

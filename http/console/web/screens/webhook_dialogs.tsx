@@ -10,7 +10,7 @@ import { may, session } from '../session';
 import { announce, useShared } from '../store';
 import * as text from '../text';
 import { fill } from '../text/formats';
-import type { NoticeType, Webhook } from '../types';
+import type { NoticeType, SavedWebhook, Webhook } from '../types';
 import { readWorkspaces, workspaces } from '../workspaces';
 
 export const allTypes = Object.keys(text.noticeTypes) as NoticeType[];
@@ -29,7 +29,7 @@ function useChange<Fields>(item: Webhook | undefined, fields: Fields) {
   const submit = (method: 'POST' | 'PATCH' | 'DELETE', members?: object) => {
     const body = { ...members, reason: form.reason.trim() || undefined };
     const path = item ? `webhooks/${item.id}` : 'webhooks';
-    return writing.write<Webhook>(path, { method, body, revision });
+    return writing.write<SavedWebhook>(path, { method, body, revision });
   };
   return { form, writing, submit, field: { form, change, problem: writing.problem } };
 }
@@ -37,7 +37,7 @@ function useChange<Fields>(item: Webhook | undefined, fields: Fields) {
 interface FormProperties {
   item?: Webhook;
   onClose: () => void;
-  onSaved: (saved: Webhook) => void;
+  onSaved: (saved: SavedWebhook) => void;
 }
 
 export function WebhookForm({ item, onClose, onSaved }: FormProperties): ReactElement {

@@ -1,7 +1,6 @@
 // All webhooks, and how each is doing.
 
 import { useState, type ReactElement } from 'react';
-import type { ScreenProperties } from '.';
 import { Icon } from '../parts/icons';
 import { Once } from '../parts/once';
 import { Table } from '../parts/table';
@@ -9,10 +8,10 @@ import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
 import { When } from '../parts/words';
 import { useReading, useRefresh } from '../reading';
-import { address, go } from '../routes';
+import { address, go, type ScreenProperties } from '../routes';
 import { may } from '../session';
 import * as text from '../text';
-import type { Page, Webhook } from '../types';
+import type { Page, SavedWebhook, Webhook } from '../types';
 import { State, WebhookScreen, wantedBy } from './webhook';
 import { WebhookForm } from './webhook_dialogs';
 
@@ -23,7 +22,7 @@ export function Webhooks({ id }: ScreenProperties): ReactElement {
 function WebhookList(): ReactElement {
   const { body, problem, again } = useReading<Page<Webhook>>('webhooks');
   const [isOpen, setOpen] = useState(false);
-  const [made, setMade] = useState<Webhook | null>(null);
+  const [made, setMade] = useState<SavedWebhook | null>(null);
   useRefresh(again, !problem);
   const show = (webhook: Webhook): void => go(address('webhooks', webhook.id));
   return (

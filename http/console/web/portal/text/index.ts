@@ -2,7 +2,6 @@
 
 import { language, speak, type Language } from '../../text/formats';
 import type { Key } from '../../types';
-import type { Session } from '../session';
 import { en } from './en';
 import { es } from './es';
 
@@ -12,10 +11,17 @@ export type Texts = typeof en;
 // What a workspace can replace.
 export type Labels = Texts['labels'];
 
+// The part of a session that decides which texts the page shows.
+export interface Wording {
+  workspace: { name: string };
+  locale: Language | null;
+  texts: Partial<Record<Language, Partial<Labels>>>;
+}
+
 speak(navigator.language.startsWith('es') ? 'es' : 'en');
 export let text: Texts = language === 'es' ? es : en;
 
-export function chooseTexts({ locale, texts, workspace }: Session): void {
+export function chooseTexts({ locale, texts, workspace }: Wording): void {
   const next: Language = locale ?? language;
   speak(next);
   const own = next === 'es' ? es : en;

@@ -1,0 +1,390 @@
+// Generated from http/openapi.yaml, which describes each field. Do not edit.
+
+export type AccessItem = {
+  keyId: KeyId;
+  name: string | null;
+  owner: string | null;
+  hint: string | null;
+  scope: string | null;
+  sinceSeq: Seq;
+  since: Time;
+  actor: Actor;
+  reason: string | null;
+  from?: Time;
+  to?: Time;
+};
+export type Actor = {
+  kind: "system" | "admin_key";
+  id: KeyId | null;
+  address: string | null;
+};
+export type ApiUrl = string;
+export type Cluster = {
+  clusterId: string;
+  term: number;
+  format: number;
+  leader: string | null;
+  self: NodeId;
+  member: boolean;
+  nodes: {
+    id: NodeId;
+    role: "leader" | "follower" | "learner";
+    edge: boolean;
+    api: ApiUrl;
+    peer: HostAndPort;
+    format: number;
+    appliedSeq: number | null;
+    lagMs: number | null;
+    silentMs?: number | null;
+    live: boolean;
+    clockAheadMs?: number | null;
+    linkProblem?: string | null;
+    version?: string | null;
+    certificateExpiresAt?: TimeOrNull;
+    lastContactAt?: TimeOrNull;
+    disk?: {
+      freeBytes: number;
+      sizeBytes: number;
+      level: "ok" | "low" | "critical";
+    } | null;
+  }[];
+  newestBackupAt?: TimeOrNull;
+};
+export type DeliveryAttempt = {
+  delivered: boolean;
+  status: number | null;
+  error: "bad_status" | "address_not_allowed" | "name_not_resolved" | "connection_failed"
+    | "tls_failed" | "timeout" | "invalid_response" | "secret_missing" | null;
+  ms: number;
+  time: Time;
+};
+export type DialectNames = {
+  [key: string]: string;
+} | null;
+export type DialectTexts = {
+  [key: string]: string;
+} | null;
+export type Digest = string;
+export type Duration = string;
+export type EmptyScopes = "none" | "all";
+export type Environment = {
+  name: Name;
+  tag: Tag;
+  rateLimit?: RateLimit | null;
+};
+export type ErrorDialect = {
+  contentType?: string | null;
+  body: unknown;
+  messages?: DialectTexts;
+  names?: DialectNames;
+};
+export type Event = {
+  seq: Seq;
+  id: string;
+  type: EventType;
+  version: number;
+  time: Time;
+  workspace: string;
+  stream: string;
+  revision: number;
+  actor: Actor;
+  requestId: string | null;
+  reason: string | null;
+  data: {
+    [key: string]: unknown;
+  };
+  leafHash: string;
+  erased: string[];
+};
+export type EventType = "WorkspaceCreated" | "WorkspaceChanged" | "KeyCreated" | "KeyScoped"
+  | "KeyChanged" | "KeyRotated" | "KeySuspended" | "KeyResumed" | "KeyRevoked" | "KeysUsed"
+  | "UsageGap" | "LedgerStarted" | "LedgerStopped" | "HistoryRead" | "StreamHeadsSealed"
+  | "LogKeyRotated" | "TablesDigest" | "NodeAdded" | "NodeRemoved" | "QuotaLeased" | "QuotaReturned"
+  | "RetentionSet" | "UsageSummarized" | "DetailsRemoved" | "EventsArchived" | "ValuesErased"
+  | "ErasureFinished" | "WebhookSet" | "NoticeRaised" | "DeliveriesStated" | "KeyCredited";
+export type Explanation = {
+  keyId: KeyId;
+  at: Time;
+  asOf: Seq;
+  secretVersion: number;
+  code: string;
+  rules: {
+    rule: string;
+    result: "passed" | "failed" | "not_reached" | "not_asked";
+    detail: string | null;
+    limit?: "quota" | "account-quota";
+    event: {
+      seq: Seq;
+      type: string;
+      time: Time;
+      actor: Actor;
+      reason: string | null;
+    } | null;
+  }[];
+  decidedBy: string | null;
+};
+export type FailedNotice = UndeliveredNotice & {
+  attempts: number;
+  lastAttempt: DeliveryAttempt | null;
+};
+export type FoundTokens = {
+  items: {
+    digest: Digest;
+    key: Key | null;
+    secretVersion?: number | null;
+    tokenStatus?: KeyStatus;
+    usesLast24h?: UsageCounts;
+  }[];
+};
+export type HostAndPort = string;
+export type Key = {
+  id: KeyId;
+  workspace: Slug;
+  name: string | null;
+  environment: Name;
+  hint: string | null;
+  scopes: Scopes;
+  resource: Resource | null;
+  owner: string | null;
+  metadata: Metadata;
+  status: KeyStatus;
+  createdAt: Time;
+  notBefore: TimeOrNull;
+  expiresAt: TimeOrNull;
+  rotatedAt: TimeOrNull;
+  suspendedAt: TimeOrNull;
+  revokedAt: TimeOrNull;
+  lastUsedAt: TimeOrNull;
+  usesAsOf?: TimeOrNull;
+  rateLimit: RateLimit | null;
+  quota: QuotaState | null;
+  allowedIps: string[];
+  allowedOrigins?: string[];
+  account?: KeyId;
+  origin?: string;
+  secrets: Secret[];
+  revision: number;
+  seq: Seq;
+};
+export type KeyAndToken = {
+  key: Key;
+  token: string | null;
+  fullAccess?: true;
+};
+export type KeyCounts = {
+  active: number;
+  suspended: number;
+  expired: number;
+  revoked: number;
+  pending: number;
+  expiringIn7d: number;
+  unusedFor90d: number;
+};
+export type KeyId = string;
+export type KeyStatus = "active" | "suspended" | "expired" | "revoked" | "pending";
+export type KeyUsage = UsageCounts & {
+  keyId: KeyId;
+  lastUsedAt: TimeOrNull;
+  detailsFrom?: TimeOrNull;
+  items: (UsageCounts & {
+    start: Time;
+  })[];
+  nextCursor: NextCursor;
+  groupsSince?: Time;
+  groups?: (UsageCounts & {
+    secretVersion?: number;
+    scope?: string | null;
+  })[];
+};
+export type Locale = "en" | "es";
+export type Metadata = {
+  [key: string]: unknown;
+} | null;
+export type Name = string;
+export type NextCursor = string | null;
+export type NodeId = string;
+export type NoticeType = "api_key.created" | "api_key.updated" | "api_key.rotated"
+  | "api_key.suspended" | "api_key.resumed" | "api_key.revoked" | "api_key.expiring"
+  | "api_key.quota_reached" | "api_key.used_after_end";
+export type OnStale = "deny" | "serve";
+export type PortalSettings = {
+  origins?: string[] | null;
+  texts?: PortalTexts | null;
+};
+export type PortalTexts = {
+  en?: PortalTextsOfLanguage | null;
+  es?: PortalTextsOfLanguage | null;
+};
+export type PortalTextsOfLanguage = {
+  [key: string]: string | null;
+};
+export type Problem = {
+  type: string;
+  title: string;
+  status: number;
+  detail: string;
+  code: string;
+  rule?: "workspace_not_found" | "key_not_found" | "slug_taken" | "workspace_reserved"
+    | "unknown_environment" | "scope_not_in_catalogue" | "environment_in_use" | "document_too_large"
+    | "digest_taken" | "key_revoked" | "scopes_would_grant_all" | "last_administrator"
+    | "beyond_authority" | "stale_revision" | "idempotency_mismatch" | "too_many_items"
+    | "too_many_keys" | "expiry_before_start" | "events_too_large" | "node_not_found"
+    | "last_voting_node" | "voters_missing" | "too_many_nodes" | "node_was_removed" | "node_too_old"
+    | "upgrade_unfinished" | "owner_has_keys" | "disk_low" | "webhook_not_found"
+    | "too_many_webhooks" | "unknown_account" | "is_account" | "no_quota" | "too_many_credits"
+    | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session"
+    | "owner_suspended" | "quota_not_shared";
+  requestId: string;
+  removedBy?: number | null;
+  time?: Time;
+  errors?: {
+    pointer: string;
+    parameter?: string;
+    header?: string;
+    detail: string;
+  }[];
+};
+export type QuotaState = {
+  limit: number;
+  window: QuotaWindow | null;
+  timeZone?: string;
+  remaining: number;
+  resetsAt: TimeOrNull;
+  credits?: number;
+  lease?: boolean;
+};
+export type QuotaWindow = string;
+export type RateLimit = {
+  limit: number;
+  window: Window;
+};
+export type RemovedDetails = {
+  before: Time;
+  until: Seq;
+  seq: Seq;
+} | null;
+export type Resource = {
+  kind: Name;
+  id: string;
+};
+export type Retention = {
+  details: string | null;
+  reads: string | null;
+  archive: "optional" | "required";
+  revision: number;
+  changedAt: TimeOrNull;
+  removed: {
+    details: RemovedDetails;
+    reads: RemovedDetails;
+  };
+  summary: {
+    time: Time;
+    seq: Seq;
+  } | null;
+  archivedUntil: Seq;
+};
+export type RevokedKeys = {
+  revoked: number;
+  remaining?: number;
+  unknown?: KeyId[];
+  items: {
+    id: KeyId;
+    status: KeyStatus;
+    name: string | null;
+    owner: string | null;
+    lastUsedAt: TimeOrNull;
+    usesLast24h: UsageCounts;
+  }[];
+};
+export type Scope = string;
+export type ScopeEntry = {
+  name: Scope;
+  description?: string | null;
+};
+export type Scopes = Scope[];
+export type Secret = {
+  version: number;
+  hint: string | null;
+  createdAt: Time;
+  validUntil: TimeOrNull;
+  lastUsedAt: TimeOrNull;
+};
+export type Seq = number;
+export type Session = {
+  id: KeyId;
+  person: string;
+  key: {
+    id: KeyId;
+    name: string;
+  };
+  workspace: string | null;
+  scopes: string[];
+  createdAt: Time;
+  expiresAt: Time;
+};
+export type Slug = string;
+export type Tag = string;
+export type Time = string;
+export type TimeOrNull = string | null;
+export type UndeliveredNotice = {
+  seq: Seq;
+  id: string | null;
+  type: NoticeType | null;
+  keyId: KeyId | null;
+};
+export type UsageCounts = {
+  total: number;
+  cost: number;
+  outcomes: {
+    [key: string]: number;
+  };
+};
+export type Webhook = {
+  id: WebhookId;
+  url: string;
+  workspace: string | null;
+  types: NoticeType[];
+  revision: number;
+  createdAt: Time;
+  changedAt: Time;
+  secretExpiresAt: TimeOrNull;
+  state: "ok" | "retrying" | "blocked" | "secret_missing";
+  cursor: Seq;
+  behindSeconds: number;
+  lastAttempt: DeliveryAttempt | null;
+  aside: FailedNotice[];
+  givenUp: UndeliveredNotice[];
+};
+export type WebhookAndSecret = Webhook & {
+  secret: string | null;
+};
+export type WebhookId = string;
+export type Window = string;
+export type Workspace = WorkspaceDocument & {
+  revision: number;
+  seq: Seq;
+  createdAt: Time;
+  changedAt: Time;
+  keyCounts?: KeyCounts;
+};
+export type WorkspaceDocument = {
+  slug: Slug;
+  name: string;
+  prefix: Tag;
+  environments: Environment[];
+  scopes?: ScopeEntry[] | null;
+  emptyScopes?: EmptyScopes | null;
+  onStale?: OnStale | null;
+  locale?: Locale | null;
+  errors?: ErrorDialect | null;
+  portal?: PortalSettings | null;
+  maxKeyLifetime?: Duration | null;
+};
+export type WorkspaceUsage = UsageCounts & {
+  workspace: Slug;
+  detailsFrom?: TimeOrNull;
+  items: (UsageCounts & {
+    start: Time;
+  })[];
+  nextCursor: NextCursor;
+};
