@@ -72,15 +72,16 @@ def temporary_directory(parent=None):
         shutil.rmtree(directory, ignore_errors=True)
 
 
-def need_programs(*names):
+def need_programs(*names, builds=(BINARY,)):
     for name in names:
         if shutil.which(name) is None:
             raise Failure(f"{name} is missing: tools/install-packages bench")
-    if not BINARY.exists():
-        raise Failure(
-            f"{BINARY} is missing: cmake --preset release && "
-            "cmake --build --preset release --target keyledger (or set KEYLEDGER_BINARY)"
-        )
+    for build in builds:
+        if not build.exists():
+            raise Failure(
+                f"{build} is missing: cmake --preset release && "
+                "cmake --build --preset release --target keyledger (or set KEYLEDGER_BINARY)"
+            )
 
 
 def pinned(core, command):
@@ -103,7 +104,7 @@ def wrk(url, script, arguments, connections, seconds, core=CLIENT_CORE):
     command += [url, "--", *map(str, arguments)]
     child = subprocess.Popen(
         pinned(core, command),
-        cwd=HERE,  # the scripts load result.lua from there
+        cwd=HERE / "wrk",  # the scripts load result.lua from there
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,

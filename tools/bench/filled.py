@@ -11,6 +11,7 @@ import time
 
 from client import Connection, import_keys, make_workspace, metrics, revoke_keys
 from common import (
+    BINARY,
     SCOPES,
     SERVER_CORE,
     WORKSPACE,
@@ -27,6 +28,7 @@ from servers import Keyledger
 BATCH = 10_000
 REVOKED_EVERY = 5  # batches
 SNAPSHOT_SECONDS = 120
+WITHOUT_SNAPSHOTS = ("--snapshot-every-events", "1000000000000")
 
 
 def parse(description):
@@ -63,10 +65,11 @@ class FilledLedger:
     Key `number` is opened by the token str(number).
     """
 
-    def __init__(self, directory, keys, arguments=(), revoked_every=REVOKED_EVERY):
+    def __init__(self, directory, keys, arguments=(), revoked_every=REVOKED_EVERY, program=BINARY):
         self.directory, self.keys, self.arguments = directory, keys, arguments
+        self.program, self.root_token = program, None
         began = time.monotonic()
-        with Keyledger(directory, arguments=arguments) as server:
+        with self._server(None, arguments) as server:
             self.root_token = server.root_token
             with Connection(server.port, server.root_token) as root:
                 make_workspace(root)
@@ -77,12 +80,17 @@ class FilledLedger:
             server.stop()
         say(f"keyledger: {keys:,} keys in {time.monotonic() - began:.0f} s")
 
+    def _server(self, cores, arguments):
+        return Keyledger(
+            self.directory, cores, arguments, root_token=self.root_token, program=self.program
+        )
+
     def write_snapshot(self):
         """So that the next start finds one of the tables as they are."""
         log = self.directory / "keyledger.log"
         arguments = ("--snapshot-every-events", "1")
         written = log.read_text().count("snapshot_written")
-        with Keyledger(self.directory, arguments=arguments, root_token=self.root_token) as server:
+        with self._server(None, arguments) as server:
             end = time.monotonic() + SNAPSHOT_SECONDS
             while log.read_text().count("snapshot_written") == written:
                 if time.monotonic() > end:
@@ -93,7 +101,7 @@ class FilledLedger:
     def start(self, cores: tuple[int, ...] = (SERVER_CORE,)) -> tuple[float, int]:
         """Starts it; returns the seconds until it is ready, and its resident bytes."""
         began = time.monotonic()
-        with Keyledger(self.directory, cores, self.arguments, root_token=self.root_token) as server:
+        with self._server(cores, self.arguments) as server:
             seconds = time.monotonic() - began
             there = int(metrics(server.port)["keyledger_keys"])
             if there != self.keys + 1:  # and the root key

@@ -1,6 +1,7 @@
-"""The performance goals, and how each is read from what a benchmark wrote with --json.
+"""The performance goals and regression floors, and how to read each from a benchmark's JSON.
 
-README.md says which goals replace more ambitious ones, and why.
+A goal says how fast keyledger should be, whether or not it is. A floor was set after measuring,
+with room for noise, so meeting it shows only that the program has not become much slower.
 """
 
 import statistics
@@ -45,54 +46,68 @@ def replay(who: str) -> Read:
     return ratio("seconds", who, "redis", inverse=True)
 
 
-def commit_speed_up(document: Document) -> float:
-    return document["results"]["workers"]["steps"]["the whole commit"]["speed_up"]
-
-
 @dataclass(frozen=True)
-class Goal:
+class Bound:
     command: str  # the benchmark, as `all` runs it
     what: str
-    bound: float
+    value: float
     read: Read
     at_least: bool = True
 
     def row(self, document: Document | None) -> list[str]:
-        bound = f"{'at least' if self.at_least else 'at most'} {self.bound:,}"
+        bound = f"{'at least' if self.at_least else 'at most'} {self.value:,}"
         if document is None:
             return [self.what, bound, "not measured", ""]
         reached = self.read(document)
-        holds = reached >= self.bound if self.at_least else reached <= self.bound
+        holds = reached >= self.value if self.at_least else reached <= self.value
         return [self.what, bound, short(reached), "yes" if holds else "no"]
 
 
 VERIFY, AUTHORIZE = "verify --rivals", "verify --mode authorize"
 GOALS = (
-    Goal("import", "time of an import / PostgreSQL's COPY", 1.4, median("ratio"), at_least=False),
-    Goal("replay", "events replayed a second, one core / Redis", 1.1, replay("keyledger")),
-    Goal("replay", "... two cores / Redis", 1.8, replay("keyledger, two cores")),
-    Goal("append", "keys created a second, 64 in flight / bare", 0.18, creations(64)),
-    Goal("append", "... one at a time / bare", 0.4, creations(1)),
-    Goal(VERIFY, "verify a second / bare", 0.7, median("ratio", "bare")),
-    Goal(AUTHORIZE, "authorize a second / bare", 0.65, median("ratio", "bare")),
-    Goal(
+    Bound(VERIFY, "verify a second / bare", 0.95, median("ratio", "bare")),
+    Bound(AUTHORIZE, "authorize a second / bare", 0.95, median("ratio", "bare")),
+    Bound(
+        VERIFY,
+        "p99 at 64 connections on one core / nginx",
+        1.5,
+        ratio("p99", "keyledger", "nginx"),
+        at_least=False,
+    ),
+    Bound("import", "time of an import / PostgreSQL's COPY", 0.8, median("ratio"), at_least=False),
+    Bound(
+        "append",
+        "keys created, 64 in flight / the disk's syncs",
+        6,
+        median("creations, 64 in flight", "to_disk"),
+    ),
+    Bound("replay", "events replayed a second, one core", 600_000, median("keyledger", "events/s")),
+)
+FLOORS = (
+    Bound("import", "time of an import / PostgreSQL's COPY", 1.4, median("ratio"), at_least=False),
+    Bound("replay", "events replayed a second, one core / Redis", 1.1, replay("keyledger")),
+    Bound("replay", "... two cores / Redis", 1.8, replay("keyledger, two cores")),
+    Bound("append", "keys created a second, 64 in flight / bare", 0.18, creations(64)),
+    Bound("append", "... one at a time / bare", 0.4, creations(1)),
+    Bound(VERIFY, "verify a second / bare", 0.7, median("ratio", "bare")),
+    Bound(AUTHORIZE, "authorize a second / bare", 0.65, median("ratio", "bare")),
+    Bound(
         VERIFY,
         "p99 at 64 connections on one core / bare",
         4,
         ratio("p99", "keyledger", "bare"),
         at_least=False,
     ),
-    Goal(
+    Bound(
         "inventory",
         "time of the inventory report / keys list",
         1.6,
         median("audit report inventory -o json", "ratio"),
         at_least=False,
     ),
-    Goal("record", "rows of uses committed a second, two threads / one", 1.4, commit_speed_up),
 )
 
 
-def rows(documents: dict[str, Document]) -> list[list[str]]:
+def rows(bounds: tuple[Bound, ...], documents: dict[str, Document]) -> list[list[str]]:
     """`documents` are by command."""
-    return [goal.row(documents.get(goal.command)) for goal in GOALS]
+    return [bound.row(documents.get(bound.command)) for bound in bounds]

@@ -2,10 +2,12 @@
 
 import csv
 import pathlib
+import shutil
 import subprocess
 import time
 from typing import IO
 
+from client import Connection, make_workspace, metrics
 from common import BINARY, WORKSPACE, Failure, clean_environment
 from filled import key
 from servers import FILL_SECONDS, Keyledger
@@ -29,7 +31,7 @@ def timed_command(server: Keyledger, words: list[str], output: IO[bytes]) -> flo
     settings = {"KEYLEDGER_URL": server.url, "KEYLEDGER_TOKEN": server.root_token}
     began = time.monotonic()
     done = subprocess.run(
-        [BINARY, *words],
+        [server.program, *words],
         stdout=output,
         stderr=subprocess.PIPE,
         text=True,
@@ -47,3 +49,19 @@ def import_file(server: Keyledger, path: pathlib.Path) -> float:
         return timed_command(
             server, ["keys", "import", str(path), "--workspace", WORKSPACE], output
         )
+
+
+def into_keyledger(
+    directory: pathlib.Path, file: pathlib.Path, keys: int, program: pathlib.Path = BINARY
+) -> float:
+    """Imports the file into a new ledger, and returns the seconds that the command took."""
+    with Keyledger(directory, program=program) as server:
+        with Connection(server.port, server.root_token) as root:
+            make_workspace(root)
+        seconds = import_file(server, file)
+        found = int(metrics(server.port)["keyledger_keys"]) - 1  # without the root key
+        server.stop()
+    shutil.rmtree(server.data)
+    if found != keys:
+        raise Failure(f"keyledger has {found:,} of {keys:,} keys")
+    return seconds
