@@ -1,21 +1,31 @@
 #include "replication/cluster/cluster_member.hpp"
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/base/clock.hpp"
 #include "ledger/base/random.hpp"
 #include "ledger/base/thread_pace.hpp"
+#include "ledger/values/secret.hpp"  // wipe
+#include "replication/cluster/joining.hpp"
 #include "replication/cluster/membership.hpp"
+#include "replication/cluster/passed_command.hpp"
 #include "replication/net/called_back.hpp"
 #include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/as_tuple.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <exception>
 #include <future>
 #include <utility>
+#include <vector>
 
 namespace keyledger { inline namespace replication {
 
@@ -30,6 +40,25 @@ constexpr std::uint32_t ticks_per_look = 2;
 constexpr std::chrono::milliseconds asked_again_after{5};
 constexpr std::chrono::seconds key_asked_again_after{1};
 constexpr std::chrono::seconds handover_deadline{2};
+
+constexpr std::chrono::seconds checkpoint_deadline{5};
+// An answer that says yes: an empty one says no.
+constexpr const char* yes = "1";
+
+// An edge is a node of its own kind: who takes it over must not have all keys by that.
+bool may_say(const MemberNodes& nodes, NodeId from, const Command& command) {
+    // Nobody knows whether another node has deleted its files.
+    const auto* finish = std::get_if<FinishErasure>(&command);
+    if (finish && NodeId{finish->finished.node} != from) return false;
+    const auto node = nodes.find(static_cast<std::uint64_t>(from));
+    const bool votes = node != nodes.end() && !node->second.edge && !node->second.removed;
+    return votes || !std::holds_alternative<CreateKey>(command);
+}
+
+constexpr std::chrono::milliseconds leader_asked_again_after{5};
+constexpr std::chrono::seconds words_deadline{2};
+
+constexpr std::chrono::seconds reported_every{1};
 
 }  // namespace
 
@@ -49,7 +78,10 @@ ClusterMember::ClusterMember(asio::io_context& context, EventLog& log, const Tab
       leases_(replica, NodeId{settings_.self.node}, system_boot_clock(), system_random(),
               settings_.lease, lease_links()),
       clocks_(replica, NodeId{settings_.self.node}, system_clock(), system_boot_clock(),
-              settings_.lease.election_timeout) {
+              settings_.lease.election_timeout),
+      clock_exchange_(NodeId{settings_.self.node}, replica, clocks_, network_, logger),
+      peers_(NodeId{settings_.self.node}, tables, replica, network_),
+      states_(context, log, replica, commit_log_, network_, logger) {
     PeerReceiver& receiver = *this;
     asio::post(readers_, [] { begin_thread("readers", Pace::patient); });
     if (settings_.peers) network_.emplace(*settings_.peers, receiver, logger);
@@ -66,17 +98,9 @@ std::string ClusterMember::start(MemberHooks hooks) {
     publish_status();
     commit_log_.start([this] { stepped(); });
     if (!network_) return {};
-    network_->set_entry([this](NodeId node) {
-        const auto nodes = tables_.nodes();
-        const auto known = nodes->find(static_cast<std::uint64_t>(node));
-        // Who is not known yet may be one that this node has not heard of: its certificate counts.
-        if (known == nodes->end() || !known->second.removed) return true;
-        const std::scoped_lock lock(status_mutex_);
-        return leaving_.contains(node);
-    });
+    network_->set_entry([this](NodeId node) { return peers_.admits(node); });
     network_->set_left_behind(hooks_.left_behind);
-    know_moved();
-    know_peers();
+    peers_.start(settings_.moved);
     return network_->start();
 }
 
@@ -114,11 +138,9 @@ void ClusterMember::stepped() {
 }
 
 void ClusterMember::look_around() {
-    if (tables_.nodes() != seen_nodes_ || !leaving_.empty()) know_peers();
+    peers_.refresh();
     know_format();
-    tell_clocks_if_due();
-    tell_own_clock();
-    tell_if_ledger_is_ahead();
+    clock_exchange_.tick(*peers_.nodes(), tables_.ledger_time());
     give_up_silent_leaders();
     judge_disks();
     report_if_due();
@@ -144,7 +166,8 @@ void ClusterMember::know_format() {
 
 void ClusterMember::follow_ledger() {
     RaftEngine& engine = replica_.engine();
-    const auto change = next_member_change(*seen_nodes_, engine.members(), engine.status().commit);
+    const auto change =
+        next_member_change(*peers_.nodes(), engine.members(), engine.status().commit);
     if (!change || engine.propose_change(*change) != RaftAnswer::done) return;
     constexpr const char* said[] = {"voter_added", "node_removed", "learner_added"};
     logger_.info("{} node={}", said[static_cast<std::size_t>(change->kind)],
@@ -236,6 +259,526 @@ void ClusterMember::hand_over() {
         if (begin_transfer(no_node) != Transferred::done) std::exchange(followed_, nullptr)();
     });
     followed->get_future().wait_for(handover_deadline);
+}
+
+// Of another node, by the clock of this one, where that is right and this one leads. A node whose
+// clock is off would take keys for ended that are not, or let in those that are.
+bool ClusterMember::is_clock_off(NodeId node) {
+    const Duration ahead = clocks_.ahead(node).value_or(Duration(0));
+    const bool is_judge = replica_.engine().status().role == RaftRole::leader &&
+                          clocks_.verdict(NodeId{settings_.self.node}) == ClockVerdict::good;
+    const bool is_off = is_judge && std::chrono::abs(ahead) > clocks_apart_max;
+    if (std::exchange(known_[node].is_clock_off, is_off) != is_off) {
+        logger_.log(is_off ? spdlog::level::warn : spdlog::level::info, "{} node={} ahead_ms={}",
+                    is_off ? "clock_skew_detected" : "clock_skew_resolved",
+                    static_cast<std::uint64_t>(node), ahead.count());
+    }
+    return is_off;
+}
+
+// Who leads decides by its clock, and so only while that is right.
+bool ClusterMember::decides(const RaftStatus& status) {
+    const bool may = clocks_.stepped();
+    commit_log_.hold(status.role == RaftRole::leader && !may);
+    if (clocks_.is_off()) commit_log_.put_in();  // it may hand over
+    return may && status.applied_own_term;
+}
+
+// What a member of a cluster hears from the others, and shows them.
+
+// On the ledger thread.
+void ClusterMember::send(RaftMessage message) {
+    if (!network_) return;
+    if (message.snapshot_index != 0) return states_.send_state(std::move(message));
+    if (!network_->say(message.to, PeerSubject::raft, std::move(message.bytes)))
+        (void)replica_.engine().report_unreachable(message.to);
+}
+
+// Nothing for one that is no member, or that must have a key which this node has not: it asks
+// another.
+std::string ClusterMember::log_key_for(NodeId node) const {
+    const auto nodes = tables_.nodes();
+    const auto known = nodes->find(static_cast<std::uint64_t>(node));
+    if (known == nodes->end() || known->second.removed) return {};
+    return hooks_.log_key(known->second);
+}
+
+// Where a node that has all events may go on from; nothing where log_key_for has none.
+std::string ClusterMember::base_for(NodeId node) const {
+    std::string log_key = log_key_for(node);
+    if (log_key.empty()) return {};
+    return encode(JoinBase{.place = replica_.place(),
+                           .next_seq = log_.next_seq(),
+                           .log_key = std::move(log_key),
+                           .checkpoint = hooks_.checkpoint()});
+}
+
+void ClusterMember::entered(const PeerAddress& peer) {
+    asio::post(context_, [this, peer] { peers_.entered(peer); });
+}
+
+void ClusterMember::left(NodeId node) {
+    asio::post(context_, [this, node] { peers_.left(node); });
+}
+
+void ClusterMember::receive(NodeId from, PeerSubject subject, std::string bytes) {
+    if (subject == PeerSubject::raft) {
+        asio::post(context_, [this, bytes = std::move(bytes)] { commit_log_.receive(bytes); });
+    } else if (subject == PeerSubject::applied && bytes.size() == 16) {
+        asio::post(context_,
+                   [this, from, index = load_u64(bytes), seq = load_u64(bytes.substr(8))] {
+                       known_[from].applied_seq = seq;
+                       leases_.applied(from, index);
+                   });
+    } else if (subject == PeerSubject::clocks) {
+        asio::post(context_, [this, from, told = std::move(bytes)] {
+            clock_exchange_.hear_clocks(from, told);
+        });
+    } else if (subject == PeerSubject::report) {
+        asio::post(context_, [this, from, told = std::move(bytes)] { hear_report(from, told); });
+    }
+}
+
+void ClusterMember::answer(NodeId from, PeerSubject subject, std::string question,
+                           std::function<void(std::string)> answered) {
+    switch (subject) {
+        case PeerSubject::raft_state:
+            asio::post(context_, [this, from, question = std::move(question),
+                                  answered = std::move(answered)]() mutable {
+                auto taking = states_.take_state(from, std::move(question), std::move(answered));
+                asio::co_spawn(context_, std::move(taking), rethrow);
+            });
+            return;
+        case PeerSubject::events:
+            asio::post(readers_,
+                       [this, wanted = decode_wanted(question), answered = std::move(answered)] {
+                           answered(wanted ? read_piece(log_, *wanted) : std::string());
+                       });
+            return;
+        case PeerSubject::base:
+            asio::post(context_,
+                       [this, from, answered = std::move(answered)] { answered(base_for(from)); });
+            return;
+        case PeerSubject::request:
+            if (!leads()) return answered({});
+            return hooks_.answer(std::move(question), std::move(answered));
+        case PeerSubject::commands: {
+            auto said = leads() ? decode_passed(question) : std::nullopt;
+            if (!said || !may_say(*tables_.nodes(), from, said->command)) return answered({});
+            return hooks_.say(std::move(*said), [answered = std::move(answered)](bool in_ledger) {
+                answered(in_ledger ? yes : "");
+            });
+        }
+        case PeerSubject::checkpoint:
+            asio::post(readers_,
+                       [this, note = std::move(question), answered = std::move(answered)] {
+                           answered(hooks_.take_checkpoint(note));
+                       });
+            return;
+        case PeerSubject::signing_key:
+            asio::post(context_, [this, from, answered = std::move(answered)] {
+                answered(hooks_.lacks_log_key() ? std::string() : log_key_for(from));
+            });
+            return;
+        case PeerSubject::address:
+            asio::post(context_,
+                       [this, question = std::move(question)] { peers_.hear_of(question); });
+            return answered(yes);
+        case PeerSubject::lease:
+            asio::post(context_, [this, from, question = std::move(question),
+                                  answered = std::move(answered)]() mutable {
+                take_lease_question(from, question, std::move(answered));
+            });
+            return;
+        default:
+            answered({});
+    }
+}
+
+// Each checkpoint to each node, until it has taken it: once as it was signed, and again with the
+// cosignatures that have come by then.
+void ClusterMember::show_checkpoints() {
+    if (!network_) return;
+    const CheckpointsForAll all = hooks_.checkpoints();
+    for (const auto& [id, node] : *peers_.nodes()) {
+        const NodeId to{id};
+        if (node.removed || id == settings_.self.node || !network_->is_linked(to)) continue;
+        const auto& shown = known_[to].shown;
+        for (std::size_t which = 0; which < all.size(); ++which) {
+            const std::string& note = all[which];
+            const bool is_new =
+                std::find(all.begin(), all.begin() + which, note) == all.begin() + which &&
+                std::ranges::find(shown, note, &ShownCheckpoint::note) == shown.end();
+            if (is_new && !note.empty() && !shown[which].is_on_its_way) show(to, which, note);
+        }
+    }
+}
+
+void ClusterMember::show(NodeId node, std::size_t which, const std::string& checkpoint) {
+    known_[node].shown[which].is_on_its_way = true;
+    network_->ask(node, PeerSubject::checkpoint, checkpoint, checkpoint_deadline,
+                  [this, node, which, checkpoint](const PeerAnswer& answer) {
+                      const auto* said = std::get_if<std::string>(&answer);
+                      const bool taken = said && !said->empty();
+                      if (taken)
+                          asio::post(readers_, [this, node, cosigned = *said] {
+                              hooks_.take_cosigned(node, cosigned);
+                          });
+                      asio::post(context_, [this, node, which, checkpoint, taken] {
+                          ShownCheckpoint& shown = known_[node].shown[which];
+                          shown.is_on_its_way = false;
+                          if (taken) shown.note = checkpoint;
+                      });
+                  });
+}
+
+// Of those that vote one after the other, until one has it.
+void ClusterMember::ask_for_log_key() {
+    std::vector<NodeId> voters;
+    for (const auto& [id, node] : *peers_.nodes())
+        if (!node.removed && !node.edge && network_->is_linked(NodeId{id}))
+            voters.push_back(NodeId{id});
+    if (voters.empty()) return;
+    asking_for_key_ = true;
+    key_asked_for_ = std::chrono::steady_clock::now();
+    network_->ask(voters[asked_for_key_++ % voters.size()], PeerSubject::signing_key, {},
+                  checkpoint_deadline, [this](const PeerAnswer& answer) {
+                      const auto* keys = std::get_if<std::string>(&answer);
+                      asio::post(readers_, [this, keys = keys ? *keys : std::string()]() mutable {
+                          if (!keys.empty()) hooks_.take_log_key(keys);
+                          wipe(keys);
+                          asio::post(context_, [this] { asking_for_key_ = false; });
+                      });
+                  });
+}
+
+// How a member of a cluster asks the leader for read leases, and grants them where it leads.
+
+// index:u64 seq:u64, to who leads. Once for each step that changed it, and beside each lease that
+// is asked for, since it may be lost.
+void ClusterMember::tell_applied(const RaftStatus& status) {
+    const std::uint64_t index = replica_.applied();
+    if (!network_ || status.role == RaftRole::leader || status.leader == no_node) return;
+    if (index == told_applied_ && status.leader == told_to_) return;
+    std::string told;
+    append_u64(told, index);
+    append_u64(told, tables_.applied());
+    if (!network_->say(status.leader, PeerSubject::applied, std::move(told))) return;
+    told_applied_ = index;
+    told_to_ = status.leader;
+}
+
+LeaseLinks ClusterMember::lease_links() {
+    return {.ask = [this](NodeId leader, std::uint64_t nonce) { ask_for_lease(leader, nonce); },
+            .grant = [this](const LeaseGrant& grant) { grant_lease(grant); },
+            .may_grant_own = [this] { return !clocks_.is_off(); },
+            .ever_members =
+                [this] {
+                    std::vector<NodeId> ever;
+                    for (const auto& [id, node] : *tables_.nodes()) ever.push_back(NodeId{id});
+                    return ever;
+                }};
+}
+
+// nonce:u64 wall_clock:u64, the clock in milliseconds since 1970. The answer is index:u64, or empty
+// where the node's clock is off.
+void ClusterMember::ask_for_lease(NodeId leader, std::uint64_t nonce) {
+    if (!network_) return;
+    told_applied_ = 0;
+    clock_exchange_.tell_clocks(leader);
+    std::string question;
+    append_u64(question, nonce);
+    append_u64(question,
+               static_cast<std::uint64_t>(system_clock().now().time_since_epoch().count()));
+    const auto length =
+        std::chrono::duration_cast<std::chrono::milliseconds>(settings_.lease.length());
+    network_->ask(leader, PeerSubject::lease, std::move(question), length,
+                  [this, nonce](const PeerAnswer& answer) {
+                      const auto* granted = std::get_if<std::string>(&answer);
+                      if (!granted || (!granted->empty() && granted->size() != 8)) return;
+                      asio::post(context_, [this, nonce, granted = *granted] {
+                          if (std::exchange(is_refused_, granted.empty()) != granted.empty())
+                              logger_.warn(granted.empty() ? "lease_refused reason=\"clock_off\""
+                                                           : "lease_granted");
+                          clocks_.refused(is_refused_);
+                          if (!granted.empty()) leases_.granted(nonce, load_u64(granted));
+                      });
+                  });
+}
+
+void ClusterMember::take_lease_question(NodeId from, const std::string& question,
+                                        std::function<void(std::string)> answered) {
+    if (question.size() != 16) return answered({});
+    const std::uint64_t nonce = load_u64(question);
+    const auto wall = static_cast<std::int64_t>(load_u64(std::string_view(question).substr(8)));
+    clocks_.heard(from, Timestamp(Duration(wall)));
+    // A new leader may have waited for just this.
+    if (!leads()) stepped();
+    if (is_clock_off(from)) return answered({});
+    // Who asks anew has no use for an older answer.
+    std::erase_if(lease_answers_, [from](const auto& waits) { return waits.first.first == from; });
+    lease_answers_[{from, nonce}] = std::move(answered);
+    leases_.asked(from, nonce);
+    commit_log_.put_in();
+}
+
+void ClusterMember::grant_lease(const LeaseGrant& grant) {
+    const auto found = lease_answers_.find({grant.node, grant.nonce});
+    if (found == lease_answers_.end()) return;
+    std::string granted;
+    append_u64(granted, grant.index);
+    found->second(std::move(granted));
+    lease_answers_.erase(found);
+}
+
+// What a member of a cluster has the one do that leads: clients' requests, and its own words.
+
+// Where nobody leads, or who led does not any more, it is asked again: nothing was done then.
+asio::awaitable<Passed> ClusterMember::ask_leader(std::string request, Duration deadline) {
+    const auto end = Steady::now() + deadline;
+    asio::steady_timer pause(co_await asio::this_coro::executor);
+    for (;;) {
+        const NodeId leader{leader_.load(std::memory_order_acquire)};
+        const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - Steady::now());
+        if (left <= std::chrono::milliseconds(0) || leads() || !is_member())
+            co_return Unavailable::not_leading;
+        if (network_ && leader != no_node && leader != NodeId{settings_.self.node}) {
+            // Not when the link is there again: another node may lead by then.
+            auto ask = [&](std::function<void(PeerAnswer)> answered) {
+                network_->ask_now(leader, PeerSubject::request, request, left,
+                                  questions_.add(leader, std::move(answered)));
+            };
+            PeerAnswer came = co_await called_back<PeerAnswer>(std::move(ask));
+            if (auto* answer = std::get_if<std::string>(&came); answer && !answer->empty())
+                co_return std::move(*answer);
+            if (came == PeerAnswer(PeerFailure::no_answer)) co_return Unavailable::outcome_unknown;
+        }
+        pause.expires_after(leader_asked_again_after);
+        co_await pause.async_wait(as_tuple);
+    }
+}
+
+void ClusterMember::tell_leader(const Submission& said, std::function<void(bool)> told) {
+    const NodeId leader{leader_.load(std::memory_order_acquire)};
+    if (!network_ || leader == no_node || leader == NodeId{settings_.self.node}) {
+        asio::post(context_, [told = std::move(told)] { told(false); });
+        return;
+    }
+    auto answered = [this, told = std::move(told)](const PeerAnswer& answer) {
+        const auto* taken = std::get_if<std::string>(&answer);
+        asio::post(context_, [told, in_ledger = taken && !taken->empty()] { told(in_ledger); });
+    };
+    network_->ask(leader, PeerSubject::commands, encode_passed(said, system_random()),
+                  words_deadline, questions_.add(leader, std::move(answered)));
+}
+
+// Another node leads, and who led before has fallen silent: nobody waits for it any longer. A node
+// of an older program, which does not say that it is there, is waited for until its link ends.
+void ClusterMember::give_up_silent_leaders() {
+    const NodeId leader = replica_.engine().status().leader;
+    if (leader == no_node) return;
+    questions_.end_where([&](NodeId asked) { return asked != leader && clocks_.is_silent(asked); });
+}
+
+// What the members of a cluster tell each other of themselves, and which disks a change must fit
+// on.
+
+// At once when the disk has another level.
+void ClusterMember::report_if_due() {
+    const auto now = Steady::now();
+    const bool is_due = now >= reported_at_ + reported_every;
+    if (!is_due && hooks_.disk().level == own_report_.disk.level) return;
+    reported_at_ = now;
+    own_report_ = hooks_.report();
+    if (!network_) return;
+    const std::string told = encode_report(own_report_);
+    for (const auto& [id, node] : *peers_.nodes())
+        if (!node.removed && id != settings_.self.node)
+            network_->say(NodeId{id}, PeerSubject::report, told);
+}
+
+void ClusterMember::hear_report(NodeId from, std::string_view told) {
+    if (auto report = decode_report(told)) reports_[from] = {std::move(*report), Steady::now()};
+}
+
+void ClusterMember::show_report(ClusterNode& node) const {
+    const auto heard = reports_.find(node.node);
+    if (heard == reports_.end()) return;
+    node.report = heard->second.report;
+    node.since_contact = std::chrono::duration_cast<Duration>(Steady::now() - heard->second.at);
+}
+
+// Voters can't refuse what is committed. So nothing new is created once a majority would need a
+// disk that is nearly full, or if the leader's own is. Older versions report no disk: theirs count
+// as having room.
+void ClusterMember::judge_disks() {
+    const NodeId self{settings_.self.node};
+    const DiskSpace own = hooks_.disk();
+    const auto disk_of = [&](NodeId node) {
+        if (node == self) return own;
+        const auto heard = reports_.find(node);
+        return heard == reports_.end() ? DiskSpace{} : heard->second.report.disk;
+    };
+    const std::vector<NodeId>& voters = replica_.members().voters;
+    std::vector<DiskSpace> reachable;
+    for (const NodeId voter : voters)
+        if (voter == self || (network_ && network_->is_linked(voter)))
+            reachable.push_back(disk_of(voter));
+    const DiskSpace needed = fullest_needed(std::move(reachable), voters.size());
+    const DiskSpace leader = disk_of(replica_.engine().status().leader);
+    disk_room_ = {.own = own.level, .needed = leader.level > needed.level ? leader : needed};
+}
+
+// What a member of a cluster says of it, and of its own place there.
+
+// Another node, as the one that leads knows it. One that has a link counts as heard of when this
+// node began to lead, since its first answer takes a moment.
+void ClusterMember::judge(const RaftMember& member, ClusterNode& node) {
+    const auto now = Steady::now();
+    const auto since = [now](Steady::time_point then) {
+        return std::chrono::duration_cast<Duration>(now - then);
+    };
+    Known& known = known_[member.node];
+    // The engine resets this flag after each election timeout, to detect nodes that fell silent.
+    const bool is_new = known.active_at == Steady::time_point();
+    if (member.recently_active)
+        known.active_at = now;
+    else if (is_new && network_ && network_->is_linked(member.node))
+        known.active_at = leads_since_;
+    const bool was_heard = known.active_at != Steady::time_point();
+    node.silent = since(was_heard ? known.active_at : leads_since_);
+    node.live = was_heard && *node.silent <= 2 * settings_.lease.election_timeout;
+    node.clock_ahead = clocks_.ahead(member.node);
+    if (was_heard)
+        node.since_contact = std::min(*node.silent, node.since_contact.value_or(*node.silent));
+    if (!known.applied_seq) return;
+    const bool is_behind = *known.applied_seq < tables_.applied();
+    if (!is_behind || known.behind_since == Steady::time_point()) known.behind_since = now;
+    node.applied_seq = known.applied_seq;
+    // Who is not heard of may have lost what it showed.
+    node.lag =
+        node.live ? since(known.behind_since) : std::max(since(known.behind_since), *node.silent);
+}
+
+// What this node knows of its own place, where `status` has its members.
+Standing ClusterMember::standing(const ClusterStatus& status) const {
+    const NodeId leader = replica_.engine().status().leader;
+    const bool leads_raft = leader == status.self;
+    Standing standing{.is_member = status.is_member,
+                      .votes = false,
+                      .is_clock_off = clocks_.is_off() || (is_refused_ && !leads_raft),
+                      .knows_leader = leader != no_node,
+                      .reaches_leader = leads_raft};
+    for (const ClusterNode& node : status.nodes) {
+        if (node.node == leader && node.is_linked) standing.reaches_leader = true;
+        if (node.role == NodeRole::learner) continue;
+        ++standing.voters;
+        standing.voters_reached += node.is_linked ? 1 : 0;
+        standing.votes = standing.votes || node.node == status.self;
+    }
+    return standing;
+}
+
+void ClusterMember::publish_status() {
+    const RaftStatus raft = replica_.engine().status();
+    const auto formats = tables_.formats();
+    ClusterStatus status{.cluster_id = settings_.cluster_id,
+                         .self = NodeId{settings_.self.node},
+                         .leader = raft.leader,
+                         .term = raft.term,
+                         .format = formats->agreed,
+                         .states_sent = states_.sent(),
+                         .states_taken = states_.taken(),
+                         .stranger = {},
+                         .nodes = {}};
+    const std::vector<RaftMember> members = replica_.engine().members();
+    // A node that no longer stands for election, or never did, would keep naming its last leader.
+    const bool votes = std::ranges::any_of(members, [&](const RaftMember& member) {
+        return member.node == status.self && !member.is_learner;
+    });
+    const bool hears_leader = Cluster::is_current();
+    const bool turned_away = network_ && network_->is_turned_away();
+    if (!hears_leader && (!votes || turned_away)) status.leader = no_node;
+    // Whoever was elected just now, or by a clock that is off, decides nothing.
+    if (raft.leader == status.self && !leads()) status.leader = no_node;
+    status.is_member = hears_leader || !turned_away;
+    for (const RaftMember& member : members) status.nodes.push_back(seen_node(member, status));
+    if (auto stranger = network_ ? network_->stranger() : std::nullopt)
+        status.stranger =
+            ClusterStatus::Stranger{.node = stranger->node, .peer = std::move(stranger->address)};
+    const Standing now = standing(status);
+    status.voters = now.voters;
+    status.voters_reached = now.voters_reached;
+    if (!hears_leader) status.stale = stale_reason(now);
+    tell_staleness(status);
+    const std::scoped_lock lock(status_mutex_);
+    if (status_.is_member && !status.is_member)
+        logger_.error(
+            "removed_from_cluster what=\"this node was removed from its cluster: to rejoin, stop "
+            "it, move its data directory away and start with --join\"");
+    status_ = std::move(status);
+}
+
+ClusterNode ClusterMember::seen_node(const RaftMember& member, const ClusterStatus& status) {
+    ClusterNode node;
+    node.node = member.node;
+    node.format = tables_.formats()->of(static_cast<std::uint64_t>(member.node));
+    const MemberNodes* nodes = peers_.nodes();
+    const auto id = static_cast<std::uint64_t>(member.node);
+    const MemberNode* named = nodes && nodes->contains(id) ? &nodes->at(id) : nullptr;
+    if (named) {
+        node.api = named->api;
+        node.peer = named->peer;
+        node.edge = named->edge;
+    }
+    node.role = member.is_learner              ? NodeRole::learner
+                : member.node == status.leader ? NodeRole::leader
+                                               : NodeRole::follower;
+    if (member.node == status.self) {
+        node.live = node.is_linked = true;
+        node.applied_seq = tables_.applied();
+        node.lag = node.silent = node.since_contact = Duration::zero();
+        node.report = own_report_;
+        return node;
+    }
+    show_report(node);
+    if (network_) {
+        node.is_linked = network_->is_linked(member.node);
+        node.link_problem = network_->problem_with(member.node);
+        // `--peer-at` may say another address than the ledger.
+        if (named && !node.link_problem.empty())
+            if (const std::string& dialled = peers_.address_of(member.node, *named);
+                dialled != node.peer)
+                node.link_problem += " (tried at " + dialled + ")";
+    }
+    if (leads()) judge(member, node);
+    return node;
+}
+
+// Once it has lasted: each start and each election begins with a moment without a lease.
+void ClusterMember::tell_staleness(const ClusterStatus& status) {
+    const auto now = Steady::now();
+    if (std::exchange(stale_, status.stale) != status.stale) stale_since_ = now;
+    if (stale_ == told_stale_) return;
+    if (!stale_) {
+        logger_.info("checks_answered_again");
+    } else if (now - stale_since_ < 2 * settings_.lease.length()) {
+        return;
+    } else {
+        logger_.warn("checks_refused reason={} voters={} voters_reached={}", to_text(*stale_),
+                     status.voters, status.voters_reached);
+    }
+    told_stale_ = stale_;
+}
+
+ClusterStatus ClusterMember::status() const {
+    const std::scoped_lock lock(status_mutex_);
+    return status_;
+}
+
+bool ClusterMember::is_member() const {
+    const std::scoped_lock lock(status_mutex_);
+    return status_.is_member;
 }
 
 }}  // namespace keyledger::replication

@@ -5,10 +5,13 @@
 
 #include "ledger/log/event_log.hpp"
 #include "projections/tables/tables.hpp"
+#include "replication/cluster/clock_exchange.hpp"
 #include "replication/cluster/clock_keeper.hpp"
 #include "replication/cluster/cluster.hpp"
 #include "replication/cluster/leader_questions.hpp"
+#include "replication/cluster/peer_directory.hpp"
 #include "replication/cluster/peer_events.hpp"
+#include "replication/cluster/state_transfer.hpp"
 #include "replication/leases/lease_keeper.hpp"
 #include "replication/net/peer_network.hpp"
 #include "replication/raft/raft_commit_log.hpp"
@@ -30,7 +33,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -149,13 +151,6 @@ private:
         std::chrono::steady_clock::time_point at;
     };
 
-    // Where another node is, as it said itself or another one did, and where the ledger had it
-    // then.
-    struct Met {
-        std::string address, instead_of;
-        bool is_here = false;  // it has a link to this node
-    };
-
     void entered(const PeerAddress& peer) override;
     void left(NodeId node) override;
     void receive(NodeId from, PeerSubject subject, std::string bytes) override;
@@ -163,19 +158,11 @@ private:
                 std::function<void(std::string)> answered) override;
 
     void send(RaftMessage message);
-    void send_state(RaftMessage message);
-    boost::asio::awaitable<void> take_state(NodeId from, std::string question,
-                                            std::function<void(std::string)> answered);
     LeaseLinks lease_links();
     void ask_for_lease(NodeId leader, std::uint64_t nonce);
     void grant_lease(const LeaseGrant& grant);
     void take_lease_question(NodeId from, const std::string& question,
                              std::function<void(std::string)> answered);
-    void tell_clocks(NodeId to);
-    void tell_clocks_if_due();
-    void tell_own_clock();
-    void tell_if_ledger_is_ahead();
-    void hear_clocks(NodeId from, std::string_view told);
     void report_if_due();
     void hear_report(NodeId from, std::string_view told);
     void judge_disks();
@@ -186,12 +173,6 @@ private:
     void give_up_silent_leaders();
     void stepped();
     void look_around();
-    void know_moved();
-    void know_peers();
-    void introduce(NodeId to, const PeerAddress& other);
-    void hear_of(std::string_view introduced);
-    std::string named_address(NodeId node) const;
-    const std::string& address_of(NodeId node, const MemberNode& named) const;
     bool is_member() const;
     void know_format();
     void follow_ledger();
@@ -219,13 +200,14 @@ private:
     RaftCommitLog commit_log_;
     LeaseKeeper leases_;
     ClockKeeper clocks_;
+    ClockExchange clock_exchange_;
+    PeerDirectory peers_;
+    StateTransfer states_;
     boost::asio::thread_pool readers_{1};  // of events and checkpoints, for others
 
     // The ledger thread's own.
-    std::shared_ptr<const MemberNodes> seen_nodes_;
     std::uint32_t seen_format_ = 0;
     std::map<NodeId, Known> known_;
-    std::map<NodeId, Met> met_;
     std::map<NodeId, HeardReport> reports_;
     NodeReport own_report_;
     std::chrono::steady_clock::time_point reported_at_{};
@@ -234,17 +216,9 @@ private:
     std::uint64_t told_applied_ = 0;
     NodeId told_to_ = no_node;
     bool is_refused_ = false;  // the leader says that this node's clock is off
-    std::chrono::steady_clock::time_point clocks_told_{};
-    std::chrono::steady_clock::time_point own_clock_at_{};  // when it became what it is
-    std::chrono::steady_clock::time_point clock_good_at_ = std::chrono::steady_clock::now();
-    bool is_own_clock_off_ = false;
-    bool told_own_clock_off_ = false, is_ledger_ahead_ = false;  // as the log has them
     // Who waits for a lease, by node and nonce.
     std::map<std::pair<NodeId, std::uint64_t>, std::function<void(std::string)>> lease_answers_;
     std::uint32_t ticks_ = 0;
-    bool taking_state_ = false;
-    std::vector<std::function<void(std::string)>> offers_waiting_;
-    std::uint64_t states_sent_ = 0, states_taken_ = 0;
     bool asking_for_key_ = false;
     std::chrono::steady_clock::time_point key_asked_for_{};
     std::size_t asked_for_key_ = 0;   // how often
@@ -257,8 +231,6 @@ private:
     std::atomic<std::uint64_t> leader_{0};
     mutable std::mutex status_mutex_;
     ClusterStatus status_;  // guarded by it
-    // Likewise, and written by the ledger thread alone: removed, and members of the engine's still.
-    std::set<NodeId> leaving_;
 
     std::optional<PeerNetwork> network_;  // last: it calls the others until it is gone
 };

@@ -1,15 +1,12 @@
-// What the members of a cluster tell each other of their clocks, and what follows from it.
+#include "replication/cluster/clock_exchange.hpp"
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/clock.hpp"
-#include "replication/cluster/cluster_member.hpp"
 #include "replication/cluster/way_back.hpp"
 
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <chrono>
-#include <optional>
 #include <string>
 #include <utility>
 
@@ -52,50 +49,33 @@ std::optional<ClockReading> decode_reading(std::string_view bytes) {
 
 }  // namespace
 
-void ClusterMember::tell_clocks(NodeId to) {
+void ClockExchange::tick(const MemberNodes& nodes, Timestamp ledger_time) {
+    tell_clocks_if_due(nodes);
+    tell_own_clock();
+    tell_if_ledger_is_ahead(ledger_time);
+}
+
+void ClockExchange::tell_clocks(NodeId to) {
     network_->say(to, PeerSubject::clocks, encode_reading(clocks_.reading()));
 }
 
 // Whoever votes, to all others: each judges its own clock by theirs.
-void ClusterMember::tell_clocks_if_due() {
+void ClockExchange::tell_clocks_if_due(const MemberNodes& nodes) {
     const auto now = std::chrono::steady_clock::now();
     const std::vector<NodeId>& voters = replica_.members().voters;
-    const bool votes = std::ranges::binary_search(voters, NodeId{settings_.self.node});
+    const bool votes = std::ranges::binary_search(voters, self_);
     if (!network_ || !votes || now < clocks_told_ + clocks_.told_every()) return;
     clocks_told_ = now;
-    for (const auto& [id, node] : *seen_nodes_)
-        if (!node.removed && id != settings_.self.node) tell_clocks(NodeId{id});
+    for (const auto& [id, node] : nodes)
+        if (!node.removed && NodeId{id} != self_) tell_clocks(NodeId{id});
 }
 
-void ClusterMember::hear_clocks(NodeId from, std::string_view told) {
+void ClockExchange::hear_clocks(NodeId from, std::string_view told) {
     if (const auto reading = decode_reading(told)) clocks_.heard(from, *reading);
 }
 
-// Of another node, by the clock of this one, where that is right and this one leads. A node whose
-// clock is off would take keys for ended that are not, or let in those that are.
-bool ClusterMember::is_clock_off(NodeId node) {
-    const Duration ahead = clocks_.ahead(node).value_or(Duration(0));
-    const bool is_judge = replica_.engine().status().role == RaftRole::leader &&
-                          clocks_.verdict(NodeId{settings_.self.node}) == ClockVerdict::good;
-    const bool is_off = is_judge && std::chrono::abs(ahead) > clocks_apart_max;
-    if (std::exchange(known_[node].is_clock_off, is_off) != is_off) {
-        logger_.log(is_off ? spdlog::level::warn : spdlog::level::info, "{} node={} ahead_ms={}",
-                    is_off ? "clock_skew_detected" : "clock_skew_resolved",
-                    static_cast<std::uint64_t>(node), ahead.count());
-    }
-    return is_off;
-}
-
-// Who leads decides by its clock, and so only while that is right.
-bool ClusterMember::decides(const RaftStatus& status) {
-    const bool may = clocks_.stepped();
-    commit_log_.hold(status.role == RaftRole::leader && !may);
-    if (clocks_.is_off()) commit_log_.put_in();  // it may hand over
-    return may && status.applied_own_term;
-}
-
 // Once it has lasted: at a start the first that is heard may be the one whose clock is off.
-void ClusterMember::tell_own_clock() {
+void ClockExchange::tell_own_clock() {
     const auto now = std::chrono::steady_clock::now();
     if (std::exchange(is_own_clock_off_, clocks_.is_off()) != clocks_.is_off()) own_clock_at_ = now;
     if (is_own_clock_off_ == told_own_clock_off_ || now - own_clock_at_ < clock_told_after) return;
@@ -112,15 +92,15 @@ void ClusterMember::tell_own_clock() {
 
 // A clock that ran ahead, here or elsewhere, was set right again. While this node's own clock is
 // off, or not judged yet, nothing can be said of the ledger's time.
-void ClusterMember::tell_if_ledger_is_ahead() {
+void ClockExchange::tell_if_ledger_is_ahead(Timestamp ledger_time) {
     const auto since = std::chrono::steady_clock::now();
-    if (clocks_.is_off() || clocks_.verdict(NodeId{settings_.self.node}) != ClockVerdict::good) {
+    if (clocks_.is_off() || clocks_.verdict(self_) != ClockVerdict::good) {
         clock_good_at_ = since;
         return;
     }
     if (since - clock_good_at_ < clock_told_after) return;
     const Timestamp now = system_clock().now();
-    const Duration ahead = tables_.ledger_time() - now;
+    const Duration ahead = ledger_time - now;
     const bool is_ahead = ahead > ledger_ahead_told;
     if (std::exchange(is_ledger_ahead_, is_ahead) == is_ahead) return;
     if (is_ahead)

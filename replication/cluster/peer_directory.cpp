@@ -1,70 +1,69 @@
-// Where a member of a cluster finds the others.
-//
-// The ledger names them, but who was away while another node joined, or moved, has not got that
-// yet: and it would never get it from a leader that it can't answer. So each node says where it is
-// when it dials, and who hears two others tells them of each other.
+#include "replication/cluster/peer_directory.hpp"
 
 #include "ledger/base/bytes.hpp"
-#include "replication/cluster/cluster_member.hpp"
 #include "replication/net/peer_hello.hpp"
-
-#include <boost/asio/post.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
 namespace keyledger { inline namespace replication {
-
-namespace asio = boost::asio;
-
 namespace {
 
 constexpr std::chrono::seconds introduction_deadline{5};
 
 }  // namespace
 
-void ClusterMember::know_moved() {
-    for (const auto& [node, address] : settings_.moved)
-        if (node != NodeId{settings_.self.node})
-            met_[node] = {.address = address, .instead_of = named_address(node)};
+void PeerDirectory::start(const std::vector<PeerAddress>& moved) {
+    for (const auto& [node, address] : moved)
+        if (node != self_) met_[node] = {.address = address, .instead_of = named_address(node)};
+    know_peers();
 }
 
-void ClusterMember::entered(const PeerAddress& peer) {
+void PeerDirectory::refresh() {
+    if (tables_.nodes() != seen_nodes_ || !leaving_.empty()) know_peers();
+}
+
+void PeerDirectory::entered(const PeerAddress& peer) {
     if (peer.address.empty()) return;
-    asio::post(context_, [this, peer] {
-        met_[peer.node] = {
-            .address = peer.address, .instead_of = named_address(peer.node), .is_here = true};
-        know_peers();
-        for (const auto& [node, met] : met_) {
-            if (!met.is_here || node == peer.node) continue;
-            introduce(node, peer);
-            introduce(peer.node, {node, met.address});
-        }
-    });
+    met_[peer.node] = {
+        .address = peer.address, .instead_of = named_address(peer.node), .is_here = true};
+    know_peers();
+    for (const auto& [node, met] : met_) {
+        if (!met.is_here || node == peer.node) continue;
+        introduce(node, peer);
+        introduce(peer.node, {node, met.address});
+    }
 }
 
-void ClusterMember::left(NodeId node) {
-    asio::post(context_, [this, node] {
-        const auto found = met_.find(node);
-        if (found == met_.end()) return;
-        found->second.is_here = false;
-        know_peers();
-    });
+void PeerDirectory::left(NodeId node) {
+    const auto found = met_.find(node);
+    if (found == met_.end()) return;
+    found->second.is_here = false;
+    know_peers();
+}
+
+bool PeerDirectory::admits(NodeId node) const {
+    const auto nodes = tables_.nodes();
+    const auto known = nodes->find(static_cast<std::uint64_t>(node));
+    // An unknown node may have joined while this one was down, so its certificate is enough.
+    if (known == nodes->end() || !known->second.removed) return true;
+    const std::scoped_lock lock(leaving_mutex_);
+    return leaving_.contains(node);
 }
 
 //   node:u64 address
-void ClusterMember::introduce(NodeId to, const PeerAddress& other) {
+void PeerDirectory::introduce(NodeId to, const PeerAddress& other) {
     std::string bytes;
     append_u64(bytes, static_cast<std::uint64_t>(other.node));
     network_->ask(to, PeerSubject::address, bytes + other.address, introduction_deadline,
                   [](const PeerAnswer&) {});
 }
 
-void ClusterMember::hear_of(std::string_view introduced) {
+void PeerDirectory::hear_of(std::string_view introduced) {
     if (introduced.size() <= 8 || introduced.size() > 8 + peer_address_bytes_max) return;
     const NodeId node{load_u64(introduced)};
-    if (node == no_node || node == NodeId{settings_.self.node}) return;
+    if (node == no_node || node == self_) return;
     Met& met = met_[node];
     if (met.is_here) return;
     met.address = introduced.substr(8);
@@ -72,7 +71,7 @@ void ClusterMember::hear_of(std::string_view introduced) {
     know_peers();
 }
 
-std::string ClusterMember::named_address(NodeId node) const {
+std::string PeerDirectory::named_address(NodeId node) const {
     const auto nodes = tables_.nodes();
     const auto named = nodes->find(static_cast<std::uint64_t>(node));
     return named == nodes->end() ? std::string() : named->second.peer;
@@ -80,7 +79,7 @@ std::string ClusterMember::named_address(NodeId node) const {
 
 // Where it was heard of, until it has gone and the ledger has another address than then. As long as
 // it is here, what the ledger says may be old: an address that it had in between.
-const std::string& ClusterMember::address_of(NodeId node, const MemberNode& named) const {
+const std::string& PeerDirectory::address_of(NodeId node, const MemberNode& named) const {
     const auto found = met_.find(node);
     if (found == met_.end()) return named.peer;
     const Met& met = found->second;
@@ -89,7 +88,7 @@ const std::string& ClusterMember::address_of(NodeId node, const MemberNode& name
 
 // A node that is removed is heard until it is no member of the engine's either: of two voters both
 // must agree to that.
-void ClusterMember::know_peers() {
+void PeerDirectory::know_peers() {
     seen_nodes_ = tables_.nodes();
     if (!network_) return;
     const std::vector<RaftMember> members = replica_.engine().members();
@@ -102,7 +101,7 @@ void ClusterMember::know_peers() {
         if (!node.removed || is_member) peers.push_back({NodeId{id}, address_of(NodeId{id}, node)});
     }
     {
-        const std::scoped_lock lock(status_mutex_);
+        const std::scoped_lock lock(leaving_mutex_);
         leaving_ = std::move(leaving);
     }
     for (const auto& [node, met] : met_)
