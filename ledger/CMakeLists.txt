@@ -28,7 +28,6 @@ add_library(ledger STATIC
     base/openssl_random.cpp
     base/random.cpp
     base/sha256.cpp
-    base/sha256_many.cpp
     base/shell_word.cpp
     base/text_decoder.cpp
     base/thread_pace.cpp
@@ -36,7 +35,6 @@ add_library(ledger STATIC
     base/time.cpp
     base/unicode.cpp
     base/version.cpp
-    base/workers.cpp
     log/checkpoint_file.cpp
     log/descriptor.cpp
     log/directory.cpp
@@ -103,6 +101,7 @@ add_library(ledger STATIC
     rules/evolve.cpp
     values/identifiers.cpp
     rules/judge.cpp
+    rules/key_fields.cpp
     rules/key_state.cpp
     rules/ledger_format.cpp
     values/limits.cpp
@@ -134,11 +133,8 @@ add_library(ledger STATIC
     stored/value_writer.cpp
     stored/batch_decoder.cpp
     stored/frequent_events.cpp
-    log/leaf_hashes.cpp
-    proof/merkle_batch.cpp
     stored/wire_writer.cpp)
 compile_alone(base/openssl_random.cpp base/sha256.cpp)  # want OpenSSL without its warnings
-compile_alone(base/sha256_many.cpp)  # keeps the macros of <cpuid.h> from other files
 target_link_libraries(ledger
     PUBLIC project_options Boost::headers
     PRIVATE event_schema RocksDB::rocksdb-shared OpenSSL::Crypto ZLIB::ZLIB

@@ -42,19 +42,12 @@ add_library(projections STATIC
     integrity/seal_check.cpp
     tables/secret_uses.cpp
     history/secret_use_search.cpp
-    history/usage_history.cpp
     history/use_groups.cpp
     replay/snapshot.cpp
-    replay/snapshot_loader.cpp
     replay/snapshot_rows.cpp
     integrity/stream_heads.cpp
     tables/tables.cpp
-    tables/tables_digest.cpp
-    tables/tables_loading.cpp
-    tables/tables_lookup.cpp
     indexes/use_list.cpp
-    tables/tables_summaries.cpp
-    tables/tables_uses.cpp
     indexes/use_tail.cpp
     integrity/verify.cpp
     integrity/verify_export.cpp)

@@ -56,10 +56,8 @@ add_library(replication STATIC
     sequencer/flush_parts.cpp
     sequencer/head_sealer.cpp
     commit/pending_view.cpp
-    commit/pending_view_lookup.cpp
     commit/recent_checkpoints.cpp
     sequencer/sequencer.cpp
-    sequencer/sequencer_words.cpp
     sequencer/use_batcher.cpp
     sequencer/use_tallies.cpp
     commit/pending_flushes.cpp
@@ -67,14 +65,10 @@ add_library(replication STATIC
     cluster/check_clock.cpp
     cluster/clock_keeper.cpp
     cluster/clock_watch.cpp
-    cluster/cluster_addresses.cpp
-    cluster/cluster_clocks.cpp
-    cluster/cluster_leases.cpp
     cluster/cluster_member.cpp
-    cluster/cluster_peers.cpp
-    cluster/cluster_reports.cpp
-    cluster/cluster_requests.cpp
-    cluster/cluster_status.cpp
+    cluster/state_transfer.cpp
+    cluster/clock_exchange.cpp
+    cluster/peer_directory.cpp
     cluster/cosigning.cpp
     cluster/going_alone.cpp
     cluster/joining.cpp
@@ -109,9 +103,7 @@ add_library(replication STATIC
     raft/raft_tail.cpp
     raft/raft_types.cpp
     raft/read_rounds.cpp
-    raft/replica.cpp
-    raft/replica_entries.cpp
-    raft/replica_events.cpp)
+    raft/replica.cpp)
 # GCC 12 takes the answer that a coroutine is resumed with for uninitialized.
 compile_alone(sequencer/sequencer.cpp)
 set_source_files_properties(sequencer/sequencer.cpp PROPERTIES

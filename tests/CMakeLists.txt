@@ -72,6 +72,7 @@ if(KEYLEDGER_TESTS)
         ledger/decide/decide_webhooks_test.cpp
         ledger/decide/decide_workspaces_test.cpp
         ledger/rules/evolve_test.cpp
+        ledger/rules/key_fields_test.cpp
         ledger/log/file_checksum_test.cpp
         ledger/values/identifiers_test.cpp
         ledger/base/json_writer_test.cpp
@@ -115,7 +116,6 @@ if(KEYLEDGER_TESTS)
     add_executable(proof_tests
         ledger/log/checkpoint_file_test.cpp
         ledger/proof/checkpoint_test.cpp
-        ledger/proof/merkle_batch_test.cpp
         ledger/proof/merkle_proof_test.cpp
         ledger/proof/merkle_tree_test.cpp
         ledger/proof/note_key_test.cpp
@@ -143,7 +143,6 @@ if(KEYLEDGER_TESTS)
         ledger/rules/event_test.cpp
         ledger/stored/frequent_events_test.cpp
         ledger/stored/golden_events_test.cpp
-        ledger/log/leaf_hashes_test.cpp
         ledger/stored/leaf_links_test.cpp
         ledger/log/log_rows_test.cpp
         ledger/rocksdb/packed_log_test.cpp
@@ -168,22 +167,11 @@ if(KEYLEDGER_TESTS)
     add_test_files(stored_tests)
 
     add_executable(tools_tests
-        tools/command_line_test.cpp
-        tools/completion_test.cpp
-        tools/json_problem_test.cpp
-        tools/logging_test.cpp
-        tools/profile_test.cpp
-        tools/read_file_test.cpp
-        tools/settings_check_test.cpp
-        tools/settings_test.cpp)
-    target_link_libraries(tools_tests
-        PRIVATE project_root tools_core tools_profile spdlog::spdlog Catch2::Catch2WithMain)
-    add_test_files(tools_tests)
-
-    add_executable(terminal_tests
         tools/api_failure_test.cpp
         tools/away_notice_test.cpp
         tools/cluster_view_test.cpp
+        tools/command_line_test.cpp
+        tools/completion_test.cpp
         tools/curl_test.cpp
         tools/heads_file_test.cpp
         tools/http_client_test.cpp
@@ -191,16 +179,23 @@ if(KEYLEDGER_TESTS)
         tools/import_format_test.cpp
         tools/import_table_test.cpp
         tools/import_test.cpp
+        tools/json_problem_test.cpp
+        tools/key_members_test.cpp
         tools/leaked_text_test.cpp
+        tools/logging_test.cpp
         tools/page_fetcher_test.cpp
+        tools/profile_test.cpp
+        tools/read_file_test.cpp
         tools/reading_pace_test.cpp
         tools/report_folds_test.cpp
         tools/report_form_test.cpp
+        tools/settings_check_test.cpp
+        tools/settings_test.cpp
         tools/table_test.cpp
         tools/watch_state_test.cpp)
-    compile_alone(tools/heads_file_test.cpp tools/report_form_test.cpp)  # they use the ledger's Command
-    target_link_libraries(terminal_tests PRIVATE tools_terminal test_support Catch2::Catch2WithMain)
-    add_test_files(terminal_tests)
+    target_link_libraries(tools_tests PRIVATE
+        project_root test_support tools_commands Catch2::Catch2WithMain)
+    add_test_files(tools_tests)
 
     add_executable(http_transport_tests
         http/conversation_test.cpp
@@ -303,9 +298,7 @@ if(KEYLEDGER_TESTS)
     add_executable(threads_tests
         ledger/backup/backup_copy_test.cpp
         ledger/log/event_log_threads_test.cpp
-        ledger/base/sha256_many_test.cpp
         ledger/base/sha256_test.cpp
-        ledger/base/workers_test.cpp
         projections/growing_array_test.cpp
         projections/number_index_test.cpp
         projections/owner_index_test.cpp
@@ -344,7 +337,7 @@ if(KEYLEDGER_TESTS)
         replication/sequencer/sequencer_test.cpp
         replication/sequencer/sequencer_threads_test.cpp
         replication/sequencer/sequencer_uses_test.cpp
-        replication/sequencer/shared_flush_test.cpp
+        replication/sequencer/large_flush_test.cpp
         replication/cluster/stale_reason_test.cpp
         replication/sequencer/flush_parts_test.cpp
         replication/sequencer/use_batcher_test.cpp
@@ -439,13 +432,12 @@ if(KEYLEDGER_TESTS)
     add_test_files(ledger_simulation_tests COST 100)
 
     # The headers that most tests include are precompiled once, by the target with the fewest definitions.
-    # The command line's tests stay out, since they give some of the ledger's names another meaning.
     if(CMAKE_UNITY_BUILD)
         target_precompile_headers(test_events PRIVATE
             <catch2/catch.hpp> <projections/tables/tables.hpp> <tests/support/given.hpp>)
         foreach(target test_support ledger_tests limit_tests proof_tests stored_tests http_transport_tests
                 http_tests http_cluster_tests projections_tests threads_tests replication_tests lease_tests
-                raft_tests replica_tests simulation_tests ledger_simulation_tests)
+                raft_tests replica_tests simulation_tests ledger_simulation_tests tools_tests)
             target_precompile_headers(${target} REUSE_FROM test_events)
         endforeach()
     endif()

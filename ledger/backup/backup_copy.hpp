@@ -1,6 +1,10 @@
 #pragma once
 // A ledger's files as they were at one moment, beside the ledger and for as long as they are read:
 // what a backup is made of.
+//
+// The checkpoint is read after the log is flushed and just before its files are linked, so the copy
+// has all that it covers. Newer events are synced first, so that a crash can't leave them only in
+// the backup.
 
 #include "ledger/proof/checkpoint.hpp"
 #include "ledger/proof/signed_note.hpp"

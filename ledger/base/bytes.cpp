@@ -1,6 +1,5 @@
 #include "ledger/base/bytes.hpp"
 
-#include <openssl/crypto.h>
 #include <simdjson.h>
 #include <sodium.h>
 
@@ -139,12 +138,6 @@ std::uint32_t load_u32(std::string_view bytes) {
 
 std::uint64_t load_u64(std::string_view bytes) {
     return load_big_endian<std::uint64_t>(bytes);
-}
-
-bool equal_in_constant_time(std::string_view left, std::string_view right) {
-    // Lengths are no secret here: digests have one, and a token's is seen on the wire.
-    if (left.size() != right.size()) return false;
-    return left.empty() || CRYPTO_memcmp(left.data(), right.data(), left.size()) == 0;
 }
 
 bool is_utf8(std::string_view text) {

@@ -38,9 +38,6 @@ void append_u64(std::string& out, std::uint64_t value);
 std::uint32_t load_u32(std::string_view bytes);
 std::uint64_t load_u64(std::string_view bytes);
 
-// True if equal; takes the same time wherever they differ.
-bool equal_in_constant_time(std::string_view left, std::string_view right);
-
 // Well-formed UTF-8 (RFC 3629): no overlong form, no surrogate, nothing above U+10FFFF.
 bool is_utf8(std::string_view text);
 

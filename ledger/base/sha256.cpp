@@ -62,6 +62,11 @@ void Sha256::add(std::string_view bytes) {
     add_to(context_->openssl, bytes);
 }
 
+Digest Sha256::so_far() const {
+    SHA256_CTX copy = context_->openssl;
+    return finish(copy);
+}
+
 Digest Sha256::take() {
     const Digest digest = finish(context_->openssl);
     SHA256_Init(&context_->openssl);

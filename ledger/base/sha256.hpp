@@ -27,6 +27,8 @@ public:
     Sha256& operator=(const Sha256&) = delete;
 
     void add(std::string_view bytes);
+    // Returns the digest of all that was added. More can be added afterwards.
+    Digest so_far() const;
     // Of all that was added; begins anew.
     Digest take();
 

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <thread>
 
 namespace keyledger { inline namespace ledger {
 namespace {
@@ -64,6 +65,12 @@ void give_way() {
     sched_yield();
     const Clock::time_point after = Clock::now();
     turn_ends = after + std::max(turn_min, (after - before) / 4);
+}
+
+std::size_t allowed_cores() {
+    cpu_set_t cores;
+    if (sched_getaffinity(0, sizeof cores, &cores) != 0) return std::thread::hardware_concurrency();
+    return static_cast<std::size_t>(CPU_COUNT(&cores));
 }
 
 }}  // namespace keyledger::ledger

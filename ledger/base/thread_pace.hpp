@@ -2,6 +2,7 @@
 // What a thread begins with: a name for those who look at the system's lists, and its turn where
 // all cores are busy.
 
+#include <cstddef>
 #include <cstdint>
 
 namespace keyledger { inline namespace ledger {
@@ -21,5 +22,8 @@ void begin_thread(const char* name, Pace pace = Pace::usual);
 // Call it often during long work. Lets a waiting thread have the core, at most every 0.2 ms: the
 // kernel would only notice that thread at its next tick, up to 4 ms later.
 void give_way();
+
+// The cores that this thread may run on.
+std::size_t allowed_cores();
 
 }}  // namespace keyledger::ledger

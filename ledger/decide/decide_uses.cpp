@@ -1,6 +1,5 @@
 #include "ledger/decide/decide_uses.hpp"
 
-#include "ledger/base/workers.hpp"
 #include "ledger/decide/spending.hpp"
 #include "ledger/rules/evolve.hpp"
 
@@ -13,6 +12,7 @@ namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::size_t row_fixed_bytes = 176;  // without its texts, with their pointers
+constexpr std::size_t rows_of_event_max = use_rows_bytes_max / row_fixed_bytes;
 
 Draft on_uses_stream(KeysUsed used) {
     return {.workspace = std::string(system_slug),
@@ -20,23 +20,18 @@ Draft on_uses_stream(KeysUsed used) {
             .body = std::move(used)};
 }
 
-// What decides where a row goes. Rows are large, so a serial pass over these is much faster.
-struct RowShape {
-    std::uint32_t bytes = 0;
-    std::int8_t order = 1;  // of its key to that of the row before: -1, 0 or 1
-};
+// Rows that speak of the same key keep together: one event holds all of them, or, where they are
+// too many, several that follow each other.
+std::size_t key_rows(std::span<const UseRow> rows, std::size_t first) {
+    std::size_t last = first;
+    while (last < rows.size() && rows[last].key == rows[first].key) ++last;
+    return last - first;
+}
 
-std::vector<RowShape> shapes_of(std::span<const UseRow> rows) {
-    std::vector<RowShape> shapes(rows.size());
-    for_each_range(rows.size(), parts_for(rows.size(), part_rows_min),
-                   [&](std::size_t begin, std::size_t end) {
-                       for (std::size_t i = begin; i < end; ++i) {
-                           shapes[i].bytes = static_cast<std::uint32_t>(stored_bytes(rows[i]));
-                           if (i > 0 && rows[i].key <= rows[i - 1].key)
-                               shapes[i].order = rows[i].key == rows[i - 1].key ? 0 : -1;
-                       }
-                   });
-    return shapes;
+std::size_t stored_bytes(std::span<const UseRow> rows, std::size_t first, std::size_t end) {
+    std::size_t bytes = 0;
+    for (std::size_t i = first; i < end; ++i) bytes += stored_bytes(rows[i]);
+    return bytes;
 }
 
 // The clock of who counted them may be ahead of the ledger's. No use is later than the event that
@@ -44,62 +39,6 @@ std::vector<RowShape> shapes_of(std::span<const UseRow> rows) {
 void hold_to_ledger_time(UseRow& row, Timestamp now) {
     row.first = std::min(row.first, now);
     row.last = std::min(row.last, now);
-}
-
-// The first row of each event, and then the end of the rows. The rows of a key keep together: one
-// event holds all of them, or, where they are too many, several that follow each other.
-std::vector<std::size_t> event_begins(std::span<const RowShape> rows) {
-    std::vector<std::size_t> begins{0};
-    std::size_t event_bytes = 0;
-    const auto make_room = [&](std::size_t row, std::size_t bytes) {
-        if (event_bytes == 0 || event_bytes + bytes <= use_rows_bytes_max) return;
-        begins.push_back(row);
-        event_bytes = 0;
-    };
-    for (std::size_t row = 0; row < rows.size();) {
-        std::size_t end = row + 1, key_bytes = rows[row].bytes;
-        for (; end < rows.size() && rows[end].order == 0; ++end) key_bytes += rows[end].bytes;
-        make_room(row, key_bytes);
-        for (; row < end; ++row) {
-            make_room(row, rows[row].bytes);
-            event_bytes += rows[row].bytes;
-        }
-    }
-    if (!rows.empty()) begins.push_back(rows.size());
-    return begins;
-}
-
-// Copies the rows into the events from `first` to `end`, and continues each key's chain. A key
-// whose rows span several events is done by the call that has the first of them.
-void fill_events(const Circumstances& given, std::span<const UseRow> rows,
-                 std::span<const std::size_t> begins, std::size_t first, std::size_t end,
-                 std::span<Draft> events) {
-    const auto continues_key = [&](std::size_t row) {
-        return row > 0 && row < rows.size() && rows[row].key == rows[row - 1].key;
-    };
-    while (continues_key(begins[first])) ++first;
-    while (continues_key(begins[end])) ++end;
-    std::uint64_t total = 0, prev_seq = 0;
-    for (std::size_t event = first; event < end; ++event) {
-        std::vector<UseRow>& filled = std::get<KeysUsed>(events[event].body).rows;
-        filled.reserve(begins[event + 1] - begins[event]);
-        for (std::size_t i = begins[event]; i < begins[event + 1]; ++i) {
-            if (filled.size() % uses_expected_at_once == 0)
-                given.state.expect_uses(rows.subspan(i));
-            if (!continues_key(i)) {
-                const KeyUse before = given.state.use(rows[i].key);
-                total = before.total;
-                prev_seq = before.last_seq;
-            } else if (filled.empty()) {
-                prev_seq = given.state.next_seq() + event - 1;
-            }
-            UseRow& row = filled.emplace_back(rows[i]);
-            total += row.count;
-            row.total = total;
-            row.prev_seq = prev_seq;
-            hold_to_ledger_time(row, given.now);
-        }
-    }
 }
 
 std::string joined(const std::vector<std::string>& scopes) {
@@ -185,7 +124,7 @@ std::size_t stored_bytes(const UseRow& row) {
     return row_fixed_bytes + row.scope.size() + row.resource.size();
 }
 
-Result<Decision> use_key(const Circumstances& given, const UseKey& command) {
+Result<Decision> decision_on(const Circumstances& given, const UseKey& command) {
     Decision decision;
     const std::optional<AskedKey> asked = find_asked(given, command);
     if (!asked) return decision;
@@ -214,7 +153,7 @@ Result<Decision> use_key(const Circumstances& given, const UseKey& command) {
 }
 
 // The key's status doesn't matter: the work was done.
-Result<Decision> charge_key(const Circumstances& given, const ChargeKey& command) {
+Result<Decision> decision_on(const Circumstances& given, const ChargeKey& command) {
     const KeyState* key = given.state.key(command.key);
     if (!key) return Rejection{Refusal::key_not_found, "", {to_text(command.key)}};
     const auto& if_match = given.submission.if_match;
@@ -234,27 +173,58 @@ UseVerdict judge_again(const Circumstances& given, const UseKey& command) {
     return asked ? judged(given, command, *asked) : UseVerdict{};
 }
 
-Result<Decision> record_uses(const Circumstances& given, const RecordUses& command) {
+Result<Decision> decision_on(const Circumstances& given, const RecordUses& command) {
     Decision decision;
     const FlushTag& flush = command.flush;
     if (flush.number <= given.state.last_flush(flush.node, flush.boot)) return decision;
     // Rows are large, so each is copied once, straight into its event.
     std::span<const UseRow> rows = command.rows;
-    std::vector<RowShape> shapes = shapes_of(rows);
     std::vector<UseRow> sorted;
     // They come in this order, but for uses that are told one by one.
-    if (std::ranges::find(shapes, -1, &RowShape::order) != shapes.end()) {
+    if (!std::ranges::is_sorted(rows, {}, &UseRow::key)) {
         sorted = command.rows;
         std::ranges::stable_sort(sorted, {}, &UseRow::key);
         rows = sorted;
-        shapes = shapes_of(rows);
     }
-    const std::vector<std::size_t> begins = event_begins(shapes);
-    decision.events.assign(begins.size() - 1, on_uses_stream({.flush = flush, .rows = {}}));
-    for_each_range(decision.events.size(), parts_for(rows.size(), part_rows_min),
-                   [&](std::size_t first, std::size_t end) {
-                       fill_events(given, rows, begins, first, end, decision.events);
-                   });
+    std::size_t expected_until = 0;
+    KeysUsed used{.flush = flush, .rows = {}};
+    std::size_t used_bytes = 0;
+    const auto end_event = [&] {
+        decision.events.push_back(on_uses_stream(std::move(used)));
+        used = {.flush = flush, .rows = {}};
+        used_bytes = 0;
+    };
+    for (std::size_t first = 0; first < rows.size();) {
+        const std::size_t end = first + key_rows(rows, first);
+        if (!used.rows.empty() &&
+            used_bytes + stored_bytes(rows, first, end) > use_rows_bytes_max) {
+            end_event();
+        }
+        if (first >= expected_until) {
+            given.state.expect_uses(rows.subspan(first));
+            expected_until = first + uses_expected_at_once;
+        }
+        const KeyUse before = given.state.use(rows[first].key);
+        std::uint64_t total = before.total;
+        std::uint64_t prev_seq = before.last_seq;
+        for (; first < end; ++first) {
+            const std::size_t bytes = stored_bytes(rows[first]);
+            if (!used.rows.empty() && used_bytes + bytes > use_rows_bytes_max) {
+                prev_seq = given.state.next_seq() + decision.events.size();
+                end_event();
+            }
+            if (used.rows.empty()) {
+                used.rows.reserve(std::min(rows.size() - first, rows_of_event_max));
+            }
+            UseRow& row = used.rows.emplace_back(rows[first]);
+            total += row.count;
+            row.total = total;
+            row.prev_seq = prev_seq;
+            hold_to_ledger_time(row, given.now);
+            used_bytes += bytes;
+        }
+    }
+    if (!used.rows.empty()) decision.events.push_back(on_uses_stream(std::move(used)));
     return decision;
 }
 

@@ -132,11 +132,8 @@ public:
     // called beside the thread that appends, by one at a time.
     using RowSink =
         std::function<void(Family family, std::string_view key, std::string_view value)>;
-    using RowSource = std::function<void(const RowSink& sink)>;
-    std::optional<LogFault> ingest(const RowSource& rows) { return ingest_parts({&rows, 1}); }
-    // The same from several sources, which the workers may call at once. In each family, the rows
-    // of a part come after those of the part before it.
-    virtual std::optional<LogFault> ingest_parts(std::span<const RowSource> parts) = 0;
+    virtual std::optional<LogFault> ingest(
+        const std::function<void(const RowSink& sink)>& rows) = 0;
     // Takes the rows with `from <= key < until` away; durable only with the next append.
     virtual std::optional<LogFault> erase(Family family, std::string_view from,
                                           std::string_view until) = 0;

@@ -1,6 +1,8 @@
 #pragma once
 // An earlier export that a new one goes on from. It has the events that a rule has removed from the
 // ledger since, and its full tiles and bundles are those of each later export.
+//
+// Exports share those files by hard link, so nothing may change a file of a finished export.
 
 #include "ledger/log/export_directory.hpp"
 #include "ledger/proof/merkle_tree.hpp"

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cassert>
-#include <map>
 
 namespace keyledger { inline namespace ledger {
 
@@ -81,18 +80,14 @@ std::optional<LogFault> MemoryLog::put(const std::vector<Row>& rows) {
     return std::nullopt;
 }
 
-std::optional<LogFault> MemoryLog::ingest_parts(std::span<const RowSource> parts) {
+std::optional<LogFault> MemoryLog::ingest(const std::function<void(const RowSink& sink)>& rows) {
     std::vector<Row> taken;
-    std::map<Family, std::string> last_keys;
-    for (const RowSource& rows : parts) {
-        const std::size_t first = taken.size();
-        rows([&](Family family, std::string_view key, std::string_view value) {
-            assert(taken.size() == first || taken.back().family <= family);
-            assert(!last_keys.contains(family) || last_keys[family] < key);
-            last_keys[family] = key;
-            taken.push_back({family, std::string(key), std::string(value)});
-        });
-    }
+    rows([&](Family family, std::string_view key, std::string_view value) {
+        const bool in_order = taken.empty() || taken.back().family < family ||
+                              (taken.back().family == family && taken.back().key < key);
+        assert(in_order);
+        taken.push_back({family, std::string(key), std::string(value)});
+    });
     return put(taken);
 }
 

@@ -124,10 +124,6 @@ std::uint64_t full_tiles_count(unsigned level, std::uint64_t size) {
     return hashes_count(level, size) / tile_width_max;
 }
 
-std::uint64_t partial_tile_width(unsigned level, std::uint64_t size) {
-    return hashes_count(level, size) % tile_width_max;
-}
-
 bool is_inside(const Tile& tile, std::uint64_t size) {
     return tile.index <= tile_index_max &&
            tile.index * tile_width_max + tile.width <= hashes_count(tile.level, size);

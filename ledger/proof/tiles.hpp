@@ -47,10 +47,8 @@ std::string tile_path(const Tile& tile);
 // The tile at `path`, or nothing if the path is not written exactly as tile_path() writes it.
 std::optional<Tile> parse_tile_path(std::string_view path);
 
-// How many full tiles a level of a tree of `size` leaves has, and how wide the partial one after
-// them is; 0 if there is none.
+// How many full tiles a level of a tree of `size` leaves has.
 std::uint64_t full_tiles_count(unsigned level, std::uint64_t size);
-std::uint64_t partial_tile_width(unsigned level, std::uint64_t size);
 
 // Whether all of `tile` lies inside a tree of `size` leaves. True also for a partial tile that a
 // wider one has followed.

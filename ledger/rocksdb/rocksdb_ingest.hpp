@@ -4,8 +4,8 @@
 
 #include "ledger/log/event_log.hpp"
 
+#include <functional>
 #include <optional>
-#include <span>
 #include <string>
 #include <vector>
 
@@ -16,11 +16,11 @@ class DB;
 
 namespace keyledger { inline namespace ledger {
 
-// EventLog::ingest_parts. `columns` are the handles in the order of Column. The files are made in
+// EventLog::ingest. `columns` are the handles in the order of Column. The files are made in
 // `directory`, the database's own; what an earlier call that was cut short left there is removed.
 std::optional<LogFault> ingest_rows(rocksdb::DB& database,
                                     const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
                                     const std::string& directory,
-                                    std::span<const EventLog::RowSource> parts);
+                                    const std::function<void(const EventLog::RowSink& sink)>& rows);
 
 }}  // namespace keyledger::ledger

@@ -29,10 +29,13 @@ RocksdbLeaves::RocksdbLeaves(rocksdb::DB& database,
 
 RocksdbLeaves::~RocksdbLeaves() = default;
 
-std::optional<std::string> RocksdbLeaves::packed(std::string_view leaf) {
-    if (!tells_of_uses(leaf) || !may_pack()) return {};
+std::string_view RocksdbLeaves::to_store(std::string_view leaf) {
+    if (!tells_of_uses(leaf) || !may_pack()) return leaf;
     look_ups_left_ = 1 + leaf.size() / leaf_bytes_per_look_up;
-    return pack_uses(leaf, this);
+    auto packed = pack_uses(leaf, this);
+    if (!packed) return leaf;
+    packed_ = std::move(*packed);
+    return packed_;
 }
 
 std::optional<LogFault> RocksdbLeaves::unpack(std::uint64_t seq, std::string_view stored,

@@ -35,9 +35,9 @@ public:
     RocksdbLeaves(const RocksdbLeaves&) = delete;
     RocksdbLeaves& operator=(const RocksdbLeaves&) = delete;
 
-    // What to store for the leaf of an event that is being appended; nothing if it is stored as it
-    // is.
-    std::optional<std::string> packed(std::string_view leaf);
+    // What to store for the leaf of the next event. Lasts until the next call, and as `leaf` does.
+    // By the thread that writes.
+    std::string_view to_store(std::string_view leaf);
 
     // Puts the leaf that `stored` stands for in `leaf`; or says why there is none.
     std::optional<LogFault> unpack(std::uint64_t seq, std::string_view stored, std::string& leaf);
@@ -54,6 +54,7 @@ private:
     const std::vector<rocksdb::ColumnFamilyHandle*>& columns_;
     KnownKeys& known_;
     std::unique_ptr<rocksdb::Iterator> events_;  // once a key was not known
+    std::string packed_;
     std::optional<bool> may_pack_;
     std::size_t look_ups_left_ = 0;  // for numbers, while an event is packed
     std::optional<LogFault> fault_;  // with a creation that was to be read

@@ -42,7 +42,7 @@ struct RocksdbLog::State {
     std::unique_ptr<rocksdb::DB> database;
     LogsInOrder in_order;
     std::vector<rocksdb::ColumnFamilyDescriptor> families;
-    Handles columns;                         // of them, in the order of Column
+    Handles columns;  // of them, in the order of Column
     KnownKeys known_keys;
     std::atomic<std::uint64_t> next_seq{0};  // published after the write
     std::optional<LogFault> failed;          // of the thread that writes
@@ -165,7 +165,8 @@ std::optional<LogFault> RocksdbLog::append(const LogBatch& batch) {
     for (const Row& row : batch.rows) bytes += row.key.size() + row.value.size() + 32;
 
     RocksdbWrites writes(state_->columns, bytes);
-    writes.add(batch.first_seq, batch.events, *state_->database, state_->known_keys);
+    RocksdbLeaves leaves(*state_->database, state_->columns, state_->known_keys);
+    writes.add(batch.first_seq, batch.events, leaves);
     writes.change(batch.erased, batch.rows);
     const std::uint64_t next = batch.first_seq + batch.events.size();
     std::string count;
@@ -225,8 +226,8 @@ std::optional<LogFault> RocksdbLog::put(const std::vector<Row>& rows) {
     return state_->write(writes, unsynced_write(), "write to");
 }
 
-std::optional<LogFault> RocksdbLog::ingest_parts(std::span<const RowSource> parts) {
-    return ingest_rows(*state_->database, state_->columns, state_->options.directory, parts);
+std::optional<LogFault> RocksdbLog::ingest(const std::function<void(const RowSink& sink)>& rows) {
+    return ingest_rows(*state_->database, state_->columns, state_->options.directory, rows);
 }
 
 std::optional<LogFault> RocksdbLog::erase(Family family, std::string_view from,

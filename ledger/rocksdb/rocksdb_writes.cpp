@@ -1,17 +1,13 @@
 #include "ledger/rocksdb/rocksdb_writes.hpp"
 
 #include "ledger/base/thread_pace.hpp"
-#include "ledger/base/workers.hpp"
 #include "ledger/log/format_row.hpp"
 #include "ledger/rocksdb/rocksdb_check.hpp"
-#include "ledger/stored/batch_encoder.hpp"
 
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>
 
-#include <algorithm>
 #include <cassert>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -31,23 +27,13 @@ RocksdbWrites::~RocksdbWrites() = default;
 
 // Refused are only rows of more than 4 GiB, here and below.
 void RocksdbWrites::add(std::uint64_t first_seq, const std::vector<StoredEvent>& events,
-                        rocksdb::DB& database, KnownKeys& known) {
-    std::vector<std::optional<std::string>> packed(events.size());
-    const bool has_uses = std::ranges::any_of(events, tells_of_uses, &StoredEvent::leaf);
-    if (has_uses) {
-        for_each_range(events.size(), parts_for(events), [&](std::size_t begin, std::size_t end) {
-            RocksdbLeaves leaves(database, columns_, known);
-            for (std::size_t i = begin; i < end; ++i) {
-                if (events[i].leaf.size() > long_leaf_bytes) give_way();
-                packed[i] = leaves.packed(events[i].leaf);
-            }
-        });
-    }
-    for (std::size_t i = 0; i < events.size(); ++i) {
-        const StoredEvent& event = events[i];
-        const std::string key = key_of_seq(first_seq + i);
+                        RocksdbLeaves& leaves) {
+    std::uint64_t seq = first_seq;
+    for (const StoredEvent& event : events) {
+        if (event.leaf.size() > long_leaf_bytes) give_way();  // uses, which take long to pack
+        const std::string key = key_of_seq(seq++);
         rocksdb::Status status =
-            writes_->Put(column(Column::events), key, packed[i] ? *packed[i] : event.leaf);
+            writes_->Put(column(Column::events), key, leaves.to_store(event.leaf));
         if (status.ok() && !event.personal.empty())
             status = writes_->Put(column(Column::personal), key, event.personal);
         assert(status.ok());

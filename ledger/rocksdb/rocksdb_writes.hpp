@@ -26,9 +26,9 @@ public:
     RocksdbWrites(const RocksdbWrites&) = delete;
     RocksdbWrites& operator=(const RocksdbWrites&) = delete;
 
-    // Events from `first_seq` on. Uses are packed with the keys' numbers in `database`.
+    // Events from `first_seq` on.
     void add(std::uint64_t first_seq, const std::vector<StoredEvent>& events,
-             rocksdb::DB& database, KnownKeys& known);
+             RocksdbLeaves& leaves);
     // What takes the place of an event that is there.
     void replace(const ReplacedEvent& replaced);
     // First ranges go, then rows are written.

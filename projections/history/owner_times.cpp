@@ -5,14 +5,11 @@
 #include "ledger/stored/personal.hpp"
 
 #include <algorithm>
-#include <array>
 #include <limits>
 #include <string>
 
 namespace keyledger { inline namespace projections {
 namespace {
-
-constexpr std::array erasable{Setting::name, Setting::owner, Setting::metadata};
 
 // A KeyCreated or KeyChanged: which of the erasable values it states, and the owner if that is one.
 struct Statement {
@@ -35,9 +32,8 @@ std::vector<Statement> statements_of(const History& history, const KeyId& key) {
         const std::optional<PastEvent> read = history.event(seq);
         if (!read) continue;
         if (const auto* created = std::get_if<KeyCreated>(&read->event.body)) {
-            std::uint32_t all = 0;
-            for (const Setting setting : erasable) all |= bit_of(setting);
-            statements.push_back({seq, all, tidied(created->settings.owner.value), true});
+            statements.push_back(
+                {seq, personal_settings, tidied(created->settings.owner.value), true});
         } else if (const auto* changed = std::get_if<KeyChanged>(&read->event.body)) {
             statements.push_back({seq, changed->changed, tidied(changed->after.owner.value)});
         }
@@ -66,9 +62,7 @@ bool may_have_changed(const KeyState& key) {
 }
 
 std::uint32_t present_values(const KeySettings& settings) {
-    return (settings.name.empty() ? 0 : bit_of(Setting::name)) |
-           (settings.owner.empty() ? 0 : bit_of(Setting::owner)) |
-           (settings.metadata.empty() ? 0 : bit_of(Setting::metadata));
+    return present_settings(settings) & personal_settings;
 }
 
 bool is_in(const std::vector<ErasedKey>& times, std::uint64_t seq, StatedValue value) {
@@ -104,7 +98,9 @@ std::vector<ErasedKey> times_in(const std::vector<Statement>& statements, const 
 void add_repetitions(const std::vector<Statement>& statements, const KeyId& key,
                      std::vector<ErasedKey>& times) {
     std::vector<ErasedKey> repetitions;
-    for (const Setting setting : erasable) {
+    for (std::size_t i = 0; i < settings_count; ++i) {
+        const auto setting = static_cast<Setting>(i);
+        if ((personal_settings & bit_of(setting)) == 0) continue;
         bool was_of_owner = false;
         for (const Statement& statement : statements) {
             if (!statement.has(setting)) continue;
@@ -120,7 +116,9 @@ void add_repetitions(const std::vector<Statement>& statements, const KeyId& key,
 std::uint32_t left_of(const std::vector<Statement>& statements, const KeyState& key,
                       const std::vector<ErasedKey>& times) {
     std::uint32_t left = 0;
-    for (const Setting setting : erasable) {
+    for (std::size_t i = 0; i < settings_count; ++i) {
+        const auto setting = static_cast<Setting>(i);
+        if ((personal_settings & bit_of(setting)) == 0) continue;
         const auto newest =
             std::find_if(statements.rbegin(), statements.rend(),
                          [&](const Statement& statement) { return statement.has(setting); });

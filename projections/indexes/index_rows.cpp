@@ -125,13 +125,8 @@ void append_index_rows(std::vector<Row>& rows, const Event& event, const KeyStat
     if (const auto* rule = std::get_if<RetentionSet>(&event.body)) rows.push_back(rule_row(*rule));
     if (const auto* removed = std::get_if<DetailsRemoved>(&event.body))
         if (removed->details == Details::uses) rows.push_back(removal_row(*removed));
-    const auto state_format = [&](const auto& fact) {
-        if constexpr (NeedsFormat<std::remove_cvref_t<decltype(fact)>>) {
-            if (format_of(fact) > quota_leases_format)
-                rows.push_back(stated_format(format_of(fact)));
-        }
-    };
-    std::visit(state_format, event.body);
+    if (const std::uint32_t format = format_of(event.body); format > quota_leases_format)
+        rows.push_back(stated_format(format));
     append_access_rows(rows, event, before);
     append_notice_rows(rows, event);
     if (envelope.idempotency) {

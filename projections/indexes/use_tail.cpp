@@ -2,9 +2,7 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/thread_pace.hpp"
-#include "ledger/base/workers.hpp"
 #include "ledger/log/usage_counts.hpp"
-#include "ledger/values/key_ranges.hpp"
 #include "projections/indexes/index_rows.hpp"
 #include "projections/indexes/use_list.hpp"
 
@@ -23,20 +21,6 @@ constexpr std::string_view end_row = "uses.end";
 
 // The event that fills a block runs over its end by at most so many rows.
 constexpr std::size_t block_slack = 512;
-// Each part adds a file to level 0 of two column families. RocksDB slows all writes at 20 of them.
-constexpr std::size_t index_parts_max = 8;
-
-void append_uses(UseTail::Block& block, std::uint64_t seq, const KeysUsed& used) {
-    for (const UseRow& row : used.rows) {
-        block.keys.add(row.key);
-        block.uses.push_back({.key = row.key,
-                              .seq = seq,
-                              .last = row.last,
-                              .cost = row.cost,
-                              .count = row.count,
-                              .outcome = row.outcome});
-    }
-}
 
 // Merges the sorted runs between neighbouring `bounds`, keeping the order of equal keys.
 void merge_runs(std::span<RecordedUse* const> bounds) {
@@ -49,27 +33,18 @@ void merge_runs(std::span<RecordedUse* const> bounds) {
                                &RecordedUse::key);
 }
 
-KeyRanges key_ranges_of(const UseTail::Blocks& blocks, std::size_t count, std::size_t parts) {
-    return {parts, count, [&](std::size_t place) {
-                auto block = blocks.begin();
-                for (; place >= (*block)->uses.size(); ++block) place -= (*block)->uses.size();
-                return (*block)->uses[place].key;
-            }};
-}
-
-// The uses in one range of keys. Those of one key are a run, oldest event first. Each flush is
-// sorted by key already.
-std::vector<RecordedUse> by_key(const UseTail::Blocks& blocks, const KeyRanges& ranges,
-                                std::size_t range, std::size_t expected) {
+// The uses of one key are a run, oldest event first. Each flush is sorted by key already.
+std::vector<RecordedUse> by_key(const UseTail::Blocks& blocks) {
+    std::size_t count = 0;
+    for (const auto& block : blocks) count += block->uses.size();
     std::vector<RecordedUse> uses;
-    uses.reserve(ranges.count() == 1 ? expected : expected + expected / 2);  // ranges are uneven
+    uses.reserve(count);
     for (const auto& block : blocks) {
         give_way();
-        for (const RecordedUse& use : block->uses)
-            if (ranges.holds(range, use.key)) uses.push_back(use);
+        uses.insert(uses.end(), block->uses.begin(), block->uses.end());
     }
     std::vector<RecordedUse*> bounds{uses.data()};
-    for (RecordedUse* const end = uses.data() + uses.size(); bounds.back() != end;)
+    for (RecordedUse* const end = uses.data() + count; bounds.back() != end;)
         bounds.push_back(std::ranges::is_sorted_until(bounds.back(), end, {}, &RecordedUse::key));
     merge_runs(bounds);
     return uses;
@@ -173,34 +148,18 @@ void add(UsageCounts& counts, const RecordedUse& use) {
     counts.cost += use.cost;
 }
 
-void UseTail::add_all(std::span<const Event* const> events, std::size_t parts) {
-    Blocks added(parts);
-    for_each_part(parts, [&](std::size_t part) {
-        const std::size_t begin = events.size() * part / parts;
-        const auto own = events.subspan(begin, events.size() * (part + 1) / parts - begin);
-        std::size_t rows = 0;
-        for (const Event* event : own) rows += std::get<KeysUsed>(event->body).rows.size();
-        Block block;
-        block.uses.reserve(rows);
-        for (const Event* event : own) {
-            if (event->envelope.seq >= begin_)
-                append_uses(block, event->envelope.seq, std::get<KeysUsed>(event->body));
-        }
-        added[part] = std::make_shared<const Block>(std::move(block));
-    });
-    const std::scoped_lock lock(mutex_);
-    if (!open_.uses.empty())
-        full_.push_back(std::make_shared<const Block>(std::exchange(open_, {})));
-    for (auto& block : added) {
-        size_ += block->uses.size();
-        if (!block->uses.empty()) full_.push_back(std::move(block));
-    }
-}
-
 void UseTail::add(std::uint64_t seq, const KeysUsed& used) {
     if (seq < begin_) return;
     const std::scoped_lock lock(mutex_);
-    append_uses(open_, seq, used);
+    for (const UseRow& row : used.rows) {
+        open_.keys.add(row.key);
+        open_.uses.push_back({.key = row.key,
+                              .seq = seq,
+                              .last = row.last,
+                              .cost = row.cost,
+                              .count = row.count,
+                              .outcome = row.outcome});
+    }
     size_ += used.rows.size();
     if (open_.uses.size() < block_uses) return;
     full_.push_back(std::make_shared<const Block>(std::move(open_)));
@@ -266,26 +225,18 @@ Row use_rows_end_row(std::uint64_t end) {
     return row;
 }
 
-std::optional<LogFault> write_use_rows(EventLog& log, UseTail& tail, std::size_t part_uses) {
+std::optional<LogFault> write_use_rows(EventLog& log, UseTail& tail) {
     const UseTail::Blocks blocks = tail.blocks();
     if (blocks.empty()) return {};
     const std::uint64_t end = blocks.back()->uses.back().seq + 1;
-    std::size_t count = 0;
-    for (const auto& block : blocks) count += block->uses.size();
-    const KeyRanges ranges =
-        key_ranges_of(blocks, count, std::min(parts_for(count, part_uses), index_parts_max));
+    std::vector<RecordedUse> uses = by_key(blocks);
     const bool lists_uses = may_have_use_lists(log);
-    std::vector<EventLog::RowSource> parts;
-    for (std::size_t range = 0; range < ranges.count(); ++range) {
-        parts.emplace_back([&, range](const EventLog::RowSink& sink) {
-            std::vector<RecordedUse> uses = by_key(blocks, ranges, range, count / ranges.count());
-            RowWriter writer(sink, lists_uses);
-            each_key(uses, [&](std::span<RecordedUse> key) { writer.write_history(key); });
-            each_key(uses, [&](std::span<RecordedUse> key) { writer.write_usage(key); });
-            if (range == 0) sink(Family::meta, end_row, use_rows_end_row(end).value);
-        });
-    }
-    const auto fault = log.ingest_parts(parts);
+    const auto fault = log.ingest([&](const EventLog::RowSink& sink) {
+        RowWriter writer(sink, lists_uses);
+        each_key(uses, [&](std::span<RecordedUse> key) { writer.write_history(key); });
+        each_key(uses, [&](std::span<RecordedUse> key) { writer.write_usage(key); });
+        sink(Family::meta, end_row, use_rows_end_row(end).value);
+    });
     if (!fault) tail.drop_before(end);
     return fault;
 }

@@ -49,8 +49,6 @@ public:
     // Events before `seq` are passed over: the rows hold them. Before the first `add`.
     void begin_at(std::uint64_t seq) { begin_ = seq; }
     void add(std::uint64_t seq, const KeysUsed& used);
-    // The same for several KeysUsed events, split into `parts` for the workers.
-    void add_all(std::span<const Event* const> events, std::size_t parts);
 
     // All that is here, with all rows of an event or none. The blocks are shared because whoever
     // reads them may do so longer than they are needed here.
@@ -81,9 +79,7 @@ std::uint64_t use_rows_end(const EventLog& log);
 Row use_rows_end_row(std::uint64_t end);
 
 // Writes the rows of all that the tail has, and the new end, and drops it from the tail. By one
-// thread at a time, any. Workers share the work if each gets `part_uses`: by default, only when
-// uses come faster than one thread writes them.
-std::optional<LogFault> write_use_rows(EventLog& log, UseTail& tail,
-                                       std::size_t part_uses = use_rows_worth_writing);
+// thread at a time, any.
+std::optional<LogFault> write_use_rows(EventLog& log, UseTail& tail);
 
 }}  // namespace keyledger::projections

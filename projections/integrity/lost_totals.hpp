@@ -3,6 +3,11 @@
 //
 // The next use of a key tells how often the key was checked before, and which was its event before.
 // A key without a later use is named in the next summary, or was named in an earlier one.
+//
+// After the last removed use, chains and seals are verified exactly, so a summary can't change a
+// total that such a seal covers. One case can't be compared: a key with removed uses was changed
+// after the seal and before its next check, so nothing tells the seq of its last removed use. Seals
+// before the last removed use need the archive.
 
 #include "ledger/log/event_log.hpp"
 #include "projections/integrity/chains.hpp"

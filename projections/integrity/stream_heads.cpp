@@ -1,7 +1,6 @@
 #include "projections/integrity/stream_heads.hpp"
 
 #include "ledger/base/bytes.hpp"
-#include "ledger/proof/merkle_batch.hpp"
 
 #include <algorithm>
 #include <array>
@@ -9,8 +8,6 @@
 
 namespace keyledger { inline namespace projections {
 namespace {
-
-constexpr std::size_t head_entry_bytes = sizeof(Uuid) + 3 * u64_bytes;
 
 void append_head_entry(std::string& out, const StreamTip& tip) {
     out.append(reinterpret_cast<const char*>(tip.key.uuid.data()), tip.key.uuid.size());
@@ -127,18 +124,18 @@ private:
     }
 
     void hash_groups() {
-        const std::size_t known = groups_.size(), whole = tips_.size() / group_width;
-        const auto is_stale = [&](std::size_t group) { return group >= known || changed_[group]; };
-        std::string entries;
-        for (std::size_t group = 0; group < whole; ++group) {
-            if (!is_stale(group)) continue;
-            for (std::size_t i = 0; i < group_width; ++i)
-                append_head_entry(entries, tips_[group * group_width + i]);
+        std::string entry;
+        for (std::size_t group = 0; group < tips_.size() / group_width; ++group) {
+            if (group < groups_.size() && !changed_[group]) continue;
+            CompactRange range;
+            for (std::size_t i = 0; i < group_width; ++i) {
+                entry.clear();
+                append_head_entry(entry, tips_[group * group_width + i]);
+                range.append(leaf_hash(entry));
+            }
+            groups_.resize(std::max(groups_.size(), group + 1));
+            groups_[group] = range.root();
         }
-        const std::vector<Digest> roots = subtree_roots(entries, head_entry_bytes, group_level);
-        groups_.resize(std::max(known, whole));
-        for (std::size_t group = 0, next = 0; group < whole; ++group)
-            if (is_stale(group)) groups_[group] = roots[next++];
     }
 
     // The perfect subtrees that the full block is part of.

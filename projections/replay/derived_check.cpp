@@ -103,12 +103,10 @@ public:
         for (const Row& row : rows) take(row.family, row.key, row.value);
         return {};
     }
-    std::optional<LogFault> ingest_parts(std::span<const RowSource> parts) override {
-        for (const RowSource& rows : parts) {
-            rows([this](Family family, std::string_view key, std::string_view value) {
-                take(family, key, value);
-            });
-        }
+    std::optional<LogFault> ingest(const std::function<void(const RowSink&)>& rows) override {
+        rows([this](Family family, std::string_view key, std::string_view value) {
+            take(family, key, value);
+        });
         return {};
     }
     std::optional<LogFault> erase(Family, std::string_view, std::string_view) override {

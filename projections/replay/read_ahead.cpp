@@ -1,17 +1,16 @@
 #include "projections/replay/read_ahead.hpp"
 
+#include "ledger/stored/event_codec.hpp"
+#include "ledger/stored/removed_event.hpp"
 
 #include <algorithm>
-#include <span>
-#include <thread>
 #include <utility>
 
 namespace keyledger { inline namespace projections {
 namespace {
 
-// Enough to fill the lanes of sha256_many, and little enough for the second-level cache.
+// So many events fit into the second-level cache.
 constexpr std::size_t batch_events = 128;
-constexpr std::size_t decoded_bytes_max = std::size_t{1024} * 1024;
 // Each piece of a helper needs a new cursor, which decompresses a block of every sorted run.
 constexpr std::uint64_t piece_events = 2048;
 // A cursor pins the files and write buffers that it sees, so it must not live too long.
@@ -21,6 +20,14 @@ constexpr std::size_t slots_ahead = 8;
 
 std::uint64_t pieces_of(std::uint64_t events) {
     return (events + piece_events - 1) / piece_events;
+}
+
+// For a slot that was last used on another core, or long ago.
+[[gnu::always_inline]] inline void prefetch(const ReadEvent& read) {
+    constexpr std::size_t line_bytes = 64;
+    for (std::size_t offset = 0; offset < sizeof read; offset += line_bytes) {
+        __builtin_prefetch(reinterpret_cast<const char*>(&read) + offset);
+    }
 }
 
 }  // namespace
@@ -43,23 +50,20 @@ const ReadEvent* ReadAhead::next() {
     return &taken_.events[given_++];
 }
 
-void ReadAhead::fill(Piece& piece, EventCursor& cursor, std::size_t count, BatchDecoder& decoder) {
+void ReadAhead::fill(Piece& piece, EventCursor& cursor, std::size_t count) {
     if (piece.events.size() < count) piece.events.resize(count);
-    piece.size = 0;
-    while (piece.size < count && !piece.is_cut_short) {
-        const std::size_t wanted = std::min(batch_events, count - piece.size);
-        while (decoder.size() < wanted && decoder.bytes() < decoded_bytes_max) {
-            const auto item = cursor.next();
-            if (!item) {
-                piece.is_cut_short = true;
-                piece.fault = cursor.fault();
-                break;
-            }
-            decoder.add(item->seq, item->leaf, item->personal);
+    for (piece.size = 0; piece.size < count; ++piece.size) {
+        const auto item = cursor.next();
+        if (!item) {
+            piece.is_cut_short = true;
+            piece.fault = cursor.fault();
+            return;
         }
-        const auto batch = std::span(piece.events).subspan(piece.size, decoder.size());
-        decoder.decode_into(batch);
-        piece.size += batch.size();
+        if (piece.size + 2 < count) prefetch(piece.events[piece.size + 2]);
+        ReadEvent& read = piece.events[piece.size];
+        read.seq = item->seq;
+        read.leaf = stored_leaf_hash(item->leaf);
+        decode_into(item->leaf, item->personal, read.event);
     }
 }
 
@@ -70,8 +74,7 @@ ReadAhead::Piece ReadAhead::read_on_helper(std::uint64_t number) {
         spare_.pop_back();
     }
     const std::uint64_t first = from_ + number * piece_events;
-    thread_local BatchDecoder decoder;
-    fill(piece, *log_.scan(first), std::min(piece_events, until_ - first), decoder);
+    fill(piece, *log_.scan(first), std::min(piece_events, until_ - first));
     return piece;
 }
 
@@ -88,7 +91,7 @@ bool ReadAhead::read_here() {
     const std::uint64_t first = from_ + read_;
     if (first == until_) return false;
     if (read_ % cursor_events == 0) cursor_ = log_.scan(first);
-    fill(taken_, *cursor_, std::min<std::uint64_t>(batch_events, until_ - first), decoder_);
+    fill(taken_, *cursor_, std::min<std::uint64_t>(batch_events, until_ - first));
     read_ += taken_.size;
     return true;
 }

@@ -2,9 +2,9 @@
 // Reads and decodes events ahead of the caller, who applies them: on helper threads if there is
 // more than one core, otherwise in batches small enough to stay in the processor's cache.
 
-#include "ledger/base/workers.hpp"
+#include "ledger/base/thread_pace.hpp"
 #include "ledger/log/event_log.hpp"
-#include "ledger/stored/batch_decoder.hpp"
+#include "ledger/rules/event.hpp"
 #include "projections/replay/pieces_ahead.hpp"
 
 #include <cstddef>
@@ -15,6 +15,12 @@
 #include <vector>
 
 namespace keyledger { inline namespace projections {
+
+struct ReadEvent {
+    std::uint64_t seq = 0;
+    Digest leaf{};               // as from stored_leaf_hash()
+    std::optional<Event> event;  // as from decode(): nothing if the bytes are damaged
+};
 
 // For one thread, which takes them in order.
 class ReadAhead {
@@ -42,7 +48,7 @@ private:
         std::optional<LogFault> fault;
     };
 
-    static void fill(Piece& piece, EventCursor& cursor, std::size_t count, BatchDecoder& decoder);
+    static void fill(Piece& piece, EventCursor& cursor, std::size_t count);
     Piece read_on_helper(std::uint64_t number);
     bool take_from_helpers();
     bool read_here();
@@ -55,7 +61,6 @@ private:
     // Without helpers.
     std::uint64_t read_ = 0;  // how many events
     std::unique_ptr<EventCursor> cursor_;
-    BatchDecoder decoder_;
 
     // With helpers, which must end before the other members do.
     std::mutex spare_mutex_;

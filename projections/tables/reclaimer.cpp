@@ -1,7 +1,5 @@
 #include "projections/tables/reclaimer.hpp"
 
-#include "ledger/base/workers.hpp"
-
 #include <algorithm>
 #include <bitset>
 #include <cassert>
@@ -64,10 +62,7 @@ void Reclaimer::collect() {
     }
     const auto still_seen = std::partition_point(
         retired_.begin(), retired_.end(), [&](const Retired& r) { return r.epoch < oldest; });
-    const auto count = static_cast<std::size_t>(still_seen - retired_.begin());
-    for_each_range(count, parts_for(count, part_rows_min), [&](std::size_t begin, std::size_t end) {
-        for (std::size_t i = begin; i < end; ++i) retired_[i].destroy(retired_[i].object);
-    });
+    for (auto it = retired_.begin(); it != still_seen; ++it) it->destroy(it->object);
     retired_.erase(retired_.begin(), still_seen);
 }
 

@@ -36,7 +36,7 @@ public:
     // The key is about to get its second secret. `use` is what its first one was used for. Later
     // calls do nothing.
     void begin(const KeyState& key, const KeyUse& use);
-    // The event `seq` tells of this use. Workers may call it at once, for different keys.
+    // The event `seq` tells of this use.
     void add(std::uint64_t seq, const UseRow& row);
     // What a summary says of one of several secrets.
     void state(const KeyId& key, const SecretUse& use);

@@ -1,17 +1,24 @@
 #include "projections/tables/tables.hpp"
 
+#include "ledger/base/bytes.hpp"
+#include "ledger/base/sha256.hpp"
 #include "ledger/decide/decide.hpp"
+#include "ledger/rules/erasure.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/judge.hpp"
 #include "ledger/rules/overloaded.hpp"
+#include "projections/tables/record_codec.hpp"
 #include "projections/tables/table_hashes.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cassert>
 #include <functional>
 #include <memory>
+#include <span>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 namespace keyledger { inline namespace projections {
 namespace {
@@ -21,6 +28,26 @@ KeyUse unused(const KeyRecord& record) {
     KeyUse use;
     use.last_seq = record.head().seq;
     return use;
+}
+
+// Half of all 48-byte objects straddle two cache lines.
+template <class Small>
+[[gnu::always_inline]] inline void prefetch_whole(const Small* object) {
+    __builtin_prefetch(object);
+    __builtin_prefetch(reinterpret_cast<const char*>(object) + sizeof(Small) - 1);
+}
+
+using Hash128 = std::array<std::uint64_t, 2>;  // low word first
+
+Hash128 sum(const Hash128& left, const Hash128& right) {
+    const std::uint64_t low = left[0] + right[0];
+    return {low, left[1] + right[1] + (low < left[0] ? 1 : 0)};
+}
+
+Hash128 hash128(const std::string& record) {
+    const Digest digest = sha256(record);
+    const std::string_view bytes = view_of(digest);
+    return {load_u64(bytes.substr(0, 8)), load_u64(bytes.substr(8, 8))};
 }
 
 }  // namespace
@@ -81,13 +108,10 @@ void Tables::set_state(KeyEntry& entry, const KeyState& state) {
     reclaimer_.retire(entry.record_.exchange(KeyRecord::make(state, grants_)));
 }
 
-const PackedUse* Tables::exchange_use(KeyEntry& entry, const KeyUse& use) {
-    const bool is_unused = use.total == 0 && use == unused(entry.record());
-    return entry.use_.exchange(is_unused ? nullptr : new PackedUse(use));
-}
-
 void Tables::set_use(KeyEntry& entry, const KeyUse& use) {
-    if (const PackedUse* old = exchange_use(entry, use)) reclaimer_.retire(old);
+    const bool is_unused = use.total == 0 && use == unused(entry.record());
+    const PackedUse* old = entry.use_.exchange(is_unused ? nullptr : new PackedUse(use));
+    if (old) reclaimer_.retire(old);
 }
 
 KeyEntry& Tables::add_key(const KeyId& id, WorkspaceEntry& workspace, const KeyRecord* record) {
@@ -107,7 +131,6 @@ void Tables::apply_created(const Event& event, const KeyCreated& created, const 
 }
 
 void Tables::apply_life_cycle(const Event& event, const KeyId& id, const Digest& leaf) {
-    if (const auto* credited = std::get_if<KeyCredited>(&event.body)) raise_format(*credited);
     KeyEntry& entry = key_entry(id);
     if (holds(entry, event.envelope.seq)) return;
     if (!changing_) changing_.emplace(Changing{&entry, entry.state(), entry.use(), {}});
@@ -146,6 +169,44 @@ void Tables::apply_workspace(const Event& event, const std::string& slug) {
     WorkspaceState state = *entry.state.load(std::memory_order_relaxed);
     evolve(state, event);
     reclaimer_.retire(entry.state.exchange(new WorkspaceState(std::move(state))));
+}
+
+void Tables::apply_uses(const Event& event, const KeysUsed& used) {
+    use_tail_.add(event.envelope.seq, used);
+    const bool counted_here = used.flush.node == own_.node && used.flush.boot == own_.boot;
+    KeyState state;
+    for (const UseRow& row : used.rows) {
+        const auto place = static_cast<std::size_t>(&row - used.rows.data());
+        if (place % uses_expected_at_once == 0) expect_uses(std::span(used.rows).subspan(place));
+        KeyEntry& entry = key_entry(row.key);
+        if (holds(entry, event.envelope.seq)) continue;
+        const bool counts_rate = !counted_here && row.spent > 0;
+        const QuotaLimit* quota = nullptr;
+        if (counts_rate || used.flush.number == 0) {
+            entry.read(state);
+            quota = quota_spent_by(used, state);
+        }
+        KeyUse use = entry.use();
+        evolve(use, row, quota, event.envelope.seq);
+        set_use(entry, use);
+        secret_uses_.add(event.envelope.seq, row);
+        if (!counts_rate) continue;
+        const WorkspaceState& workspace = *entry.workspace.state.load(std::memory_order_relaxed);
+        const RateLimit* rate = effective_rate_limit(state, workspace.document);
+        if (rate) entry.rate.add(row.spent, *rate, row.last);
+        if (state.settings.account) count_account_rate(*state.settings.account, row);
+    }
+    if (used.flush.number == 0) return;
+    NodeRun& run = runs_[used.flush.node];
+    run.last_flush = std::max(run.last_flush, used.flush.number);
+    for (const UseRow& row : used.rows) run.last_counted = std::max(run.last_counted, row.last);
+}
+
+void Tables::count_account_rate(const KeyId& id, const UseRow& row) {
+    const KeyEntry* account = find_key(id);
+    if (!account) return;  // the key's record came from a snapshot, and is newer than the event
+    const std::optional<RateLimit> rate = account->state().settings.rate_limit;
+    if (rate) account->rate.add(row.spent, *rate, row.last);
 }
 
 void Tables::apply_lease(const Event& event, const auto& fact) {
@@ -193,9 +254,9 @@ void Tables::apply_member(const auto& fact) {
     nodes_.store(std::move(nodes));
 }
 
-void Tables::raise_format(const auto& fact) {
-    if (format_of(fact) > quota_leases_format && format_of(fact) > formats_.load()->agreed)
-        apply_formats(fact);
+void Tables::raise_format(const EventBody& fact) {
+    const std::uint32_t format = format_of(fact);
+    if (format > quota_leases_format && format > formats_.load()->agreed) apply_formats(fact);
 }
 
 void Tables::apply_formats(const auto& fact) {
@@ -214,7 +275,6 @@ void Tables::apply_webhook(const Envelope& envelope, const WebhookSet& set) {
     auto webhooks = std::make_shared<Webhooks>(*webhooks_.load());
     evolve(*webhooks, envelope, set);
     webhooks_.store(std::move(webhooks));
-    apply_formats(set);
 }
 
 void Tables::apply(const Event& event, const Digest& leaf) {
@@ -223,23 +283,12 @@ void Tables::apply(const Event& event, const Digest& leaf) {
     if (envelope.command_events > 0) command_left_ = envelope.command_events;
     const KeyId* const key = key_of(event.body);
     if (changing_ && !(key && *key == changing_->entry->id)) show_changed();
+    raise_format(event.body);
     std::visit(Overloaded{
-                   [&](const WorkspaceCreated& e) {
-                       raise_format(e);
-                       apply_workspace(event, e.document.slug);
-                   },
-                   [&](const WorkspaceChanged& e) {
-                       raise_format(e);
-                       apply_workspace(event, e.after.slug);
-                   },
-                   [&](const KeyCreated& e) {
-                       raise_format(e);
-                       apply_created(event, e, leaf);
-                   },
-                   [&](const KeysUsed& e) {
-                       raise_format(e);
-                       apply_uses(envelope.seq, e);
-                   },
+                   [&](const WorkspaceCreated& e) { apply_workspace(event, e.document.slug); },
+                   [&](const WorkspaceChanged& e) { apply_workspace(event, e.after.slug); },
+                   [&](const KeyCreated& e) { apply_created(event, e, leaf); },
+                   [&](const KeysUsed& e) { apply_uses(event, e); },
                    [&](const LedgerStarted& e) {
                        apply_run(event);
                        apply_formats(e);
@@ -260,7 +309,6 @@ void Tables::apply(const Event& event, const Digest& leaf) {
                    },
                    [&](const KeyChanged& e) {
                        if (quota_leases_.contains(e.key)) change_leases(e.key, e);
-                       raise_format(e);
                        apply_life_cycle(event, e.key, leaf);
                    },
                    [&](const LogKeyRotated& e) { log_key_ = e.after; },
@@ -275,10 +323,11 @@ void Tables::apply(const Event& event, const Digest& leaf) {
                        if constexpr (std::is_same_v<decltype(e), const ValuesErased&>)
                            apply_erasure(envelope.seq, e);
                        apply_retention(envelope, e);
-                       apply_formats(e);
                    },
                    [&](const OfOneKey auto& e) { apply_life_cycle(event, e.key, leaf); },
-                   [](const auto&) {},  // changes no key and no workspace
+                   // These change no key and no workspace.
+                   [](const OneOf<UsageGap, HistoryRead, StreamHeadsSealed, TablesDigest,
+                                  NoticeRaised, DeliveriesStated> auto&) {},
                },
                event.body);
     end_event(envelope, leaf);
@@ -301,6 +350,249 @@ void Tables::publish() {
     show_changed();  // of a command whose other events are damaged
     if (next_seq_ > 0) applied_.store(next_seq_ - 1);
     reclaimer_.collect();
+}
+
+// What the events of retention_facts.hpp change in the tables.
+
+// Where nothing was removed before, it changes nothing.
+void Tables::apply_summary(const Event& event, const UsageSummarized& summarized) {
+    const std::uint64_t seq = event.envelope.seq;
+    if (summarized.first == 0 && missing_ == MissingDetails::not_stated)
+        missing_ = MissingDetails::being_stated;
+    for (const StatedUse& row : summarized.rows) {
+        KeyEntry& entry = key_entry(row.key);
+        const bool is_told = quota_leases(row.key) == row.leases;
+        set_quota_leases(row.key, row.leases);
+        for (const StatedSecret& secret : row.secrets) secret_uses_.state(row.key, secret);
+        if (holds(entry, seq)) continue;
+        if (is_told && entry.use() == row.use) continue;
+        set_use(entry, row.use);
+        if (missing_ == MissingDetails::none) summary_mismatches_ += 1;
+    }
+    for (const StatedRun& stated : summarized.runs) {
+        const auto found = runs_.find(stated.node);
+        if (found == runs_.end() || found->second.boot != stated.boot) continue;
+        NodeRun& run = found->second;
+        run.last_flush = std::max(run.last_flush, stated.last_flush);
+        run.last_counted = std::max(run.last_counted, stated.last_counted);
+    }
+    if (summarized.next == 0 && missing_ == MissingDetails::being_stated)
+        missing_ = MissingDetails::none;
+}
+
+// The key's revision stays: none of its events says so.
+void Tables::apply_erasure(std::uint64_t seq, const ValuesErased& erased) {
+    for (const ErasedKey& one : erased.keys) {
+        KeyEntry& entry = key_entry(one.key);
+        if (one.lost == 0 || holds(entry, seq)) continue;
+        KeyState state = entry.state();
+        evolve(state.settings, one);
+        set_state(entry, state);
+    }
+}
+
+// A wrong clock shows as a jump: nothing is removed for some time after one.
+void Tables::note_time(Timestamp time) {
+    if (next_seq_ > 1 && time - ledger_time() >= time_jump_min) {
+        auto retention = std::make_shared<RetentionState>(*retention_.load());
+        retention->jumped_at = time;
+        retention_.store(std::move(retention));
+    }
+    ledger_time_.store(time.time_since_epoch().count(), std::memory_order_release);
+}
+
+// How the tables are asked for keys and workspaces.
+
+// Of a plain key all that a check reads, which else it would wait for line by line.
+void KeyEntry::fetch_ahead() const {
+    constexpr std::size_t line_bytes = 64, lines = 4;
+    const auto* record = reinterpret_cast<const char*>(record_.load(std::memory_order_relaxed));
+    for (std::size_t line = 0; line < lines; ++line) __builtin_prefetch(record + line * line_bytes);
+    __builtin_prefetch(use_.load(std::memory_order_relaxed));
+}
+
+// Of a key that was never used its record tells.
+void KeyEntry::fetch_use_ahead() const {
+    const PackedUse* use = use_.load(std::memory_order_relaxed);
+    if (use) return prefetch_whole(use);
+    __builtin_prefetch(record_.load(std::memory_order_relaxed)->bytes().data() +
+                       2 * sizeof(Digest));
+}
+
+const KeyEntry* Tables::find_key(const KeyId& id) const {
+    return by_id_.find(hash_of(id), [&](std::uint32_t number) {
+        const KeyEntry& entry = keys_[number];
+        return entry.id == id ? &entry : nullptr;
+    });
+}
+
+const KeyEntry* Tables::find_digest(const Digest& digest) const {
+    return by_digest_.find(hash_of(digest), [&](std::uint32_t number) {
+        const KeyEntry& entry = keys_[number];
+        entry.fetch_ahead();
+        return entry.record().has_secret(digest) ? &entry : nullptr;
+    });
+}
+
+const WorkspaceEntry* Tables::find_workspace(std::string_view slug) const {
+    // Comparing a few slugs is cheaper than hashing one.
+    constexpr std::size_t compared_max = 4;
+    if (const std::size_t count = workspaces_.size(); count <= compared_max) {
+        for (std::size_t number = 0; number < count; ++number) {
+            if (workspaces_[number].slug == slug) return &workspaces_[number];
+        }
+        return nullptr;
+    }
+    return by_slug_.find(hash_of(slug), [&](std::uint32_t number) {
+        const WorkspaceEntry& entry = workspaces_[number];
+        return entry.slug == slug ? &entry : nullptr;
+    });
+}
+
+std::size_t Tables::number_of(const KeyEntry& entry) const {
+    std::size_t found = 0;
+    by_id_.find(hash_of(entry.id), [&](std::uint32_t number) {
+        found = number;
+        return &keys_[number] == &entry ? &entry : nullptr;
+    });
+    return found;
+}
+
+// None of what came after the snapshot.
+std::uint64_t Tables::loaded_seq(const KeyEntry& entry) const {
+    const std::size_t number = number_of(entry);
+    return number < loaded_seqs_.size() ? loaded_seqs_[number] : 0;
+}
+
+void Tables::expect(const Event& event) const {
+    if (event.envelope.stream.kind != StreamKind::key) return;
+    by_id_.fetch_ahead(hash_of(event.envelope.stream.key));
+    if (const auto* created = std::get_if<KeyCreated>(&event.body)) {
+        by_digest_.fetch_ahead(hash_of(created->digest));
+    }
+}
+
+// In steps, since each needs what the one before it asked for.
+void Tables::expect_uses(std::span<const UseRow> rows) const {
+    rows = rows.first(std::min(rows.size(), uses_expected_at_once));
+    std::array<const KeyEntry*, uses_expected_at_once> entries;
+    for (const UseRow& row : rows) by_id_.fetch_ahead(hash_of(row.key));
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+        entries[i] =
+            by_id_.find(hash_of(rows[i].key), [&](std::uint32_t number) { return &keys_[number]; });
+        if (entries[i]) prefetch_whole(entries[i]);
+    }
+    for (const KeyEntry* entry : std::span(entries).first(rows.size())) {
+        if (entry) entry->fetch_use_ahead();
+    }
+}
+
+// The tables as a snapshot's, and back.
+
+void Tables::begin_anew() {
+    std::destroy_at(this);
+    std::construct_at(this);
+}
+
+Tables::Base Tables::base() const {
+    return {.next_seq = next_seq_,
+            .ledger_time = ledger_time(),
+            .heads = heads_,
+            .runs = runs_,
+            .nodes = *nodes_.load(),
+            .formats = *formats_.load(),
+            .quota_leases = quota_leases_,
+            .retention = *retention_.load(),
+            .webhooks = *webhooks_.load(),
+            .missing = missing_,
+            .summary_mismatches = summary_mismatches(),
+            .keys = keys_.size()};
+}
+
+void Tables::load_base(const Base& base) {
+    assert(next_seq_ == 0);
+    next_seq_ = base.next_seq;
+    ledger_time_.store(base.ledger_time.time_since_epoch().count());
+    heads_ = base.heads;
+    runs_ = base.runs;
+    nodes_.store(std::make_shared<const MemberNodes>(base.nodes));
+    formats_.store(std::make_shared<const NodeFormats>(base.formats));
+    quota_leases_ = base.quota_leases;
+    retention_.store(std::make_shared<const RetentionState>(base.retention));
+    webhooks_.store(std::make_shared<const Webhooks>(base.webhooks));
+    missing_ = base.missing;
+    summary_mismatches_.store(base.summary_mismatches);
+    by_id_.reserve(base.keys);
+    by_digest_.reserve(base.keys);
+    loaded_seqs_.reserve(base.keys);
+}
+
+void Tables::load_workspace(WorkspaceState state) {
+    const std::uint64_t seq = state.seq;
+    add_workspace(std::move(state)).loaded_seq = seq;
+}
+
+bool Tables::LoadedKey::take(std::string_view bytes) {
+    thread_local KeyRecord::Contents contents;
+    record.reset(KeyRecord::from_bytes(bytes, contents));
+    if (!record) return false;
+    grant = contents.grant;
+    const std::vector<Digest>& secrets = contents.secrets;
+    secret = hash_of(secrets.back());
+    for (std::size_t i = 0; i + 1 < secrets.size(); ++i) older.push_back(hash_of(secrets[i]));
+    return true;
+}
+
+bool Tables::load_grant(std::string_view grant) {
+    const std::size_t before = grants_.size();
+    return KeyRecord::is_grant(grant) && grants_.keep(grant) == before + 1;
+}
+
+bool Tables::load_keys(std::vector<LoadedKey>& keys) {
+    constexpr std::size_t ahead = 16;
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        if (i + ahead < keys.size()) {
+            const LoadedKey& later = keys[i + ahead];
+            by_id_.fetch_ahead(hash_of(later.id));
+            by_digest_.fetch_ahead(later.secret);
+        }
+        LoadedKey& key = keys[i];
+        if (key.workspace >= workspaces_.size() || key.grant > grants_.size()) return false;
+        KeyEntry& entry = add_key(key.id, workspaces_[key.workspace], key.record.release());
+        for (const std::uint64_t secret : key.older) by_digest_.insert(secret, keys_.size() - 1);
+        by_digest_.insert(key.secret, keys_.size() - 1);
+        set_use(entry, key.use);
+        if (!key.older.empty()) secret_uses_.load(key.id, std::move(key.secret_uses));
+        entry.rate.restore(key.rate_bits);
+        loaded_seqs_.push_back(key.seq);
+        newest_loaded_ = std::max(newest_loaded_, key.seq);
+    }
+    return true;
+}
+
+// What the tables hold as one number.
+
+// The sum of all hashes: it does not depend on their order.
+std::string Tables::digest() const {
+    Hash128 all{};
+    KeyState state;
+    std::string record;
+    for (std::size_t i = 0; i < keys_.size(); ++i) {
+        keys_[i].read(state);
+        record.clear();
+        append_facts(record, state);
+        append_use(record, keys_[i].use());
+        all = sum(all, hash128(record));
+    }
+    for (std::size_t i = 0; i < workspaces_.size(); ++i) {
+        record.clear();
+        append_workspace_record(record, *workspaces_[i].state.load());
+        all = sum(all, hash128(record));
+    }
+    std::string bytes;
+    append_u64(bytes, all[1]);
+    append_u64(bytes, all[0]);
+    return to_hex(bytes);
 }
 
 }}  // namespace keyledger::projections

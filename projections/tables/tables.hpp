@@ -30,7 +30,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -109,8 +108,8 @@ struct OwnRun {
     std::uint64_t boot = 0;
 };
 
-// Written by the ledger thread (apply, publish, the load_ functions) and by workers that it waits
-// for. Read by any thread: hold a `read()` as long as anything that came from a look-up is in use.
+// Written by the ledger thread alone (apply, publish, the load_ functions). Read by any thread:
+// hold a `read()` as long as anything that came from a look-up is in use.
 class Tables {
 public:
     Tables();
@@ -160,9 +159,6 @@ public:
     // at once, with the last of its events; it counts as applied from `publish` on, after the whole
     // batch.
     void apply(const Event& event, const Digest& leaf);
-    // `flush` are the next events, of one flush of uses; each has rows, sorted by key throughout.
-    // If they are many, the workers apply them now. Either way, `apply` follows for each event.
-    void apply_rows_ahead(std::span<const Event* const> flush);
     void publish();
     // Shows what a command has done to a key by now, though more of its events are to come: who
     // replays the log looks at each event's key before the next.
@@ -242,18 +238,11 @@ private:
     std::size_t number_of(const KeyEntry& entry) const;
     std::uint64_t loaded_seq(const KeyEntry& entry) const;
     void set_state(KeyEntry& entry, const KeyState& state);
-    static const PackedUse* exchange_use(KeyEntry& entry, const KeyUse& use);
     void set_use(KeyEntry& entry, const KeyUse& use);
     void apply_created(const Event& event, const KeyCreated& created, const Digest& leaf);
     void apply_life_cycle(const Event& event, const KeyId& id, const Digest& leaf);
     void apply_workspace(const Event& event, const std::string& slug);
-    struct AppliedRows {
-        std::vector<const PackedUse*> replaced;
-        Timestamp last = Timestamp::min();  // of the newest use
-    };
-    void apply_uses(std::uint64_t seq, const KeysUsed& used);
-    void apply_rows(std::uint64_t seq, const KeysUsed& used, AppliedRows& applied);
-    void finish_rows(const FlushTag& flush, const AppliedRows& applied);
+    void apply_uses(const Event& event, const KeysUsed& used);
     void count_account_rate(const KeyId& id, const UseRow& row);
     void apply_lease(const Event& event, const auto& fact);
     void set_quota_leases(const KeyId& id, QuotaLeases leases);
@@ -262,7 +251,7 @@ private:
     void apply_member(const auto& fact);
     void apply_formats(const auto& fact);
     // For events that need a newer format only if they use one of its features.
-    void raise_format(const auto& fact);
+    void raise_format(const EventBody& fact);
     void apply_retention(const Envelope& envelope, const auto& fact);
     void apply_webhook(const Envelope& envelope, const WebhookSet& set);
     void apply_summary(const Event& event, const UsageSummarized& summarized);
@@ -290,7 +279,6 @@ private:
     std::atomic<std::uint64_t> summary_mismatches_{0};
 
     std::uint64_t next_seq_ = 0;
-    std::uint64_t rows_applied_until_ = 0;
     std::uint32_t command_left_ = 0;  // events of the command at hand that are still to come
     // The key that it changes, as no reader sees it yet: the events that end one of several older
     // secrets would refuse the others for a moment.

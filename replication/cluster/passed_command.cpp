@@ -1,8 +1,6 @@
 #include "replication/cluster/passed_command.hpp"
 
-#include "ledger/base/workers.hpp"
 #include "ledger/rules/overloaded.hpp"
-#include "ledger/stored/batch_encoder.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "replication/cluster/bootstrap.hpp"
 #include "replication/raft/entry_codec.hpp"
@@ -154,13 +152,9 @@ std::string encode_passed(const Submission& said, Random& salts) {
 std::optional<Submission> decode_passed(std::string_view bytes) {
     const auto events = decode_entry_events(bytes);
     if (!events || events->empty()) return {};
-    std::vector<std::optional<Event>> decoded(events->size());
-    for_each_range(events->size(), parts_for(*events), [&](std::size_t begin, std::size_t end) {
-        for (std::size_t i = begin; i < end; ++i)
-            decoded[i] = decode((*events)[i].leaf, (*events)[i].personal);
-    });
     Submission said;
-    for (bool is_first = true; std::optional<Event>& event : decoded) {
+    for (bool is_first = true; const StoredEvent& stored : *events) {
+        auto event = decode(stored.leaf, stored.personal);
         if (!event || !join(said.command, is_first, std::move(event->body))) return {};
         if (is_first) {
             said.actor = std::move(event->envelope.actor);

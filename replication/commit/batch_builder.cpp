@@ -1,6 +1,6 @@
 #include "replication/commit/batch_builder.hpp"
 
-#include "ledger/base/workers.hpp"
+#include "ledger/base/thread_pace.hpp"
 #include "ledger/decide/decide_uses.hpp"
 #include "ledger/log/idempotency_row.hpp"
 #include "ledger/stored/event_codec.hpp"
@@ -21,6 +21,27 @@ bool creates(const Submission& submission) {
            std::holds_alternative<CreateWorkspace>(command) ||
            (std::holds_alternative<CreateKey>(command) && submission.authority);
 }
+
+// Draws random bytes in blocks, so that an import doesn't make two system calls for each key. It
+// must not outlive its command: a restored virtual machine would use the remaining bytes again.
+class BufferedRandom final : public Random {
+public:
+    explicit BufferedRandom(Random& source) : source_(source) {}
+
+    void fill(std::span<std::uint8_t> bytes) override {
+        constexpr std::size_t block_bytes = 4096;
+        if (unused_.size() < bytes.size()) {
+            unused_.resize(std::max(block_bytes, bytes.size()));
+            source_.fill(unused_);
+        }
+        std::ranges::copy(std::span(unused_).last(bytes.size()), bytes.begin());
+        unused_.resize(unused_.size() - bytes.size());
+    }
+
+private:
+    Random& source_;
+    std::vector<std::uint8_t> unused_;
+};
 
 }  // namespace
 
@@ -94,48 +115,22 @@ void BatchBuilder::fill(Event& event, const Submission& submission, Draft&& draf
     }
 }
 
-void BatchBuilder::seal(const Submission& submission, Draft&& draft, std::size_t position,
-                        std::size_t count, Timestamp now) {
-    Event event;
-    fill(event, submission, std::move(draft), position, count, now);
-    event.envelope.id = mint_uuid7(now, random_);
-    event.envelope.seq = growing_.view().next_seq();
-    StoredEvent stored = encode(event, random_);
-    assert(stored.leaf.size() <= leaf_bytes_max && "decide keeps documents and rows small enough");
-    growing_.append(std::move(event), std::move(stored));
-}
-
-// Each key begins a stream of its own, so no event needs the hash of another one.
-void BatchBuilder::seal_imported(const Submission& submission, std::vector<Draft>& drafts,
-                                 Timestamp now) {
-    constexpr std::size_t at_once = 64;  // fills the hash lanes, and stays in the cache
-    std::vector<Event> events(std::min(at_once, drafts.size()));
-    const std::vector<Uuid> ids = mint_uuid7s(now, random_, drafts.size());
-    for (std::size_t first = 0; first < drafts.size(); first += at_once) {
-        const std::size_t count = std::min(at_once, drafts.size() - first);
-        for (std::size_t i = 0; i < count; ++i) {
-            events[i].envelope = {};
-            fill(events[i], submission, std::move(drafts[first + i]), first + i, drafts.size(),
-                 now);
-            events[i].envelope.id = ids[first + i];
-            events[i].envelope.seq = growing_.view().next_seq() + i;
-        }
-        growing_.append_independent(std::span(events).first(count), random_);
+// Turns the drafts of one command into events and appends them. The drafts are moved from.
+void BatchBuilder::seal(const Submission& submission, std::span<Draft> drafts, Timestamp now) {
+    constexpr std::size_t buffered_events_min = 8;
+    BufferedRandom buffered(random_);
+    Random& random = drafts.size() >= buffered_events_min ? buffered : random_;
+    for (std::size_t i = 0; i < drafts.size(); ++i) {
+        if (std::holds_alternative<RecordUses>(submission.command)) give_way();
+        Event event;
+        fill(event, submission, std::move(drafts[i]), i, drafts.size(), now);
+        event.envelope.id = mint_uuid7(now, random);
+        event.envelope.seq = growing_.view().next_seq();
+        StoredEvent stored = encode(event, random);
+        assert(stored.leaf.size() <= leaf_bytes_max && "decide keeps events small enough");
+        growing_.append(std::move(event), std::move(stored));
     }
-}
-
-void BatchBuilder::seal_flush(const Submission& submission, std::vector<Draft>& drafts,
-                              Timestamp now) {
-    std::vector<Event> events(drafts.size());
-    const std::vector<Uuid> ids = mint_uuid7s(now, random_, drafts.size());
-    for (std::size_t i = 0; i < events.size(); ++i) {
-        fill(events[i], submission, std::move(drafts[i]), i, drafts.size(), now);
-        events[i].envelope.id = ids[i];
-        events[i].envelope.seq = growing_.view().next_seq() + i;
-        events[i].envelope.stream_revision += i;
-    }
-    const std::size_t rows = std::get<RecordUses>(submission.command).rows.size();
-    growing_.append_flush(events, parts_for(rows, part_rows_min), random_);
+    if (!drafts.empty()) growing_.finish_appending();
 }
 
 Result<Receipt> BatchBuilder::add_use(const Submission& submission) {
@@ -174,7 +169,7 @@ void BatchBuilder::end_uses() {
     if (!uses_) return;
     OpenUses uses = std::move(*uses_);
     uses_.reset();
-    seal({}, std::move(uses.event), 0, 1, uses.newest);
+    seal({}, {&uses.event, 1}, uses.newest);
 }
 
 Result<Receipt> BatchBuilder::add(const Submission& submission) {
@@ -196,17 +191,9 @@ Result<Receipt> BatchBuilder::add(const Submission& submission) {
     receipt.time = decided_at;
     receipt.use = decision.use;
     receipt.digests = std::move(decision.digests);
-    const std::size_t count = decision.events.size();
-    if (std::holds_alternative<ImportKeys>(submission.command)) {
-        seal_imported(submission, decision.events, decided_at);
-    } else if (std::holds_alternative<RecordUses>(submission.command)) {
-        seal_flush(submission, decision.events, decided_at);
-    } else {
-        for (std::size_t i = 0; i < count; ++i)
-            seal(submission, std::move(decision.events[i]), i, count, decided_at);
-    }
+    seal(submission, decision.events, decided_at);
     receipt.seq = newest_seq();
-    if (submission.idempotency && count > 0)
+    if (submission.idempotency && receipt.events > 0)
         answered_[submission.idempotency->slot] = {submission.idempotency->request, receipt};
     return receipt;
 }

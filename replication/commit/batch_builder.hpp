@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace keyledger { inline namespace replication {
@@ -68,10 +69,7 @@ private:
     std::optional<Result<Receipt>> answered_before(const Idempotency& asked) const;
     void fill(Event& event, const Submission& submission, Draft&& draft, std::size_t position,
               std::size_t count, Timestamp now);
-    void seal(const Submission& submission, Draft&& draft, std::size_t position, std::size_t count,
-              Timestamp now);
-    void seal_imported(const Submission& submission, std::vector<Draft>& drafts, Timestamp now);
-    void seal_flush(const Submission& submission, std::vector<Draft>& drafts, Timestamp now);
+    void seal(const Submission& submission, std::span<Draft> drafts, Timestamp now);
 
     const EventLog& log_;
     const Tables& tables_;

@@ -2,9 +2,9 @@
 
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/log/descriptor.hpp"
-#include "ledger/log/leaf_hashes.hpp"
 #include "ledger/proof/saved_note.hpp"
 #include "ledger/proof/signed_note.hpp"
+#include "ledger/stored/removed_event.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -114,19 +114,18 @@ std::optional<LogFault> CheckpointSigner::read_back(std::uint64_t size) {
     const std::unique_ptr<EventCursor> cursor = log_.scan(tree_.size());
     std::vector<Row> tiles;
     while (tree_.size() < size) {
-        const LeafHashes read = read_leaf_hashes(*cursor, {tree_.size(), size});
-        for (const Digest& leaf : read.hashes) {
-            tree_.append(leaf, tiles);
-            for (const Row& tile : tiles) {
-                if (log_.row(tile.family, tile.key) == tile.value) continue;
-                return not_theirs(tree_.size());
-            }
-            tiles.clear();
-        }
-        if (read.is_cut_short) {
+        give_way();
+        const auto item = cursor->next();
+        if (!item || item->seq != tree_.size()) {
             return cursor->fault().value_or(
                 LogFault{"event seq=" + std::to_string(tree_.size()) + " can't be read back"});
         }
+        tree_.append(stored_leaf_hash(item->leaf), tiles);
+        for (const Row& tile : tiles) {
+            if (log_.row(tile.family, tile.key) == tile.value) continue;
+            return not_theirs(tree_.size());
+        }
+        tiles.clear();
     }
     return {};
 }

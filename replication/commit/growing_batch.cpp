@@ -1,6 +1,5 @@
 #include "replication/commit/growing_batch.hpp"
 
-#include "ledger/base/workers.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "ledger/stored/removed_event.hpp"
 #include "projections/indexes/index_rows.hpp"
@@ -11,34 +10,6 @@
 #include <utility>
 
 namespace keyledger { inline namespace replication {
-namespace {
-
-struct ReceivedEvent {
-    std::optional<Event> event;  // nothing if it is damaged
-    Digest leaf{};
-    bool is_sorted_flush = false;
-};
-
-// A leader sorts each flush and names only keys that exist, but a follower doesn't take its word
-// for it: any other flush goes through the pending view row by row, before it is written.
-void read_received(const Tables& tables, const StoredEvent& stored, ReceivedEvent& received) {
-    received.event = decode(stored.leaf, stored.personal);
-    if (!received.event) return;
-    received.leaf = stored_leaf_hash(stored.leaf);
-    const auto* used = std::get_if<KeysUsed>(&received.event->body);
-    if (!used || used->flush.number == 0 || used->rows.empty()) return;
-    const auto is_known = [&](const UseRow& row) { return tables.find_key(row.key) != nullptr; };
-    received.is_sorted_flush = std::ranges::is_sorted(used->rows, {}, &UseRow::key) &&
-                               std::ranges::all_of(used->rows, is_known);
-}
-
-bool uses_unknown_key(const PendingView& view, const Event& event) {
-    const auto* used = std::get_if<KeysUsed>(&event.body);
-    const auto is_unknown = [&](const UseRow& row) { return view.key(row.key) == nullptr; };
-    return used && std::ranges::any_of(used->rows, is_unknown);
-}
-
-}  // namespace
 
 void GrowingBatch::clear(const TreeWriter* tree) {
     view_.clear();
@@ -51,18 +22,8 @@ void GrowingBatch::clear(const TreeWriter* tree) {
     batch_.erased.clear();
     batch_.rows.assign(1, tree_->range_row());
     batch_.durability = Durability::synced;
-    free_events();
-    bytes_ = 0;
-}
-
-// The rows of a large flush take as long to free as to hash.
-void GrowingBatch::free_events() {
-    if (const std::size_t parts = parts_for(bytes_, part_bytes_min); parts > 1) {
-        for_each_range(events_.size(), parts, [this](std::size_t begin, std::size_t end) {
-            for (std::size_t i = begin; i < end; ++i) events_[i].event.body = {};
-        });
-    }
     events_.clear();
+    bytes_ = 0;
 }
 
 // Its tree holds events that never were, perhaps as many as have come instead.
@@ -78,39 +39,20 @@ const TreeWriter* GrowingBatch::tree_of_log() const {
     return tree_ && tree_->size() == log_.next_seq() ? &*tree_ : nullptr;
 }
 
-void GrowingBatch::add(Event&& event, StoredEvent&& stored, const Digest& leaf,
-                       bool is_sorted_flush) {
+void GrowingBatch::append(Event&& event, StoredEvent&& stored) {
+    const Digest leaf = stored_leaf_hash(stored.leaf);
     bytes_ += stored.leaf.size() + stored.personal.size();
     const bool creates = std::holds_alternative<KeyCreated>(event.body);
     const KeyId* changed = creates ? nullptr : key_of(event.body);
     append_index_rows(batch_.rows, event, changed ? view_.key(*changed) : nullptr);
     batch_.events.push_back(std::move(stored));
     tree_->append(leaf, batch_.rows);
-    events_.emplace_back(std::move(event), leaf, is_sorted_flush);
+    events_.emplace_back(std::move(event), leaf);
     view_.apply_last(events_);
 }
 
-void GrowingBatch::append(Event&& event, StoredEvent&& stored) {
-    const Digest leaf = stored_leaf_hash(stored.leaf);
-    add(std::move(event), std::move(stored), leaf);
+void GrowingBatch::finish_appending() {
     batch_.rows.front() = tree_->range_row();
-}
-
-void GrowingBatch::add_encoded(std::span<Event> events, std::vector<EncodedEvent> encoded,
-                               bool is_sorted_flush) {
-    for (std::size_t i = 0; i < events.size(); ++i) {
-        assert(encoded[i].stored.leaf.size() <= leaf_bytes_max && "decide keeps events small");
-        add(std::move(events[i]), std::move(encoded[i].stored), encoded[i].leaf, is_sorted_flush);
-    }
-    batch_.rows.front() = tree_->range_row();
-}
-
-void GrowingBatch::append_independent(std::span<Event> events, Random& salts) {
-    add_encoded(events, encode_many(events, salts), /*is_sorted_flush=*/false);
-}
-
-void GrowingBatch::append_flush(std::span<Event> events, std::size_t parts, Random& salts) {
-    add_encoded(events, encode_chain(events, parts, salts), /*is_sorted_flush=*/true);
 }
 
 std::optional<std::string_view> GrowingBatch::misfit_of(const Event& event) const {
@@ -123,23 +65,25 @@ std::optional<std::string_view> GrowingBatch::misfit_of(const Event& event) cons
     if (envelope.stream_revision != head.revision + 1 || !is_linked)
         return "does not match the previous event of its stream";
     if (!is_plausible(event)) return "contains an impossible value";
+    // The tables are asked first, because the view copies every key that it is asked for.
+    const auto has_known_key = [this](const UseRow& row) {
+        return tables_.find_key(row.key) != nullptr || view_.key(row.key) != nullptr;
+    };
+    const auto* used = std::get_if<KeysUsed>(&event.body);
+    if (used && !std::ranges::all_of(used->rows, has_known_key))
+        return "counts checks of a key that does not exist";
     return {};
 }
 
 std::optional<std::string> GrowingBatch::append_received(std::vector<StoredEvent> stored) {
-    std::vector<ReceivedEvent> received(stored.size());
-    for_each_range(stored.size(), parts_for(stored), [&](std::size_t begin, std::size_t end) {
-        for (std::size_t i = begin; i < end; ++i) read_received(tables_, stored[i], received[i]);
-    });
     std::optional<std::string_view> wrong;
-    for (std::size_t i = 0; i < stored.size() && !wrong; ++i) {
-        auto& [event, leaf, is_sorted_flush] = received[i];
+    for (StoredEvent& bytes : stored) {
+        std::optional<Event> event = decode(bytes.leaf, bytes.personal);
         wrong = event ? misfit_of(*event) : "is damaged";
-        if (!wrong && !is_sorted_flush && uses_unknown_key(view_, *event))
-            wrong = "counts checks of a key that does not exist";
-        if (!wrong) add(std::move(*event), std::move(stored[i]), leaf, is_sorted_flush);
+        if (wrong) break;
+        append(std::move(*event), std::move(bytes));
     }
-    batch_.rows.front() = tree_->range_row();
+    finish_appending();
     if (!wrong) return {};
     return "event seq=" + std::to_string(view_.next_seq()) + " " + std::string(*wrong);
 }

@@ -3,13 +3,12 @@
 
 #include "ledger/log/event_log.hpp"
 #include "ledger/log/tree_rows.hpp"
-#include "ledger/stored/batch_encoder.hpp"
+#include "ledger/stored/event_codec.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/commit/pending_view.hpp"
 
 #include <cstddef>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,12 +32,9 @@ public:
 
     // The next event, which `stored` holds; the view shows it.
     void append(Event&& event, StoredEvent&& stored);
-    // The same for several, which are encoded here, and moved from. None of them may follow another
-    // one of them in its stream.
-    void append_independent(std::span<Event> events, Random& salts);
-    // The same for the events that `decide` made of a flush of uses; see encode_chain.
-    void append_flush(std::span<Event> events, std::size_t parts, Random& salts);
-    // The same for events that another node has decided, of which only the bytes are known. Stops
+    // Updates the tree's row in the batch. It must follow each series of calls to `append`.
+    void finish_appending();
+    // Does both for events that another node has decided, of which only the bytes are known. Stops
     // at the first that doesn't fit, and says what is wrong with it: "event seq=7 is damaged".
     [[nodiscard]] std::optional<std::string> append_received(std::vector<StoredEvent> stored);
 
@@ -57,11 +53,7 @@ public:
     std::size_t bytes() const { return bytes_; }  // of the events
 
 private:
-    void add(Event&& event, StoredEvent&& stored, const Digest& leaf, bool is_sorted_flush = false);
-    void add_encoded(std::span<Event> events, std::vector<EncodedEvent> encoded,
-                     bool is_sorted_flush);
     std::optional<std::string_view> misfit_of(const Event& event) const;
-    void free_events();
 
     const EventLog& log_;
     const Tables& tables_;

@@ -19,13 +19,16 @@ const std::vector<UseRow>& flushed_rows(const SealedEvent& sealed) {
 }  // namespace
 
 bool PendingFlushes::add_last(const std::vector<SealedEvent>& events) {
-    if (!events.back().is_sorted_flush) return false;
-    const std::vector<UseRow>& rows = flushed_rows(events.back());
+    const auto* used = std::get_if<KeysUsed>(&events.back().event.body);
+    if (!used || used->flush.number == 0 || used->rows.empty()) return false;
+    const std::vector<UseRow>& rows = used->rows;
     const std::size_t last = events.size() - 1;
     const bool continues = !runs_.empty() && runs_.back().end == last &&
                            flushed_rows(events[last - 1]).back().key <= rows.front().key;
     const bool may_begin = runs_.size() < flush_runs_max && rows.size() >= run_rows_min;
     if (!continues && !may_begin) return false;
+    // A leader sorts each flush, but a follower doesn't take its word for it.
+    if (!std::ranges::is_sorted(rows, {}, &UseRow::key)) return false;
     events_ = &events;
     if (!continues) runs_.push_back({last, last});
     runs_.back().end += 1;

@@ -18,7 +18,7 @@ public:
     // if it isn't one to search: then the caller applies it.
     bool add_last(const std::vector<SealedEvent>& events);
 
-    // Applies the key's rows in events after `use.last_seq`. Any number of threads at once.
+    // Applies the key's rows in events after `use.last_seq`.
     void catch_up(const KeyId& key, KeyUse& use) const;
 
 private:

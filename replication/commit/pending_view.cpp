@@ -1,15 +1,19 @@
 #include "replication/commit/pending_view.hpp"
 
+#include "ledger/base/thread_pace.hpp"
+#include "ledger/base/unicode.hpp"
 #include "ledger/rules/erasure.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/overloaded.hpp"
+#include "ledger/stored/event_codec.hpp"
+#include "ledger/values/calendar.hpp"
 
 #include <cassert>
+#include <limits>
 #include <type_traits>
 #include <utility>
 
 namespace keyledger { inline namespace replication {
-
 namespace {
 
 // Clearing walks all buckets, so a table that one large batch has grown would slow small ones down.
@@ -68,7 +72,7 @@ void PendingView::on_formats(const auto& fact) {
     formats_ = std::move(formats);
 }
 
-void PendingView::raise_format(const auto& fact) {
+void PendingView::raise_format(const EventBody& fact) {
     if (format_of(fact) > std::max(quota_leases_format, formats_->agreed)) on_formats(fact);
 }
 
@@ -81,7 +85,6 @@ void PendingView::on_webhook(const Envelope& envelope, const WebhookSet& set) {
     auto webhooks = std::make_shared<Webhooks>(*webhooks_);
     evolve(*webhooks, envelope, set);
     webhooks_ = std::move(webhooks);
-    on_formats(set);
 }
 
 void PendingView::on_run(const Event& event) {
@@ -105,7 +108,6 @@ void PendingView::count(const UseRow& row) {
 
 void PendingView::on_uses(const KeysUsed& used, std::uint64_t seq) {
     const bool counted = std::exchange(counted_, false);
-    raise_format(used);
     for (const UseRow& row : used.rows) {
         KeyUse& use = counting(row.key);
         if (counted) {
@@ -121,7 +123,6 @@ void PendingView::on_uses(const KeysUsed& used, std::uint64_t seq) {
 }
 
 void PendingView::on_created(const Envelope& envelope, const KeyCreated& created) {
-    raise_format(created);
     uses_.emplace(created.key, KeyUse{}).first->second.last_seq = envelope.seq;
     digests_[created.digest] = created.key;
     created_.push_back(created.key);
@@ -140,58 +141,53 @@ void PendingView::apply(const Event& event, const Digest& leaf) {
             on_lease(body.key, *changed);
             if (changed->has(Setting::owner)) moved_.insert(body.key);
         }
-        if constexpr (NeedsFormat<std::remove_cvref_t<decltype(body)>>) raise_format(body);
         KeyState& state = const_cast<KeyState&>(*key(body.key));  // our own
         evolve(counting(body.key), state, event);
         evolve(state, event, leaf);
         digests_[state.secrets.back().digest] = body.key;
     };
-    std::visit(
-        Overloaded{
-            [&](const WorkspaceCreated& e) {
-                raise_format(e);
-                on_workspace(e.document.slug);
-            },
-            [&](const WorkspaceChanged& e) {
-                raise_format(e);
-                on_workspace(e.after.slug);
-            },
-            [&](const KeyCreated& e) {
-                keys_.emplace(e.key, born(envelope, e, leaf));
-                on_created(envelope, e);
-            },
-            [&](const KeysUsed& e) { on_uses(e, envelope.seq); },
-            [&](const LedgerStarted& e) {
-                on_run(event);
-                on_formats(e);
-            },
-            [&](const LedgerStopped&) { on_run(event); }, [&](const NodeAdded& e) { on_member(e); },
-            [&](const NodeRemoved& e) {
-                on_member(e);
-                on_formats(e);
-            },
-            [&](const QuotaLeased& e) {
-                on_lease(e.of_key, e, envelope.time);
-                evolve(counting(e.of_key), e);
-            },
-            [&](const QuotaReturned& e) {
-                on_lease(e.of_key, e);
-                evolve(counting(e.of_key), e);
-            },
-            [&](const LogKeyRotated& e) { log_key_ = e.after; },
-            [&](const WebhookSet& e) { on_webhook(envelope, e); },
-            [&](const OfRetention auto& e) {
-                if constexpr (std::is_same_v<decltype(e), const ValuesErased&>) on_erasure(e);
-                auto retention = std::make_shared<RetentionState>(*retention_);
-                evolve(*retention, envelope, e);
-                retention_ = std::move(retention);
-                on_formats(e);
-            },
-            [&](const OfOneKey auto& e) { on_key(e); },
-            [](const auto&) {},  // changes no key and no workspace
-        },
-        event.body);
-    advance(envelope, leaf);
+    std::visit(Overloaded{
+                   [&](const WorkspaceCreated& e) { on_workspace(e.document.slug); },
+                   [&](const WorkspaceChanged& e) { on_workspace(e.after.slug); },
+                   [&](const KeyCreated& e) {
+                       keys_.emplace(e.key, born(envelope, e, leaf));
+                       on_created(envelope, e);
+                   },
+                   [&](const KeysUsed& e) { on_uses(e, envelope.seq); },
+                   [&](const LedgerStarted& e) {
+                       on_run(event);
+                       on_formats(e);
+                   },
+                   [&](const LedgerStopped&) { on_run(event); },
+                   [&](const NodeAdded& e) { on_member(e); },
+                   [&](const NodeRemoved& e) {
+                       on_member(e);
+                       on_formats(e);
+                   },
+                   [&](const QuotaLeased& e) {
+                       on_lease(e.of_key, e, envelope.time);
+                       evolve(counting(e.of_key), e);
+                   },
+                   [&](const QuotaReturned& e) {
+                       on_lease(e.of_key, e);
+                       evolve(counting(e.of_key), e);
+                   },
+                   [&](const LogKeyRotated& e) { log_key_ = e.after; },
+                   [&](const WebhookSet& e) { on_webhook(envelope, e); },
+                   [&](const OfRetention auto& e) {
+                       if constexpr (std::is_same_v<decltype(e), const ValuesErased&>)
+                           on_erasure(e);
+                       auto retention = std::make_shared<RetentionState>(*retention_);
+                       evolve(*retention, envelope, e);
+                       retention_ = std::move(retention);
+                   },
+                   [&](const OfOneKey auto& e) { on_key(e); },
+                   // These change no key and no workspace.
+                   [](const OneOf<UsageGap, HistoryRead, StreamHeadsSealed, TablesDigest,
+                                  NoticeRaised, DeliveriesStated, EventRemoved> auto&) {},
+               },
+               event.body);
+    advance(event, leaf);
 }
 
 void PendingView::apply_last(const std::vector<SealedEvent>& events) {
@@ -199,22 +195,165 @@ void PendingView::apply_last(const std::vector<SealedEvent>& events) {
     const Digest& leaf = events.back().leaf;
     if (unapplied_.add_last(events)) {
         const auto& used = std::get<KeysUsed>(event.body);
-        raise_format(used);
         flushes_[{used.flush.node, used.flush.boot}] = used.flush.number;
-        return advance(event.envelope, leaf);
+        return advance(event, leaf);
     }
     const auto* created = std::get_if<KeyCreated>(&event.body);
     if (!created) return apply(event, leaf);
     sealed_ = &events;
     unbuilt_.emplace(created->key, events.size() - 1);
     on_created(event.envelope, *created);
-    advance(event.envelope, leaf);
+    advance(event, leaf);
 }
 
-void PendingView::advance(const Envelope& envelope, const Digest& leaf) {
+void PendingView::advance(const Event& event, const Digest& leaf) {
+    const Envelope& envelope = event.envelope;
+    raise_format(event.body);
     heads_[static_cast<std::size_t>(envelope.stream.kind)] = {envelope.stream_revision, leaf};
     next_seq_ += 1;
     ledger_time_ = envelope.time;
+}
+
+// How the pending view answers what a command asks.
+
+StreamHead PendingView::head(const Stream& stream) const {
+    if (stream.kind != StreamKind::key) return heads_[static_cast<std::size_t>(stream.kind)];
+    const KeyState* state = key(stream.key);
+    return state ? StreamHead{state->revision, state->head} : StreamHead{};
+}
+
+const WorkspaceState* PendingView::workspace(std::string_view slug) const {
+    const auto found = workspaces_.find(slug);
+    if (found != workspaces_.end()) return &found->second;
+    const WorkspaceEntry* entry = tables_.find_workspace(slug);
+    return entry ? entry->state.load() : nullptr;
+}
+
+const KeyState* PendingView::key(const KeyId& id) const {
+    const auto found = keys_.find(id);
+    if (found != keys_.end()) return &found->second;
+    if (const auto unbuilt = unbuilt_.find(id); unbuilt != unbuilt_.end()) {
+        const auto& [event, leaf] = (*sealed_)[unbuilt->second];
+        const auto& created = std::get<KeyCreated>(event.body);
+        return &keys_.emplace(id, born(event.envelope, created, leaf)).first->second;
+    }
+    const KeyEntry* entry = tables_.find_key(id);
+    return entry ? &keys_.emplace(id, entry->state()).first->second : nullptr;
+}
+
+std::optional<Envelope> PendingView::envelope(std::uint64_t seq) const {
+    const std::optional<StoredEvent> stored =
+        seq <= tables_.applied() ? log_.read(seq) : std::nullopt;
+    std::optional<Event> event = stored ? decode(stored->leaf, stored->personal) : std::nullopt;
+    return event ? std::optional(std::move(event->envelope)) : std::nullopt;
+}
+
+const KeyState* PendingView::key_of_digest(const Digest& digest) const {
+    const auto found = digests_.find(digest);
+    if (found != digests_.end()) return key(found->second);
+    const KeyEntry* entry = tables_.find_digest(digest);
+    return entry ? key(entry->id) : nullptr;
+}
+
+KeyUse PendingView::use(const KeyId& id) const {
+    const auto found = uses_.find(id);
+    KeyUse use = found != uses_.end() ? found->second : tables_.find_key(id)->use();
+    unapplied_.catch_up(id, use);
+    return use;
+}
+
+void PendingView::expect_uses(std::span<const UseRow> rows) const {
+    give_way();
+    tables_.expect_uses(rows);
+}
+
+const QuotaLeases& PendingView::quota_leases(const KeyId& id) const {
+    const auto found = leases_.find(id);
+    return found != leases_.end() ? found->second : tables_.quota_leases(id);
+}
+
+const KeyState& PendingView::latest(const KeyEntry& committed, KeyState& room) const {
+    const auto pending = keys_.find(committed.id);
+    if (pending != keys_.end()) return pending->second;
+    committed.read(room);
+    return room;
+}
+
+void PendingView::each_key(std::string_view workspace,
+                           const std::function<void(const KeyState&)>& visit) const {
+    if (const WorkspaceEntry* entry = tables_.find_workspace(workspace)) {
+        KeyState room;
+        for (std::size_t i = 0; i < entry->keys.size(); ++i) visit(latest(*entry->keys[i], room));
+    }
+    for (const KeyId& id : created_) {
+        const KeyState& state = *key(id);
+        if (state.workspace == workspace) visit(state);
+    }
+}
+
+void PendingView::each_key_of_owner(std::string_view workspace, std::string_view owner,
+                                    const std::function<void(const KeyState&)>& visit) const {
+    const WorkspaceEntry* entry = tables_.find_workspace(workspace);
+    if (owner.empty() || !entry) return LedgerView::each_key_of_owner(workspace, owner, visit);
+    const auto visit_owned = [&](const KeyState& key) {
+        if (key.workspace == workspace && tidied(key.settings.owner) == owner) visit(key);
+    };
+    constexpr std::size_t all = std::numeric_limits<std::size_t>::max();
+    tables_.owners().read_on(*entry, all);
+    KeyState room;
+    for (const std::size_t place :
+         tables_.owners().places(*entry, owner, KeyOrder::oldest, 0, all)) {
+        const KeyEntry& committed = *entry->keys[place];
+        if (!moved_.contains(committed.id)) visit_owned(latest(committed, room));
+    }
+    for (const KeyId& id : created_)
+        if (!moved_.contains(id)) visit_owned(*key(id));
+    for (const KeyId& id : moved_) visit_owned(keys_.at(id));
+}
+
+std::uint64_t PendingView::last_flush(std::uint64_t node, std::uint64_t boot) const {
+    const auto pending = flushes_.find({node, boot});
+    if (pending != flushes_.end()) return pending->second;
+    const auto run = tables_.runs().find(node);
+    if (run == tables_.runs().end() || boot > run->second.boot) return 0;
+    // A flush of an earlier start comes too late: its gap has been stated.
+    return boot < run->second.boot ? std::numeric_limits<std::uint64_t>::max()
+                                   : run->second.last_flush;
+}
+
+std::optional<LedgerView::Run> PendingView::last_run(std::uint64_t node) const {
+    if (const auto pending = runs_.find(node); pending != runs_.end()) return pending->second;
+    const auto run = tables_.runs().find(node);
+    if (run == tables_.runs().end()) return {};
+    const auto& [boot, last_flush, last_counted, stopped] = run->second;
+    return Run{.boot = boot, .last_counted = last_counted, .stopped = stopped};
+}
+
+// A key that the batch itself creates has no window yet: nobody can have used it.
+const RateCell* PendingView::rate_cell(const KeyId& id) const {
+    const KeyEntry* entry = tables_.find_key(id);
+    return entry ? &entry->rate : nullptr;
+}
+
+bool PendingView::rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const {
+    const RateCell* cell = rate_cell(id);
+    return !cell || cell->open(limit, now);
+}
+
+bool PendingView::take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) {
+    const RateCell* cell = rate_cell(id);
+    return !cell || const_cast<RateCell*>(cell)->take(limit, now).has_value();
+}
+
+void PendingView::return_rate(const KeyId& id, const RateLimit& limit, Timestamp now) {
+    if (const KeyEntry* entry = tables_.find_key(id)) entry->rate.give_back(limit, now);
+}
+
+std::optional<Timestamp> PendingView::end_in_calendar(const QuotaLimit& quota,
+                                                      Timestamp now) const {
+    const std::optional<Timestamp> end = calendar_end(quota.unit, quota.time_zone, now);
+    if (!end) unknown_zones_.insert(quota.time_zone);
+    return end;
 }
 
 }}  // namespace keyledger::replication

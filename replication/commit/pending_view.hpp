@@ -24,8 +24,8 @@
 
 namespace keyledger { inline namespace replication {
 
-// Lives on the ledger thread, which lends `use` to workers. `log` and `tables` outlive it and
-// do not change while anything is pending.
+// Lives on the ledger thread. `log` and `tables` outlive it and don't change while anything is
+// pending.
 class PendingView final : public LedgerView {
 public:
     PendingView(const EventLog& log, const Tables& tables) : log_(log), tables_(tables) { clear(); }
@@ -80,9 +80,9 @@ private:
     void on_lease(const KeyId& id, const auto&... fact);
     void on_member(const auto& fact);
     void on_formats(const auto& fact);
-    void raise_format(const auto& fact);
+    void raise_format(const EventBody& fact);
     void on_created(const Envelope& envelope, const KeyCreated& created);
-    void advance(const Envelope& envelope, const Digest& leaf);
+    void advance(const Event& event, const Digest& leaf);
     void on_erasure(const ValuesErased& erased);
     void on_webhook(const Envelope& envelope, const WebhookSet& set);
     void on_run(const Event& event);

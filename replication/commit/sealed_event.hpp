@@ -9,13 +9,10 @@
 namespace keyledger { inline namespace replication {
 
 struct SealedEvent {
-    SealedEvent(Event&& sealed, const Digest& hash, bool sorted = false)
-        : event(std::move(sealed)), leaf(hash), is_sorted_flush(sorted) {}
+    SealedEvent(Event&& sealed, const Digest& hash) : event(std::move(sealed)), leaf(hash) {}
 
     Event event;
     Digest leaf{};
-    // Part of a flush, with rows that are sorted by key and name only keys that exist.
-    bool is_sorted_flush = false;
 };
 
 }}  // namespace keyledger::replication

@@ -1,17 +1,15 @@
 #include "replication/raft/entry_codec.hpp"
 
-#include "ledger/base/workers.hpp"
-#include "ledger/stored/batch_encoder.hpp"
 #include "ledger/stored/packed_uses.hpp"
 
 #include <capnp/message.h>
 #include <kj/exception.h>
 #include <replication/raft/entry.capnp.h>
 
-#include <atomic>
 #include <cassert>
 #include <cstddef>
 #include <cstring>
+#include <deque>
 #include <utility>
 
 namespace keyledger { inline namespace replication {
@@ -74,22 +72,13 @@ std::vector<StoredEvent> events_of(entries::Batch::Reader in) {
 }
 
 bool unpack(std::vector<StoredEvent>& events) {
-    constexpr std::size_t packing_ratio = 4;
-    std::size_t packed_bytes = 0;
-    for (const StoredEvent& event : events)
-        if (is_packed(event.leaf)) packed_bytes += event.leaf.size();
-    std::atomic<bool> is_whole{true};
-    for_each_range(events.size(), parts_for(packed_bytes * packing_ratio, part_bytes_min),
-                   [&](std::size_t begin, std::size_t end) {
-                       for (std::size_t i = begin; i < end && is_whole; ++i) {
-                           if (!is_packed(events[i].leaf)) continue;
-                           if (auto leaf = unpack_uses(events[i].leaf))
-                               events[i].leaf = std::move(*leaf);
-                           else
-                               is_whole = false;
-                       }
-                   });
-    return is_whole;
+    for (StoredEvent& event : events) {
+        if (!is_packed(event.leaf)) continue;
+        auto leaf = unpack_uses(event.leaf);
+        if (!leaf) return false;
+        event.leaf = std::move(*leaf);
+    }
+    return true;
 }
 
 // What `read` makes of the batch in `data`.
@@ -124,17 +113,15 @@ auto read_batch(std::string_view data, Read read)
 std::string encode_entry(const EntryHeader& header, std::span<const StoredEvent> events,
                          EntryLeaves form) {
     std::vector<std::string_view> leaves;
-    std::vector<std::optional<std::string>> packed(events.size());
-    if (form == EntryLeaves::packed) {
-        for_each_range(events.size(), parts_for(events), [&](std::size_t begin, std::size_t end) {
-            for (std::size_t i = begin; i < end; ++i) packed[i] = pack_uses(events[i].leaf);
-        });
-    }
+    std::deque<std::string> packed;
     // The list has a word more, which says what its elements are.
     std::size_t words = header_words + 1;
-    for (std::size_t i = 0; i < events.size(); ++i) {
-        leaves.push_back(packed[i] ? *packed[i] : events[i].leaf);
-        words += event_words + words_of(leaves.back()) + words_of(events[i].personal);
+    for (const StoredEvent& event : events) {
+        leaves.push_back(event.leaf);
+        if (form == EntryLeaves::packed)
+            if (auto uses = pack_uses(event.leaf))
+                leaves.back() = packed.emplace_back(std::move(*uses));
+        words += event_words + words_of(leaves.back()) + words_of(event.personal);
     }
     std::string data(frame);
     data.resize(frame.size() + words * word_bytes);

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <cassert>
+#include <iterator>
 #include <utility>
 
 namespace keyledger { inline namespace replication {
@@ -16,6 +17,18 @@ std::uint64_t draw_boot(Random& random) {
     std::array<std::uint8_t, 8> bytes{};
     random.fill(bytes);
     return load_u64({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+}
+
+LogFault fault_of(std::uint64_t index, const std::string& what) {
+    return {"apply entry " + std::to_string(index) + " of the Raft log: " + what};
+}
+
+// The next events, which another node has decided.
+std::optional<LogFault> receive(GrowingBatch& batch, std::vector<StoredEvent> events,
+                                std::uint64_t index) {
+    const auto wrong = batch.append_received(std::move(events));
+    if (!wrong) return {};
+    return fault_of(index, *wrong);
 }
 
 }  // namespace
@@ -279,6 +292,178 @@ std::optional<std::uint64_t> Replica::next_seq_at(std::uint64_t index) const {
     const std::uint64_t first = kept_.front().index;
     if (index < first || index - first >= kept_.size()) return std::nullopt;
     return kept_[index - first].next_seq;
+}
+
+// How a replica's ledger grows: by the batches of committed entries, and by events that another
+// node hands to it.
+
+// Whether the step commits the batch in flight and nothing else, and syncs anyway.
+bool Replica::commits_in_flight() const {
+    if (!in_flight_ || !ready_->must_sync || ready_->snapshot) return false;
+    if (ready_->committed.size() != 1) return false;
+    const RaftEntry& entry = ready_->committed.front().entry;
+    if (entry.kind != EntryKind::normal || entry.data.empty()) return false;
+    const auto header = decode_entry_header(entry.data);
+    const bool is_own = header && header->proposer == in_flight_->proposer;
+    return is_own && header->term == entry.term && header->first_seq == log_.next_seq();
+}
+
+void Replica::take_along(ReplicaStep& step) {
+    const RaftEntry& entry = ready_->committed.front().entry;
+    LogBatch& batch = in_flight_->batch->batch();
+    batch.erased = std::move(step.change.changes.erased);
+    std::ranges::move(step.change.changes.written, std::back_inserter(batch.rows));
+    batch.rows.push_back(disk_.store_applied(entry.index, in_flight_->batch->view().next_seq()));
+    step.batch = &batch;
+    is_along_ = true;
+}
+
+std::optional<LogFault> Replica::apply_batch(const RaftEntry& entry) {
+    if (std::exchange(is_along_, false)) {
+        in_flight_->outcome = CommitOutcome::committed;
+        show(*in_flight_->batch);
+        return {};
+    }
+    const auto header = decode_entry_header(entry.data);
+    if (!header) return fault_of(entry.index, "it contains no batch");
+    const bool is_own = in_flight_ && in_flight_->proposer == header->proposer;
+    const bool is_next = header->first_seq == log_.next_seq();
+    // All nodes pass over it alike.
+    if (header->term != entry.term || header->first_seq > log_.next_seq() || (is_own && !is_next)) {
+        if (is_own) in_flight_->outcome = CommitOutcome::dropped;
+        return {};
+    }
+    if (is_own) {
+        in_flight_->outcome = CommitOutcome::committed;
+        return append(*in_flight_->batch, entry.index);
+    }
+    auto events = decode_entry_events(entry.data);
+    if (!events) return fault_of(entry.index, "it contains no events");
+    auto next = events_from(log_.next_seq(), header->first_seq, std::move(*events), log_);
+    if (next.empty()) return {};
+    received_.clear();
+    if (auto fault = receive(received_, std::move(next), entry.index)) return fault;
+    return append(received_, entry.index);
+}
+
+// Durable it is already, as an entry.
+std::optional<LogFault> Replica::append(GrowingBatch& batch, std::uint64_t index) {
+    batch.batch().rows.push_back(disk_.store_applied(index, batch.view().next_seq()));
+    batch.batch().durability = Durability::deferred;
+    if (auto fault = log_.append(batch.batch())) return fault;
+    show(batch);
+    return {};
+}
+
+void Replica::show(const GrowingBatch& batch) {
+    if (!repeats_until_) repeats_until_ = kept_.back().index + 1;  // the entry being applied
+    if (&batch != &received_) received_.follow(batch);
+    applier_.show(batch.events());
+}
+
+// The Raft log begins anew, after events that are there by now.
+void Replica::take_place(ReplicaStep& step) {
+    received_.clear();
+    LogBatch& batch = received_.batch();
+    batch.erased = std::move(step.change.changes.erased);
+    for (Row& row : step.change.changes.written) batch.rows.push_back(std::move(row));
+    batch.rows.push_back(disk_.store_applied(ready_->snapshot->index, log_.next_seq()));
+    step.batch = &batch;
+}
+
+void Replica::take_events(std::uint64_t first_seq, std::vector<StoredEvent> events,
+                          std::function<void()> taken) {
+    assert(first_seq <= log_.next_seq());
+    if (handed_) return taken();
+    handed_ = Handed{first_seq, std::move(events), std::move(taken)};
+}
+
+std::optional<ReplicaStep> Replica::begin_events() {
+    if (!handed_) return std::nullopt;
+    ReplicaStep step;
+    received_.clear();
+    // Some may have come as entries meanwhile.
+    std::vector<StoredEvent> events = std::move(handed_->events);
+    const std::size_t known = std::min(log_.next_seq() - handed_->first_seq, events.size());
+    events.erase(events.begin(), events.begin() + static_cast<std::ptrdiff_t>(known));
+    step.fault = receive(received_, std::move(events), applied());
+    received_.batch().rows.push_back(disk_.store_applied(applied(), received_.view().next_seq()));
+    step.batch = &received_.batch();
+    return step;
+}
+
+void Replica::finish_events() {
+    repeats_until_.reset();
+    applier_.show(received_.events());
+    kept_.back().next_seq = log_.next_seq();
+    std::exchange(handed_, std::nullopt)->taken();
+}
+
+// Which applied entries a replica keeps, and when it compacts its Raft log.
+
+void Replica::keep(const RaftEntry& entry) {
+    kept_.push_back({entry.index, entry.term, entry.data.size(), std::nullopt});
+    kept_bytes_ += entry.data.size();
+}
+
+std::size_t Replica::bytes_kept_max() const {
+    if (!is_alone()) return settings_.bytes_kept_max;
+    return std::min(settings_.bytes_kept_max, settings_.bytes_kept_alone_max);
+}
+
+// Entries go only after the state that they made was written.
+std::optional<LogFault> Replica::compact_if_long() {
+    const std::size_t bytes_max = bytes_kept_max();
+    if (kept_.size() <= settings_.entries_kept_max && kept_bytes_ <= bytes_max) return {};
+    const std::uint64_t base = kept_.front().index;
+    while (kept_.size() > 1 && kept_[1].index <= disk_.applied_index() &&
+           (kept_.size() > settings_.entries_kept_max / 2 || kept_bytes_ > bytes_max / 2)) {
+        drop_oldest();
+    }
+    return compact(base);
+}
+
+void Replica::drop_oldest() {
+    kept_.pop_front();
+    kept_bytes_ -= kept_.front().bytes;
+    kept_.front().bytes = 0;  // the base: its entry goes
+}
+
+// Removes the entries that have left `kept_` since it began at `old_base`. The disk may have fewer.
+std::optional<LogFault> Replica::compact(std::uint64_t old_base) {
+    const std::uint64_t through = kept_.front().index;
+    if (through == old_base) return {};
+    if (engine_.compact(through) != RaftAnswer::done)
+        return LogFault{"the Raft engine: " + engine_.failure()};
+    if (through <= disk_.base_index()) return {};
+    auto compacted = disk_.compact(through);
+    if (auto* fault = std::get_if<LogFault>(&compacted)) return std::move(*fault);
+    const auto& write = std::get<RaftWrite>(compacted);
+    return log_.change(write.changes, write.durability);
+}
+
+std::variant<bool, LogFault> Replica::forget_events(std::uint64_t seq) {
+    assert(!ready_);
+    const auto last = std::ranges::find_if(
+        kept_, [seq](const Kept& kept) { return kept.next_seq.value_or(0) >= seq; });
+    if (!repeats_until_) find_end_of_repeats();
+    if (!repeats_until_ || last == kept_.end()) return false;
+    const std::uint64_t through = std::max(last->index, *repeats_until_);
+    if (through > disk_.applied_index())
+        if (auto fault = sync_applied()) return std::move(*fault);
+    const std::uint64_t base = kept_.front().index;
+    while (kept_.front().index < through) drop_oldest();
+    if (auto fault = compact(base)) return std::move(*fault);
+    return true;
+}
+
+// The next new event would show it, but in an idle cluster none may come. The events that this node
+// has now were committed, so their entries are applied once a majority has confirmed a read.
+void Replica::find_end_of_repeats() {
+    const auto confirmed = [this, events = log_.next_seq()](std::optional<std::uint64_t> index) {
+        if (index && !repeats_until_ && log_.next_seq() == events) repeats_until_ = applied();
+    };
+    confirm(settings_.raft.election_ticks, confirmed);
 }
 
 }}  // namespace keyledger::replication

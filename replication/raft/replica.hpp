@@ -133,8 +133,6 @@ public:
 
     const Members& members() const { return disk_.members(); }
     std::uint64_t applied() const { return kept_.back().index; }
-    // The oldest entry that can be sent to another node.
-    std::uint64_t entries_from() const { return kept_.front().index + 1; }
 
 private:
     struct InFlight {
@@ -199,7 +197,7 @@ private:
     // Entries up to this index may repeat events that this node was handed. Nothing: it doesn't
     // know yet where those end.
     std::optional<std::uint64_t> repeats_until_;
-    std::deque<Kept> kept_;         // from the base of the log to what is applied
+    std::deque<Kept> kept_;  // from the base of the log to what is applied
     std::size_t kept_bytes_ = 0;
 };
 

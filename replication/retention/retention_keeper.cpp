@@ -20,15 +20,20 @@ constexpr std::chrono::seconds look_every{1};
 }  // namespace
 
 RetentionKeeper::RetentionKeeper(EventLog& log, const Tables& tables, Sequencer& sequencer,
-                                 const Clock& clock, std::function<void(const LogFault&)> on_fault)
+                                 const Clock& clock, std::function<bool()> leads,
+                                 ForgetEvents forget_events,
+                                 std::function<std::string()> running_backup,
+                                 std::function<void(const LogFault&)> on_fault)
     : log_(log),
       tables_(tables),
       sequencer_(sequencer),
       clock_(clock),
       on_fault_(std::move(on_fault)),
+      leads_(std::move(leads)),
+      forget_events_(std::move(forget_events)),
       parts_(log, tables),
       remover_(log, tables, [this](auto work) { write(std::move(work)); }),
-      eraser_(log, tables, erasure_help()) {}
+      eraser_(log, tables, erasure_help(std::move(running_backup))) {}
 
 RetentionKeeper::~RetentionKeeper() {
     if (thread_.joinable()) stop();
@@ -125,14 +130,14 @@ void RetentionKeeper::write(std::function<std::optional<LogFault>()> work) {
     written.get();
 }
 
-ErasureHelp RetentionKeeper::erasure_help() {
+ErasureHelp RetentionKeeper::erasure_help(std::function<std::string()> running_backup) {
     return {.write = [this](auto work) { write(std::move(work)); },
             .forget_entries = [this](std::uint64_t seq) { return forget_entries(seq); },
             .renew_snapshots =
                 [this](std::function<void()> renewed) {
                     sequencer_.renew_snapshots(std::move(renewed));
                 },
-            .running_backup = [this] { return running_backup_(); }};
+            .running_backup = std::move(running_backup)};
 }
 
 bool RetentionKeeper::forget_entries(std::uint64_t seq) {

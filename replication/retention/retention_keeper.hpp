@@ -23,20 +23,17 @@ namespace keyledger { inline namespace replication {
 // Has a thread of its own. A fault is handed to `on_fault`, which must not return. All outlive it.
 class RetentionKeeper {
 public:
+    using ForgetEvents = std::function<void(std::uint64_t seq, std::function<void(bool)> told)>;
+
+    // `leads` tells whether this node is the leader. An erasure also needs `forget_events` (see
+    // RaftCommitLog) and `running_backup` (see ErasureHelp). All run on the keeper's thread.
     RetentionKeeper(EventLog& log, const Tables& tables, Sequencer& sequencer, const Clock& clock,
+                    std::function<bool()> leads, ForgetEvents forget_events,
+                    std::function<std::string()> running_backup,
                     std::function<void(const LogFault&)> on_fault);
     ~RetentionKeeper();
     RetentionKeeper(const RetentionKeeper&) = delete;
     RetentionKeeper& operator=(const RetentionKeeper&) = delete;
-
-    // Before `start`: whether this node leads, asked on the keeper's thread. Without it, it does.
-    void set_leads(std::function<bool()> leads) { leads_ = std::move(leads); }
-
-    // Before `start`, for what was erased: RaftCommitLog::forget_events, called on the keeper's
-    // thread, and ErasureHelp::running_backup. Without them there is no Raft log, and no backup.
-    using ForgetEvents = std::function<void(std::uint64_t seq, std::function<void(bool)> told)>;
-    void set_raft_log(ForgetEvents forget) { forget_events_ = std::move(forget); }
-    void set_backups(std::function<std::string()> running) { running_backup_ = std::move(running); }
 
     void start();
     // Before the sequencer stops.
@@ -51,7 +48,7 @@ private:
     // Whether it made an event.
     bool submit(Command command);
     void write(std::function<std::optional<LogFault>()> work);
-    ErasureHelp erasure_help();
+    ErasureHelp erasure_help(std::function<std::string()> running_backup);
     bool forget_entries(std::uint64_t seq);
     void tell_of_erasures(const RetentionState& state);
 
@@ -60,13 +57,10 @@ private:
     Sequencer& sequencer_;
     const Clock& clock_;
     const std::function<void(const LogFault&)> on_fault_;
-    std::function<bool()> leads_ = [] { return true; };
+    const std::function<bool()> leads_;
+    const ForgetEvents forget_events_;
     const SummaryParts parts_;
     DetailsRemover remover_;
-    ForgetEvents forget_events_ = [](std::uint64_t, const std::function<void(bool)>& told) {
-        told(true);
-    };
-    std::function<std::string()> running_backup_ = [] { return std::string(); };
     ValuesEraser eraser_;
     // Shared with what the sequencer has still to say when this is gone.
     const std::shared_ptr<std::atomic<bool>> telling_ = std::make_shared<std::atomic<bool>>(false);

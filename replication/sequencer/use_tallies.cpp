@@ -1,8 +1,6 @@
 #include "replication/sequencer/use_tallies.hpp"
 
 #include "ledger/base/thread_pace.hpp"
-#include "ledger/base/workers.hpp"
-#include "ledger/values/key_ranges.hpp"
 
 #include <algorithm>
 #include <bitset>
@@ -111,37 +109,6 @@ void append_rows(std::vector<UseRow>& out, std::span<const TallyRef> refs) {
     }
 }
 
-// `place` counts through the tallies of all threads.
-KeyId tallied_key(std::span<const Tallies* const> threads, std::size_t place) {
-    for (; place >= threads.front()->rows.size(); threads = threads.subspan(1))
-        place -= threads.front()->rows.size();
-    return threads.front()->rows[place].key;
-}
-
-std::vector<UseRow> sorted_rows(std::vector<TallyRef> refs) {
-    std::ranges::sort(refs, [](const TallyRef& left, const TallyRef& right) {
-        return left.key_high != right.key_high ? left.key_high < right.key_high
-                                               : left.key_low < right.key_low;
-    });
-    give_way();
-    std::vector<UseRow> rows;
-    rows.reserve(refs.size());
-    append_rows(rows, refs);
-    return rows;
-}
-
-std::vector<UseRow> concatenated(std::vector<std::vector<UseRow>> parts) {
-    if (parts.size() == 1) return std::move(parts.front());
-    std::vector<std::size_t> begins{0};
-    for (const auto& part : parts) begins.push_back(begins.back() + part.size());
-    std::vector<UseRow> rows(begins.back());
-    for_each_part(parts.size(), [&](std::size_t part) {
-        std::vector<UseRow> moved = std::move(parts[part]);  // so that this worker frees it
-        std::ranges::move(moved, rows.data() + begins[part]);
-    });
-    return rows;
-}
-
 }  // namespace
 
 void fill(UseRow& row, const Tally& tally, std::string_view scope, std::string_view resource) {
@@ -157,34 +124,24 @@ void fill(UseRow& row, const Tally& tally, std::string_view scope, std::string_v
     row.last = tally.last;
 }
 
-// A sample sort: the workers deal the tallies out to key ranges, then each sorts and folds a range.
 std::vector<UseRow> rows_of(std::span<const Tallies* const> threads) {
     std::size_t count = 0;
     for (const Tallies* thread : threads) count += thread->rows.size();
-    const KeyRanges ranges(parts_for(count, part_rows_min), count,
-                           [&](std::size_t place) { return tallied_key(threads, place); });
-    const std::size_t parts = ranges.count();
-    using ByRange = std::vector<std::vector<TallyRef>>;
-    std::vector<ByRange> dealt(parts, ByRange(parts));
-    for_each_part(parts, [&](std::size_t part) {
-        for (auto& refs : dealt[part]) refs.reserve(count / parts / parts);
-        for (const Tallies* thread : threads) {
-            const std::size_t size = thread->rows.size();
-            for (std::size_t i = size * part / parts; i < size * (part + 1) / parts; ++i) {
-                const KeyId& key = thread->rows[i].key;
-                dealt[part][ranges.range_of(key)].push_back(
-                    {half(key.uuid, 0), half(key.uuid, 1), &thread->rows[i], thread});
-            }
-        }
+    std::vector<TallyRef> refs;
+    refs.reserve(count);
+    for (const Tallies* thread : threads) {
+        for (const Tally& tally : thread->rows)
+            refs.push_back({half(tally.key.uuid, 0), half(tally.key.uuid, 1), &tally, thread});
+    }
+    std::ranges::sort(refs, [](const TallyRef& left, const TallyRef& right) {
+        return left.key_high != right.key_high ? left.key_high < right.key_high
+                                               : left.key_low < right.key_low;
     });
-    std::vector<std::vector<UseRow>> rows(parts);
-    for_each_part(parts, [&](std::size_t range) {
-        std::vector<TallyRef> refs = std::move(dealt.front()[range]);
-        for (const ByRange& other : std::span(dealt).subspan(1))
-            refs.insert(refs.end(), other[range].begin(), other[range].end());
-        rows[range] = sorted_rows(std::move(refs));
-    });
-    return concatenated(std::move(rows));
+    give_way();
+    std::vector<UseRow> rows;
+    rows.reserve(count);
+    append_rows(rows, refs);
+    return rows;
 }
 
 }}  // namespace keyledger::replication

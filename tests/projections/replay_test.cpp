@@ -56,9 +56,9 @@ public:
         if (auto fault = crash()) return fault;
         return ForwardingLog::put(rows);
     }
-    std::optional<LogFault> ingest_parts(std::span<const RowSource> parts) override {
+    std::optional<LogFault> ingest(const std::function<void(const RowSink& sink)>& rows) override {
         if (auto fault = crash()) return fault;
-        return ForwardingLog::ingest_parts(parts);
+        return ForwardingLog::ingest(rows);
     }
     std::optional<LogFault> clear(Family family) override {
         if (auto fault = crash()) return fault;

@@ -228,7 +228,7 @@ TEST_CASE("uses that could not be written stay in the tail") {
     class FullLog final : public ForwardingLog {
     public:
         using ForwardingLog::ForwardingLog;
-        std::optional<LogFault> ingest_parts(std::span<const RowSource>) override {
+        std::optional<LogFault> ingest(const std::function<void(const RowSink&)>&) override {
             return LogFault{"full"};
         }
     };

@@ -29,8 +29,8 @@ public:
         log_.rows_backward(family, from, until, visit);
     }
     std::optional<LogFault> put(const std::vector<Row>& rows) override { return log_.put(rows); }
-    std::optional<LogFault> ingest_parts(std::span<const RowSource> parts) override {
-        return log_.ingest_parts(parts);
+    std::optional<LogFault> ingest(const std::function<void(const RowSink& sink)>& rows) override {
+        return log_.ingest(rows);
     }
     std::optional<LogFault> erase(Family family, std::string_view from,
                                   std::string_view until) override {

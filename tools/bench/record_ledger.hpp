@@ -1,5 +1,5 @@
 #pragma once
-// What the parts of record_uses share: a ledger with many keys, and checks of them.
+// The load for record_uses: a ledger with many keys, and checks of them.
 
 #include "ledger/log/event_log.hpp"
 #include "projections/tables/tables.hpp"

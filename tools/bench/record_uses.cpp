@@ -1,18 +1,16 @@
 // Measures how many checks of different keys one ledger records in a second. Run by `record`.
 //
-//     record_uses DIR KEYS ROWS ROUNDS STEP_ROUNDS
+//     record_uses DIR KEYS ROWS ROUNDS
 //
 // Drives the server's batcher, sequencer, Raft commit log, RocksDB log and use indexer without
-// HTTP, with ROWS checks in each round, and then runs record_steps.hpp. Prints JSON lines.
+// HTTP, with ROWS checks in each round. Prints JSON lines.
 
 #include "ledger/base/thread_pace.hpp"
-#include "ledger/base/workers.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_commit_log.hpp"
 #include "replication/sequencer/sequencer.hpp"
 #include "replication/sequencer/use_indexer.hpp"
 #include "tools/bench/record_ledger.hpp"
-#include "tools/bench/record_steps.hpp"
 
 #include <spdlog/logger.h>
 
@@ -26,8 +24,7 @@
 #include <string>
 #include <thread>
 
-namespace keyledger { inline namespace tools {
-namespace {
+namespace keyledger { inline namespace tools { namespace {
 
 // About what a saturated server gathers in 50 ms. It splits more into several flushes.
 constexpr std::size_t flush_rows_max = FlushLimits{}.rows_wanted;
@@ -120,7 +117,7 @@ private:
 
 struct RecordOptions {
     std::string directory;
-    std::size_t keys, rows, rounds, step_rounds;
+    std::size_t keys, rows, rounds;
 
     // Two flushes are in flight, and they must not meet the same key.
     std::size_t flush_rows() const { return std::min(flush_rows_max, keys / 4); }
@@ -128,7 +125,6 @@ struct RecordOptions {
 
 void measure_saturated(const RecordOptions& options, EventLog& log, Tables& tables,
                        CheckCycle& checks) {
-    const Workers workers(allowed_cores());
     Recorder recorder(log, tables);
     auto before = seconds_by_thread();
     for (std::size_t round = 0; round < options.rounds; ++round) {
@@ -150,19 +146,17 @@ void measure_recording(const RecordOptions& options) {
     const std::uint64_t first_seq = log->next_seq();
     CheckCycle checks(tables, keys);
     measure_saturated(options, *log, tables, checks);
-    time_record_steps(*log, tables, checks, options.flush_rows(), options.step_rounds);
     checks.verify(*log, first_seq);
 }
 
-}  // namespace
-}}  // namespace keyledger::tools
+}}}  // namespace keyledger::tools
 
 int main(int argc, char** argv) {
     const auto number = [&](int i) -> std::size_t { return std::strtoull(argv[i], nullptr, 10); };
-    if (argc != 6 || number(2) < 8 || number(3) == 0 || number(4) == 0) {
-        std::fprintf(stderr, "usage: record_uses DIR KEYS ROWS ROUNDS STEP_ROUNDS\n");
+    if (argc != 5 || number(2) < 8 || number(3) == 0 || number(4) == 0) {
+        std::fprintf(stderr, "usage: record_uses DIR KEYS ROWS ROUNDS\n");
         return 2;
     }
-    const keyledger::RecordOptions options{argv[1], number(2), number(3), number(4), number(5)};
+    const keyledger::RecordOptions options{argv[1], number(2), number(3), number(4)};
     keyledger::measure_recording(options);
 }

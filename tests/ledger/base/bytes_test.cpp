@@ -160,15 +160,4 @@ TEST_CASE("stored integers sort as numbers do") {
     }
 }
 
-TEST_CASE("comparing in constant time says what comparing says") {
-    CHECK(equal_in_constant_time("", ""));
-    CHECK(equal_in_constant_time(std::string_view(), ""));
-    CHECK(equal_in_constant_time("a\0b"s, "a\0b"s));
-    CHECK_FALSE(equal_in_constant_time("a\0b"s, "a\0c"s));
-    CHECK_FALSE(equal_in_constant_time("abc", "abd"));
-    CHECK_FALSE(equal_in_constant_time("abc", "Abc"));
-    CHECK_FALSE(equal_in_constant_time("abc", "abcd"));
-    CHECK_FALSE(equal_in_constant_time("", "a"));
-}
-
 }  // namespace keyledger

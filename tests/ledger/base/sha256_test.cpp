@@ -84,4 +84,12 @@ TEST_CASE("threads hash at once without disturbing each other") {
     for (const int matches : right) CHECK(matches == rounds);
 }
 
+TEST_CASE("a digest of the bytes so far doesn't disturb the hash") {
+    Sha256 hash;
+    hash.add("a");
+    CHECK((hash.so_far() == sha256("a")));
+    hash.add("b");
+    CHECK((hash.take() == sha256("ab")));
+}
+
 }  // namespace keyledger

@@ -1,4 +1,5 @@
 #include "ledger/proof/tiles.hpp"
+
 #include "tests/ledger/proof/vector_files.hpp"
 
 #include <boost/json.hpp>
@@ -43,6 +44,13 @@ std::map<std::pair<unsigned, std::uint64_t>, std::string> tiles_of(std::uint64_t
         });
     }
     return tiles;
+}
+
+// The width of the widest tile that fits after the full tiles of a level.
+std::uint64_t partial_tile_width(unsigned level, std::uint64_t size) {
+    Tile tile{.level = level, .index = full_tiles_count(level, size), .width = 1};
+    while (is_inside(tile, size)) ++tile.width;
+    return tile.width - 1;
 }
 
 }  // namespace

@@ -115,28 +115,6 @@ TEST_CASE("rows that can't be taken in leave nothing behind, and are a fault") {
     CHECK(log->next_seq() == 5);
 }
 
-TEST_CASE("the parts of rows are taken in together, and leave no file behind") {
-    Fixture fixture;
-    auto log = fixture.open(Mode::create);
-    const std::vector<EventLog::RowSource> parts{
-        [](const EventLog::RowSink& sink) { sink(Family::history, "a", "1"); },
-        [](const EventLog::RowSink&) {},
-        [&](const EventLog::RowSink& sink) { sink(Family::history, "b", "2"); }};
-    std::vector<EventLog::RowSource> failing = parts;
-    failing.emplace_back([&](const EventLog::RowSink& sink) {
-        fixture.disk->writes = true;
-        sink(Family::history, "c", "3");
-    });
-    CHECK(says(log->ingest_parts(failing), "disk is full"));
-    fixture.disk->writes = false;
-    CHECK_FALSE(log->row(Family::history, "a"));
-
-    REQUIRE_FALSE(log->ingest_parts(parts));
-    CHECK(log->row(Family::history, "a") == "1");
-    CHECK(log->row(Family::history, "b") == "2");
-    CHECK(files_in(fixture.directory.file("log"), "-history.sst").empty());
-}
-
 TEST_CASE("rows are not written over those that a kill has left under a second name") {
     Fixture fixture;
     auto log = fixture.open(Mode::create);
@@ -153,8 +131,11 @@ TEST_CASE("rows are not written over those that a kill has left under a second n
         if (entry.path().extension() == ".sst") files.push_back(entry.path());
     REQUIRE_FALSE(files.empty());
     for (const auto& file : files) {
-        std::filesystem::create_hard_link(file, directory / "ingest-0-history.sst");
+        // Older versions use the second name.
+        for (const char* name : {"ingest-history.sst", "ingest-0-history.sst"})
+            std::filesystem::create_hard_link(file, directory / name);
         REQUIRE_FALSE(take_in("second"));
+        CHECK(files_in(fixture.directory.file("log"), "-history.sst").empty());
     }
     log.reset();
     log = fixture.open(Mode::existing);

@@ -63,6 +63,13 @@ bool is_whole_tree(const EventLog& log) {
     return range_beside(log)->root() == tree.head().root;
 }
 
+// The oldest entry that the replica can send to another node.
+std::uint64_t oldest_entry(const Replica& replica) {
+    std::uint64_t compacted = 0;
+    while (!replica.next_seq_at(compacted)) ++compacted;
+    return compacted + 1;
+}
+
 }  // namespace
 
 TEST_CASE("an only voter leads at once, and commits what it decides") {
@@ -278,8 +285,8 @@ TEST_CASE("entries go when there are too many, and a start goes on from those th
         node.run();
         for (std::uint32_t i = 2; i < 40; ++i)
             REQUIRE(node.commit({new_key(i)}) == CommitOutcome::committed);
-        CHECK(node.replica->entries_from() > 25);
-        CHECK(node.replica->applied() - node.replica->entries_from() >= 4);
+        CHECK(oldest_entry(*node.replica) > 25);
+        CHECK(node.replica->applied() - oldest_entry(*node.replica) >= 4);
         CHECK(node.replica->next_seq_at(node.replica->applied()) == log.next_seq());
         CHECK_FALSE(node.replica->next_seq_at(1));
     }
@@ -300,7 +307,7 @@ TEST_CASE("entries go when they are too large, sooner where there is no other no
     node.run();
     for (std::uint32_t i = 2; i < 100; ++i)
         REQUIRE(node.commit({new_key(i)}) == CommitOutcome::committed);
-    CHECK(node.replica->entries_from() > 50);
+    CHECK(oldest_entry(*node.replica) > 50);
 }
 
 TEST_CASE("a node whose last entry is too large to stay starts from what was made of it") {
@@ -313,7 +320,7 @@ TEST_CASE("a node whose last entry is too large to stay starts from what was mad
         node.run();
         for (std::uint32_t i = 2; i < 5; ++i)
             REQUIRE(node.commit({new_key(10 * start + i)}) == CommitOutcome::committed);
-        CHECK(node.replica->entries_from() == node.replica->applied() + 1);  // none is left
+        CHECK(oldest_entry(*node.replica) == node.replica->applied() + 1);  // none is left
     }
     CHECK(log.next_seq() == 2 + 9);
     CHECK(is_whole_tree(log));

@@ -1,6 +1,5 @@
-// A large flush of uses gives the same ledger, byte for byte, with workers as without them.
+// A large flush of uses gives the same ledger, byte for byte, on the leader and on a follower.
 
-#include "ledger/base/workers.hpp"
 #include "ledger/log/format_row.hpp"
 #include "ledger/rules/ledger_format.hpp"
 #include "replication/cluster/passed_command.hpp"
@@ -17,15 +16,16 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
-namespace keyledger::shared_flush_test {
+namespace keyledger::large_flush_test {
 namespace {
 
 constexpr std::uint32_t flushed_keys = 600;
-constexpr std::size_t flushed_rows = 3 * part_rows_min;
+constexpr std::size_t flushed_rows = 12'288;
 
 struct FlushedLedger {
     TemporaryDirectory directory;
@@ -66,7 +66,7 @@ struct FlushedLedger {
     }
 
     std::vector<std::string> index_rows() {
-        REQUIRE_FALSE(write_use_rows(*log, tables.use_tail(), 1000));
+        REQUIRE_FALSE(write_use_rows(*log, tables.use_tail()));
         REQUIRE(tables.use_tail().size() == 0);
         std::vector<std::string> all{std::to_string(use_rows_end(*log))};
         for (const Family family : {Family::history, Family::usage}) {
@@ -80,7 +80,7 @@ struct FlushedLedger {
     }
 };
 
-// Unsorted. A third of the rows are of one key, so that they span many events and several parts.
+// Unsorted. A third of the rows are of one key, so that they span many events.
 RecordUses random_flush(std::mt19937_64& engine, std::uint64_t number,
                         std::size_t rows = flushed_rows) {
     RecordUses uses{{.node = 1, .boot = 1, .number = number}, std::vector<UseRow>(rows)};
@@ -136,32 +136,41 @@ void require_whole_chains(const FlushedLedger& ledger) {
 
 }  // namespace
 
-TEST_CASE("workers write the same events, tables and index rows as one thread") {
+TEST_CASE("a follower writes the same events, tables and index rows as the leader") {
     const std::uint64_t seed = test_seed();
     INFO("KEYLEDGER_TEST_SEED=" << seed);
-    FlushedLedger alone, shared, follower;
-    add_mixed_batch(alone, seed);
-    const std::string entry = encode_entry({}, alone.builder.batch().events, EntryLeaves::packed);
-    alone.commit();
-    const std::vector<std::string> index_rows = alone.index_rows();
-
-    const Workers workers(3);
-    add_mixed_batch(shared, seed);
-    CHECK((encode_entry({}, shared.builder.batch().events, EntryLeaves::packed) == entry));
-    shared.commit();
+    FlushedLedger leader, follower;
+    add_mixed_batch(leader, seed);
+    const std::string entry = encode_entry({}, leader.builder.batch().events, EntryLeaves::packed);
+    leader.commit();
     REQUIRE_FALSE(follower.builder.growing().append_received(decode_entry_events(entry).value()));
     follower.commit();
-    for (FlushedLedger* ledger : {&shared, &follower}) {
-        CHECK((ledger->leaves() == alone.leaves()));
-        CHECK(ledger->tables.digest() == alone.tables.digest());
-        CHECK((ledger->tables.base() == alone.tables.base()));
-        CHECK((ledger->index_rows() == index_rows));
+    CHECK((follower.leaves() == leader.leaves()));
+    CHECK(follower.tables.digest() == leader.tables.digest());
+    CHECK((follower.tables.base() == leader.tables.base()));
+    CHECK((follower.index_rows() == leader.index_rows()));
+    require_whole_chains(leader);
+}
+
+TEST_CASE("the events of a large command share no id and no salt") {
+    constexpr std::uint32_t count = 500;
+    FlushedLedger ledger;
+    ImportKeys import{.workspace = "acme", .keys = {}};
+    for (std::uint32_t i = 1; i <= count; ++i) import.keys.push_back(new_key(flushed_keys + i));
+    Submission submission = asked(import);
+    submission.reason = "the same for all";
+    REQUIRE(ledger.builder.add(submission).has_value());
+    std::set<Uuid> ids;
+    std::set<Digest> commitments;
+    for (const SealedEvent& sealed : ledger.builder.events()) {
+        ids.insert(sealed.event.envelope.id);
+        commitments.insert(sealed.event.envelope.reason.commitment);
     }
-    require_whole_chains(shared);
+    CHECK(ids.size() == count);
+    CHECK(commitments.size() == count);
 }
 
 TEST_CASE("a large flush keeps its addresses on the way to the leader and into the ledger") {
-    const Workers workers(3);
     std::mt19937_64 engine(1);
     RecordUses uses = random_flush(engine, 1);
     for (UseRow& row : uses.rows) row.address = "192.0.2.1";
@@ -181,7 +190,6 @@ TEST_CASE("a large flush keeps its addresses on the way to the leader and into t
 }
 
 TEST_CASE("a follower names the first event of a large flush that doesn't fit") {
-    const Workers workers(3);
     std::mt19937_64 engine(1);
     FlushedLedger leader, follower;
     leader.add(random_flush(engine, 1));
@@ -193,7 +201,6 @@ TEST_CASE("a follower names the first event of a large flush that doesn't fit") 
 }
 
 TEST_CASE("a follower refuses a flush that names a key it doesn't have") {
-    const Workers workers(3);
     std::mt19937_64 engine(1);
     FlushedLedger leader, follower;
     // The same number of events on both, so that the flush fits in every other way.
@@ -221,30 +228,25 @@ TEST_CASE("a follower accepts a flush that names a key from the same batch") {
     CHECK(follower.tables.digest() == leader.tables.digest());
 }
 
-TEST_CASE("workers fold the checks of several threads as one thread does") {
+TEST_CASE("the checks of several threads are folded into sorted rows") {
     const std::uint64_t seed = test_seed();
     INFO("KEYLEDGER_TEST_SEED=" << seed);
     const FlushedLedger ledger;
-    const auto take = [&] {
-        std::mt19937_64 engine(seed);
-        UseBatcher batcher(4, UsageDetail::folded);
-        for (std::size_t i = 0; i < 2 * flushed_rows; ++i) {
-            const std::string scope = "s" + std::to_string(draw(engine, 0, 20));
-            CountedUse use;
-            use.key = ledger.tables.find_key(key_id(draw(engine, 1U, flushed_keys)));
-            use.scope = scope;
-            use.time = noon + std::chrono::milliseconds(i);
-            batcher.count(draw(engine, 1U, 3U), use);  // the first thread stays idle
-        }
-        return batcher.take();
-    };
-    const std::vector<UseRow> alone = take();
-    const Workers workers(3);
-    CHECK((take() == alone));
-    CHECK(std::ranges::is_sorted(alone, {}, &UseRow::key));
+    std::mt19937_64 engine(seed);
+    UseBatcher batcher(4, UsageDetail::folded);
+    for (std::size_t i = 0; i < 2 * flushed_rows; ++i) {
+        const std::string scope = "s" + std::to_string(draw(engine, 0, 20));
+        CountedUse use;
+        use.key = ledger.tables.find_key(key_id(draw(engine, 1U, flushed_keys)));
+        use.scope = scope;
+        use.time = noon + std::chrono::milliseconds(i);
+        batcher.count(draw(engine, 1U, 3U), use);  // the first thread stays idle
+    }
+    const std::vector<UseRow> rows = batcher.take();
+    CHECK(std::ranges::is_sorted(rows, {}, &UseRow::key));
     std::size_t checks = 0;
-    for (const UseRow& row : alone) checks += row.count;
+    for (const UseRow& row : rows) checks += row.count;
     CHECK(checks == 2 * flushed_rows);
 }
 
-}  // namespace keyledger::shared_flush_test
+}  // namespace keyledger::large_flush_test
