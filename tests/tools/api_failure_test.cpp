@@ -1,9 +1,10 @@
-#include "tools/keyledger/commands/api_failure.hpp"
+#include "tools/keyledger/api/api_failure.hpp"
 
 #include "http/requests/field_fault.hpp"
-#include "tools/keyledger/commands/request_body.hpp"
+#include "tools/keyledger/api/request_body.hpp"
 #include "tools/keyledger/doctor/doctor_certificates.hpp"
 #include "tools/keyledger/doctor/doctor_checks.hpp"
+#include "tools/keyledger/program/commands_table.hpp"
 #include "tools/keyledger/settings/file_limit.hpp"
 
 #include <catch2/catch.hpp>
@@ -87,10 +88,10 @@ TEST_CASE("a fault is at the flag that gave what is wrong") {
 TEST_CASE("a member of the body is said as the flag for it, where the command has that") {
     const std::string said = "say \"force\": true if that is wanted";
     CommandLine line;
-    line.command = Command::keys_revoke;
+    line.command = find_command(commands_table(), "keys revoke");
     CHECK(said_by_flags(line, said) == "say --force if that is wanted");
     CHECK(said_by_flags(line, "no such key") == "no such key");
-    line.command = Command::keys_get;
+    line.command = find_command(commands_table(), "keys get");
     CHECK(said_by_flags(line, said) == said);
 }
 

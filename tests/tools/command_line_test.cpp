@@ -1,6 +1,7 @@
 #include "tools/keyledger/cli/command_line.hpp"
 
 #include "tools/keyledger/cli/token_inspect.hpp"
+#include "tools/keyledger/program/commands_table.hpp"
 #include "tools/keyledger/settings/settings_table.hpp"
 
 #include <catch2/catch.hpp>
@@ -14,14 +15,14 @@ namespace {
 using Texts = std::vector<std::string>;
 
 CommandLine line_of(const Texts& arguments) {
-    const ParsedCommandLine parsed = parse_command_line(arguments);
+    const ParsedCommandLine parsed = parse_command_line(commands_table(), arguments);
     INFO(parsed.problem);
     REQUIRE(parsed.exit_code == ExitCode::success);
     return parsed.line;
 }
 
 std::string problem_of(const Texts& arguments, ExitCode expected) {
-    const ParsedCommandLine parsed = parse_command_line(arguments);
+    const ParsedCommandLine parsed = parse_command_line(commands_table(), arguments);
     CHECK(parsed.exit_code == expected);
     return parsed.problem;
 }
@@ -31,6 +32,16 @@ Texts values_of(const CommandLine& line, std::string_view flag) {
         if (given.flag == flag) return given.values;
     }
     return {};
+}
+
+TEST_CASE("no two commands have the same words or the same function") {
+    for (const CommandRow& row : commands_table()) {
+        INFO(row.words);
+        CHECK(find_command(commands_table(), row.words) == &row);
+        const auto runs_the_same = [&](const CommandRow& other) { return &other.run == &row.run; };
+        CHECK(std::ranges::count_if(commands_table(), runs_the_same) == 1);
+    }
+    CHECK(find_command(commands_table(), "keys") == nullptr);
 }
 
 TEST_CASE("every command is found by its words") {
@@ -43,7 +54,7 @@ TEST_CASE("every command is found by its words") {
         }
         words.push_back("--help");
         const CommandLine help = line_of(words);
-        CHECK(help.command == Command::help);
+        CHECK(help.command->words == "help");
         CHECK(help.arguments == Texts{std::string(row.words)});
     }
 }
@@ -66,7 +77,7 @@ TEST_CASE("every command can be given with what it needs, and without any of it 
     for (const CommandRow& row : commands_table()) {
         INFO(row.words);
         const Texts words = words_of(row);
-        CHECK(line_of(words).command == row.command);
+        CHECK(line_of(words).command == &row);
         for (const CommandFlag& flag : flags_of(row)) {
             if (!flag.is_needed) continue;
             Texts less = words;
@@ -138,7 +149,7 @@ TEST_CASE("an unknown flag of a command is told, with what was meant") {
 TEST_CASE("flags of settings go to the settings as they stand") {
     const CommandLine line = line_of({"serve", "--data", "d", "--listen=127.0.0.1:1", "--listen",
                                       "unix:/a", "--dev", "--plain-http=false"});
-    CHECK(line.command == Command::serve);
+    CHECK(line.command->words == "serve");
     CHECK(values_of(line, "data") == Texts{"d"});
     CHECK(values_of(line, "listen") == Texts{"127.0.0.1:1", "unix:/a"});
     CHECK(values_of(line, "dev") == Texts{"true"});
@@ -236,39 +247,39 @@ TEST_CASE("the value of an unknown flag is not repeated, whatever it looks like"
 }
 
 TEST_CASE("help and version have flags as well") {
-    CHECK(line_of({"--help"}).command == Command::help);
+    CHECK(line_of({"--help"}).command->words == "help");
     CHECK(line_of({"-h"}).arguments == Texts{});
-    CHECK(line_of({"--version"}).command == Command::version);
+    CHECK(line_of({"--version"}).command->words == "version");
     CHECK(line_of({"config", "--help"}).arguments == Texts{"config"});
     CHECK(line_of({"help", "token", "inspect"}).arguments == Texts{"token", "inspect"});
 }
 
 TEST_CASE("help names every command, and every flag of a command") {
-    const std::string all = *help_text("");
+    const std::string all = *help_text(commands_table(), "");
     for (const CommandRow& row : commands_table()) {
         INFO(row.words);
         CHECK(all.find("  " + std::string(row.words) + " ") != std::string::npos);
-        const std::optional<std::string> help = help_text(row.words);
+        const std::optional<std::string> help = help_text(commands_table(), row.words);
         REQUIRE(help);
         CHECK(help->find("usage: keyledger " + std::string(row.words)) != std::string::npos);
         CHECK(help->find("Examples:\n") != std::string::npos);
         if (!row.settings) continue;
-        for (const Setting& setting : settings_table()) {
+        for (const SettingRow& setting : settings_table()) {
             if (!has_flag(setting, *row.settings)) continue;
             CHECK(help->find("  --" + flag_of(setting)) != std::string::npos);
         }
     }
-    CHECK(help_text("doctor")->find("--tls-cert") != std::string::npos);
-    CHECK(help_text("doctor")->find("--listen") == std::string::npos);
-    CHECK(help_text("keys resume")->find("--force") == std::string::npos);
-    CHECK(help_text("config")->find("config check") != std::string::npos);
-    CHECK_FALSE(help_text("nothing"));
-    CHECK_FALSE(help_text("conf"));
+    CHECK(help_text(commands_table(), "doctor")->find("--tls-cert") != std::string::npos);
+    CHECK(help_text(commands_table(), "doctor")->find("--listen") == std::string::npos);
+    CHECK(help_text(commands_table(), "keys resume")->find("--force") == std::string::npos);
+    CHECK(help_text(commands_table(), "config")->find("config check") != std::string::npos);
+    CHECK_FALSE(help_text(commands_table(), "nothing"));
+    CHECK_FALSE(help_text(commands_table(), "conf"));
 }
 
 TEST_CASE("help fits a terminal of 100 columns") {
     for (const CommandRow& row : commands_table()) {
-        std::string text = *help_text(row.words);
+        std::string text = *help_text(commands_table(), row.words);
         for (std::size_t end; (end = text.find('\n')) != std::string::npos;
              text.erase(0, end + 1)) {
             INFO(text.substr(0, end));
@@ -299,13 +310,13 @@ TEST_CASE("every example in the help is a command line that can be read") {
             }
             if (words.empty()) continue;
             const CommandLine line = line_of(words);
-            CHECK(line.command == row.command);
+            CHECK(line.command == &row);
         }
     }
 }
 
 TEST_CASE("completion knows every command and flag") {
-    const std::string script = bash_completion();
+    const std::string script = bash_completion(commands_table());
     for (const char* const word :
          {"serve", "\"config check\"", "--limits-queue-max", "inspect", "bash"}) {
         INFO(word);

@@ -1,5 +1,6 @@
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/cli/completion_parts.hpp"
+#include "tools/keyledger/program/commands_table.hpp"
 #include "tools/keyledger/settings/settings_table.hpp"
 
 #include <catch2/catch.hpp>
@@ -7,9 +8,7 @@
 #include <algorithm>
 #include <string>
 
-namespace keyledger::completion_test {
-
-namespace {
+namespace keyledger::completion_test { namespace {
 
 // As roff has it, where a hyphen is a minus.
 std::string in_roff(std::string text) {
@@ -22,7 +21,9 @@ std::string last_word(const CommandRow& row) {
 }
 
 TEST_CASE("the scripts of all shells know every command and flag") {
-    const std::string bash = bash_completion(), zsh = zsh_completion(), fish = fish_completion();
+    const std::string bash = bash_completion(commands_table()),
+                      zsh = zsh_completion(commands_table()),
+                      fish = fish_completion(commands_table());
     for (const CommandRow& row : commands_table()) {
         INFO(row.words);
         CHECK(bash.find("\"" + std::string(row.words)) != bash.npos);
@@ -39,7 +40,7 @@ TEST_CASE("the scripts of all shells know every command and flag") {
 }
 
 TEST_CASE("a flag whose value is one of some words has these") {
-    const auto flags = completed_flags(row_of(Command::serve));
+    const auto flags = completed_flags(*find_command(commands_table(), "serve"));
     const auto level = std::ranges::find(flags, "log-level", &CompletedFlag::name);
     REQUIRE(level != flags.end());
     CHECK(std::ranges::count(level->words, "warning") == 1);
@@ -49,19 +50,17 @@ TEST_CASE("a flag whose value is one of some words has these") {
 }
 
 TEST_CASE("the manual has every command, flag and setting") {
-    const std::string page = man_page();
+    const std::string page = man_page(commands_table());
     for (const CommandRow& row : commands_table()) {
         INFO(row.words);
         CHECK(page.find(".SS keyledger " + in_roff(std::string(row.words))) != page.npos);
         for (const CommandFlag& flag : flags_of(row))
             CHECK(page.find("\\-\\-" + in_roff(std::string(flag.name)) + "\\fR") != page.npos);
     }
-    for (const Setting& setting : settings_table()) {
+    for (const SettingRow& setting : settings_table()) {
         INFO(setting.name);
         CHECK(page.find("\\fB\\-\\-" + in_roff(flag_of(setting)) + "\\fR") != page.npos);
     }
 }
 
-}  // namespace
-
-}  // namespace keyledger::completion_test
+}}  // namespace keyledger::completion_test

@@ -1,4 +1,4 @@
-#include "tools/keyledger/commands/curl.hpp"
+#include "tools/keyledger/api/curl.hpp"
 
 #include <catch2/catch.hpp>
 

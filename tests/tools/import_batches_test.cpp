@@ -11,8 +11,7 @@
 #include <array>
 #include <thread>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 std::string key_lines(std::size_t count) {
     std::string text;
@@ -28,7 +27,7 @@ struct BatchedFile {
     InputFile file;
     TextFile text{file};
     ImportFormat format;
-    RunningDigest digest;
+    Sha256 digest;
     ImportBatches batches{options, file, text, format, digest, {}};
 };
 
@@ -86,5 +85,4 @@ TEST_CASE("quotes open a cell only after blanks, and nothing of the previous row
     }
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -1,3 +1,4 @@
+#include "ledger/base/sha256.hpp"
 #include "tests/support/temporary_directory.hpp"
 #include "tools/keyledger/import/import_cutter.hpp"
 #include "tools/keyledger/import/import_existing.hpp"
@@ -225,13 +226,16 @@ TEST_CASE("the state's file is replaced whole") {
 }
 
 TEST_CASE("a running digest is that of all bytes so far") {
-    RunningDigest digest;
+    Sha256 digest;
     // Known values of SHA-256 (FIPS 180-4, of "" and "abc").
-    CHECK(digest.hex() == "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
+    CHECK(to_hex(view_of(digest.so_far())) ==
+          "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
     digest.add("a");
     digest.add("bc");
-    CHECK(digest.hex() == "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
-    CHECK(digest.hex() == "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
+    CHECK(to_hex(view_of(digest.so_far())) ==
+          "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
+    CHECK(to_hex(view_of(digest.so_far())) ==
+          "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
 }
 
 }  // namespace

@@ -1,11 +1,10 @@
-#include "tools/keyledger/commands/page_fetcher.hpp"
+#include "tools/keyledger/api/page_fetcher.hpp"
 
 #include <catch2/catch.hpp>
 
 #include <vector>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 HttpCall page_call(std::string target) {
     HttpCall call;
@@ -56,5 +55,4 @@ TEST_CASE("a prefetch that nobody takes is interrupted") {
     CHECK(interrupted.wait_for(std::chrono::seconds(0)) == std::future_status::ready);
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -2,6 +2,7 @@
 
 #include "ledger/base/text_decoder.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
+#include "tools/keyledger/program/commands_table.hpp"
 #include "tools/keyledger/report/csv.hpp"
 #include "tools/keyledger/report/report_kinds.hpp"
 #include "tools/keyledger/report/report_writer.hpp"
@@ -127,7 +128,7 @@ TEST_CASE("every report is found by its name, and has columns") {
     CHECK(find_report("all") == nullptr);
     std::string words;
     for (const ReportKind& kind : report_kinds()) words += std::string(kind.name) + " ";
-    CHECK(row_of(Command::audit_report).argument_words == words + "all");
+    CHECK(find_command(commands_table(), "audit report")->argument_words == words + "all");
 }
 
 TEST_CASE("references to members are written like the object that has them") {

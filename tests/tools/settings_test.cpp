@@ -307,7 +307,7 @@ TEST_CASE("a value can't forge a second line of what is said") {
 TEST_CASE("every setting has names of its own, and its default is one that it takes") {
     std::set<std::string> flags, variables;
     Settings settings;
-    for (const Setting& setting : settings_table()) {
+    for (const SettingRow& setting : settings_table()) {
         INFO(setting.name);
         CHECK(flags.insert(flag_of(setting)).second);
         CHECK(variables.insert(variable_of(setting)).second);

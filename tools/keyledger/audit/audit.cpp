@@ -36,7 +36,7 @@ namespace {
 
 constexpr std::size_t write_bytes = 64 * 1024;
 
-ExitCode say(ExitCode exit_code, const std::string& what) {
+ExitCode tell(ExitCode exit_code, const std::string& what) {
     print_error("keyledger audit: " + what);
     return exit_code;
 }
@@ -54,8 +54,8 @@ public:
 
     ExitCode open(const std::string& path) {
         const auto refuse = [](const std::string& file, int why) {
-            return say(why == EEXIST ? ExitCode::conflict : ExitCode::error,
-                       file + " can't be created: " + std::strerror(why));
+            return tell(why == EEXIST ? ExitCode::conflict : ExitCode::error,
+                        file + " can't be created: " + std::strerror(why));
         };
         struct stat status {};
         if (::lstat(path.c_str(), &status) == 0) return refuse(path, EEXIST);
@@ -97,7 +97,7 @@ private:
     }
 
     static bool fail() {
-        say(ExitCode::error, std::string("can't write the output: ") + std::strerror(errno));
+        tell(ExitCode::error, std::string("can't write the output: ") + std::strerror(errno));
         return false;
     }
 
@@ -127,7 +127,7 @@ std::optional<std::string> wrong_with_checkpoint(const CommandLine& line, const 
 Audited open_audited(const CommandLine& line) {
     Audited audited;
     const auto refuse = [&](ExitCode exit_code, const std::string& what) {
-        audited.exit_code = say(exit_code, what);
+        audited.exit_code = tell(exit_code, what);
         return std::move(audited);
     };
     const std::optional<std::string> data = line.value("data");
@@ -148,7 +148,7 @@ Audited open_audited(const CommandLine& line) {
     if (const auto wrong = wrong_with_checkpoint(line, *data, *opened.log)) {
         return refuse(ExitCode::integrity, *wrong);
     }
-    if (const auto more = told_of_last_events(*opened.log)) say(ExitCode::success, *more);
+    if (const auto more = told_of_last_events(*opened.log)) tell(ExitCode::success, *more);
     audited.log = std::move(opened.log);
     return audited;
 }
@@ -196,9 +196,9 @@ std::optional<Bound> read_bound(const CommandLine& line, const char* name, const
     const std::optional<Moment> moment = parse_moment(
         *text, system_clock().now(), side == Side::last ? TimeRole::range_last : TimeRole::past);
     if (!moment) {
-        say(ExitCode::usage, std::string("--") + name +
-                                 " must be a seq, a time such as 2026-11-21T20:53:04Z, or a "
-                                 "relative time such as -24h");
+        tell(ExitCode::usage, std::string("--") + name +
+                                  " must be a seq, a time such as 2026-11-21T20:53:04Z, or a "
+                                  "relative time such as -24h");
         return {};
     }
     if (const auto* seq = std::get_if<std::uint64_t>(&*moment)) return Bound{*seq, {}};
@@ -233,7 +233,7 @@ std::optional<Uuid> ledger_id(const Events& events) {
 ExitCode export_events(const Events& events, ExportFormat format, std::uint64_t from,
                        std::uint64_t until, Lines& lines) {
     const std::optional<Uuid> ledger = ledger_id(events);
-    if (!ledger) return say(ExitCode::integrity, "event 0 can't be read");
+    if (!ledger) return tell(ExitCode::integrity, "event 0 can't be read");
     std::string document;
     std::uint64_t removed = 0;
     const std::unique_ptr<EventCursor> cursor = events.from(from);
@@ -242,9 +242,10 @@ ExitCode export_events(const Events& events, ExportFormat format, std::uint64_t 
         const std::optional<Event> event = decode(item->leaf, item->personal);
         if (!event) {
             lines.flush();
-            return say(ExitCode::integrity,
-                       "event " + std::to_string(item->seq) +
-                           " is damaged; the export stops before it, and --to FILE is not created");
+            return tell(
+                ExitCode::integrity,
+                "event " + std::to_string(item->seq) +
+                    " is damaged; the export stops before it, and --to FILE is not created");
         }
         if (std::holds_alternative<EventRemoved>(event->body)) {
             ++removed;
@@ -254,11 +255,11 @@ ExitCode export_events(const Events& events, ExportFormat format, std::uint64_t 
         if (!lines.write(document)) return ExitCode::error;
     }
     if (!lines.flush()) return ExitCode::error;
-    if (cursor->fault()) return say(ExitCode::integrity, cursor->fault()->what);
+    if (cursor->fault()) return tell(ExitCode::integrity, cursor->fault()->what);
     if (removed > 0)
-        say(ExitCode::success, grouped(removed) +
-                                   " events are left out: their details were removed by the "
-                                   "retention rule (see the events DetailsRemoved)");
+        tell(ExitCode::success, grouped(removed) +
+                                    " events are left out: their details were removed by the "
+                                    "retention rule (see the events DetailsRemoved)");
     return ExitCode::success;
 }
 
@@ -269,7 +270,7 @@ ExitCode export_asked(const CommandLine& line, const Events& events, ExportForma
     const std::optional<Bound> until =
         read_bound(line, "until", events, std::numeric_limits<std::uint64_t>::max(), Side::last);
     if (!until) return ExitCode::usage;
-    if (*events.fault) return say(ExitCode::integrity, (*events.fault)->what);
+    if (*events.fault) return tell(ExitCode::integrity, (*events.fault)->what);
     Lines lines;
     if (const std::optional<std::string> to = line.value("to")) {
         if (const ExitCode opened = lines.open(*to); opened != ExitCode::success) return opened;
@@ -278,14 +279,15 @@ ExitCode export_asked(const CommandLine& line, const Events& events, ExportForma
         const ExitCode exported = export_events(events, format, *from->seq, *until->seq, lines);
         if (exported != ExitCode::success) return exported;
     }
-    if (*events.fault) return say(ExitCode::integrity, (*events.fault)->what);
+    if (*events.fault) return tell(ExitCode::integrity, (*events.fault)->what);
     return lines.finish() ? ExitCode::success : ExitCode::error;
 }
 
 ExitCode export_archive(const CommandLine& line, const std::string& archive, ExportFormat format) {
-    if (line.has("data")) return say(ExitCode::usage, "--archive with --data needs --format tiles");
+    if (line.has("data"))
+        return tell(ExitCode::usage, "--archive with --data needs --format tiles");
     const std::optional<std::uint64_t> size = export_size(archive);
-    if (!size) return say(ExitCode::error, archive + " is not a complete export");
+    if (!size) return tell(ExitCode::error, archive + " is not a complete export");
     const auto from = [&](std::uint64_t seq) {
         return std::make_unique<ExportCursor>(archive, *size, seq);
     };
@@ -298,7 +300,7 @@ ExitCode run_audit_replay(const CommandLine& line) {
     std::optional<KeyId> key;
     if (const std::optional<std::string> text = line.value("key")) {
         key = parse_key_id(*text);
-        if (!key) return say(ExitCode::usage, "--key must be a key ID, key_...");
+        if (!key) return tell(ExitCode::usage, "--key must be a key ID, key_...");
     }
     const Audited audited = open_audited(line);
     if (!audited.log) return audited.exit_code;
@@ -309,14 +311,14 @@ ExitCode run_audit_replay(const CommandLine& line) {
     Tables tables;
     const std::uint64_t end = until->seq ? std::min(*until->seq, newest) + 1 : 0;
     const RestoreResult result = replay(*audited.log, tables, end);
-    if (const auto problem = problem_of(result)) return say(ExitCode::integrity, *problem);
-    if (*audited.fault) return say(ExitCode::integrity, (*audited.fault)->what);
+    if (const auto problem = problem_of(result)) return tell(ExitCode::integrity, *problem);
+    if (*audited.fault) return tell(ExitCode::integrity, (*audited.fault)->what);
     if (tables.base().missing != MissingDetails::none)
-        say(ExitCode::success,
-            "the last uses and quotas may be out of date: the retention rule has removed the "
-            "details of earlier checks, and no later summary is included");
+        tell(ExitCode::success,
+             "the last uses and quotas may be out of date: the retention rule has removed the "
+             "details of earlier checks, and no later summary is included");
     if (key && !tables.find_key(*key)) {
-        return say(ExitCode::not_found, "key " + to_text(*key) + " did not exist at that time");
+        return tell(ExitCode::not_found, "key " + to_text(*key) + " did not exist at that time");
     }
     return print_keys(tables, key, until->time.value_or(tables.ledger_time()));
 }
@@ -325,7 +327,8 @@ ExitCode run_audit_export(const CommandLine& line) {
     const std::string name = line.value("format").value_or("ndjson");
     if (name == "tiles") return run_audit_export_tiles(line);
     const std::optional<ExportFormat> format = parse_export_format(name);
-    if (!format) return say(ExitCode::usage, "--format must be ndjson, cloudevents, ocsf or tiles");
+    if (!format)
+        return tell(ExitCode::usage, "--format must be ndjson, cloudevents, ocsf or tiles");
     if (const auto archive = line.value("archive")) return export_archive(line, *archive, *format);
     const Audited audited = open_audited(line);
     if (!audited.log) return audited.exit_code;

@@ -136,7 +136,7 @@ std::string told_of_removals(const RemovalsByDetails& removals) {
         const Removal& removal = removals[i];
         if (removal.events == 0) continue;
         text += "removed by rule: details of " + std::string(kinds[i]) + " before " +
-                date_text(removal.before) + ", by event " + std::to_string(removal.seq) +
+                audit_date(removal.before) + ", by event " + std::to_string(removal.seq) +
                 "; the hashes of " + grouped(removal.events) + " events are left\n";
     }
     return text;
@@ -149,7 +149,7 @@ std::string told_of_erasures(std::size_t events) {
 
 }  // namespace
 
-std::string date_text(Timestamp time) {
+std::string audit_date(Timestamp time) {
     constexpr std::size_t date_characters = 10;
     return to_rfc3339(time).substr(0, date_characters);
 }

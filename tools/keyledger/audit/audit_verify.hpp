@@ -18,7 +18,7 @@ namespace keyledger { inline namespace tools {
 ExitCode conclude(const CommandLine& line, const Verification& found, const std::string& more = {});
 
 // The day of a time in UTC, as "2026-12-22".
-std::string date_text(Timestamp time);
+std::string audit_date(Timestamp time);
 
 // Shows how many events are verified; `progress` outlives it.
 Progress progress_on(ProgressLine& progress);

@@ -25,7 +25,7 @@ std::string of_key(const KeyProof& proof, const KeyProofResult& result) {
 
 std::string told_of(const RemovedChecks& removed) {
     return grouped(removed.checks) + " checks before event " + std::to_string(removed.until) +
-           " are not shown: a rule has removed details before " + date_text(removed.before) +
+           " are not shown: a rule has removed details before " + audit_date(removed.before) +
            " (event " + std::to_string(removed.seq) + "); an archive of the ledger has them\n";
 }
 

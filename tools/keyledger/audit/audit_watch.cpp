@@ -3,13 +3,13 @@
 #include "ledger/log/checkpoint_file.hpp"
 #include "ledger/log/descriptor.hpp"
 #include "ledger/proof/saved_note.hpp"
+#include "tools/keyledger/api/api.hpp"
 #include "tools/keyledger/audit/audit.hpp"
 #include "tools/keyledger/audit/away_notice.hpp"
 #include "tools/keyledger/audit/event_watch.hpp"
 #include "tools/keyledger/audit/watch_state.hpp"
 #include "tools/keyledger/audit/watched_server.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
-#include "tools/keyledger/commands/api.hpp"
 
 #include <chrono>
 #include <filesystem>

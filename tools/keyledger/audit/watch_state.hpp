@@ -6,6 +6,9 @@
 //
 // The first is what was seen last, and proved; the second, where there is one, a checkpoint that
 // the log has signed and the server has not yet proved.
+//
+// STATE.fork holds two checkpoints that contradict each other. While it exists, every watch exits
+// with code 6.
 
 #include "ledger/base/time.hpp"
 #include "ledger/log/event_log.hpp"

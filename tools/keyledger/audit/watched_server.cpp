@@ -2,6 +2,7 @@
 
 #include "http/requests/json_document.hpp"
 #include "ledger/base/bytes.hpp"
+#include "tools/keyledger/report/consistency.hpp"
 
 #include <utility>
 
@@ -28,16 +29,7 @@ std::string why(const HttpAnswer& answer) {
 
 std::optional<Proof> hashes_in(std::string_view json) {
     const auto parsed = parse_answer(json);
-    const JsonValue* hashes = parsed ? parsed->find("hashes") : nullptr;
-    if (!hashes) return {};
-    Proof proof;
-    for (const JsonValue& item : hashes->items) {
-        const auto bytes = from_base64(item.text);
-        const auto hash = bytes ? digest_from_bytes(*bytes) : std::nullopt;
-        if (!hash) return {};
-        proof.push_back(*hash);
-    }
-    return proof;
+    return parsed && parsed->find("hashes") ? hashes_of_answer(*parsed) : std::nullopt;
 }
 
 WatchedServer::WatchedServer(const ApiAccess& access)

@@ -4,7 +4,7 @@
 #include "http/client/http_client.hpp"
 #include "ledger/proof/merkle_tree.hpp"
 #include "ledger/proof/tiles.hpp"
-#include "tools/keyledger/commands/api.hpp"
+#include "tools/keyledger/api/api.hpp"
 
 #include <chrono>
 #include <cstdint>

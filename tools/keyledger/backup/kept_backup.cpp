@@ -9,7 +9,7 @@
 namespace keyledger { inline namespace tools {
 namespace {
 
-ExitCode exit_code_of(BackupFault kind) {
+ExitCode exit_code_for(BackupFault kind) {
     switch (kind) {
         case BackupFault::none:
             return ExitCode::success;
@@ -38,13 +38,13 @@ std::string KeptBackup::path(std::string_view name) const {
 std::optional<Failure> KeptBackup::copy(const BackupFile& file, const std::string& to) const {
     BackupCopied copied = copy_backup_file(directory_, file, to);
     if (copied.kind == BackupFault::none) return {};
-    return Failure{std::move(copied.problem), exit_code_of(copied.kind)};
+    return Failure{std::move(copied.problem), exit_code_for(copied.kind)};
 }
 
 std::optional<Failure> KeptBackup::read_all() {
     ReadBackupManifest read = read_backup_manifest(directory_);
     if (read.kind != BackupFault::none)
-        return Failure{std::move(read.problem), exit_code_of(read.kind)};
+        return Failure{std::move(read.problem), exit_code_for(read.kind)};
     manifest_ = std::move(read.manifest);
     for (const std::string_view name : {backup_verifier_keys, backup_checkpoint}) {
         if (auto failure = check(*manifest_.find(name))) return failure;

@@ -1,11 +1,13 @@
 // `keyledger keys compare`: what another copy of the ledger has ended, and this one lets in again.
 
+#include "tools/keyledger/backup/keys_compare.hpp"
+
 #include "tools/keyledger/backup/keys_elsewhere.hpp"
-#include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/commands/revocation.hpp"
 #include "tools/keyledger/terminal/item_stream.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
+#include "tools/keyledger/terminal/wording.hpp"
 
 #include <algorithm>
 #include <map>
@@ -17,7 +19,7 @@ namespace keyledger { inline namespace tools {
 namespace {
 
 constexpr std::size_t ids_in_a_call_max = 10'000;
-constexpr std::string_view system_workspace = "system";
+constexpr std::string_view system_workspace_slug = "system";
 
 constexpr Column missing_columns[] = {
     {"ID", "id"},      {"WORKSPACE", "workspace"}, {"MISSING HERE", "missing"},
@@ -143,7 +145,7 @@ private:
                 worst = answer.exit_code;
         };
         for (const auto& [slug, ids] : to_revoke_) {
-            if (slug == system_workspace) continue;
+            if (slug == system_workspace_slug) continue;
             for (std::size_t begin = 0; begin < ids.size(); begin += ids_in_a_call_max) {
                 const auto part =
                     std::span(ids).subspan(begin, std::min(ids_in_a_call_max, ids.size() - begin));
@@ -153,7 +155,7 @@ private:
                     part.size());
             }
         }
-        for (const std::string& id : to_revoke_[std::string(system_workspace)])
+        for (const std::string& id : to_revoke_[std::string(system_workspace_slug)])
             ask("/v1/keys/" + url_encoded(id) + ":revoke", json_object(), 1);
         api_.fail(grouped(revoked) + " revoked", worst);
         return worst;

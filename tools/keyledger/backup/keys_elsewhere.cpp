@@ -3,6 +3,7 @@
 #include "ledger/stored/event_codec.hpp"
 #include "projections/export/event_json.hpp"
 #include "replication/raft/raft_tail.hpp"
+#include "tools/keyledger/api/key_members.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/input/input_file.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"
@@ -27,22 +28,23 @@ bool tells(std::string_view type) {
 
 // Those that a KeyChanged speaks of.
 void take_settings(KeyElsewhere& key, const JsonValue& after) {
-    if (after.find("expiresAt")) key.expires_at = time_at(after, "expiresAt");
-    if (after.find("notBefore")) key.not_before = time_at(after, "notBefore");
-    for (const char* const name : {"rateLimit", "quota"}) {
-        const JsonValue* const rate = after.find(name);
-        if (!rate) continue;
-        key.rates.erase(name);
-        if (const auto limit = number_at(*rate, "limit"))
-            key.rates[name] = {.limit = *limit, .window = text_at(*rate, "window")};
-    }
-    for (const char* const name : {"allowedIps", "allowedOrigins", "resource", "account"}) {
-        const JsonValue* const limit = after.find(name);
-        if (!limit) continue;
-        if (limit->items.empty() && limit->kind != JsonKind::string)
+    for (const KeyMember& member : key_members) {
+        const JsonValue* const value = after.find(member.name);
+        if (!member.restricts || !value) continue;
+        const std::string name(member.name);
+        if (member.setting == Setting::expires_at) {
+            key.expires_at = time_at(after, name);
+        } else if (member.setting == Setting::not_before) {
+            key.not_before = time_at(after, name);
+        } else if (member.form == MemberForm::rate || member.form == MemberForm::quota) {
+            key.rates.erase(name);
+            if (const auto limit = number_at(*value, "limit"))
+                key.rates[name] = {.limit = *limit, .window = text_at(*value, "window")};
+        } else if (value->items.empty() && value->kind != JsonKind::string) {
             key.limits.erase(name);
-        else
-            key.limits[name] = to_json(*limit);
+        } else {
+            key.limits[name] = to_json(*value);
+        }
     }
 }
 

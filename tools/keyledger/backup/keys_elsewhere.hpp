@@ -28,8 +28,7 @@ struct KeyElsewhere {
     std::optional<std::vector<std::string>> scopes;
     std::optional<Timestamp> not_before, expires_at;
     std::map<std::string, RateElsewhere> rates;  // by name, where they were changed there
-    // "allowedIps", "allowedOrigins", "resource" and "account" where they were changed there, as
-    // JSON; not where they limit nothing.
+    // The other restricting fields that were changed there and have a value, as JSON.
     std::map<std::string, std::string> limits;
     // Of the last of those events.
     std::uint64_t seq = 0;

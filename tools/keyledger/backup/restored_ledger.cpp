@@ -27,14 +27,6 @@ constexpr std::size_t batch_bytes = 4 * 1024 * 1024;
 // What is asked here is in the events alone.
 const UseTail no_tail;
 
-std::variant<std::unique_ptr<RocksdbLog>, LogFault> open_in(const std::string& directory,
-                                                            OpenOptions::Mode mode) {
-    OpenOptions options;
-    options.directory = directory;
-    options.mode = mode;
-    return RocksdbLog::open(std::move(options));
-}
-
 // The events before `end`, byte for byte, and the id of the node that wrote them.
 std::optional<LogFault> copy_events(const EventLog& from, std::uint64_t end, EventLog& to,
                                     const EventProgress& progress) {

@@ -1,5 +1,8 @@
 #pragma once
 // Making a ledger of another's events: fewer of them, or as another log.
+//
+// Nothing removes events from a log, so a shorter ledger is a copy. If it lacks events that were
+// signed, it continues under a new key, because no key may sign two histories.
 
 #include "http/requests/query.hpp"
 #include "ledger/log/event_log.hpp"

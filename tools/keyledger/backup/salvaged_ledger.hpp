@@ -1,6 +1,9 @@
 #pragma once
 // What a ledger held before its write-ahead log was damaged. It is taken out of a copy, so that the
 // damaged files stay as they are.
+//
+// A cluster node must not be salvaged: it may have forgotten a vote, and the other nodes still
+// have what it lost.
 
 #include "ledger/proof/signed_note.hpp"
 #include "ledger/rocksdb/rocksdb_log.hpp"

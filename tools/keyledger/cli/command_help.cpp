@@ -38,7 +38,7 @@ std::string flag_text(std::string_view name, std::string_view value, char letter
 std::string settings_help(SettingsUse use) {
     Settings defaults;
     std::string out;
-    for (const Setting& setting : settings_table()) {
+    for (const SettingRow& setting : settings_table()) {
         if (!has_flag(setting, use)) continue;
         const std::string value = plain_text(setting.field(defaults));
         std::string help(setting.help);
@@ -59,18 +59,18 @@ std::string command_line_of(const CommandRow& row) {
     return two_columns(std::string(row.words), row.summary);
 }
 
-std::string program_help() {
+std::string program_help(CommandTable table) {
     std::string out =
         "keyledger: issue, check and revoke API keys, with a tamper-evident ledger\n\n"
         "usage: keyledger COMMAND [FLAGS]\n\n"
         "Try it out:\n"
         "  keyledger serve --dev --demo\n\n"
         "Commands:\n";
-    for (const CommandRow& row : commands_table()) {
+    for (const CommandRow& row : table) {
         if (row.client == ClientUse::none) out += command_line_of(row);
     }
     out += "\nClient commands (set KEYLEDGER_URL and KEYLEDGER_TOKEN):\n";
-    for (const CommandRow& row : commands_table()) {
+    for (const CommandRow& row : table) {
         if (row.client != ClientUse::none) out += command_line_of(row);
     }
     out +=
@@ -112,10 +112,10 @@ std::string command_help(const CommandRow& row) {
 
 }  // namespace
 
-std::optional<std::string> help_text(std::string_view words) {
-    if (words.empty()) return program_help();
+std::optional<std::string> help_text(CommandTable table, std::string_view words) {
+    if (words.empty()) return program_help(table);
     std::string group;
-    for (const CommandRow& row : commands_table()) {
+    for (const CommandRow& row : table) {
         if (row.words == words) return command_help(row);
         if (!row.words.starts_with(std::string(words) + " ")) continue;
         group += two_columns(std::string(row.words), row.summary);

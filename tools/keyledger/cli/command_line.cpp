@@ -16,6 +16,35 @@ namespace keyledger { inline namespace tools {
 
 namespace {
 
+constexpr CommandFlag connection_flags[] = {
+    {"url", "URL", "Server URL or unix:/PATH; overrides KEYLEDGER_URL [http://127.0.0.1:8470]"},
+    {"ca", "FILE",
+     "CA certificates (PEM) to trust instead of the system's; overrides KEYLEDGER_CA"},
+    {"token-file", "FILE",
+     "File with your own token, instead of KEYLEDGER_TOKEN; - reads standard input"},
+};
+constexpr CommandFlag answer_flags[] = {
+    {.name = "output",
+     .value = "FORMAT",
+     .help = "json, ndjson or table [table on a terminal; otherwise json, or ndjson for lists]",
+     .letter = 'o'},
+    {"curl", "", "Print the equivalent curl command without running it"},
+};
+constexpr CommandFlag list_flags[] = {
+    {"limit", "NUMBER", "Maximum number of results [all]"},
+};
+constexpr CommandFlag change_flags[] = {
+    {"reason", "TEXT", "Reason for the change, recorded in the event"},
+};
+constexpr CommandFlag command_flags[] = {
+    {"idempotency-key", "TEXT",
+     "Makes retries safe: a repeat with the same value within 24 hours changes nothing"},
+};
+
+void append_flags(std::vector<CommandFlag>& out, std::span<const CommandFlag> flags) {
+    out.insert(out.end(), flags.begin(), flags.end());
+}
+
 // One command within CLI11's tree, and what it will be asked for.
 struct Leaf {
     const CommandRow* row;
@@ -43,10 +72,10 @@ CLI::App* app_for(CLI::App& root, std::string_view words) {
     return space == std::string_view::npos ? app : app_for(*app, words.substr(space + 1));
 }
 
-std::vector<Leaf> add_commands(CLI::App& root) {
+std::vector<Leaf> add_commands(CommandTable table, CLI::App& root) {
     std::vector<Leaf> leaves;
-    leaves.reserve(commands_table().size());  // arguments are bound by address
-    for (const CommandRow& row : commands_table()) {
+    leaves.reserve(table.size());  // arguments are bound by address
+    for (const CommandRow& row : table) {
         Leaf& leaf = leaves.emplace_back(Leaf{&row, app_for(root, row.words), {}, {}, {}});
         leaf.own_flags = flags_of(row);
         for (const CommandFlag& flag : leaf.own_flags) {
@@ -56,7 +85,7 @@ std::vector<Leaf> add_commands(CLI::App& root) {
         }
         if (!row.argument.empty()) leaf.app->add_option("arguments", leaf.arguments);
         if (!row.settings) continue;
-        for (const Setting& setting : settings_table()) {
+        for (const SettingRow& setting : settings_table()) {
             if (!has_flag(setting, *row.settings)) continue;
             const std::string name = flag_of(setting);
             leaf.settings.emplace_back(name, add_flag(*leaf.app, name, setting.value));
@@ -75,9 +104,9 @@ ParsedCommandLine usage(std::string problem) {
     return {.line = {}, .problem = std::move(problem), .exit_code = ExitCode::usage};
 }
 
-ParsedCommandLine help_about(std::string words) {
+ParsedCommandLine help_about(CommandTable table, std::string words) {
     CommandLine line;
-    line.command = Command::help;
+    line.command = find_command(table, "help");
     if (!words.empty()) line.arguments.push_back(std::move(words));
     return {.line = std::move(line), .problem = {}, .exit_code = ExitCode::success};
 }
@@ -122,12 +151,6 @@ ParsedCommandLine unknown_command(const CLI::App& group) {
                  (suggestion.empty() ? see : suggestion));
 }
 
-// Commands that read a token; what follows them may be one, whatever it looks like.
-bool reads_token(Command command) {
-    return command == Command::token_inspect || command == Command::verify ||
-           command == Command::tokens_find || command == Command::tokens_revoke;
-}
-
 // The command's own flag, where it was given before the command: behind it, it would be known.
 const CommandFlag* flag_before_command(const Leaf& leaf, const std::string& text) {
     if (!text.starts_with("--")) return nullptr;
@@ -170,7 +193,7 @@ std::string take_unknown(const CLI::App& root, const Leaf& leaf, CommandLine& li
 
 // A secret stands somewhere, or what is most likely one.
 bool has_secret(const CLI::App& root, const CommandLine& line) {
-    const bool any_may_be = reads_token(line.command);
+    const bool any_may_be = line.command->reads_token;
     const auto in_flag = [](const auto& flag) { return any_is_secret(flag.second); };
     const auto in_setting = [](const FlagValue& given) { return any_is_secret(given.values); };
     const auto is_unknown = [any_may_be](const std::string& text) {
@@ -215,7 +238,7 @@ std::string fault_of_line(const CommandRow& row, const CommandLine& line) {
 ParsedCommandLine line_of(const CLI::App& root, const Leaf& leaf) {
     ParsedCommandLine parsed;
     CommandLine& line = parsed.line;
-    line.command = leaf.row->command;
+    line.command = leaf.row;
     line.arguments = leaf.arguments;
     for (const auto& [name, option] : leaf.settings) {
         if (option->count() > 0) line.settings.push_back({name, option->results()});
@@ -239,19 +262,40 @@ const CLI::App& innermost(const CLI::App& app) {
 
 // CLI11 begins its messages with the option's name, and may go on with what was given; a setting's
 // flag is a matter of configuration.
-ParsedCommandLine faulty_flag(const CLI::ParseError& error, const CLI::App& app) {
+ParsedCommandLine faulty_flag(CommandTable table, const CLI::ParseError& error,
+                              const CLI::App& app) {
     const std::string what = error.what();
     const std::string flag = what.substr(0, what.find_first_of(": "));
     if (what.ends_with("disallowed flag override")) return usage("--" + flag + ": takes no value");
     if (!flag.starts_with("--")) return usage("keyledger: " + what);
     ParsedCommandLine parsed = usage(flag + ": needs a value");
-    for (const CommandRow& row : commands_table()) {
-        if (row.words == words_of(&app) && row.settings) parsed.exit_code = ExitCode::configuration;
-    }
+    const CommandRow* const row = find_command(table, words_of(&app));
+    if (row && row->settings) parsed.exit_code = ExitCode::configuration;
     return parsed;
 }
 
 }  // namespace
+
+const CommandRow* find_command(CommandTable table, std::string_view words) {
+    const auto found = std::ranges::find(table, words, &CommandRow::words);
+    return found == table.end() ? nullptr : &*found;
+}
+
+std::vector<CommandFlag> flags_of(const CommandRow& row) {
+    std::vector<CommandFlag> out(row.flags.begin(), row.flags.end());
+    const ClientUse use = row.client;
+    if (use == ClientUse::none) return out;
+    if (use == ClientUse::lists) append_flags(out, list_flags);
+    if (use == ClientUse::changes || use == ClientUse::commands) append_flags(out, change_flags);
+    if (use == ClientUse::commands) append_flags(out, command_flags);
+    if (use != ClientUse::reaches) append_flags(out, answer_flags);
+    append_flags(out, connection_flags);
+    return out;
+}
+
+bool takes_flag(const CommandRow& row, std::string_view name) {
+    return std::ranges::count(flags_of(row), name, &CommandFlag::name) > 0;
+}
 
 std::optional<std::string> CommandLine::value(const std::string& flag) const {
     const auto found = flags.find(flag);
@@ -259,25 +303,25 @@ std::optional<std::string> CommandLine::value(const std::string& flag) const {
     return found->second.back();
 }
 
-ParsedCommandLine parse_command_line(const std::vector<std::string>& arguments) {
+ParsedCommandLine parse_command_line(CommandTable table,
+                                     const std::vector<std::string>& arguments) {
     CLI::App root;
     root.allow_extras();
     root.require_subcommand(0, 1);
     root.set_help_flag("-h,--help");
     root.add_flag("--version")->disable_flag_override();
-    const std::vector<Leaf> leaves = add_commands(root);
+    const std::vector<Leaf> leaves = add_commands(table, root);
     // CLI11 reports by throwing; from here on it is a value.
     try {
         root.parse(std::vector<std::string>(arguments.rbegin(), arguments.rend()));
     } catch (const CLI::CallForHelp&) {
-        return help_about(words_of(&innermost(root)));
+        return help_about(table, words_of(&innermost(root)));
     } catch (const CLI::ParseError& error) {
-        return faulty_flag(error, innermost(root));
+        return faulty_flag(table, error, innermost(root));
     }
     const CLI::App& chosen = innermost(root);
     for (const Leaf& leaf : leaves) {
-        const bool asked_by_flag =
-            root.count("--version") > 0 && leaf.row->command == Command::version;
+        const bool asked_by_flag = root.count("--version") > 0 && leaf.row->words == "version";
         if (leaf.app == &chosen || asked_by_flag) return line_of(root, leaf);
     }
     return unknown_command(chosen);

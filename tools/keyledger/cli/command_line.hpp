@@ -15,76 +15,6 @@
 
 namespace keyledger { inline namespace tools {
 
-enum class Command : std::uint8_t {
-    init,
-    serve,
-    config_check,
-    config_table,
-    token_new,
-    token_inspect,
-    completion,
-    version,
-    help,
-    workspaces_create,
-    workspaces_list,
-    workspaces_get,
-    workspaces_update,
-    keys_create,
-    keys_list,
-    keys_get,
-    keys_update,
-    keys_scopes,
-    keys_rotate,
-    keys_retire,
-    keys_revoke,
-    keys_suspend,
-    keys_resume,
-    keys_import,
-    keys_compare,
-    keys_events,
-    keys_usage,
-    keys_charge,
-    keys_credit,
-    accounts_create,
-    accounts_list,
-    tokens_find,
-    tokens_revoke,
-    verify,
-    events,
-    access,
-    explain,
-    console,
-    doctor,
-    health,
-    cluster_status,
-    cluster_add,
-    cluster_remove,
-    cluster_replace,
-    cluster_transfer,
-    retention_show,
-    retention_set,
-    archive_confirm,
-    erase,
-    erasures_list,
-    webhooks_create,
-    webhooks_list,
-    webhooks_show,
-    webhooks_change,
-    webhooks_remove,
-    webhooks_test,
-    leaks_report,
-    audit_replay,
-    audit_export,
-    audit_verify,
-    audit_verify_receipt,
-    audit_watch,
-    audit_report,
-    audit_rotate_key,
-    backup,
-    restore,
-    recover,
-};
-
 // A flag of one command that is no setting.
 struct CommandFlag {
     std::string_view name;   // without its dashes
@@ -104,28 +34,37 @@ enum class ClientUse : std::uint8_t {
     commands,  // those of `changes`, and --idempotency-key
 };
 
+struct CommandLine;
+
 struct CommandRow {
-    Command command;
-    std::string_view words;               // "token inspect"
-    std::string_view summary;             // a line in the list of commands
-    std::string_view about;               // what a newcomer must know, in whole lines
-    std::string_view example;             // lines that can be typed
-    std::optional<SettingsUse> settings;  // its flags are those of the settings too
-    std::span<const CommandFlag> flags;   // its own
+    ExitCode (&run)(const CommandLine&);    // a reference, so that no row can lack one
+    std::string_view words;                 // "token inspect"
+    std::string_view summary;               // a line in the list of commands
+    std::string_view about{};               // what a newcomer must know, in whole lines
+    std::string_view example;               // lines that can be typed
+    std::optional<SettingsUse> settings{};  // its flags are those of the settings too
+    std::span<const CommandFlag> flags{};   // its own
     // What help calls what follows without dashes: "KEY" is one, "[KEY]" one or none, "KEY [KEY]"
     // one or two, "OLD NEW" two, "[KEY...]" any number; empty: nothing may follow.
-    std::string_view argument;
+    std::string_view argument{};
     ClientUse client = ClientUse::none;
     std::string_view argument_words = {};  // what it may be, for completion; empty: anything
+    // A stray argument of such a command may be a token, so no message repeats it.
+    bool reads_token = false;
+    bool writes_csv = false;  // --output also accepts csv
 };
 
-std::span<const CommandRow> commands_table();
-const CommandRow& row_of(Command command);
+// A table must have the commands `help` and `version`, and outlive the lines parsed with it.
+using CommandTable = std::span<const CommandRow>;
+
+// Returns null if no command has these words.
+const CommandRow* find_command(CommandTable table, std::string_view words);
 // A command's own flags, then those that it shares with others.
 std::vector<CommandFlag> flags_of(const CommandRow& row);
+bool takes_flag(const CommandRow& row, std::string_view name);
 
 struct CommandLine {
-    Command command = Command::help;
+    const CommandRow* command = nullptr;                    // never null after a successful parse
     std::vector<FlagValue> settings;                        // flags that are settings, known or not
     std::map<std::string, std::vector<std::string>> flags;  // the command's own; a switch: {"true"}
     std::vector<std::string> arguments;
@@ -147,17 +86,17 @@ struct ParsedCommandLine {
 // command's words as its argument. What has the shape of a token or of a signing key is refused
 // wherever it stands, and not repeated: all users of a machine can see arguments. Nor is the value
 // of a flag that is unknown.
-ParsedCommandLine parse_command_line(const std::vector<std::string>& arguments);
+ParsedCommandLine parse_command_line(CommandTable table, const std::vector<std::string>& arguments);
 
 // The help of one command (its words), or of all; nothing if there is no such command.
-std::optional<std::string> help_text(std::string_view words);
+std::optional<std::string> help_text(CommandTable table, std::string_view words);
 
 // All commands and settings as a page for man(1).
-std::string man_page();
+std::string man_page(CommandTable table);
 
 // Scripts that complete commands and flags.
-std::string bash_completion();
-std::string zsh_completion();
-std::string fish_completion();
+std::string bash_completion(CommandTable table);
+std::string zsh_completion(CommandTable table);
+std::string fish_completion(CommandTable table);
 
 }}  // namespace keyledger::tools

@@ -8,7 +8,7 @@
 namespace keyledger { inline namespace tools {
 
 ExitCode say(const CommandLine& line, std::string_view what, ExitCode exit_code) {
-    print_error("keyledger " + std::string(row_of(line.command).words) + ": " + std::string(what));
+    print_error("keyledger " + std::string(line.command->words) + ": " + std::string(what));
     return exit_code;
 }
 

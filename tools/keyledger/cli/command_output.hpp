@@ -1,5 +1,5 @@
 #pragma once
-// What the commands of `keyledger audit` share.
+// How commands print answers and errors, and read verifier keys from their flags.
 
 #include "ledger/proof/signed_note.hpp"
 #include "tools/keyledger/cli/command_line.hpp"

@@ -2,6 +2,7 @@
 
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/cli/completion_parts.hpp"
+#include "tools/keyledger/terminal/wording.hpp"
 
 #include <map>
 #include <utility>
@@ -19,9 +20,9 @@ std::string completion_flags(const CommandRow& row) {
     return joined(flags);
 }
 
-std::string next_words(std::string_view before) {
+std::string next_words(CommandTable table, std::string_view before) {
     Words words;
-    for (CompletedWord& next : words_after(before)) words.push_back(std::move(next.word));
+    for (CompletedWord& next : words_after(table, before)) words.push_back(std::move(next.word));
     return joined(words);
 }
 
@@ -48,9 +49,9 @@ std::string branch(const std::string& pattern, const std::string& candidates) {
 }
 
 // The other flags whose values are certain words: these are the same for all commands.
-std::string branches_of_values() {
+std::string branches_of_values(CommandTable table) {
     std::map<std::string, std::string> words;
-    for (const CommandRow& row : commands_table())
+    for (const CommandRow& row : table)
         for (const CompletedFlag& flag : completed_flags(row))
             if (!flag.words.empty() && flag.name != "output")
                 words.emplace("--" + flag.name, joined(flag.words));
@@ -62,14 +63,14 @@ std::string branches_of_values() {
 }  // namespace
 
 // Paths complete where a flag takes a value, since bash falls back to them (-o default).
-std::string bash_completion() {
+std::string bash_completion(CommandTable table) {
     std::string out =
         "# Completion of keyledger for bash.\n"
         "_keyledger() {\n"
         "    local current=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]}\n"
         "    local candidates= with_value= forms=\n"
         "    case \"${COMP_WORDS[1]:-} ${COMP_WORDS[2]:-}\" in\n";
-    for (const CommandRow& row : commands_table()) {
+    for (const CommandRow& row : table) {
         const bool nested = row.words.find(' ') != std::string_view::npos;
         const std::string pattern = "\"" + std::string(row.words) + (nested ? "\"" : " \"*");
         out += "        " + pattern + ") candidates=\"" + completion_flags(row) +
@@ -80,20 +81,20 @@ std::string bash_completion() {
         "    esac\n"
         "    if [ \"$COMP_CWORD\" -eq 1 ]; then\n"
         "        candidates=\"" +
-        next_words("") +
+        next_words(table, "") +
         "\"\n"
         "    elif [ \"$COMP_CWORD\" -eq 2 ]; then\n"
         "        case \"${COMP_WORDS[1]}\" in\n";
-    for (const std::string& group : command_groups()) {
-        out += "    " + branch(group, next_words(group));
+    for (const std::string& group : command_groups(table)) {
+        out += "    " + branch(group, next_words(table, group));
     }
-    out += "    " + branch("help", next_words(""));
+    out += "    " + branch("help", next_words(table, ""));
     out +=
         "        esac\n"
         "    elif [ \"$COMP_CWORD\" -eq 3 ] && [ \"${COMP_WORDS[1]}\" = help ]; then\n"
         "        case \"${COMP_WORDS[2]}\" in\n";
-    for (const std::string& group : command_groups()) {
-        out += "    " + branch(group, next_words(group));
+    for (const std::string& group : command_groups(table)) {
+        out += "    " + branch(group, next_words(table, group));
     }
     out +=
         "        esac\n"
@@ -102,7 +103,7 @@ std::string bash_completion() {
         branch("*\" $before \"*", "") +
         "    esac\n"
         "    case $before in\n" +
-        branch("-o|--output", "$forms") + branches_of_values() +
+        branch("-o|--output", "$forms") + branches_of_values(table) +
         "    esac\n"
         "    COMPREPLY=($(compgen -W \"$candidates\" -- \"$current\"))\n"
         "}\n"

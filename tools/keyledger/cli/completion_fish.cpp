@@ -2,12 +2,13 @@
 
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/cli/completion_parts.hpp"
+#include "tools/keyledger/terminal/wording.hpp"
 
 namespace keyledger { inline namespace tools {
 
 namespace {
 
-std::string in_quotes(std::string_view text) {
+std::string fish_quoted(std::string_view text) {
     std::string out = "'";
     for (const char c : text) {
         if (c == '\'' || c == '\\') out += '\\';
@@ -17,11 +18,11 @@ std::string in_quotes(std::string_view text) {
 }
 
 // Where the words before are just these, one of the next ones is offered.
-std::string words_where(const std::string& before) {
+std::string words_where(CommandTable table, const std::string& before) {
     std::string out;
-    for (const CompletedWord& next : words_after(before)) {
+    for (const CompletedWord& next : words_after(table, before)) {
         out += "complete -c keyledger -n '__keyledger_after " + before + "' -a " + next.word;
-        if (!next.help.empty()) out += " -d " + in_quotes(next.help);
+        if (!next.help.empty()) out += " -d " + fish_quoted(next.help);
         out += "\n";
     }
     return out;
@@ -31,13 +32,13 @@ std::string flag_where(const std::string& condition, const CompletedFlag& flag) 
     std::string out = "complete -c keyledger -n '" + condition + "' -l " + flag.name;
     if (flag.letter) out += std::string(" -s ") + flag.letter;
     if (!flag.value.empty()) out += names_file(flag) ? " -r -F" : " -x";
-    if (!flag.words.empty()) out += " -a " + in_quotes(joined(flag.words));
-    return out + " -d " + in_quotes(flag.help) + "\n";
+    if (!flag.words.empty()) out += " -a " + fish_quoted(joined(flag.words));
+    return out + " -d " + fish_quoted(flag.help) + "\n";
 }
 
 }  // namespace
 
-std::string fish_completion() {
+std::string fish_completion(CommandTable table) {
     std::string out =
         "# Completion of keyledger for fish.\n"
         "function __keyledger_words\n"
@@ -55,14 +56,14 @@ std::string fish_completion() {
         "    string match -q -- \"$argv *\" \"$(__keyledger_words) \"\n"
         "end\n"
         "complete -c keyledger -f\n" +
-        words_where("");
-    for (const std::string& group : command_groups()) out += words_where(group);
-    for (const CommandRow& row : commands_table()) {
+        words_where(table, "");
+    for (const std::string& group : command_groups(table)) out += words_where(table, group);
+    for (const CommandRow& row : table) {
         const std::string condition = "__keyledger_runs " + std::string(row.words);
         for (const CompletedFlag& flag : completed_flags(row)) out += flag_where(condition, flag);
         if (!row.argument_words.empty())
             out += "complete -c keyledger -n '" + condition + "' -a " +
-                   in_quotes(row.argument_words) + "\n";
+                   fish_quoted(row.argument_words) + "\n";
     }
     return out;
 }

@@ -15,15 +15,14 @@ namespace {
 using Words = std::vector<std::string>;
 
 Words words_of(const CommandRow& row, std::string_view flag) {
-    if (flag == "output" && row.command == Command::audit_report)
-        return {"json", "ndjson", "csv", "table"};
+    if (flag == "output" && row.writes_csv) return {"json", "ndjson", "csv", "table"};
     if (flag == "output") return {"json", "ndjson", "table"};
     if (flag == "bucket") return {"1m", "1h", "1d"};
     if (flag == "status") return {"active", "suspended", "expired", "revoked", "pending"};
     return {};
 }
 
-CompletedFlag completed(const Setting& setting) {
+CompletedFlag completed(const SettingRow& setting) {
     CompletedFlag flag{.name = flag_of(setting),
                        .value = std::string(setting.value),
                        .help = std::string(setting.help),
@@ -37,9 +36,9 @@ CompletedFlag completed(const Setting& setting) {
 
 }  // namespace
 
-std::vector<CompletedWord> words_after(std::string_view before) {
+std::vector<CompletedWord> words_after(CommandTable table, std::string_view before) {
     std::map<std::string, std::string> found;
-    for (const CommandRow& row : commands_table()) {
+    for (const CommandRow& row : table) {
         const std::size_t space = row.words.find(' ');
         const bool has_two = space != std::string_view::npos;
         const std::string_view first = row.words.substr(0, space);
@@ -55,10 +54,10 @@ std::vector<CompletedWord> words_after(std::string_view before) {
     return words;
 }
 
-Words command_groups() {
+Words command_groups(CommandTable table) {
     Words groups;
-    for (const CompletedWord& first : words_after(""))
-        if (!words_after(first.word).empty()) groups.push_back(first.word);
+    for (const CompletedWord& first : words_after(table, ""))
+        if (!words_after(table, first.word).empty()) groups.push_back(first.word);
     return groups;
 }
 
@@ -72,7 +71,7 @@ std::vector<CompletedFlag> completed_flags(const CommandRow& row) {
                          .words = words_of(row, flag.name)});
     }
     if (row.settings) {
-        for (const Setting& setting : settings_table())
+        for (const SettingRow& setting : settings_table())
             if (has_flag(setting, *row.settings)) flags.push_back(completed(setting));
     }
     flags.push_back({.name = "help", .value = {}, .help = "Explain this command", .words = {}});
@@ -82,12 +81,6 @@ std::vector<CompletedFlag> completed_flags(const CommandRow& row) {
 bool names_file(const CompletedFlag& flag) {
     constexpr std::array<std::string_view, 3> files{"FILE", "DIR", "PATH"};
     return std::ranges::find(files, flag.value) != files.end();
-}
-
-std::string joined(const Words& words) {
-    std::string out;
-    for (const std::string& word : words) out += (out.empty() ? "" : " ") + word;
-    return out;
 }
 
 }}  // namespace keyledger::tools

@@ -14,9 +14,9 @@ struct CompletedWord {
     std::string help;  // empty for the first word of several commands
 };
 // The words that may come next after `before` ("" at the start, "config" after that), in order.
-std::vector<CompletedWord> words_after(std::string_view before);
+std::vector<CompletedWord> words_after(CommandTable table, std::string_view before);
 // The first words of commands of two, in order.
-std::vector<std::string> command_groups();
+std::vector<std::string> command_groups(CommandTable table);
 
 struct CompletedFlag {
     std::string name;  // without its dashes
@@ -29,7 +29,5 @@ struct CompletedFlag {
 std::vector<CompletedFlag> completed_flags(const CommandRow& row);
 // Whether files are what the value may be.
 bool names_file(const CompletedFlag& flag);
-
-std::string joined(const std::vector<std::string>& words);
 
 }}  // namespace keyledger::tools

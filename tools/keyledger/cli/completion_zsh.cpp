@@ -2,6 +2,7 @@
 
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/cli/completion_parts.hpp"
+#include "tools/keyledger/terminal/wording.hpp"
 
 namespace keyledger { inline namespace tools {
 
@@ -58,7 +59,7 @@ std::string arguments_of(const CommandRow& row) {
 
 }  // namespace
 
-std::string zsh_completion() {
+std::string zsh_completion(CommandTable table) {
     std::string out =
         "#compdef keyledger\n"
         "# Completion of keyledger for zsh.\n"
@@ -70,9 +71,10 @@ std::string zsh_completion() {
         "    fi\n"
         "    case \"$CURRENT $words[2]\" in\n"
         "        '2 '*) next=(" +
-        described(words_after("")) + " ) ;;\n";
-    for (const std::string& group : command_groups())
-        out += "        '3 " + group + "') next=(" + described(words_after(group)) + " ) ;;\n";
+        described(words_after(table, "")) + " ) ;;\n";
+    for (const std::string& group : command_groups(table))
+        out +=
+            "        '3 " + group + "') next=(" + described(words_after(table, group)) + " ) ;;\n";
     out +=
         "    esac\n"
         "    if (( $#next )); then\n"
@@ -81,7 +83,7 @@ std::string zsh_completion() {
         "    fi\n"
         "    # _arguments takes the command for the program.\n"
         "    case \"$words[2] $words[3]\" in\n";
-    for (const CommandRow& row : commands_table()) {
+    for (const CommandRow& row : table) {
         const bool has_two = row.words.find(' ') != std::string_view::npos;
         const std::string pattern = "'" + std::string(row.words) + (has_two ? "'" : " '*");
         out += "        " + pattern + ")\n            shift " + (has_two ? "2" : "1") +

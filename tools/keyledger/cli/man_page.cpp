@@ -58,9 +58,9 @@ bool has(const std::vector<CommandFlag>& flags, const CommandFlag& flag) {
 }
 
 // Those that a command shares with others stand once, in a section of their own.
-std::vector<CommandFlag> shared_flags() {
+std::vector<CommandFlag> shared_flags(CommandTable table) {
     std::vector<CommandFlag> shared;
-    for (const CommandRow& row : commands_table()) {
+    for (const CommandRow& row : table) {
         const std::vector<CommandFlag> own(row.flags.begin(), row.flags.end());
         for (const CommandFlag& flag : flags_of(row))
             if (!has(own, flag) && !has(shared, flag)) shared.push_back(flag);
@@ -78,7 +78,7 @@ std::string command_entry(const CommandRow& row) {
     return out + ".PP\n.EX\n" + lines_of(row.example) + ".EE\n";
 }
 
-std::string setting_entry(const Setting& setting) {
+std::string setting_entry(const SettingRow& setting) {
     Settings defaults;
     const Field field = setting.field(defaults);
     std::string out = ".TP\n\\fB\\-\\-" + escaped(flag_of(setting)) + "\\fR";
@@ -96,7 +96,7 @@ std::string setting_entry(const Setting& setting) {
 
 }  // namespace
 
-std::string man_page() {
+std::string man_page(CommandTable table) {
     const std::string version = program_version();
     std::string out = ".TH KEYLEDGER 1 \"\" \"keyledger " + version +
                       "\" \"keyledger\"\n"
@@ -113,17 +113,17 @@ std::string man_page() {
                       "Try it out with a ledger that lasts as long as the server:\n"
                       ".PP\n.EX\nkeyledger serve \\-\\-dev \\-\\-demo\n.EE\n"
                       ".SH COMMANDS\n";
-    for (const CommandRow& row : commands_table()) out += command_entry(row);
+    for (const CommandRow& row : table) out += command_entry(row);
     out +=
         ".SH COMMON FLAGS\nOf commands that ask a server, each as far as it makes sense there.\n";
-    for (const CommandFlag& flag : shared_flags()) out += flag_entry(flag);
+    for (const CommandFlag& flag : shared_flags(table)) out += flag_entry(flag);
     out +=
         ".SH SETTINGS\n"
         "Each can be a flag, an environment variable, or stand in the TOML file of "
         "\\fB\\-\\-config\\fR.\n"
         "Flags win over variables, and these over the file.\n"
         "\\fBkeyledger config check\\fR says what holds, and where each value is from.\n";
-    for (const Setting& setting : settings_table()) out += setting_entry(setting);
+    for (const SettingRow& setting : settings_table()) out += setting_entry(setting);
     out += ".SH ENVIRONMENT\n";
     for (const auto& [name, what] : {std::pair("URL", "The server that commands ask."),
                                      std::pair("TOKEN", "The token of whoever asks."),

@@ -1,8 +1,8 @@
 // `keyledger cluster ...`: who is in the cluster, and what changes that.
 
+#include "tools/keyledger/api/curl.hpp"
 #include "tools/keyledger/commands/cluster_view.hpp"
 #include "tools/keyledger/commands/commands.hpp"
-#include "tools/keyledger/commands/curl.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <chrono>
@@ -34,7 +34,7 @@ Api::Details cluster_details(Api& api) {
     };
 }
 
-ExitCode show(Api& api, const HttpCall& call) {
+ExitCode show_members(Api& api, const HttpCall& call) {
     return api.show(call, {"clusterId", "nodes"}, cluster_details(api));
 }
 
@@ -145,7 +145,7 @@ ExitCode watch(Api& api) {
 
 ExitCode show_cluster(Api& api) {
     if (api.line().has("watch") && !api.prints_curl()) return watch(api);
-    return show(api, question(api));
+    return show_members(api, question(api));
 }
 
 ExitCode add_node(Api& api) {
@@ -156,7 +156,7 @@ ExitCode add_node(Api& api) {
     body.truth("edge", "edge");
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
-    return show(api, api.call("POST", "/v1/cluster/nodes", body.text()));
+    return show_members(api, api.call("POST", "/v1/cluster/nodes", body.text()));
 }
 
 ExitCode remove_node(Api& api) {

@@ -1,8 +1,8 @@
 #pragma once
 // The commands that ask a server. Each says its own mistakes on standard error, and returns what
-// the program ends with; with_api (api.hpp) runs it.
+// the program ends with; via_api (api.hpp) runs it.
 
-#include "tools/keyledger/commands/api.hpp"
+#include "tools/keyledger/api/api.hpp"
 
 namespace keyledger { inline namespace tools {
 
@@ -29,10 +29,6 @@ ExitCode create_shared_account(Api& api);
 ExitCode list_shared_accounts(Api& api);
 
 ExitCode revoke_keys(Api& api);
-ExitCode find_tokens(Api& api);
-ExitCode revoke_tokens(Api& api);
-ExitCode import_keys(Api& api);
-ExitCode compare_keys(Api& api);
 
 ExitCode verify_token(Api& api);
 ExitCode show_events(Api& api);
@@ -59,6 +55,5 @@ ExitCode show_webhook(Api& api);
 ExitCode change_webhook(Api& api);
 ExitCode remove_webhook(Api& api);
 ExitCode test_webhook(Api& api);
-ExitCode report_leaked_tokens(Api& api);
 
 }}  // namespace keyledger::tools

@@ -5,7 +5,6 @@
 #include "tools/keyledger/terminal/json_view.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <map>
 
@@ -13,17 +12,8 @@ namespace keyledger { inline namespace tools {
 
 namespace {
 
-std::string text_of(const JsonValue& value, std::string_view name) {
-    const JsonValue* const member = value.find(name);
-    return member && member->kind == JsonKind::string ? member->text : std::string();
-}
-
 std::uint64_t number_of(const JsonValue& value, std::string_view name) {
-    const JsonValue* const member = value.find(name);
-    std::uint64_t number = 0;
-    if (!member || member->kind != JsonKind::number) return number;
-    std::from_chars(member->text.data(), member->text.data() + member->text.size(), number);
-    return number;
+    return number_at(value, name).value_or(0);
 }
 
 void append(std::string& out, std::string_view separator, const std::string& piece) {
@@ -40,7 +30,7 @@ std::string times_of(const std::string& first, const std::string& last) {
 std::string cost_detail(const JsonValue& row) {
     const JsonValue* const remaining = row.find("remaining");
     const bool has_remaining = remaining && remaining->kind == JsonKind::number;
-    const std::string cost = cell_text(row.find("cost")), id = text_of(row, "keyId");
+    const std::string cost = cell_text(row.find("cost")), id = text_at(row, "keyId");
     if (!has_remaining) return "a check took " + cost + " from account " + id;
     return "charged " + cost + " to " + id + ", " + remaining->text + " left";
 }
@@ -51,14 +41,14 @@ std::string uses_detail(const JsonValue& rows) {
     std::string first, last, costs;
     for (const JsonValue& row : rows.items) {
         if (const std::uint64_t count = number_of(row, "count"); count > 0) {
-            counts[text_of(row, "outcome")] += count;
+            counts[text_at(row, "outcome")] += count;
         } else {
             append(costs, "; ", cost_detail(row));
         }
         // RFC 3339 of one length each: as text they stand in the order of time.
-        const std::string begin = text_of(row, "first");
+        const std::string begin = text_at(row, "first");
         if (first.empty() || begin < first) first = begin;
-        last = std::max(last, text_of(row, "last"));
+        last = std::max(last, text_at(row, "last"));
     }
     std::string out;
     for (const auto& [outcome, count] : counts) {
@@ -70,10 +60,10 @@ std::string uses_detail(const JsonValue& rows) {
 }
 
 std::string read_detail(const JsonValue& data) {
-    std::string out = text_of(data, "route");
-    append(out, " ", text_of(data, "keyId"));
-    append(out, " ", text_of(data, "workspace"));
-    append(out, "?", text_of(data, "filter"));
+    std::string out = text_at(data, "route");
+    append(out, " ", text_at(data, "keyId"));
+    append(out, " ", text_at(data, "workspace"));
+    append(out, "?", text_at(data, "filter"));
     const std::uint64_t count = number_of(data, "count");
     append(out, ", ", count > 1 ? std::to_string(count) + " times" : std::string());
     return out;
@@ -109,11 +99,11 @@ std::string members_detail(const JsonValue& data) {
 }
 
 std::string webhook_detail(const JsonValue& data) {
-    std::string out = text_of(data, "webhookId");
+    std::string out = text_at(data, "webhookId");
     if (const JsonValue* const removed = data.find("removed"); removed && removed->truth)
         return out + " removed";
-    append(out, " to ", text_of(data, "url"));
-    const std::string workspace = text_of(data, "workspace");
+    append(out, " to ", text_at(data, "url"));
+    const std::string workspace = text_at(data, "workspace");
     out += workspace.empty() ? "; all workspaces" : "; workspace " + workspace;
     out += "; types: " + notice_types_text(data);
     if (const auto after = number_at(data, "after"))
@@ -122,22 +112,22 @@ std::string webhook_detail(const JsonValue& data) {
 }
 
 std::string notice_detail(const JsonValue& data) {
-    const std::string notice = text_of(data, "notice");
+    const std::string notice = text_at(data, "notice");
     const auto cell = [&data](std::string_view name) { return cell_text(data.find(name)); };
-    std::string out = notice + ": " + text_of(data, "keyId");
+    std::string out = notice + ": " + text_at(data, "keyId");
     if (notice == "api_key.expiring")
         return out + " expires within " + cell("in") + ", at " + cell("expiresAt");
     if (notice == "api_key.used_after_end")
         return out + " was used on " + cell("day") + " (" + cell("cause") + ")";
     if (notice != "api_key.quota_reached") return out + " " + members_detail(data);
     out += " has used " + cell("percent") + " % of " + cell("limit");
-    append(out, "; resets at ", text_of(data, "resetsAt"));
+    append(out, "; resets at ", text_at(data, "resetsAt"));
     return out;
 }
 
 // Counts, since a list may have hundreds of seqs.
 std::string deliveries_detail(const JsonValue& data) {
-    std::string out = text_of(data, "webhookId") + " is at event " + cell_text(data.find("cursor"));
+    std::string out = text_at(data, "webhookId") + " is at event " + cell_text(data.find("cursor"));
     if (const std::size_t aside = items_at(data, "aside").size(); aside > 0)
         out += "; " + std::to_string(aside) + " set aside";
     if (const std::size_t given_up = items_at(data, "givenUp").size(); given_up > 0)
@@ -155,7 +145,7 @@ std::string notice_types_text(const JsonValue& webhook) {
 std::string event_detail(const JsonValue& event) {
     const JsonValue* const data = event.find("data");
     if (!data) return "-";
-    const std::string type = text_of(event, "type");
+    const std::string type = text_at(event, "type");
     if (type == "WebhookSet") return webhook_detail(*data);
     if (type == "NoticeRaised") return notice_detail(*data);
     if (type == "DeliveriesStated") return deliveries_detail(*data);

@@ -8,7 +8,6 @@
 #include "tools/keyledger/terminal/text_width.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 #include <iterator>
@@ -44,16 +43,9 @@ Parameters event_parameters(const CommandLine& line) {
                                 {"until", "until"}});
 }
 
-std::optional<std::uint64_t> whole_number(std::string_view text) {
-    std::uint64_t number = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    const bool is_whole = error == std::errc() && end == text.data() + text.size();
-    return is_whole ? std::optional(number) : std::nullopt;
-}
-
 // Nothing where it is no seq, or one that has no successor.
 std::optional<std::uint64_t> seq_of(std::string_view text) {
-    const std::optional<std::uint64_t> seq = whole_number(text);
+    const std::optional<std::uint64_t> seq = decimal_number(text);
     return seq == std::numeric_limits<std::uint64_t>::max() ? std::nullopt : seq;
 }
 

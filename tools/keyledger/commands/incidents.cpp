@@ -3,11 +3,12 @@
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/unicode.hpp"
 #include "ledger/values/identifiers.hpp"
+#include "tools/keyledger/api/curl.hpp"
 #include "tools/keyledger/commands/commands.hpp"
-#include "tools/keyledger/commands/curl.hpp"
 #include "tools/keyledger/commands/revocation.hpp"
 #include "tools/keyledger/terminal/item_stream.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
+#include "tools/keyledger/terminal/wording.hpp"
 
 #include <algorithm>
 #include <set>

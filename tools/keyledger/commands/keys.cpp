@@ -80,20 +80,6 @@ ExitCode act(Api& api, const std::string& action) {
     return api.show(api.call("POST", path_of(api, ":" + action), body.text()), {"id"});
 }
 
-void add_settings(RequestBody& body) {
-    body.text("name", "name");
-    body.text("owner", "owner");
-    body.json("metadata", "metadata");
-    body.text("expires-at", "expiresAt");
-    body.limit("rate-limit", "rateLimit");
-    body.quota();
-    body.text("account", "account");
-    body.words("allowed-ips", "allowedIps");
-    body.words("allowed-origin", "allowedOrigins");
-    body.resource("resource", "resource");
-    body.text("not-before", "notBefore");
-}
-
 std::string usage_text(const JsonValue& usage) {
     constexpr Column columns[] = {
         {"FROM", "start"}, {"CHECKS", "total"}, {"COST", "cost"}, {"OUTCOMES", "outcomes"}};
@@ -129,7 +115,7 @@ bool none_means_all(const HttpAnswer& workspace) {
 }
 
 void add_new_key_flags(RequestBody& body) {
-    add_settings(body);
+    body.key_settings();
     body.text("environment", "environment");
     body.words("scopes", "scopes");
     body.remarks();
@@ -176,7 +162,7 @@ ExitCode get_key(Api& api) {
 ExitCode update_key(Api& api) {
     RequestBody body(api.line());
     body.start_from_file();
-    add_settings(body);
+    body.key_settings();
     if (body.is_empty() && body.problem().empty()) {
         return api.fail("nothing to change; see `keyledger help keys update`", ExitCode::usage);
     }

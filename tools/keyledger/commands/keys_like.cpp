@@ -1,10 +1,12 @@
 // `keyledger keys create --like`: a revoked key never works again, and its owner needs one like it.
 
 #include "ledger/base/clock.hpp"
+#include "tools/keyledger/api/key_members.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/commands/new_keys.hpp"
 #include "tools/keyledger/commands/revocation.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
+#include "tools/keyledger/terminal/wording.hpp"
 
 #include <algorithm>
 #include <array>
@@ -13,10 +15,6 @@ namespace keyledger { inline namespace tools {
 
 namespace {
 
-// What a key's document has of what can be said of a new one.
-constexpr std::array<std::string_view, 13> copied_members{
-    "name",      "environment", "scopes", "owner",      "resource", "metadata",      "notBefore",
-    "expiresAt", "rateLimit",   "quota",  "allowedIps", "account",  "allowedOrigins"};
 // What is so at the moment, and no setting.
 constexpr std::array<std::string_view, 3> quota_state{"remaining", "resetsAt", "credits"};
 
@@ -29,6 +27,9 @@ constexpr Column made_columns[] = {
 };
 
 JsonValue settings_of(const JsonValue& key) {
+    // --curl shows the members in this order.
+    static const auto copied_members = with_other_fields(
+        {"name", "environment", "scopes", "owner", "resource", "metadata", "notBefore"});
     JsonValue settings = json_object();
     for (const std::string_view name : copied_members) {
         const JsonValue* const member = key.find(name);

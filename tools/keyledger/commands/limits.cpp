@@ -51,11 +51,9 @@ ExitCode credit_key_quota(Api& api) {
 ExitCode create_shared_account(Api& api) {
     RequestBody body(api.line());
     body.start_from_file();
-    body.text("name", "name");
+    body.text("name", "name");  // --curl shows it first
     body.text("environment", "environment");
-    body.json("metadata", "metadata");
-    body.limit("rate-limit", "rateLimit");
-    body.quota();
+    body.key_settings();
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     return api.show(api.call("POST", accounts_path(api), body.text()), {"id"});

@@ -1,7 +1,7 @@
 #pragma once
 // What the commands that make keys share.
 
-#include "tools/keyledger/commands/api.hpp"
+#include "tools/keyledger/api/api.hpp"
 
 namespace keyledger { inline namespace tools {
 

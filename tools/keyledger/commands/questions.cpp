@@ -1,8 +1,8 @@
 // `keyledger verify`, `access` and `explain`: may it, who could, and why not.
 
 #include "ledger/values/secret.hpp"
+#include "tools/keyledger/api/curl.hpp"
 #include "tools/keyledger/commands/commands.hpp"
-#include "tools/keyledger/commands/curl.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 

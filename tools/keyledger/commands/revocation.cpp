@@ -41,10 +41,6 @@ ListedLines read_lines(const std::string& file) {
     return result;
 }
 
-std::string counted(std::size_t count, const char* one, const char* many) {
-    return std::to_string(count) + " " + (count == 1 ? one : many);
-}
-
 std::optional<ExitCode> refused_by_person(Api& api, const std::string& what) {
     return refused_by_person(api, "revoke", "Revoke " + what + "? This can't be undone.");
 }

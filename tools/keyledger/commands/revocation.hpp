@@ -1,7 +1,7 @@
 #pragma once
 // What `keys revoke` and `tokens revoke` share: whom they end, whether they may, what came of it.
 
-#include "tools/keyledger/commands/api.hpp"
+#include "tools/keyledger/api/api.hpp"
 
 #include <cstddef>
 #include <optional>
@@ -24,9 +24,6 @@ struct ListedLines {
 // The lines of a file ("-" is standard input) without white space around them; those that are then
 // empty are left out.
 ListedLines read_lines(const std::string& file);
-
-// "1 key", "2 keys".
-std::string counted(std::size_t count, const char* one, const char* many);
 
 // refused_by_person of api.hpp, for `what` that is to be revoked.
 std::optional<ExitCode> refused_by_person(Api& api, const std::string& what);

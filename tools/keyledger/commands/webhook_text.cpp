@@ -1,7 +1,6 @@
 #include "tools/keyledger/commands/webhook_text.hpp"
 
 #include "tools/keyledger/commands/event_detail.hpp"
-#include "tools/keyledger/commands/revocation.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 
@@ -13,8 +12,6 @@
 namespace keyledger { inline namespace tools {
 
 namespace {
-
-constexpr std::chrono::hours webhook_behind_told{1};
 
 struct KnownFault {
     std::string_view error, what, advice;
@@ -54,12 +51,6 @@ std::string status_advice(std::uint64_t status) {
     return "only 2xx counts as delivered: see the receiver's log";
 }
 
-std::chrono::seconds behind_of(const JsonValue& webhook) {
-    constexpr std::uint64_t seconds_max = std::uint64_t{1} << 40;  // fits milliseconds too
-    const std::uint64_t seconds = number_at(webhook, "behindSeconds").value_or(0);
-    return std::chrono::seconds(static_cast<std::int64_t>(std::min(seconds, seconds_max)));
-}
-
 std::string behind_cell(const JsonValue& webhook) {
     const std::chrono::seconds behind = behind_of(webhook);
     return behind.count() == 0 ? "-" : length_text(behind);
@@ -72,11 +63,6 @@ std::string aside_cell(const JsonValue& webhook) {
 std::string workspace_cell(const JsonValue& webhook) {
     const std::string workspace = text_at(webhook, "workspace");
     return workspace.empty() ? "(all)" : workspace;
-}
-
-const JsonValue* last_attempt_of(const JsonValue& value) {
-    const JsonValue* const attempt = value.find("lastAttempt");
-    return attempt && attempt->kind == JsonKind::object ? attempt : nullptr;
 }
 
 std::string last_attempt_cell(const JsonValue& value) {
@@ -108,46 +94,6 @@ std::string failed_notices_text(const std::string& title, const std::vector<Json
     Table table{titles_of(columns), {}};
     for (const JsonValue& notice : notices) table.rows.push_back(row_of(notice, columns));
     return "\n" + title + ":\n" + table_text(table, 0);
-}
-
-// Of the newest attempt if that failed, else of the oldest notice that is set aside.
-std::string latest_error(const JsonValue& webhook) {
-    const JsonValue* attempt = last_attempt_of(webhook);
-    const std::vector<JsonValue>& aside = items_at(webhook, "aside");
-    if ((!attempt || text_at(*attempt, "error").empty()) && !aside.empty())
-        attempt = last_attempt_of(aside.front());
-    if (!attempt || text_at(*attempt, "error").empty()) return {};
-    return ": " + delivery_fault(*attempt).what;
-}
-
-void judge_webhook(const JsonValue& webhook, std::vector<Finding>& findings) {
-    const std::string id = text_at(webhook, "id");
-    const std::string name = id + " (" + text_at(webhook, "url") + ")";
-    const std::string state = text_at(webhook, "state");
-    const std::string test = "repair the receiver, then run `keyledger webhooks test " + id + "`";
-    const std::string behind = length_text(behind_of(webhook)) + " behind";
-    if (state == "secret_missing") {
-        JsonValue attempt = json_object();
-        add_member(attempt, "error", json_text(state));
-        const DeliveryFault fault = delivery_fault(attempt);
-        findings.push_back(
-            {Health::fail, "webhook", name + " sends nothing: " + fault.what, fault.advice});
-    } else if (state == "blocked") {
-        findings.push_back({Health::warn, "webhook",
-                            name + " is blocked, and " + behind + latest_error(webhook),
-                            test + "; `keyledger webhooks change " + id +
-                                " --after now` skips the notices that are waiting"});
-    } else if (behind_of(webhook) >= webhook_behind_told) {
-        findings.push_back({Health::warn, "webhook", name + " is " + behind + latest_error(webhook),
-                            test + "; `keyledger webhooks show " + id + "` lists what failed"});
-    }
-    if (const std::string end = text_at(webhook, "secretExpiresAt"); !end.empty()) {
-        findings.push_back(
-            {Health::warn, "webhook",
-             "the secret of " + name + " expires at " + end + ", since the signing key was rotated",
-             "before then, create a new webhook, give the receiver its secret, and remove this "
-             "one"});
-    }
 }
 
 }  // namespace
@@ -196,18 +142,15 @@ DeliveryFault delivery_fault(const JsonValue& attempt) {
     return {"the attempt failed", "see the server's log"};
 }
 
-std::vector<Finding> judge_webhooks(const std::vector<JsonValue>& webhooks) {
-    std::vector<Finding> findings;
-    for (const JsonValue& webhook : webhooks) judge_webhook(webhook, findings);
-    if (findings.empty() && !webhooks.empty()) {
-        std::string text = counted(webhooks.size(), "webhook", "webhooks");
-        text += ", less than an hour behind";
-        for (const JsonValue& webhook : webhooks)
-            if (text_at(webhook, "state") == "retrying")
-                text += "; " + text_at(webhook, "id") + " is retrying" + latest_error(webhook);
-        findings.push_back({Health::ok, "webhook", text, {}});
-    }
-    return findings;
+std::chrono::seconds behind_of(const JsonValue& webhook) {
+    constexpr std::uint64_t seconds_max = std::uint64_t{1} << 40;  // fits milliseconds too
+    const std::uint64_t seconds = number_at(webhook, "behindSeconds").value_or(0);
+    return std::chrono::seconds(static_cast<std::int64_t>(std::min(seconds, seconds_max)));
+}
+
+const JsonValue* last_attempt_of(const JsonValue& value) {
+    const JsonValue* const attempt = value.find("lastAttempt");
+    return attempt && attempt->kind == JsonKind::object ? attempt : nullptr;
 }
 
 }}  // namespace keyledger::tools

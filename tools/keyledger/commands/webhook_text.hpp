@@ -1,12 +1,11 @@
 #pragma once
 // Webhooks and delivery attempts, as the API shows them, in words. Pure.
 
-#include "tools/keyledger/doctor/doctor_checks.hpp"
 #include "tools/keyledger/terminal/json_view.hpp"
 
+#include <chrono>
 #include <span>
 #include <string>
-#include <vector>
 
 namespace keyledger { inline namespace tools {
 
@@ -24,7 +23,8 @@ struct DeliveryFault {
 };
 DeliveryFault delivery_fault(const JsonValue& attempt);
 
-// What `doctor` says about the items of GET /v1/webhooks: nothing if there are none.
-std::vector<Finding> judge_webhooks(const std::vector<JsonValue>& webhooks);
+std::chrono::seconds behind_of(const JsonValue& webhook);
+// Takes a webhook or a failed notice. Returns null if there was no attempt.
+const JsonValue* last_attempt_of(const JsonValue& value);
 
 }}  // namespace keyledger::tools

@@ -1,5 +1,7 @@
 #pragma once
 // A ledger's files once more, where the original must not, or can't, be written to.
+//
+// RocksDB writes beside a ledger to take a backup of it, so a read-only disk is copied first.
 
 #include "ledger/log/event_log.hpp"
 

@@ -347,4 +347,12 @@ bool is_stated(const EventLog& log, const VerifierKey& key) {
     return log.row(Family::meta, log_key_row) == to_text(key);
 }
 
+std::variant<std::unique_ptr<RocksdbLog>, LogFault> open_in(const std::string& directory,
+                                                            OpenOptions::Mode mode) {
+    OpenOptions options;
+    options.directory = directory;
+    options.mode = mode;
+    return RocksdbLog::open(std::move(options));
+}
+
 }}  // namespace keyledger::tools

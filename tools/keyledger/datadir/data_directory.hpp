@@ -17,6 +17,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -119,5 +120,9 @@ void hold_to_checkpoints(const ServingFiles& files, ServedLedger& served);
 // Whether the ledger says that this is the key which signs its checkpoints. It says nothing of the
 // one that it was made with.
 bool is_stated(const EventLog& log, const VerifierKey& key);
+
+// Opens only the database, with none of the checks of a data directory.
+std::variant<std::unique_ptr<RocksdbLog>, LogFault> open_in(const std::string& directory,
+                                                            OpenOptions::Mode mode);
 
 }}  // namespace keyledger::tools

@@ -4,6 +4,7 @@
 #include "replication/net/peer_lookout.hpp"
 #include "tools/keyledger/settings/settings.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
+#include "tools/keyledger/terminal/wording.hpp"
 
 #include <chrono>
 #include <future>
@@ -101,7 +102,8 @@ std::variant<PeerIdentity, Failure> peer_identity(const CommandLine& line) {
     const LoadedSettings loaded = load_settings(sources, SettingsUse::check);
     // What stands in the environment was perhaps never meant for this command.
     if (!loaded.problems.empty() && sources.flags.empty()) return PeerIdentity{};
-    if (!loaded.problems.empty()) return Failure{listed(loaded.problems), ExitCode::configuration};
+    if (!loaded.problems.empty())
+        return Failure{joined(loaded.problems, "; "), ExitCode::configuration};
     const ClusterSettings& cluster = loaded.settings.cluster;
     return PeerIdentity{cluster.peer_cert, cluster.peer_key};
 }
@@ -145,12 +147,12 @@ std::variant<std::string, Failure> ask_before_leaving(const CommandLine& line, E
     const auto& found = std::get<LivingCluster>(asked);
     if (found.going_alone == GoingAlone::refused)
         return Failure{
-            "other nodes are still running; nothing was changed: " + listed(found.running) + ". " +
-                std::string(found.serves ? serving_advice : stuck_advice) +
+            "other nodes are still running; nothing was changed: " + joined(found.running, "; ") +
+                ". " + std::string(found.serves ? serving_advice : stuck_advice) +
                 " (--beside-live-cluster creates a second ledger anyway)",
             ExitCode::conflict};
     if (found.going_alone == GoingAlone::if_others_are_gone && can_ask() &&
-        !ask("Can't check from here whether this is still running: " + listed(found.unasked) +
+        !ask("Can't check from here whether this is still running: " + joined(found.unasked, "; ") +
              ". Is it permanently stopped?"))
         return Failure{"nothing was changed", ExitCode::error};
     std::string remark;
@@ -164,8 +166,8 @@ void warn_of_living_cluster(const CommandLine& line, const KnownCluster& cluster
     const auto asked = ask_cluster(line, cluster);
     const auto* found = std::get_if<LivingCluster>(&asked);
     if (!found || found->running.empty()) return;
-    print_error("keyledger " + std::string(row_of(line.command).words) +
-                ": the original cluster is still running: " + listed(found->running) +
+    print_error("keyledger " + std::string(line.command->words) +
+                ": the original cluster is still running: " + joined(found->running, "; ") +
                 ". Stop it permanently before clients use this copy: two ledgers would issue and "
                 "revoke keys independently");
 }
@@ -176,12 +178,6 @@ bool is_served_at(const std::string& url) {
     HttpClient client(*server, {});
     client.trust_anybody();
     return !get(client, "/livez").header("X-Ledger-Seq").empty();
-}
-
-std::string listed(const std::vector<std::string>& texts) {
-    std::string all;
-    for (const std::string& text : texts) all += (all.empty() ? "" : "; ") + text;
-    return all;
 }
 
 }}  // namespace keyledger::tools

@@ -44,7 +44,4 @@ inline constexpr std::string_view advice_after_loss =
     "still readable,\n`keyledger keys compare --with DIR|FILE` lists them, and --revoke revokes "
     "them\n";
 
-// "A; B; C"
-std::string listed(const std::vector<std::string>& texts);
-
 }}  // namespace keyledger::tools

@@ -4,6 +4,8 @@
 // then removes the file.
 //
 //   DIR/root-key.wanted := key id "\n" SHA-256 of the token in hex "\n" hint "\n"
+//
+// The leader accepts no such request from an edge, and creates nothing but a root key from it.
 
 #include "ledger/log/event_log.hpp"
 #include "replication/cluster/bootstrap.hpp"

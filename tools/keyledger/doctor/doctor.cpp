@@ -2,15 +2,15 @@
 
 #include "ledger/base/log_value.hpp"
 #include "replication/cluster/way_back.hpp"
-#include "tools/keyledger/commands/api.hpp"
+#include "tools/keyledger/api/api.hpp"
 #include "tools/keyledger/commands/cluster_view.hpp"
-#include "tools/keyledger/commands/webhook_text.hpp"
 #include "tools/keyledger/doctor/doctor_certificates.hpp"
 #include "tools/keyledger/doctor/doctor_checks.hpp"
 #include "tools/keyledger/doctor/doctor_cluster.hpp"
 #include "tools/keyledger/doctor/doctor_forgeries.hpp"
 #include "tools/keyledger/doctor/doctor_ledger.hpp"
 #include "tools/keyledger/doctor/doctor_log_files.hpp"
+#include "tools/keyledger/doctor/doctor_webhooks.hpp"
 #include "tools/keyledger/doctor/doctor_zones.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
@@ -64,7 +64,7 @@ std::optional<double> gauge_of(std::string_view page, const std::string& name) {
     return std::strtod(std::string(page.substr(at + line.size(), 32)).c_str(), nullptr);
 }
 
-HttpAnswer ask(HttpClient& client, std::string target, const std::string& token = {}) {
+HttpAnswer probe(HttpClient& client, std::string target, const std::string& token = {}) {
     HttpCall call;
     call.target = std::move(target);
     if (!token.empty()) call.headers.push_back({"Authorization", "Bearer " + token});
@@ -84,7 +84,7 @@ struct AskedServer {
 AskedServer ask_server(HttpClient& client) {
     AskedServer server{.client = client};
     const auto before = std::chrono::system_clock::now();
-    server.readiness = ask(server.client, "/readyz?verbose");
+    server.readiness = probe(server.client, "/readyz?verbose");
     const auto here = before + (std::chrono::system_clock::now() - before) / 2;
     // A date has whole seconds, cut: half of one is the best guess of the rest.
     if (const auto there = server.readiness.date())
@@ -105,7 +105,7 @@ void doubt_certificates(std::vector<Finding>& findings, const AskedServer& serve
 
 std::vector<Finding> look_at_metrics(const AskedServer& server, const Settings& settings) {
     std::vector<Finding> findings;
-    const HttpAnswer answer = ask(server.client, "/metrics");
+    const HttpAnswer answer = probe(server.client, "/metrics");
     if (server.ahead) {
         const milliseconds length = *server.ahead;
         Finding finding = judge_clock("clock, server", length);
@@ -161,7 +161,7 @@ std::vector<Finding> look_at_cluster(const HttpAnswer& answer,
 // Nothing if the server is too old to have webhooks, or the token may not read them.
 std::vector<Finding> look_at_webhooks(HttpClient& client, const std::string& token) {
     if (token.empty()) return {};
-    const HttpAnswer answer = ask(client, "/v1/webhooks", token);
+    const HttpAnswer answer = probe(client, "/v1/webhooks", token);
     const std::optional<JsonValue> list = parse_answer(answer.body);
     if (answer.status != 200 || !list) return {};
     return judge_webhooks(items_at(*list, "items"));
@@ -174,7 +174,7 @@ void look_at_server(const AskedServer& server, const std::string& token, const S
         readiness.advice = "if this is the server of this ledger, repair the ledger first";
     if (!server.is_keyledger()) return report.add(readiness);
     HttpAnswer answer;
-    if (!token.empty()) answer = ask(server.client, "/v1/cluster", token);
+    if (!token.empty()) answer = probe(server.client, "/v1/cluster", token);
     const std::optional<JsonValue> cluster = parse_answer(answer.body);
     // Which must not end in a third ledger.
     if (readiness.health != Health::ok && cluster && sees_other_ledger(*cluster))
@@ -183,7 +183,7 @@ void look_at_server(const AskedServer& server, const std::string& token, const S
     report.add(look_at_metrics(server, settings));
     if (!settings.data.empty())
         if (const auto rotated =
-                look_for_rotation(settings, ask(server.client, "/v1/ledger/key").body))
+                look_for_rotation(settings, probe(server.client, "/v1/ledger/key").body))
             report.add(*rotated);
     if (token.empty())
         report.add(Finding{Health::ok, "cluster", "not checked: this needs a token", {}});
@@ -198,7 +198,8 @@ void look_at_server(const AskedServer& server, const std::string& token, const S
 
 }  // namespace
 
-ExitCode run_doctor(const CommandLine& line, const Settings& settings) {
+ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
+    const Settings& settings = loaded.settings;
     const ApiAccess access = api_access(line);
     if (!access.problem.empty()) {
         print_error("keyledger doctor: " + access.problem);

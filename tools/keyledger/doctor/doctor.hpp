@@ -8,6 +8,6 @@
 namespace keyledger { inline namespace tools {
 
 // Prints a line for each thing that it looked at. `error` if one of them fails.
-ExitCode run_doctor(const CommandLine& line, const Settings& settings);
+ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded);
 
 }}  // namespace keyledger::tools

@@ -1,6 +1,6 @@
 #include "tools/keyledger/doctor/doctor_cluster.hpp"
 
-#include "tools/keyledger/commands/api_failure.hpp"
+#include "tools/keyledger/api/api_failure.hpp"
 #include "tools/keyledger/commands/cluster_view.hpp"
 #include "tools/keyledger/commands/link_advice.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"

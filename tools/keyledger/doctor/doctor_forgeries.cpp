@@ -1,6 +1,6 @@
 #include "tools/keyledger/doctor/doctor_forgeries.hpp"
 
-#include "tools/keyledger/commands/api.hpp"
+#include "tools/keyledger/api/api.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"
 
 #include <chrono>

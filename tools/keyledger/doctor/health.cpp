@@ -41,7 +41,8 @@ std::string local_url(const Settings& settings) {
     return (settings.tls_cert.empty() ? "http://" : "https://") + address;
 }
 
-ExitCode run_health(const CommandLine& line, const Settings& settings) {
+ExitCode run_health(const CommandLine& line, const LoadedSettings& loaded) {
+    const Settings& settings = loaded.settings;
     const std::string given = url_given(line, settings);
     const std::optional<ServerUrl> url = parse_server_url(given);
     if (!url) {

@@ -10,6 +10,6 @@ namespace keyledger { inline namespace tools {
 // Where this machine reaches the server that has these settings.
 std::string local_url(const Settings& settings);
 
-ExitCode run_health(const CommandLine& line, const Settings& settings);
+ExitCode run_health(const CommandLine& line, const LoadedSettings& loaded);
 
 }}  // namespace keyledger::tools

@@ -47,7 +47,7 @@ std::vector<std::string> digests_left(const ImportBatch& batch) {
 }
 
 ImportBatches::ImportBatches(const ImportOptions& options, InputFile& file, TextFile& text,
-                             ImportFormat& format, RunningDigest& digest, const ImportState& state)
+                             ImportFormat& format, Sha256& digest, const ImportState& state)
     : options_(options),
       file_(file),
       digest_(digest),
@@ -80,7 +80,7 @@ ImportBatch ImportBatches::prepare() {
     if (options_.skips_existing) erase_at(batch.left, repeated_in(digests_left(batch)));
     batch.call = import_call(options_, batch);
     digest_.add(batch.part.read);
-    batch.sha256 = digest_.hex();
+    batch.sha256 = to_hex(view_of(digest_.so_far()));
     return batch;
 }
 

@@ -2,6 +2,7 @@
 // Prepares the next request of an import on another thread, while the current one is in flight.
 
 #include "http/client/http_call.hpp"
+#include "ledger/base/sha256.hpp"
 #include "tools/keyledger/import/import_cutter.hpp"
 #include "tools/keyledger/import/import_state.hpp"
 #include "tools/keyledger/input/input_file.hpp"
@@ -44,7 +45,7 @@ class ImportBatches {
 public:
     // `digest` has the bytes before `state.offset`, where `text` goes on.
     ImportBatches(const ImportOptions& options, InputFile& file, TextFile& text,
-                  ImportFormat& format, RunningDigest& digest, const ImportState& state);
+                  ImportFormat& format, Sha256& digest, const ImportState& state);
     // Does not wait for more input from a pipe.
     ~ImportBatches();
     ImportBatches(const ImportBatches&) = delete;
@@ -58,7 +59,7 @@ private:
 
     const ImportOptions& options_;
     InputFile& file_;
-    RunningDigest& digest_;
+    Sha256& digest_;
     ImportCutter cutter_;
     std::uint64_t offset_;
     std::future<ImportBatch> pending_;  // last, since its destructor joins the thread

@@ -15,22 +15,22 @@ namespace {
 
 using WordList = std::string_view;  // with a space on both sides of each
 
-// All words are as `plain` makes them.
-constexpr std::array<std::pair<std::string_view, WordList>, 9> member_columns{{
+// The column names that are accepted besides a field's own. All words are as `plain` makes them.
+constexpr std::array<std::pair<std::string_view, WordList>, 8> member_columns{{
     {"digest",
      " digest sha256 hash tokenhash tokendigest hashedtoken keyhash keydigest hashedkey apikeyhash "
      "secrethash hashedsecret token key apikey "},
     {"name",
-     " name title label keyname description bezeichnung beschreibung nombre descripcion nom nome "
+     " title label keyname description bezeichnung beschreibung nombre descripcion nom nome "
      "descrizione descricao naam omschrijving "},
     {"owner",
-     " owner ownerid userid user email tokenableid besitzer inhaber eigentumer benutzer "
+     " ownerid userid user email tokenableid besitzer inhaber eigentumer benutzer "
      "propietario "
      "usuario proprietaire utilisateur proprietario utente eigenaar gebruiker "},
     {"environment", " environment env umgebung entorno environnement ambiente omgeving "},
     {"scopes", " scopes scope abilities permissions "},
     {"expiresAt",
-     " expiresat expireson expires expire expiry expiryat expirydate expirytime expiration "
+     " expireson expires expire expiry expiryat expirydate expirytime expiration "
      "expirationat "
      "expirationdate expirationtime expiredat expiredate validuntil validto validtill "
      "notafter gultigbis ablauf ablaufdatum lauftab lauftabam ablaufam expira "
@@ -39,10 +39,9 @@ constexpr std::array<std::pair<std::string_view, WordList>, 9> member_columns{{
      "valablejusquau valablejusqua scade scadenza datadiscadenza validofinoa datadeexpiracao "
      "expiraem validade vencimento validoate verloopt verlooptop vervaldatum geldigtot "},
     {"notBefore",
-     " notbefore validfrom gultigab gultigvon validodesde "
+     " validfrom gultigab gultigvon validodesde "
      "valableapartirdu validodal geldigvanaf "},
-    {"metadata", " metadata "},
-    {"allowedOrigins", " allowedorigins allowedorigin "},
+    {"allowedOrigins", " allowedorigin "},
 }};
 
 // Column names and values alike.
@@ -179,8 +178,16 @@ Standing standing_in_word(std::string_view word) {
 
 ColumnUse use_of_column(std::string_view name) {
     const std::string word = plain(name);
+    for (const KeyMember& field : key_members) {
+        if (!word.empty() && field.column == word)
+            return {ColumnKind::member, field.name, field.form};
+    }
     for (const auto& [member, words] : member_columns) {
-        if (is_one_of(words, word)) return {ColumnKind::member, member};
+        if (!is_one_of(words, word)) continue;
+        if (const KeyMember* const field = find_key_member(member))
+            return {ColumnKind::member, member, field->form};
+        return {ColumnKind::member, member,
+                member == "scopes" ? MemberForm::list : MemberForm::text};
     }
     return {kind_within(word).value_or(ColumnKind::ignored), {}};
 }

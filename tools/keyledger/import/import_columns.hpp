@@ -1,6 +1,8 @@
 #pragma once
 // What the columns of an exported table are, and what their cells say about a key's state.
 
+#include "tools/keyledger/api/key_members.hpp"
+
 #include <cstdint>
 #include <string_view>
 
@@ -19,6 +21,7 @@ enum class ColumnKind : std::uint8_t {
 struct ColumnUse {
     ColumnKind kind = ColumnKind::ignored;
     std::string_view member;
+    MemberForm form = MemberForm::text;
 };
 
 // Letter case, accents, blanks and punctuation of the name make no difference.

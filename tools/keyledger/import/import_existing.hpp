@@ -1,7 +1,7 @@
 #pragma once
 // Which keys of an import are there already, so that it can go on without them.
 
-#include "tools/keyledger/commands/api.hpp"
+#include "tools/keyledger/api/api.hpp"
 
 #include <cstddef>
 #include <string>

@@ -262,10 +262,10 @@ std::string ImportFormat::add_cell(ImportItem& key, ImportColumn& column, std::s
         if (digest.problem.empty()) key.add_text(member, digest.digest);
         return digest.problem;
     }
-    if (member != "expiresAt"sv && member != "notBefore"sv) {
-        if (member == "scopes"sv || member == "allowedOrigins"sv) {
+    if (column.use.form != MemberForm::time) {
+        if (column.use.form == MemberForm::list) {
             key.add_list(member, cell);
-        } else if (member == "metadata"sv) {
+        } else if (column.use.form == MemberForm::json) {
             key.add_json(member, cell);
         } else {
             key.add_text(member, cell);

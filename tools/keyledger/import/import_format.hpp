@@ -1,7 +1,7 @@
 #pragma once
 // What a file of keys says: JSON objects, a table that a database exported, or digests alone.
 
-#include "tools/keyledger/commands/request_body.hpp"
+#include "tools/keyledger/api/request_body.hpp"
 #include "tools/keyledger/import/import_columns.hpp"
 #include "tools/keyledger/import/import_item.hpp"
 #include "tools/keyledger/import/import_time.hpp"

@@ -4,14 +4,13 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/sha256.hpp"
+#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <fcntl.h>
-#include <openssl/evp.h>
 #include <unistd.h>
 
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -22,17 +21,10 @@ namespace keyledger { inline namespace tools {
 
 namespace {
 
-// OpenSSL fails here only where there is no memory.
-void must(int good) {
-    if (good != 1) std::abort();
-}
-
 bool read_number(const JsonValue& value, std::string_view member, std::uint64_t& number) {
-    const JsonValue* const found = value.find(member);
-    if (!found || found->kind != JsonKind::number) return false;
-    const char* const end = found->text.data() + found->text.size();
-    const auto [stop, error] = std::from_chars(found->text.data(), end, number);
-    return error == std::errc() && stop == end;
+    const auto found = number_at(value, member);
+    if (found) number = *found;
+    return found.has_value();
 }
 
 bool read_text(const JsonValue& value, std::string_view member, std::string& text) {
@@ -56,23 +48,6 @@ bool can_write(const std::string& file) {
 }
 
 }  // namespace
-
-RunningDigest::RunningDigest() : context_(EVP_MD_CTX_new(), EVP_MD_CTX_free) {
-    must(EVP_DigestInit_ex(context_.get(), EVP_sha256(), nullptr));
-}
-
-void RunningDigest::add(std::string_view bytes) {
-    must(EVP_DigestUpdate(context_.get(), bytes.data(), bytes.size()));
-}
-
-std::string RunningDigest::hex() const {
-    const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> copy(EVP_MD_CTX_new(),
-                                                                       EVP_MD_CTX_free);
-    must(EVP_MD_CTX_copy_ex(copy.get(), context_.get()));
-    Digest digest{};
-    must(EVP_DigestFinal_ex(copy.get(), digest.data(), nullptr));
-    return to_hex(view_of(digest));
-}
 
 // By the XDG Base Directory Specification.
 std::string import_state_file(const std::string& file) {

@@ -2,26 +2,11 @@
 // How far an import is, in a small file, so that another run can go on.
 
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 
-struct evp_md_ctx_st;
-
 namespace keyledger { inline namespace tools {
-
-// SHA-256 of bytes as they come.
-class RunningDigest {
-public:
-    RunningDigest();
-    void add(std::string_view bytes);
-    // Of all that was added so far, in hexadecimal.
-    std::string hex() const;
-
-private:
-    std::shared_ptr<evp_md_ctx_st> context_;  // OpenSSL's, with its own way to be freed
-};
 
 struct ImportState {
     std::string workspace;

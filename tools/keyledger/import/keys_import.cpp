@@ -1,11 +1,13 @@
 // `keyledger keys import`: a file of any size, in calls that are made whole or not at all.
 
+#include "tools/keyledger/import/keys_import.hpp"
+
 #include "http/requests/json_document.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/log_value.hpp"
-#include "tools/keyledger/commands/commands.hpp"
-#include "tools/keyledger/commands/curl.hpp"
+#include "ledger/base/sha256.hpp"
+#include "tools/keyledger/api/curl.hpp"
 #include "tools/keyledger/commands/new_keys.hpp"
 #include "tools/keyledger/import/import_batches.hpp"
 #include "tools/keyledger/import/import_existing.hpp"
@@ -146,7 +148,7 @@ private:
             return false;
         };
         ImportCutter(source, format_).next();
-        if (digest_.hex() != found->sha256) {
+        if (to_hex(view_of(digest_.so_far())) != found->sha256) {
             return name_ + ": the part already imported has changed since (" + state_file_ +
                    "); run without --resume to start from the beginning";
         }
@@ -281,7 +283,7 @@ private:
     ImportFormat format_;
     std::string state_file_;  // empty: none
     ImportState state_;
-    RunningDigest digest_;
+    Sha256 digest_;
     ProgressLine progress_;
     std::uint64_t resumed_keys_ = 0;  // by the runs before
     std::uint64_t there_before_ = 0;  // calls of before that were answered again

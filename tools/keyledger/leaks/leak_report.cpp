@@ -2,11 +2,12 @@
 
 #include "ledger/base/log_value.hpp"
 #include "ledger/values/secret.hpp"
-#include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/commands/revocation.hpp"
 #include "tools/keyledger/leaks/leaked_text.hpp"
+#include "tools/keyledger/leaks/leaks.hpp"
 #include "tools/keyledger/terminal/item_stream.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
+#include "tools/keyledger/terminal/wording.hpp"
 
 #include <algorithm>
 #include <map>

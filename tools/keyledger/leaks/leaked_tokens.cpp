@@ -2,12 +2,13 @@
 // in a text.
 
 #include "ledger/values/secret.hpp"
-#include "tools/keyledger/commands/commands.hpp"
-#include "tools/keyledger/commands/curl.hpp"
+#include "tools/keyledger/api/curl.hpp"
 #include "tools/keyledger/commands/revocation.hpp"
 #include "tools/keyledger/leaks/leaked_text.hpp"
+#include "tools/keyledger/leaks/leaks.hpp"
 #include "tools/keyledger/terminal/item_stream.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
+#include "tools/keyledger/terminal/wording.hpp"
 
 #include <algorithm>
 #include <array>

@@ -4,8 +4,8 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/proof/saved_note.hpp"
 #include "ledger/stored/personal.hpp"
+#include "tools/keyledger/terminal/json_build.hpp"
 
-#include <charconv>
 #include <cstdint>
 #include <limits>
 #include <string>
@@ -16,11 +16,9 @@ namespace {
 
 // Reads members; each is false where there is none of that kind.
 bool read(const JsonValue& from, std::string_view name, std::uint64_t& number) {
-    const JsonValue* value = from.find(name);
-    if (!value || value->kind != JsonKind::number) return false;
-    const char* end = value->text.data() + value->text.size();
-    const auto [stop, error] = std::from_chars(value->text.data(), end, number);
-    return error == std::errc() && stop == end;
+    const auto found = number_at(from, name);
+    if (found) number = *found;
+    return found.has_value();
 }
 
 bool read(const JsonValue& from, std::string_view name, KeyId& key) {

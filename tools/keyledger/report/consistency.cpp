@@ -5,9 +5,7 @@
 #include <string>
 
 namespace keyledger { inline namespace tools {
-namespace {
-
-std::optional<Proof> hashes_in(const JsonValue& answer) {
+std::optional<Proof> hashes_of_answer(const JsonValue& answer) {
     Proof proof;
     for (const JsonValue& item : items_at(answer, "hashes")) {
         const auto bytes = from_base64(item.text);
@@ -18,8 +16,6 @@ std::optional<Proof> hashes_in(const JsonValue& answer) {
     return proof;
 }
 
-}  // namespace
-
 Consistency ask_consistency(Api& api, const TreeHead& from, const TreeHead& to) {
     if (from.size == 0) return {.holds = from.root == empty_root()};
     if (from.size == to.size) return {.holds = from == to};
@@ -29,7 +25,7 @@ Consistency ask_consistency(Api& api, const TreeHead& from, const TreeHead& to) 
     if (asked.status == 400) return {.holds = false};  // the server's ledger is shorter
     const Understood answer = api.understand(asked, {"hashes"});
     if (!answer.value) return {.holds = {}, .exit_code = answer.exit_code};
-    const auto hashes = hashes_in(*answer.value);
+    const auto hashes = hashes_of_answer(*answer.value);
     return {.holds = hashes && verify_consistency({from, to}, *hashes)};
 }
 

@@ -18,12 +18,12 @@ const JsonValue& data_of(const JsonValue& event) {
     return data ? *data : none;
 }
 
-std::uint64_t milliseconds(Duration duration) {
+std::uint64_t whole_ms(Duration duration) {
     return static_cast<std::uint64_t>(std::max(duration, Duration::zero()).count());
 }
 
 JsonValue after_by(const std::optional<Timestamp>& time, Timestamp revoked) {
-    return time ? json_number(milliseconds(*time - revoked)) : JsonValue{};
+    return time ? json_number(whole_ms(*time - revoked)) : JsonValue{};
 }
 
 // Compares an event's JSON, place by place.

@@ -1,5 +1,6 @@
 #include "tools/keyledger/report/key_reports.hpp"
 
+#include "tools/keyledger/api/key_members.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"
 
 #include <algorithm>
@@ -36,21 +37,27 @@ void add_age(JsonValue& item, std::string_view since_name, std::string_view days
     add_member(item, days_name, json_number(days_between(since, at)));
 }
 
+// New fields come last, so that the columns of a CSV report keep their positions.
+std::vector<std::string_view> inventory_names() {
+    std::vector<std::string_view> names = with_other_fields(
+        {"id", "workspace", "name", "owner", "environment", "hint", "status", "scopes", "resource",
+         "createdAt", "notBefore", "lastUsedAt", "rotatedAt", "expiresAt", "suspendedAt",
+         "revokedAt", "rateLimit", "quota", "allowedIps", "allowedOrigins", "account", "secrets",
+         "revision", "seq"});
+    std::erase(names, "metadata");
+    return names;
+}
+
 }  // namespace
 
 InventoryView::InventoryView(const JsonValue& key, Timestamp at)
     : secrets_(json_number(working_secrets(key, at))) {
-    const auto of_key = [&](std::string_view name) {
-        const JsonValue* const value = key.find(name);
-        return MemberRef{name, value ? value : &null_};
-    };
-    members_ = std::to_array<MemberRef>(
-        {of_key("id"), of_key("workspace"), of_key("name"), of_key("owner"), of_key("environment"),
-         of_key("hint"), of_key("status"), of_key("scopes"), of_key("resource"),
-         of_key("createdAt"), of_key("notBefore"), of_key("lastUsedAt"), of_key("rotatedAt"),
-         of_key("expiresAt"), of_key("suspendedAt"), of_key("revokedAt"), of_key("rateLimit"),
-         of_key("quota"), of_key("allowedIps"), of_key("allowedOrigins"), of_key("account"),
-         {"secrets", &secrets_}, of_key("revision"), of_key("seq")});
+    static const std::vector<std::string_view> names = inventory_names();
+    members_.reserve(names.size());
+    for (const std::string_view name : names) {
+        const JsonValue* const value = name == "secrets" ? &secrets_ : key.find(name);
+        members_.push_back({name, value ? value : &null_});
+    }
 }
 
 JsonValue inventory_item(const JsonValue& key, Timestamp at) {

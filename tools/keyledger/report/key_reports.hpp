@@ -6,9 +6,9 @@
 #include "ledger/base/time.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"
 
-#include <array>
 #include <optional>
 #include <span>
+#include <vector>
 
 namespace keyledger { inline namespace tools {
 
@@ -27,7 +27,7 @@ public:
 
 private:
     JsonValue secrets_, null_;
-    std::array<MemberRef, 24> members_;
+    std::vector<MemberRef> members_;
 };
 
 // The four below speak of keys that work or may work again: neither revoked nor expired.

@@ -98,7 +98,7 @@ constexpr Column access_log_columns[] = {
 };
 constexpr Column integrity_columns[] = {
     {"CHECK", "check"}, {"RESULT", "result"}, {"DETAIL", "detail"}};
-constexpr Column history_columns[] = {
+constexpr Column key_history_columns[] = {
     {"SEQ", "seq"},
     {"TIME", "time"},
     {"TYPE", "type"},
@@ -122,7 +122,7 @@ constexpr ReportKind kinds[] = {
      revocations_columns},
     {Report::access_log, "access-log", "Who read the history", access_log_columns},
     {Report::integrity, "integrity", "Integrity checks of the ledger", integrity_columns},
-    {Report::key_history, "key", "Verified history of a key", history_columns},
+    {Report::key_history, "key", "Verified history of a key", key_history_columns},
 };
 
 }  // namespace

@@ -1,7 +1,7 @@
 #pragma once
 // Where reports go: standard output, or files of a new directory, each with its SHA-256.
 
-#include "tools/keyledger/import/import_state.hpp"
+#include "ledger/base/sha256.hpp"
 
 #include <cstdint>
 #include <cstdio>
@@ -25,7 +25,7 @@ public:
     // Writes out what waits; a file is whole then.
     bool finish();
 
-    std::string sha256() const { return digest_.hex(); }
+    std::string sha256() const { return to_hex(view_of(digest_.so_far())); }
     std::uint64_t bytes() const { return bytes_; }
 
 private:
@@ -38,7 +38,7 @@ private:
     std::string path_;  // empty: standard output
     std::unique_ptr<std::FILE, Close> file_;
     std::string waiting_;
-    RunningDigest digest_;
+    Sha256 digest_;
     std::uint64_t bytes_ = 0;
     bool has_failed_ = false;
 };

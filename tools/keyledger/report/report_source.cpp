@@ -5,7 +5,6 @@
 #include "ledger/base/version.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 
-#include <charconv>
 #include <chrono>
 #include <tuple>
 #include <utility>
@@ -25,11 +24,7 @@ Timestamp now_here() {
 }
 
 std::optional<std::uint64_t> seq_in(const HttpAnswer& answer) {
-    const std::string_view text = answer.header("X-Ledger-Seq");
-    std::uint64_t seq = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seq);
-    const bool is_seq = !text.empty() && error == std::errc() && end == text.data() + text.size();
-    return is_seq ? std::optional(seq) : std::nullopt;
+    return decimal_number(answer.header("X-Ledger-Seq"));
 }
 
 // Opens a source step by step: each step is a code that is no success where it fails.

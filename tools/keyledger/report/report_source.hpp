@@ -3,7 +3,7 @@
 // share it, so that they agree with each other.
 
 #include "ledger/proof/checkpoint.hpp"
-#include "tools/keyledger/commands/api.hpp"
+#include "tools/keyledger/api/api.hpp"
 #include "tools/keyledger/report/report_kinds.hpp"
 
 #include <chrono>

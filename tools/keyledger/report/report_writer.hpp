@@ -9,6 +9,9 @@
 //   excel   the same with tabs, in UTF-16 with a byte-order mark, and with texts that Excel would
 //           change kept (excel_cell)
 //   table   a line for each value of the head, a line for each item in columns, "N items"
+//
+// UTF-16 with tabs is the only CSV that Excel opens correctly in every region: other separators
+// depend on a system setting, and after a `sep=` line Excel ignores the byte-order mark.
 
 #include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/json_view.hpp"

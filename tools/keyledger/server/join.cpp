@@ -31,14 +31,6 @@ std::uint64_t decimal_of(std::string_view text) {
     return number;
 }
 
-std::variant<std::unique_ptr<RocksdbLog>, LogFault> open_log(const std::string& directory,
-                                                             OpenOptions::Mode mode) {
-    OpenOptions options;
-    options.directory = directory;
-    options.mode = mode;
-    return RocksdbLog::open(std::move(options));
-}
-
 // An empty ledger with an id for its node. It has its name when it is whole, so that one which is
 // cut short is begun anew.
 std::optional<LogFault> begin_unfinished(const std::string& directory) {
@@ -47,7 +39,7 @@ std::optional<LogFault> begin_unfinished(const std::string& directory) {
     std::filesystem::remove_all(begun, error);
     if (error) return LogFault{begun + ": " + error.message()};
     {
-        auto opened = open_log(begun, OpenOptions::Mode::create);
+        auto opened = open_in(begun, OpenOptions::Mode::create);
         if (auto* fault = std::get_if<LogFault>(&opened)) return std::move(*fault);
         const Row id = row_of_node_id(draw_node_id(system_random()));
         auto& log = *std::get<std::unique_ptr<RocksdbLog>>(opened);
@@ -64,7 +56,7 @@ std::variant<std::unique_ptr<RocksdbLog>, LogFault> open_unfinished(const std::s
     std::error_code error;
     if (!std::filesystem::exists(directory, error))
         if (auto fault = begin_unfinished(directory)) return std::move(*fault);
-    return open_log(directory, OpenOptions::Mode::existing);
+    return open_in(directory, OpenOptions::Mode::existing);
 }
 
 // A key to sign with, or those to check with: what the cluster gives this node.

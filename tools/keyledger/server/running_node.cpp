@@ -1,15 +1,20 @@
 #include "tools/keyledger/server/running_node.hpp"
 
+#include "http/client/server_url.hpp"
 #include "http/metrics_page.hpp"
 #include "ledger/backup/backup_copy.hpp"
 #include "ledger/backup/backup_manifest.hpp"
 #include "ledger/base/thread_pace.hpp"
+#include "ledger/base/version.hpp"
+#include "ledger/log/checkpoint_file.hpp"
 #include "ledger/values/secret.hpp"  // wipe
+#include "projections/history/past_erasures.hpp"
 #include "replication/cluster/cosigning.hpp"
 #include "replication/commit/closed_commit_log.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_engine.hpp"
 #include "tools/keyledger/datadir/wanted_root_key.hpp"
+#include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/profiles/profile.hpp"
 #include "tools/keyledger/server/join.hpp"
 #include "tools/keyledger/server/serve_settings.hpp"
@@ -18,10 +23,13 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <cstdlib>
 #include <exception>
 #include <future>
+#include <string_view>
 #include <utility>
 
 namespace keyledger { inline namespace tools {
@@ -55,6 +63,30 @@ MemberSettings member_settings(const Settings& settings, const EventLog& log) {
     logger.critical("not_serving what=\"{}\"", beyond_format_max(format, settings));
     logger.flush();
     std::_Exit(static_cast<int>(ExitCode::configuration));
+}
+
+// `address` is "HOST:PORT", or the URL of an API.
+void add_listener(std::vector<OwnListener>& listeners, const std::string& address) {
+    const bool is_url = address.find("://") != std::string::npos;
+    const std::optional<ServerUrl> url = parse_server_url(is_url ? address : "http://" + address);
+    if (!url || url->scheme == UrlScheme::unix_socket) return;
+    OwnListener listener{url->host, 0};
+    std::from_chars(url->port.data(), url->port.data() + url->port.size(), listener.port);
+    if (listener.host == "0.0.0.0" || listener.host == "::") listener.host.clear();
+    listeners.push_back(std::move(listener));
+}
+
+std::vector<OwnListener> listeners_here(const Settings& settings,
+                                        const std::vector<std::uint16_t>& ports) {
+    std::vector<OwnListener> listeners;
+    for (std::size_t i = 0; i < settings.listen.size(); ++i) {
+        Endpoint bound = settings.listen[i];
+        bound.port = ports[i];
+        if (bound.unix_path.empty()) add_listener(listeners, to_text(bound));
+    }
+    add_listener(listeners, settings.cluster.peer_listen);
+    add_listener(listeners, settings.cluster.api_address);
+    return listeners;
 }
 
 }  // namespace
@@ -95,8 +127,16 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
               end_for_fault_),
       sealer_(*ledger.opened.log, tables, sequencer_, settings.seal_interval, end_for_fault_),
       use_indexer_(*ledger.opened.log, tables.use_tail(), end_for_fault_),
-      retention_(*ledger.opened.log, tables, sequencer_,
-                 member_ ? member_->ledger_clock() : system_clock(), end_for_fault_),
+      // The keeper is started only on a node that has a `member_`.
+      retention_(
+          *ledger.opened.log, tables, sequencer_,
+          member_ ? member_->ledger_clock() : system_clock(), [this] { return member_->leads(); },
+          [this](std::uint64_t seq, std::function<void(bool)> told) {
+              boost::asio::post(ledger_context_, [this, seq, told = std::move(told)] {
+                  member_->commit_log().forget_events(seq, told);
+              });
+          },
+          [this] { return mark_of_backup_copy(backup_copy_path(settings_.data)); }, end_for_fault_),
       checker_(tables, history_, uses_, sequencer_.purses(),
                member_ ? member_->check_clock() : system_clock(), threads_),
       trust_({settings.trusted_networks, settings.trusted_proxies}),
@@ -146,14 +186,6 @@ std::string RunningNode::begin(const std::vector<std::uint16_t>& ports) {
         std::make_unique<FollowerRequests>(*server_, application_, sequencer_, *member_, logger_);
     signer_.set_leads([this] { return member_->leads(); });
     sealer_.set_leads([this] { return member_->leads(); });
-    retention_.set_leads([this] { return member_->leads(); });
-    retention_.set_raft_log([this](std::uint64_t seq, std::function<void(bool)> told) {
-        boost::asio::post(ledger_context_, [this, seq, told = std::move(told)] {
-            member_->commit_log().forget_events(seq, told);
-        });
-    });
-    retention_.set_backups(
-        [this] { return mark_of_backup_copy(backup_copy_path(settings_.data)); });
     sealer_.set_provable([this] { return signer_.cosigned()->head.size; });
     sequencer_.set_leader([this](const Submission& said, std::function<void(bool)> told) {
         member_->tell_leader(said, std::move(told));
@@ -341,6 +373,110 @@ void RunningNode::end() {
     // Over the event that says that it stopped.
     signer_.stop();
     use_indexer_.stop();
+}
+
+// A log in quarantine is open for reading alone.
+void RunningNode::watch_disk() {
+    RocksdbLog* const log = member_ ? ledger_.opened.log.get() : nullptr;
+    const std::uint64_t kept = settings_.disk.reserve / 2;
+    disk_.start([log, kept](const DiskSpace& space) {
+        if (log)
+            log->set_room({.free_bytes = space.free_bytes,
+                           .kept_bytes = kept,
+                           .is_low = space.level != DiskLevel::ok});
+    });
+}
+
+BackupSources RunningNode::backups(ServedLedger& ledger) {
+    BackupSources sources =
+        backup_sources(settings_, ledger, keys_, signer_, backup_thread_, logger_);
+    sources.disk = [this] { return disk_.space(); };
+    sources.on_sent = [this](Timestamp now) { newest_backup_.note(now); };
+    return sources;
+}
+
+std::optional<Timestamp> RunningNode::oldest_details() const {
+    const std::uint64_t removed_until =
+        DetailsRemover::removed_until(*ledger_.opened.log, Details::uses);
+    const auto first = history_.event(std::min(removed_until, tables_.applied()));
+    return first ? std::optional(first->event.envelope.time) : std::nullopt;
+}
+
+// One that can't be written is tried again with the next erasure or start. Nothing is ever taken
+// out: after a restore, the file may be all that is left of the later erasures.
+void RunningNode::keep_erasure_list() {
+    const std::uint64_t until = tables_.retention()->erased_until;
+    if (settings_.checkpoint_copy.empty() || until == erasures_kept_) return;
+    erasures_kept_ = until;
+    const std::string file = settings_.checkpoint_copy + ".erasures";
+    const std::string list = erasure_list(history_);
+    const std::string saved = read_file(file, erasure_list_bytes_max).text;
+    if (const auto fault = replace_file(file, merged_erasure_list(list, saved)))
+        logger_.error("erasures_not_saved what=\"{}\"", fault->what);
+}
+
+void RunningNode::report_summary_mismatches() {
+    const std::uint64_t mismatches = tables_.summary_mismatches();
+    if (std::exchange(mismatches_reported_, mismatches) == mismatches) return;
+    logger_.error(
+        "summary_mismatch keys={} what=\"this node has counted other checks than a summary "
+        "states, and removes no details; keep its data directory and report a bug\"",
+        mismatches);
+}
+
+NodeReport RunningNode::report() const {
+    NodeReport report{.disk = disk_.space(),
+                      .version = program_version(),
+                      .newest_backup = newest_backup_.time()};
+    for (const CertificateInUse& certificate : certificates()) {
+        const auto ends = std::chrono::time_point_cast<Duration>(certificate.ends);
+        if (!is_authority(certificate.use))
+            report.certificate_ends = std::min(report.certificate_ends.value_or(ends), ends);
+    }
+    return report;
+}
+
+std::string RunningNode::prepare_notices(const std::vector<std::uint16_t>& ports) {
+    application_.set_github_keys(settings_.leaks.github_keys, logger_);
+    application_.set_self_revocation(settings_.leaks.self_revocation);
+    SenderSettings sending;
+    sending.rules.allowed_networks = settings_.notices.allowed_networks;
+    sending.rules.own_listeners = [this, here = listeners_here(settings_, ports)] {
+        std::vector<OwnListener> listeners = here;
+        const auto nodes = tables_.nodes();
+        for (const auto& [id, node] : *nodes) {
+            if (node.removed) continue;
+            add_listener(listeners, node.api);
+            add_listener(listeners, node.peer);
+        }
+        return listeners;
+    };
+    sending.authority = settings_.notices.ca;
+    sending.leads = [this] { return member_->leads(); };
+    sending.is_current = [this] { return static_cast<const Cluster&>(*member_).is_current(); };
+    sending.on_fault = end_for_fault_;
+    webhooks_ = std::make_unique<WebhookSender>(tables_, history_, sequencer_, keys_,
+                                                system_clock(), logger_, std::move(sending));
+    application_.set_webhook_sender(*webhooks_);
+    return webhooks_->prepare();
+}
+
+// Both wait until this node leads.
+void RunningNode::begin_notices() {
+    webhooks_->start();
+    const Cluster& cluster = *member_;
+    notices_ = std::make_unique<NoticeRaiser>(
+        tables_, history_, sequencer_, member_->ledger_clock(),
+        [&cluster] { return cluster.leads() && cluster.is_current(); }, end_for_fault_);
+}
+
+void RunningNode::end_notices() {
+    notices_.reset();
+    if (webhooks_) webhooks_->stop();
+}
+
+WebhookStatuses RunningNode::webhook_statuses() const {
+    return webhooks_ ? *webhooks_->statuses() : WebhookStatuses{};
 }
 
 }}  // namespace keyledger::tools

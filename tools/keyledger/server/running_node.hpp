@@ -70,7 +70,6 @@ public:
     void end();
 
 private:
-    std::string begin_ledger_thread();
     void run_ledger_thread();
     void watch_disk();
     std::string prepare_notices(const std::vector<std::uint16_t>& ports);

@@ -1,7 +1,6 @@
 #include "tools/keyledger/server/serve.hpp"
 
 #include "http/front_door.hpp"
-#include "ledger/base/workers.hpp"
 #include "replication/cluster/stopped_node.hpp"
 #include "replication/disk/disk_watch.hpp"
 #include "replication/net/certificate_watch.hpp"
@@ -223,7 +222,6 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const sigse
         logger.critical("not_serving what=\"{}\"", listening.error);
         return ExitCode::error;
     }
-    const Workers workers(std::min(server->thread_count(), allowed_cores()));
     if (!asked.cluster.join.empty()) {
         const ExitCode joined = join_cluster(asked, logger);
         if (joined != ExitCode::success) return joined;

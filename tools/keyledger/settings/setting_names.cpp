@@ -17,7 +17,7 @@ constexpr std::array<std::string_view, 10> looked_at{
 
 }  // namespace
 
-std::string flag_of(const Setting& setting) {
+std::string flag_of(const SettingRow& setting) {
     std::string flag_text(setting.name);
     for (char& c : flag_text) {
         if (c == '.' || c == '_') c = '-';
@@ -25,7 +25,7 @@ std::string flag_of(const Setting& setting) {
     return flag_text;
 }
 
-std::string variable_of(const Setting& setting) {
+std::string variable_of(const SettingRow& setting) {
     std::string variable = "KEYLEDGER_";
     for (const char c : setting.name) {
         const bool lower = c >= 'a' && c <= 'z';
@@ -34,7 +34,7 @@ std::string variable_of(const Setting& setting) {
     return variable;
 }
 
-bool has_flag(const Setting& setting, SettingsUse use) {
+bool has_flag(const SettingRow& setting, SettingsUse use) {
     if (use == SettingsUse::doctor) {
         return std::find(looked_at.begin(), looked_at.end(), setting.name) != looked_at.end();
     }

@@ -38,22 +38,22 @@ bool is_of_kubernetes(const std::string& name, const std::string& value) {
            (name.ends_with("_PORT") && std::regex_match(value, url));
 }
 
-const Setting* setting_of_flag(std::string_view flag, SettingsUse use) {
-    for (const Setting& setting : settings_table()) {
+const SettingRow* setting_of_flag(std::string_view flag, SettingsUse use) {
+    for (const SettingRow& setting : settings_table()) {
         if (has_flag(setting, use) && flag_of(setting) == flag) return &setting;
     }
     return nullptr;
 }
 
-const Setting* setting_of_variable(std::string_view variable) {
-    for (const Setting& setting : settings_table()) {
+const SettingRow* setting_of_variable(std::string_view variable) {
+    for (const SettingRow& setting : settings_table()) {
         if (variable_of(setting) == variable) return &setting;
     }
     return nullptr;
 }
 
-const Setting* setting_named(std::string_view name) {
-    for (const Setting& setting : settings_table()) {
+const SettingRow* setting_named(std::string_view name) {
+    for (const SettingRow& setting : settings_table()) {
         if (setting.name == name) return &setting;
     }
     return nullptr;
@@ -61,7 +61,7 @@ const Setting* setting_named(std::string_view name) {
 
 bool is_table_of_settings(std::string_view name) {
     const std::string prefix = std::string(name) + ".";
-    for (const Setting& setting : settings_table()) {
+    for (const SettingRow& setting : settings_table()) {
         if (setting.name.starts_with(prefix)) return true;
     }
     return false;
@@ -111,7 +111,7 @@ private:
     }
 
     void take_entry(const TomlEntry& entry) {
-        const Setting* const setting = setting_named(entry.name);
+        const SettingRow* const setting = setting_named(entry.name);
         if (!setting) return unknown(entry.place, entry.name, known_names());
         if (setting->place != SettingPlace::anywhere) {
             return problem(entry.place + ": " + entry.name + " can't be set in a file");
@@ -122,7 +122,7 @@ private:
     void read_environment() {
         for (const auto& [variable, value] : sources_.environment) {
             if (is_of_client(variable)) continue;
-            const Setting* const setting = setting_of_variable(variable);
+            const SettingRow* const setting = setting_of_variable(variable);
             if (!setting && is_of_kubernetes(variable, value)) {
                 loaded_.ignored.push_back(variable);
             } else if (!setting) {
@@ -138,7 +138,7 @@ private:
     void read_flags() {
         for (const FlagValue& given : sources_.flags) {
             const std::string place = "--" + given.flag;
-            const Setting* const setting = setting_of_flag(given.flag, use_);
+            const SettingRow* const setting = setting_of_flag(given.flag, use_);
             if (!setting) {
                 unknown(place, "", known_flags(), given.flag, "--");
                 continue;
@@ -149,7 +149,7 @@ private:
         }
     }
 
-    void take(const Setting& setting, const RawValue& raw) {
+    void take(const SettingRow& setting, const RawValue& raw) {
         std::optional<std::string> wrong = store(setting.field(loaded_.settings), raw);
         if (wrong) return problem(std::move(*wrong));
         loaded_.places[std::string(setting.name)] = raw.place;
@@ -164,17 +164,17 @@ private:
 
     static std::vector<std::string> known_names() {
         std::vector<std::string> known;
-        for (const Setting& setting : settings_table()) known.emplace_back(setting.name);
+        for (const SettingRow& setting : settings_table()) known.emplace_back(setting.name);
         return known;
     }
     static std::vector<std::string> known_variables() {
         std::vector<std::string> known(std::begin(client_variables), std::end(client_variables));
-        for (const Setting& setting : settings_table()) known.push_back(variable_of(setting));
+        for (const SettingRow& setting : settings_table()) known.push_back(variable_of(setting));
         return known;
     }
     std::vector<std::string> known_flags() const {
         std::vector<std::string> known;
-        for (const Setting& setting : settings_table()) {
+        for (const SettingRow& setting : settings_table()) {
             if (has_flag(setting, use_)) known.push_back(flag_of(setting));
         }
         return known;

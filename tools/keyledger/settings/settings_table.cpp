@@ -92,7 +92,7 @@ constexpr auto anywhere = SettingPlace::anywhere;
 constexpr auto flag = SettingPlace::flag;
 
 // In the order in which a newcomer needs them.
-const Setting settings[] = {
+const SettingRow settings[] = {
     {"config", both, SettingPlace::flag_or_environment, "FILE", "Read settings from this TOML file",
      [](Settings& s) { return path(s.config); }},
     {"data", both, anywhere, "DIR", "Data directory; create it with `keyledger init`",
@@ -177,9 +177,7 @@ const Setting settings[] = {
      [](Settings& s) -> Field {
          return TextField{s.portal_url, "a URL", url_problem};
      }},
-    {"threads", serve, anywhere, "N",
-     "Threads that serve requests, and that share the recording of many checks; 0 means one per "
-     "CPU core",
+    {"threads", serve, anywhere, "N", "Threads that serve requests; 0 means one per CPU core",
      [](Settings& s) -> Field {
          return CountField{s.threads, 0, 256};
      }},
@@ -320,7 +318,7 @@ const Setting settings[] = {
 
 }  // namespace
 
-std::span<const Setting> settings_table() {
+std::span<const SettingRow> settings_table() {
     return settings;
 }
 

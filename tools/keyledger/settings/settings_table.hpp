@@ -67,7 +67,7 @@ enum class SettingPlace : std::uint8_t { flag, flag_or_environment, anywhere };
 // it looks at.
 enum class SettingOf : std::uint8_t { serve, init, both };
 
-struct Setting {
+struct SettingRow {
     std::string_view name;  // as in TOML, `table.key`; flag and variable follow from it
     SettingOf of;
     SettingPlace place;
@@ -76,12 +76,12 @@ struct Setting {
     Field (*field)(Settings& settings);
 };
 
-std::span<const Setting> settings_table();
+std::span<const SettingRow> settings_table();
 
 // "limits.queue_max" -> "limits-queue-max"; -> "KEYLEDGER_LIMITS_QUEUE_MAX".
-std::string flag_of(const Setting& setting);
-std::string variable_of(const Setting& setting);
-bool has_flag(const Setting& setting, SettingsUse use);
+std::string flag_of(const SettingRow& setting);
+std::string variable_of(const SettingRow& setting);
+bool has_flag(const SettingRow& setting, SettingsUse use);
 
 // Where a value stood decides how it may be spelt: flags and variables are all text.
 enum class ValueForm : std::uint8_t {

@@ -30,7 +30,7 @@ std::string code(std::string_view text) {
     return "`" + std::string(text) + "`";
 }
 
-std::string command_remark(const Setting& setting) {
+std::string command_remark(const SettingRow& setting) {
     switch (setting.of) {
         case SettingOf::serve:
             return "";
@@ -57,7 +57,7 @@ std::string default_text(const Field& field) {
 std::string settings_markdown() {
     Settings defaults;
     std::string page(heading);
-    for (const Setting& setting : settings_table()) {
+    for (const SettingRow& setting : settings_table()) {
         const Field field = setting.field(defaults);
         const bool in_file = setting.place == SettingPlace::anywhere;
         const bool in_environment = setting.place != SettingPlace::flag;
@@ -76,7 +76,7 @@ std::string settings_toml(LoadedSettings& loaded) {
     std::string top;
     std::string tables;
     std::string table;
-    for (const Setting& setting : settings_table()) {
+    for (const SettingRow& setting : settings_table()) {
         if (setting.place != SettingPlace::anywhere) continue;
         const std::size_t dot = setting.name.find('.');
         const bool is_top = dot == std::string_view::npos;

@@ -82,10 +82,7 @@ std::string text_at(const JsonValue& value, std::string_view name) {
 std::optional<std::uint64_t> number_at(const JsonValue& value, std::string_view name) {
     const JsonValue* const member = value.find(name);
     if (!member || member->kind != JsonKind::number) return {};
-    std::uint64_t number = 0;
-    const char* const text_end = member->text.data() + member->text.size();
-    const auto [end, error] = std::from_chars(member->text.data(), text_end, number);
-    return error == std::errc() && end == text_end ? std::optional(number) : std::nullopt;
+    return decimal_number(member->text);
 }
 
 std::optional<Timestamp> time_at(const JsonValue& value, std::string_view name) {
@@ -96,6 +93,13 @@ const std::vector<JsonValue>& items_at(const JsonValue& value, std::string_view 
     static const std::vector<JsonValue> none;
     const JsonValue* const member = value.find(name);
     return member && member->kind == JsonKind::array ? member->items : none;
+}
+
+std::optional<std::uint64_t> decimal_number(std::string_view text) {
+    std::uint64_t number = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+    const bool is_whole = error == std::errc() && end == text.data() + text.size();
+    return is_whole ? std::optional(number) : std::nullopt;
 }
 
 }}  // namespace keyledger::tools

@@ -42,4 +42,7 @@ std::optional<std::uint64_t> number_at(const JsonValue& value, std::string_view 
 std::optional<Timestamp> time_at(const JsonValue& value, std::string_view name);
 const std::vector<JsonValue>& items_at(const JsonValue& value, std::string_view name);
 
+// Returns nothing unless the text is all digits, and the number fits.
+std::optional<std::uint64_t> decimal_number(std::string_view text);
+
 }}  // namespace keyledger::tools

@@ -1,11 +1,16 @@
 #pragma once
-// The parts that the table of commands is put together from (commands_table in command_line.hpp).
+// Every command of the program. Parsing, dispatch, help and completion all come from this table.
 
 #include "tools/keyledger/cli/command_line.hpp"
 
 #include <span>
 
 namespace keyledger { inline namespace tools {
+
+CommandTable commands_table();
+
+// The parts of the table follow. Each has its own file and namespace, because many of their flags
+// have the same names.
 
 // Commands that ask a running server: what is about keys, and the others.
 std::span<const CommandRow> key_command_rows();

@@ -38,6 +38,8 @@ public:
     void truth(const std::string& flag, std::string_view member);     // of a switch
     void quota();    // --quota and --time-zone
     void remarks();  // --reason and --force, where the command has them
+    // Reads the flag of each field of a key.
+    void key_settings();
 
     void set(std::string_view member, JsonValue value);
     bool is_empty() const { return value_.items.empty(); }

@@ -1,26 +1,21 @@
-#include "tools/keyledger/commands/api_failure.hpp"
+#include "tools/keyledger/api/api_failure.hpp"
 
 #include "http/requests/json_document.hpp"
 #include "ledger/base/log_value.hpp"
-
-#include <algorithm>
+#include "tools/keyledger/api/key_members.hpp"
+#include "tools/keyledger/terminal/json_build.hpp"
 
 namespace keyledger { inline namespace tools {
 
 namespace {
 
-std::string member_text(const JsonValue& value, std::string_view name) {
-    const JsonValue* const member = value.find(name);
-    return member && member->kind == JsonKind::string ? member->text : std::string();
-}
-
 // Where a fault is: in the body, a parameter or a header; empty for the body as a whole.
 std::string place_of(const JsonValue& fault, const PlaceNames& names) {
     for (const std::string_view name : {"parameter", "header"}) {
-        const std::string place = member_text(fault, name);
+        const std::string place = text_at(fault, name);
         if (!place.empty()) return (names ? names(place) : place) + ": ";
     }
-    const std::string pointer = member_text(fault, "pointer");
+    const std::string pointer = text_at(fault, "pointer");
     const std::string place = names ? names(pointer) : pointer;
     return place.empty() ? "" : place + ": ";
 }
@@ -37,12 +32,12 @@ std::string flag_name(std::string_view name) {
 }
 
 std::string whole_line(const HttpAnswer& answer, const JsonValue& problem) {
-    std::string line = member_text(problem, "detail");
+    std::string line = text_at(problem, "detail");
     if (line.empty()) line = "the server returned status " + std::to_string(answer.status);
-    const std::string code = member_text(problem, "code");
+    const std::string code = text_at(problem, "code");
     std::string remark = code;
     if (answer.status >= 500) {
-        remark += (code.empty() ? "request " : ", request ") + member_text(problem, "requestId");
+        remark += (code.empty() ? "request " : ", request ") + text_at(problem, "requestId");
     }
     return remark.empty() ? line : line + " (" + remark + ")";
 }
@@ -55,7 +50,7 @@ std::string flag_at(const CommandLine& line, std::string_view place) {
     const std::string_view name = bare.substr(0, bare.find('/'));
     std::string flag = name == "q" ? "search" : flag_name(name);
     if (name == "url") flag = line.has("to-file") ? "to-file" : "to";  // --url is the server
-    if (name == "allowedOrigins") flag = "allowed-origin";
+    if (const KeyMember* const member = find_key_member(name)) flag = member->flag;
     if (place == "/quota/timeZone" && line.has("time-zone")) return "--time-zone";
     if (name == "quota" && !line.has("quota")) flag = "time-zone";
     if (!line.has(flag)) return std::string(place);
@@ -65,9 +60,7 @@ std::string flag_at(const CommandLine& line, std::string_view place) {
 std::string said_by_flags(const CommandLine& line, std::string text) {
     constexpr std::string_view member = "\"force\": true";
     const std::size_t at = text.find(member);
-    const std::vector<CommandFlag> flags = flags_of(row_of(line.command));
-    const bool has_flag =
-        std::ranges::any_of(flags, [](const CommandFlag& flag) { return flag.name == "force"; });
+    const bool has_flag = takes_flag(*line.command, "force");
     if (at != text.npos && has_flag) text.replace(at, member.size(), "--force");
     constexpr std::string_view choice = R"("keys": "revoke" or "keep")";
     if (const std::size_t found = text.find(choice); found != text.npos)
@@ -107,7 +100,7 @@ std::vector<std::string> failure_lines(const HttpAnswer& answer, const PlaceName
     const JsonValue* const errors = problem.find("errors");
     if (errors && errors->kind == JsonKind::array) {
         for (const JsonValue& fault : errors->items) {
-            lines.push_back(escape_controls(place_of(fault, names) + member_text(fault, "detail")));
+            lines.push_back(escape_controls(place_of(fault, names) + text_at(fault, "detail")));
         }
         // The server lists no more of them.
         if (lines.size() >= faults_max) lines.push_back("there may be more errors than these");

@@ -1,10 +1,11 @@
-// The commands of `keyledger audit` (declared in command_rows.hpp).
+// The commands of `keyledger audit`.
 
-#include "tools/keyledger/cli/command_rows.hpp"
+#include "tools/keyledger/audit/audit.hpp"
+#include "tools/keyledger/program/commands_table.hpp"
 
 namespace keyledger { inline namespace tools {
 
-namespace {
+namespace audit_commands {
 
 constexpr CommandFlag replay_flags[] = {
     {"data", "DIR", "Data directory"},
@@ -82,33 +83,45 @@ constexpr CommandFlag rotate_flags[] = {
 };
 
 constexpr CommandRow rows[] = {
-    {Command::audit_replay, "audit replay",
-     "Show keys as of any event or time, from a stopped server's data",
-     "Rebuilds the keys from the events in a data directory that no server is using. Prints one\n"
-     "JSON document per line, in the format of GET /v1/keys/{id}. Also verifies that the events\n"
-     "form unbroken chains: exit code 6 names the first one that does not fit. Changes no files.\n",
-     "keyledger audit replay --data /var/lib/keyledger --until 2026-11-21T20:53:04Z\n"
-     "keyledger audit replay --data /var/lib/keyledger --until 1042 --key key_...\n",
-     std::nullopt, replay_flags, ""},
-    {Command::audit_export, "audit export", "Export the event history, one event per line",
-     "Reads a data directory that no server is using. Prints one JSON document per line: events\n"
-     "in the format of GET /v1/events (ndjson), CloudEvents 1.0, or OCSF 1.8.0. Changes no\n"
-     "files.\n\n"
-     "--format tiles exports the whole signed ledger, even while a server runs, as a C2SP\n"
-     "tlog-tiles directory with checkpoint and key. tools/verify_export.py and other C2SP tools\n"
-     "can verify it. It leaves out erasable values, such as names and addresses.\n\n"
-     "--archive takes what an earlier export has from there, with hard links where possible, and\n"
-     "doesn't change it. You need this once a retention rule has removed old details from the\n"
-     "ledger. With the other formats and without --data, it prints the events of that export.\n",
-     "keyledger audit export --data /var/lib/keyledger > history.ndjson\n"
-     "keyledger audit export --data /var/lib/keyledger --format ocsf --from -30d --to "
-     "ocsf.ndjson\n"
-     "keyledger audit export --data /var/lib/keyledger --format tiles --to export-2026-11\n"
-     "keyledger audit export --data /var/lib/keyledger --format tiles --archive 2026-11 --to "
-     "2026-12\n"
-     "keyledger audit export --archive 2026-12 --from 2026-11-03 --until 2026-11-03\n",
-     std::nullopt, export_flags, ""},
-    {.command = Command::audit_verify,
+    {.run = run_audit_replay,
+     .words = "audit replay",
+     .summary = "Show keys as of any event or time, from a stopped server's data",
+     .about = "Rebuilds the keys from the events in a data directory that no server is using. "
+              "Prints one\n"
+              "JSON document per line, in the format of GET /v1/keys/{id}. Also verifies that the "
+              "events\n"
+              "form unbroken chains: exit code 6 names the first one that does not fit. Changes no "
+              "files.\n",
+     .example = "keyledger audit replay --data /var/lib/keyledger --until 2026-11-21T20:53:04Z\n"
+                "keyledger audit replay --data /var/lib/keyledger --until 1042 --key key_...\n",
+     .flags = replay_flags},
+    {.run = run_audit_export,
+     .words = "audit export",
+     .summary = "Export the event history, one event per line",
+     .about =
+         "Reads a data directory that no server is using. Prints one JSON document per line: "
+         "events\n"
+         "in the format of GET /v1/events (ndjson), CloudEvents 1.0, or OCSF 1.8.0. Changes no\n"
+         "files.\n\n"
+         "--format tiles exports the whole signed ledger, even while a server runs, as a C2SP\n"
+         "tlog-tiles directory with checkpoint and key. tools/verify_export.py and other C2SP "
+         "tools\n"
+         "can verify it. It leaves out erasable values, such as names and addresses.\n\n"
+         "--archive takes what an earlier export has from there, with hard links where possible, "
+         "and\n"
+         "doesn't change it. You need this once a retention rule has removed old details from the\n"
+         "ledger. With the other formats and without --data, it prints the events of that "
+         "export.\n",
+     .example =
+         "keyledger audit export --data /var/lib/keyledger > history.ndjson\n"
+         "keyledger audit export --data /var/lib/keyledger --format ocsf --from -30d --to "
+         "ocsf.ndjson\n"
+         "keyledger audit export --data /var/lib/keyledger --format tiles --to export-2026-11\n"
+         "keyledger audit export --data /var/lib/keyledger --format tiles --archive 2026-11 --to "
+         "2026-12\n"
+         "keyledger audit export --archive 2026-12 --from 2026-11-03 --until 2026-11-03\n",
+     .flags = export_flags},
+    {.run = run_audit_verify,
      .words = "audit verify",
      .summary = "Verify a ledger, an export or a receipt offline",
      .about =
@@ -122,21 +135,19 @@ constexpr CommandRow rows[] = {
          "keyledger audit verify --data /var/lib/keyledger\n"
          "keyledger audit verify --data /var/lib/keyledger --checkpoint kept/checkpoint\n"
          "keyledger audit verify --file export-2026-11 --key keys.example.com/ledger+1c2d...\n",
-     .settings = std::nullopt,
-     .flags = verify_flags,
-     .argument = ""},
-    {.command = Command::audit_verify_receipt,
+     .flags = verify_flags},
+    {.run = run_audit_verify_receipt,
      .words = "audit verify-receipt",
      .summary = "Verify a receipt, using only the ledger's verifier key",
      .about = "A receipt (C2SP tlog-proof) holds an event, its position in the tree, and the "
-              "signed root.\nGET /v1/ledger/key returns the verifier key: save it at a time when "
-              "you trust the server.\n",
+              "signed root.\n"
+              "GET /v1/ledger/key returns the verifier key: save it at a time when you trust the "
+              "server.\n",
      .example =
          "keyledger audit verify-receipt --key keys.example.com/ledger+1c2d... 1042.tlog-proof\n",
-     .settings = std::nullopt,
      .flags = receipt_flags,
      .argument = "FILE"},
-    {.command = Command::audit_watch,
+    {.run = run_audit_watch,
      .words = "audit watch",
      .summary = "Monitor a server: verify new events, and that its ledger only grows",
      .about =
@@ -163,11 +174,9 @@ constexpr CommandRow rows[] = {
      .example =
          "keyledger audit watch --url https://keys.example.com --state ledger.state\n"
          "keyledger audit watch --url https://keys.example.com --state ledger.state --once\n",
-     .settings = std::nullopt,
      .flags = watch_flags,
-     .argument = "",
      .client = ClientUse::reaches},
-    {.command = Command::audit_report,
+    {.run = run_audit_report,
      .words = "audit report",
      .summary = "Create audit reports, each tied to a signed checkpoint",
      .about =
@@ -197,13 +206,13 @@ constexpr CommandRow rows[] = {
          "keyledger audit report revocations --workspace acme --since -30d\n"
          "keyledger audit report key key_01J00000000000000000000000 --to key-2026\n"
          "keyledger audit report all --to audit-2026 --checkpoint kept/checkpoint\n",
-     .settings = std::nullopt,
      .flags = report_flags,
      .argument = "REPORT [KEY]",
      .client = ClientUse::reaches,
      .argument_words = "inventory dormant over-age no-expiry over-lifetime privileged revocations "
-                       "access-log integrity key all"},
-    {.command = Command::audit_rotate_key,
+                       "access-log integrity key all",
+     .writes_csv = true},
+    {.run = run_audit_rotate_key,
      .words = "audit rotate-key",
      .summary = "Give a stopped ledger a new signing key",
      .about =
@@ -218,15 +227,13 @@ constexpr CommandRow rows[] = {
          "created, and end with it. Replace each webhook before the overlap ends: create a new\n"
          "one, give the receiver its secret, and remove the old one. `doctor` lists them.\n",
      .example = "keyledger audit rotate-key --data /var/lib/keyledger --overlap 90d\n",
-     .settings = std::nullopt,
-     .flags = rotate_flags,
-     .argument = ""},
+     .flags = rotate_flags},
 };
 
-}  // namespace
+}  // namespace audit_commands
 
 std::span<const CommandRow> audit_command_rows() {
-    return rows;
+    return audit_commands::rows;
 }
 
 }}  // namespace keyledger::tools

@@ -1,10 +1,11 @@
-// `keyledger accounts ...`, `keys charge` and `keys credit` (declared in command_rows.hpp).
+// `keyledger accounts ...`, `keys charge` and `keys credit`.
 
-#include "tools/keyledger/cli/command_rows.hpp"
+#include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/program/commands_table.hpp"
 
 namespace keyledger { inline namespace tools {
 
-namespace {
+namespace limit_commands {
 
 constexpr CommandFlag charge_flags[] = {
     {"cost", "NUMBER", "Quota units to take", true},
@@ -31,32 +32,30 @@ constexpr CommandFlag list_flags[] = {
 };
 
 constexpr CommandRow rows[] = {
-    {.command = Command::keys_charge,
+    {.run = via_api<charge_key_quota>,
      .words = "keys charge",
      .summary = "Take the cost of finished work from a key's quota",
      .about =
          "Takes from the quota of the key and of its account, even if that leaves a debt; checks\n"
          "are then denied until the window ends or credits cover it. KEY can also be an account.\n"
          "Use the job's ID as --idempotency-key, so that a retry doesn't charge twice.\n",
-     .example = "keyledger keys charge key_01J00000000000000000000000 --cost 10 --idempotency-key "
-                "job-7\n",
-     .settings = std::nullopt,
+     .example =
+         "keyledger keys charge key_01J00000000000000000000000 --cost 10 --idempotency-key job-7\n",
      .flags = charge_flags,
      .argument = "KEY",
      .client = ClientUse::commands},
-    {.command = Command::keys_credit,
+    {.run = via_api<credit_key_quota>,
      .words = "keys credit",
      .summary = "Add credits to a key's quota",
      .about = "Credits are spent once the window's limit is used up, and carry over to later\n"
               "windows. The limit stays the same. KEY can also be an account; it needs a quota.\n"
               "For a prepaid key, set --quota 0 and add credits.\n",
-     .example = "keyledger keys credit key_01J00000000000000000000000 --units 5000 --reason "
-                "'order 118'\n",
-     .settings = std::nullopt,
+     .example =
+         "keyledger keys credit key_01J00000000000000000000000 --units 5000 --reason 'order 118'\n",
      .flags = credit_flags,
      .argument = "KEY",
      .client = ClientUse::commands},
-    {.command = Command::accounts_create,
+    {.run = via_api<create_shared_account>,
      .words = "accounts create",
      .summary = "Create an account: limits that several keys share",
      .about = "Add keys to it with --account of `keys create` or `keys update`. An account has no\n"
@@ -64,25 +63,21 @@ constexpr CommandRow rows[] = {
               "`usage`.\n",
      .example = "keyledger accounts create --workspace acme --name Globex --environment live "
                 "--quota 10000/month\n",
-     .settings = std::nullopt,
      .flags = create_flags,
-     .argument = "",
      .client = ClientUse::commands},
-    {.command = Command::accounts_list,
+    {.run = via_api<list_shared_accounts>,
      .words = "accounts list",
      .summary = "List accounts",
      .about = "`keys list --account ID` lists the keys of one.\n",
      .example = "keyledger accounts list --workspace acme --search globex\n",
-     .settings = std::nullopt,
      .flags = list_flags,
-     .argument = "",
      .client = ClientUse::lists},
 };
 
-}  // namespace
+}  // namespace limit_commands
 
 std::span<const CommandRow> limit_command_rows() {
-    return rows;
+    return limit_commands::rows;
 }
 
 }}  // namespace keyledger::tools

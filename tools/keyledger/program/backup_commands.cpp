@@ -1,10 +1,12 @@
-// `keyledger backup`, `restore` and `recover` (declared in command_rows.hpp).
+// `keyledger backup`, `restore` and `recover`.
 
-#include "tools/keyledger/cli/command_rows.hpp"
+#include "tools/keyledger/backup/backup.hpp"
+#include "tools/keyledger/backup/recover.hpp"
+#include "tools/keyledger/program/commands_table.hpp"
 
 namespace keyledger { inline namespace tools {
 
-namespace {
+namespace backup_commands {
 
 constexpr CommandFlag backup_flags[] = {
     {"to", "DIR", "New directory for the backup; it appears only when the backup is complete",
@@ -46,7 +48,7 @@ constexpr CommandFlag recover_flags[] = {
 };
 
 constexpr CommandRow rows[] = {
-    {.command = Command::backup,
+    {.run = run_backup,
      .words = "backup",
      .summary = "Back up a ledger, even while the server runs",
      .about =
@@ -60,11 +62,9 @@ constexpr CommandRow rows[] = {
          "`sha256sum -c manifest` in DIR.\n",
      .example = "keyledger backup --url https://keys.example.com --to 2026-12-01\n"
                 "keyledger backup --data /var/lib/keyledger --to 2026-12-01 --with-log-key\n",
-     .settings = std::nullopt,
      .flags = backup_flags,
-     .argument = "",
      .client = ClientUse::reaches},
-    {.command = Command::restore,
+    {.run = run_restore,
      .words = "restore",
      .summary = "Restore a backup",
      .about =
@@ -81,10 +81,8 @@ constexpr CommandRow rows[] = {
      .example =
          "keyledger restore --from 2026-12-01 --data /var/lib/keyledger --log-key log.key\n"
          "keyledger restore --from 2026-12-01 --data before --until -24h --origin day-before\n",
-     .settings = std::nullopt,
-     .flags = restore_flags,
-     .argument = ""},
-    {.command = Command::recover,
+     .flags = restore_flags},
+    {.run = run_recover,
      .words = "recover",
      .summary = "Last resort: continue without permanently lost nodes or events",
      .about =
@@ -131,15 +129,13 @@ constexpr CommandRow rows[] = {
      .example = "keyledger recover --force-new-cluster --data /var/lib/keyledger\n"
                 "keyledger recover --before-damage --data /var/lib/keyledger --checkpoint kept\n"
                 "keyledger recover --lost-log-key --data /var/lib/keyledger\n",
-     .settings = std::nullopt,
-     .flags = recover_flags,
-     .argument = ""},
+     .flags = recover_flags},
 };
 
-}  // namespace
+}  // namespace backup_commands
 
 std::span<const CommandRow> backup_command_rows() {
-    return rows;
+    return backup_commands::rows;
 }
 
 }}  // namespace keyledger::tools

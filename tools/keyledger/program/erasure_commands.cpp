@@ -1,10 +1,11 @@
-// `keyledger erase` and `keyledger erasures ...` (declared in command_rows.hpp).
+// `keyledger erase` and `keyledger erasures ...`.
 
-#include "tools/keyledger/cli/command_rows.hpp"
+#include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/program/commands_table.hpp"
 
 namespace keyledger { inline namespace tools {
 
-namespace {
+namespace erasure_commands {
 
 constexpr CommandFlag erase_flags[] = {
     {"owner", "TEXT", "Owner whose personal data to erase, in all workspaces", true},
@@ -18,7 +19,7 @@ constexpr CommandFlag list_flags[] = {
 };
 
 constexpr CommandRow rows[] = {
-    {.command = Command::erase,
+    {.run = via_api<erase_person>,
      .words = "erase",
      .summary = "Erase the personal data of a person",
      .about =
@@ -30,26 +31,21 @@ constexpr CommandRow rows[] = {
          "deletes the data from its files; `erasures list` shows when all have finished. The data\n"
          "remains in old backups and in log files.\n",
      .example = "keyledger erase --owner ada@example.com --revoke --reason 'request 2026-118'\n",
-     .settings = std::nullopt,
      .flags = erase_flags,
-     .argument = "",
      .client = ClientUse::commands},
-    {.command = Command::erasures_list,
+    {.run = via_api<list_past_erasures>,
      .words = "erasures list",
      .summary = "List erasures, and whether all nodes have deleted the data",
-     .about = "",
      .example = "keyledger erasures list\n"
                 "keyledger erasures list --for-restore > erasures.txt\n",
-     .settings = std::nullopt,
      .flags = list_flags,
-     .argument = "",
      .client = ClientUse::lists},
 };
 
-}  // namespace
+}  // namespace erasure_commands
 
 std::span<const CommandRow> erasure_command_rows() {
-    return rows;
+    return erasure_commands::rows;
 }
 
 }}  // namespace keyledger::tools

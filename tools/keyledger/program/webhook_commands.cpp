@@ -1,10 +1,12 @@
-// `keyledger webhooks ...` and `keyledger leaks report` (declared in command_rows.hpp).
+// `keyledger webhooks ...` and `keyledger leaks report`.
 
-#include "tools/keyledger/cli/command_rows.hpp"
+#include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/leaks/leaks.hpp"
+#include "tools/keyledger/program/commands_table.hpp"
 
 namespace keyledger { inline namespace tools {
 
-namespace {
+namespace webhook_commands {
 
 constexpr CommandFlag to = {"to", "URL", "URL of the receiver"};
 constexpr CommandFlag to_file = {
@@ -35,7 +37,7 @@ constexpr CommandFlag report_flags[] = {
 };
 
 constexpr CommandRow rows[] = {
-    {.command = Command::webhooks_create,
+    {.run = via_api<create_webhook>,
      .words = "webhooks create",
      .summary = "Create a webhook and show its signing secret, once",
      .about =
@@ -51,11 +53,9 @@ constexpr CommandRow rows[] = {
      .example = "keyledger webhooks create --to https://hooks.example.com/keyledger\n"
                 "keyledger webhooks create --to-file url.txt --workspace acme --quiet > secret\n"
                 "keyledger webhooks create --to-file - --types api_key.revoked,api_key.expiring\n",
-     .settings = std::nullopt,
      .flags = create_flags,
-     .argument = "",
      .client = ClientUse::commands},
-    {.command = Command::webhooks_list,
+    {.run = via_api<list_webhooks>,
      .words = "webhooks list",
      .summary = "List webhooks, and how far behind they are",
      .about = "Needs the scope events:read. States:\n"
@@ -64,21 +64,16 @@ constexpr CommandRow rows[] = {
               "  blocked         so many failed that newer ones wait\n"
               "  secret_missing  the leader lacks the log key that the secret is derived from\n",
      .example = "keyledger webhooks list\n",
-     .settings = std::nullopt,
-     .flags = {},
-     .argument = "",
      .client = ClientUse::reads},
-    {.command = Command::webhooks_show,
+    {.run = via_api<show_webhook>,
      .words = "webhooks show",
      .summary = "Show a webhook, and the notices that failed",
      .about = "Lists the notices that are set aside for another attempt, and the newest 100 that\n"
               "were given up. `webhooks change --after` sends them again.\n",
      .example = "keyledger webhooks show wh_01J00000000000000000000000\n",
-     .settings = std::nullopt,
-     .flags = {},
      .argument = "WEBHOOK",
      .client = ClientUse::reads},
-    {.command = Command::webhooks_change,
+    {.run = via_api<change_webhook>,
      .words = "webhooks change",
      .summary = "Change a webhook, send notices again, or skip them",
      .about =
@@ -91,30 +86,26 @@ constexpr CommandRow rows[] = {
                 "keyledger webhooks change wh_01J00000000000000000000000 --types api_key.revoked\n"
                 "keyledger webhooks change wh_01J00000000000000000000000 --after 48210\n"
                 "keyledger webhooks change wh_01J00000000000000000000000 --after now\n",
-     .settings = std::nullopt,
      .flags = change_flags,
      .argument = "WEBHOOK",
      .client = ClientUse::commands},
-    {.command = Command::webhooks_remove,
+    {.run = via_api<remove_webhook>,
      .words = "webhooks remove",
      .summary = "Remove a webhook",
      .about = "Asks for confirmation. Notices that are still waiting are not sent.\n",
      .example = "keyledger webhooks remove wh_01J00000000000000000000000 --reason replaced\n",
-     .settings = std::nullopt,
      .flags = remove_flags,
      .argument = "WEBHOOK",
      .client = ClientUse::commands},
-    {.command = Command::webhooks_test,
+    {.run = via_api<test_webhook>,
      .words = "webhooks test",
      .summary = "Send a signed ping to a webhook's receiver",
      .about = "Exit code 1 if it was not delivered, with the cause and what to do about it. If it\n"
               "was, notices that are set aside are retried at once. At most 10 tests a minute.\n",
      .example = "keyledger webhooks test wh_01J00000000000000000000000\n",
-     .settings = std::nullopt,
-     .flags = {},
      .argument = "WEBHOOK",
      .client = ClientUse::reads},
-    {.command = Command::leaks_report,
+    {.run = via_api<report_leaked_tokens>,
      .words = "leaks report",
      .summary = "Report leaked tokens, which revokes them",
      .about =
@@ -129,16 +120,15 @@ constexpr CommandRow rows[] = {
          "no key; 5 if the last administrator key was kept.\n",
      .example = "keyledger leaks report build.log --source 'CI logs'\n"
                 "keyledger leaks report - --source gitleaks --yes < findings.json\n",
-     .settings = std::nullopt,
      .flags = report_flags,
      .argument = "FILE|-",
      .client = ClientUse::reads},
 };
 
-}  // namespace
+}  // namespace webhook_commands
 
 std::span<const CommandRow> webhook_command_rows() {
-    return rows;
+    return webhook_commands::rows;
 }
 
 }}  // namespace keyledger::tools

@@ -1,4 +1,4 @@
-#include "tools/keyledger/commands/page_fetcher.hpp"
+#include "tools/keyledger/api/page_fetcher.hpp"
 
 #include <cassert>
 #include <utility>

@@ -1,7 +1,8 @@
-#include "tools/keyledger/commands/request_body.hpp"
+#include "tools/keyledger/api/request_body.hpp"
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/log_value.hpp"
+#include "tools/keyledger/api/key_members.hpp"
 #include "tools/keyledger/input/json_problem.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 
@@ -181,6 +182,25 @@ void RequestBody::truth(const std::string& flag, std::string_view member) {
 void RequestBody::remarks() {
     if (const auto value = given("reason", "reason")) set("reason", json_text(*value));
     truth("force", "force");
+}
+
+void RequestBody::key_settings() {
+    // --curl shows the members in this order.
+    for (const std::string_view name :
+         with_other_fields({"name", "owner", "metadata", "expiresAt", "rateLimit", "quota",
+                            "account", "allowedIps", "allowedOrigins"})) {
+        const KeyMember& member = *find_key_member(name);
+        const std::string flag(member.flag);
+        switch (member.form) {
+            case MemberForm::text:
+            case MemberForm::time: text(flag, name); break;
+            case MemberForm::json: json(flag, name); break;
+            case MemberForm::list: words(flag, name); break;
+            case MemberForm::rate: limit(flag, name); break;
+            case MemberForm::quota: quota(); break;
+            case MemberForm::resource: resource(flag, name); break;
+        }
+    }
 }
 
 }}  // namespace keyledger::tools

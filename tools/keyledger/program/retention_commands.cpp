@@ -1,10 +1,11 @@
-// `keyledger retention ...` and `keyledger archive ...` (declared in command_rows.hpp).
+// `keyledger retention ...` and `keyledger archive ...`.
 
-#include "tools/keyledger/cli/command_rows.hpp"
+#include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/program/commands_table.hpp"
 
 namespace keyledger { inline namespace tools {
 
-namespace {
+namespace retention_commands {
 
 constexpr CommandFlag set_flags[] = {
     {"details", "DURATION", "Keep the details of checks for this long, at least 1d; or forever"},
@@ -20,16 +21,12 @@ constexpr CommandFlag confirm_flags[] = {
 };
 
 constexpr CommandRow rows[] = {
-    {.command = Command::retention_show,
+    {.run = via_api<show_retention_rule>,
      .words = "retention show",
      .summary = "Show how long details are kept, and what was removed",
-     .about = "",
      .example = "keyledger retention show\n",
-     .settings = std::nullopt,
-     .flags = {},
-     .argument = "",
      .client = ClientUse::reads},
-    {.command = Command::retention_set,
+    {.run = via_api<set_retention_rule>,
      .words = "retention set",
      .summary = "Set how long the details of checks are kept",
      .about =
@@ -41,26 +38,23 @@ constexpr CommandRow rows[] = {
      .example = "keyledger retention set --details 90d --reason 'our privacy policy'\n"
                 "keyledger retention set --archive required\n"
                 "keyledger retention set --details forever --reason 'legal hold 2026-17'\n",
-     .settings = std::nullopt,
      .flags = set_flags,
-     .argument = "",
      .client = ClientUse::commands},
-    {.command = Command::archive_confirm,
+    {.run = via_api<confirm_events_archived>,
      .words = "archive confirm",
      .summary = "Record that an archive has events, so that details can be removed",
      .about = "Only needed after `retention set --archive required`. First copy an export to the "
-              "archive,\nand verify the copy.\n",
+              "archive,\n"
+              "and verify the copy.\n",
      .example = "keyledger archive confirm --until 812032 --label s3-frankfurt\n",
-     .settings = std::nullopt,
      .flags = confirm_flags,
-     .argument = "",
      .client = ClientUse::commands},
 };
 
-}  // namespace
+}  // namespace retention_commands
 
 std::span<const CommandRow> retention_command_rows() {
-    return rows;
+    return retention_commands::rows;
 }
 
 }}  // namespace keyledger::tools

@@ -3,10 +3,10 @@
 // what is said when there is none.
 
 #include "http/client/http_client.hpp"
+#include "tools/keyledger/api/api_failure.hpp"
+#include "tools/keyledger/api/curl.hpp"
+#include "tools/keyledger/api/request_body.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
-#include "tools/keyledger/commands/api_failure.hpp"
-#include "tools/keyledger/commands/curl.hpp"
-#include "tools/keyledger/commands/request_body.hpp"
 #include "tools/keyledger/terminal/exit_codes.hpp"
 #include "tools/keyledger/terminal/item_stream.hpp"
 #include "tools/keyledger/terminal/json_view.hpp"
@@ -135,5 +135,11 @@ std::optional<ExitCode> refused_by_person(Api& api, const std::string& action,
 
 // Opens the talk and runs the command; a wrong flag ends it before.
 ExitCode with_api(const CommandLine& line, ExitCode (*command)(Api&));
+
+// Adapts a command that calls the server to CommandRow::run.
+template <ExitCode (*Run)(Api&)>
+ExitCode via_api(const CommandLine& line) {
+    return with_api(line, Run);
+}
 
 }}  // namespace keyledger::tools

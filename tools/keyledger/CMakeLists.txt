@@ -1,0 +1,210 @@
+# The program. Each library uses only those above it.
+
+# These files are light, so slightly larger batches fit in memory, and two fewer are needed.
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 35)
+
+# The command line, settings, input and output.
+add_library(tools_base STATIC
+    cli/command_help.cpp
+    cli/command_line.cpp
+    cli/command_output.cpp
+    cli/command_settings.cpp
+    cli/completion.cpp
+    cli/completion_fish.cpp
+    cli/completion_parts.cpp
+    cli/completion_zsh.cpp
+    cli/man_page.cpp
+    cli/token_inspect.cpp
+    input/input_file.cpp
+    input/json_problem.cpp
+    input/read_file.cpp
+    input/single_byte_text.cpp
+    logging/log_line.cpp
+    logging/logging.cpp
+    settings/endpoint.cpp
+    settings/setting_names.cpp
+    settings/settings.cpp
+    settings/settings_check.cpp
+    settings/settings_store.cpp
+    settings/settings_table.cpp
+    settings/settings_text.cpp
+    settings/settings_toml.cpp
+    settings/witness_setting.cpp
+    terminal/item_stream.cpp
+    terminal/json_build.cpp
+    terminal/json_view.cpp
+    terminal/nearest.cpp
+    terminal/progress.cpp
+    terminal/table.cpp
+    terminal/terminal.cpp
+    terminal/text_width.cpp)
+target_link_libraries(tools_base
+    PUBLIC ledger http_client http_documents
+    PRIVATE CLI11::CLI11 PkgConfig::utf8proc spdlog::spdlog tomlplusplus::tomlplusplus)
+
+# The data directory, which the benchmarks use too.
+add_library(tools_datadir STATIC
+    datadir/checkpoint_age.cpp
+    datadir/copied_ledger.cpp
+    datadir/damaged_files.cpp
+    datadir/data_directory.cpp
+    datadir/directory_access.cpp
+    datadir/directory_in_use.cpp
+    datadir/directory_keys.cpp
+    datadir/init.cpp
+    datadir/last_events.cpp
+    datadir/living_cluster.cpp
+    datadir/regular_files.cpp
+    datadir/wanted_root_key.cpp)
+target_link_libraries(tools_datadir PUBLIC tools_base replication PRIVATE spdlog::spdlog)
+
+# The program has the published contracts in it, so that it finds them wherever it is installed.
+set(profiles horneross hostreach)
+list(LENGTH profiles profiles_count)
+set(profiles_text "")
+foreach(profile IN LISTS profiles)
+    set(profile_file ${PROJECT_SOURCE_DIR}/tools/profiles/${profile}.json)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${profile_file})
+    file(READ ${profile_file} profile_text)
+    string(APPEND profiles_text "    {\"${profile}\", R\"json(${profile_text})json\"},\n")
+endforeach()
+set(shipped_profiles_source ${PROJECT_BINARY_DIR}/generated/tools/shipped_profiles.cpp)
+configure_file(profiles/shipped_profiles.cpp.in ${shipped_profiles_source} @ONLY)
+
+# `keyledger serve`.
+add_library(tools_server STATIC
+    demo/demo_ledger.cpp
+    demo/dice.cpp
+    demo/plan.cpp
+    demo/plan_customers.cpp
+    demo/plan_scenes.cpp
+    demo/products.cpp
+    demo/requests.cpp
+    profiles/profile.cpp
+    server/cluster_door.cpp
+    server/dev_ledger.cpp
+    server/join.cpp
+    server/newest_backup.cpp
+    server/running_node.cpp
+    server/serve.cpp
+    server/serve_settings.cpp
+    server/served_directory.cpp
+    server/served_ledger.cpp
+    server/sign_in_link.cpp
+    server/stop_while_starting.cpp
+    server/unsaid_file.cpp
+    server/witness_client.cpp
+    server/witnesses.cpp
+    ${shipped_profiles_source})
+target_link_libraries(tools_server PUBLIC tools_datadir http PRIVATE spdlog::spdlog)
+if(KEYLEDGER_TCMALLOC)
+    # Its calls take the place of the C library's in the whole process, RocksDB's too.
+    target_link_libraries(tools_server PRIVATE PkgConfig::tcmalloc)
+    target_compile_definitions(tools_server PRIVATE KEYLEDGER_TCMALLOC)
+endif()
+
+# The other commands, and the table of all of them.
+add_library(tools_commands STATIC
+    api/api.cpp
+    api/api_failure.cpp
+    api/curl.cpp
+    api/page_fetcher.cpp
+    api/request_body.cpp
+    audit/audit.cpp
+    audit/audit_export.cpp
+    audit/audit_report.cpp
+    audit/audit_rotate_key.cpp
+    audit/audit_verify.cpp
+    audit/audit_verify_file.cpp
+    audit/audit_verify_proof.cpp
+    audit/audit_watch.cpp
+    audit/event_watch.cpp
+    audit/heads_file.cpp
+    audit/reading_pace.cpp
+    audit/watch_state.cpp
+    audit/watched_server.cpp
+    backup/backup.cpp
+    backup/kept_backup.cpp
+    backup/keys_compare.cpp
+    backup/keys_elsewhere.cpp
+    backup/missing_erasures.cpp
+    backup/other_log_key.cpp
+    backup/recover.cpp
+    backup/recover_lost_file.cpp
+    backup/recovered_ledger.cpp
+    backup/recovery_steps.cpp
+    backup/removed_details.cpp
+    backup/restore.cpp
+    backup/restore_target.cpp
+    backup/restored_ledger.cpp
+    backup/salvaged_ledger.cpp
+    commands/cluster.cpp
+    commands/cluster_view.cpp
+    commands/console_link.cpp
+    commands/erasures.cpp
+    commands/event_detail.cpp
+    commands/events.cpp
+    commands/incidents.cpp
+    commands/keys.cpp
+    commands/keys_like.cpp
+    commands/limits.cpp
+    commands/link_advice.cpp
+    commands/questions.cpp
+    commands/retention.cpp
+    commands/revocation.cpp
+    commands/webhook_text.cpp
+    commands/webhooks.cpp
+    commands/workspaces.cpp
+    doctor/doctor.cpp
+    doctor/doctor_certificates.cpp
+    doctor/doctor_checks.cpp
+    doctor/doctor_cluster.cpp
+    doctor/doctor_forgeries.cpp
+    doctor/doctor_ledger.cpp
+    doctor/doctor_log_files.cpp
+    doctor/doctor_webhooks.cpp
+    doctor/doctor_zones.cpp
+    doctor/health.cpp
+    import/import_batches.cpp
+    import/import_cells.cpp
+    import/import_columns.cpp
+    import/import_cutter.cpp
+    import/import_digest.cpp
+    import/import_existing.cpp
+    import/import_first_reading.cpp
+    import/import_format.cpp
+    import/import_item.cpp
+    import/import_state.cpp
+    import/import_time.cpp
+    import/keys_import.cpp
+    leaks/leak_report.cpp
+    leaks/leaked_text.cpp
+    leaks/leaked_tokens.cpp
+    program/audit_commands.cpp
+    program/backup_commands.cpp
+    program/client_commands.cpp
+    program/cluster_commands.cpp
+    program/commands_table.cpp
+    program/erasure_commands.cpp
+    program/key_commands.cpp
+    program/limit_commands.cpp
+    program/retention_commands.cpp
+    program/webhook_commands.cpp
+    report/audit_bundle.cpp
+    report/consistency.cpp
+    report/csv.cpp
+    report/event_reports.cpp
+    report/key_reports.cpp
+    report/report_events.cpp
+    report/report_integrity.cpp
+    report/report_key_history.cpp
+    report/report_keys.cpp
+    report/report_kinds.cpp
+    report/report_output.cpp
+    report/report_source.cpp
+    report/report_writer.cpp)
+target_link_libraries(tools_commands PUBLIC tools_server PRIVATE http_transport spdlog::spdlog)
+
+add_executable(keyledger main.cpp)
+target_link_libraries(keyledger PRIVATE tools_commands)
+set_target_properties(keyledger PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

@@ -1,0 +1,18 @@
+#pragma once
+// The commands that search a text for leaked tokens. Their messages name lines by number and never
+// quote them.
+
+#include "tools/keyledger/api/api.hpp"
+
+namespace keyledger { inline namespace tools {
+
+// `tokens find` and `tokens revoke` send only digests, and count no use of a key.
+ExitCode find_tokens(Api& api);
+ExitCode revoke_tokens(Api& api);
+
+// `leaks report` is the only one that sends words of the text: showing a token is what allows a
+// caller with only keys:verify to revoke it. Its exit codes are those of `tokens revoke`, except
+// that an empty file is an error too.
+ExitCode report_leaked_tokens(Api& api);
+
+}}  // namespace keyledger::tools

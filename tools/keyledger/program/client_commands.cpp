@@ -1,0 +1,215 @@
+// The commands that ask a server about other things than keys.
+
+#include "tools/keyledger/cli/command_settings.hpp"
+#include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/doctor/doctor.hpp"
+#include "tools/keyledger/doctor/health.hpp"
+#include "tools/keyledger/program/commands_table.hpp"
+
+namespace keyledger { inline namespace tools {
+
+namespace client_commands {
+
+constexpr CommandFlag document = {
+    "file", "FILE", "JSON document, or for `update` a JSON merge patch; - reads standard input"};
+constexpr CommandFlag workspace = {"workspace", "SLUG", "Workspace to search"};
+constexpr CommandFlag environment = {"environment", "NAME",
+                                     "Environment that the key must belong to"};
+constexpr CommandFlag scopes = {"scopes", "LIST", "Scopes that the request needs, comma-separated"};
+constexpr CommandFlag resource = {"resource", "KIND/ID",
+                                  "Resource that the request is for, such as agent/a1"};
+constexpr CommandFlag address = {"ip", "ADDRESS", "Client address that the request comes from"};
+constexpr CommandFlag web_origin = {
+    "origin", "URL", "Web origin that the request comes from, such as https://shop.example.com"};
+constexpr CommandFlag max_key_lifetime = {"max-key-lifetime", "DURATION",
+                                          "Longest validity of new and changed keys, such as 90d"};
+
+constexpr CommandFlag create_flags[] = {
+    document,
+    {"profile", "NAME", "Start from this built-in profile, such as hostreach"},
+    {"slug", "SLUG", "Identifier of the workspace, used in paths"},
+    {"name", "TEXT", "Display name"},
+    {"prefix", "PREFIX", "Prefix of all its tokens"},
+    {"environment", "NAME[:TAG]", "An environment, and its tag in tokens; repeatable"},
+    {"scopes", "LIST", "Scopes that its keys can have, comma-separated"},
+    max_key_lifetime,
+};
+constexpr CommandFlag get_flags[] = {
+    {"counts", "", "Also count its keys by status, and those that expire soon or are unused"},
+};
+constexpr CommandFlag update_flags[] = {
+    document,
+    {"name", "TEXT", "Display name"},
+    max_key_lifetime,
+    {"if-match", "REVISION", "Update only if the workspace is still at this revision"},
+};
+constexpr CommandFlag verify_flags[] = {
+    {"file", "FILE", "File to read the token from [standard input]"},
+    workspace,
+    environment,
+    scopes,
+    resource,
+    address,
+    web_origin,
+    {"cost", "NUMBER", "Quota units to consume [1]"},
+    {"durable", "", "Record the check in the ledger before answering"},
+};
+constexpr CommandFlag events_flags[] = {
+    {"follow", "",
+     "Keep printing new events until Ctrl-C or --until; reconnects without gaps or duplicates"},
+    {"from", "SEQ", "First event to show"},
+    {"type", "LIST", "Only these event types, such as KeyRevoked,KeySuspended"},
+    {"order", "oldest|newest", "Sort order: which come first [oldest]"},
+    {"key", "KEY", "Only events of this key"},
+    workspace,
+    {"actor", "KEY", "Only events caused by this admin key"},
+    {"since", "TIME", "From this time on, such as -1h"},
+    {"until", "TIME", "Before this time; a date includes the whole day"},
+};
+constexpr CommandFlag access_flags[] = {
+    {"workspace", "SLUG", "Workspace to search", true},
+    {"scope", "SCOPE", "Scope to look up", true},
+    resource,
+    {"as-of", "SEQ|TIME", "As of this event or time, instead of now"},
+    {"since", "TIME", "Access at any time from then on, such as 2026-12-22"},
+    {"until", "TIME", "Access at any time before then; a date includes the whole day"},
+};
+constexpr CommandFlag explain_flags[] = {
+    {"at", "SEQ|TIME", "As of this event or time, instead of now; can be in the future"},
+    {"secret", "NUMBER", "Version of the key's secret to explain [newest]"},
+    scopes,
+    resource,
+    environment,
+    workspace,
+    address,
+    web_origin,
+};
+
+constexpr CommandFlag health_flags[] = {
+    {"url", "URL", "The server: http://HOST[:PORT], https://HOST[:PORT] or unix:/PATH"},
+};
+
+constexpr CommandRow rows[] = {
+    {.run = via_api<create_workspace>,
+     .words = "workspaces create",
+     .summary = "Create a workspace",
+     .about =
+         "A workspace is a product or a tenant, with its own prefix, environments and scopes.\n",
+     .example =
+         "keyledger workspaces create --file workspace.json\n"
+         "keyledger workspaces create --profile hostreach --slug acme --name Acme --prefix ac\n"
+         "keyledger workspaces create --slug acme --name Acme --prefix ac --environment live\n",
+     .flags = create_flags,
+     .client = ClientUse::commands},
+    {.run = via_api<list_workspaces>,
+     .words = "workspaces list",
+     .summary = "List workspaces",
+     .example = "keyledger workspaces list\n",
+     .client = ClientUse::lists},
+    {.run = via_api<get_workspace>,
+     .words = "workspaces get",
+     .summary = "Show a workspace",
+     .example = "keyledger workspaces get acme -o json\n"
+                "keyledger workspaces get acme --counts\n",
+     .flags = get_flags,
+     .argument = "WORKSPACE",
+     .client = ClientUse::reads},
+    {.run = via_api<update_workspace>,
+     .words = "workspaces update",
+     .summary = "Update a workspace",
+     .about =
+         "The file is a JSON merge patch (RFC 7396): fields that it leaves out stay as they are.\n"
+         "--max-key-lifetime '' removes the maximum. Existing keys keep their expiry;\n"
+         "`audit report over-lifetime` lists those that outlive the maximum.\n",
+     .example = "keyledger workspaces update acme --file patch.json --if-match 2\n"
+                "keyledger workspaces update acme --max-key-lifetime 90d\n",
+     .flags = update_flags,
+     .argument = "WORKSPACE",
+     .client = ClientUse::commands},
+    {.run = via_api<verify_token>,
+     .words = "verify",
+     .summary = "Check a token, as your gateway or app would",
+     .about =
+         "Exit code 0 if the token is valid for the request, 4 if it is not. This is a real "
+         "check:\n"
+         "it counts toward usage, rate limit and quota. On the server's own machine you need no\n"
+         "KEYLEDGER_TOKEN.\n",
+     .example = "keyledger verify < token.txt\n"
+                "keyledger verify --file token.txt --workspace acme --scopes leads:read\n",
+     .flags = verify_flags,
+     .client = ClientUse::reads,
+     .reads_token = true},
+    {.run = via_api<show_events>,
+     .words = "events",
+     .summary = "List events",
+     .about = "With --follow it shows new events as they happen, starting at --from or --since if "
+              "given.\n",
+     .example = "keyledger events --since -1h\n"
+                "keyledger events --type KeyRevoked --workspace acme -o ndjson\n"
+                "keyledger events --order newest --limit 10\n"
+                "keyledger events --follow --from 120\n",
+     .flags = events_flags,
+     .client = ClientUse::lists},
+    {.run = via_api<list_access>,
+     .words = "access",
+     .summary = "List the keys that could use a scope, and since when",
+     .example =
+         "keyledger access --workspace acme --scope leads:read\n"
+         "keyledger access --workspace acme --scope agents:run --resource agent/a1 --as-of -30d\n"
+         "keyledger access --workspace acme --scope leads:read --since 2026-12-22 --until "
+         "2026-12-22\n",
+     .flags = access_flags,
+     .client = ClientUse::lists},
+    {.run = via_api<explain_key>,
+     .words = "explain",
+     .summary = "Explain why a key is allowed or denied",
+     .about =
+         "Evaluates a check, now or at another time, and shows the result of each rule with the\n"
+         "event behind it. Does not count as a check.\n",
+     .example = "keyledger explain key_01J00000000000000000000000 --scopes leads:read\n"
+                "keyledger explain key_01J00000000000000000000000 --at -2h --ip 192.0.2.7\n",
+     .flags = explain_flags,
+     .argument = "KEY",
+     .client = ClientUse::reads},
+    {.run = via_api<print_console_link>,
+     .words = "console",
+     .summary = "Print a link that signs you in to the web console",
+     .about = "The link works once, within 10 minutes. The session may do what your key may.\n",
+     .example = "keyledger console\n"
+                "keyledger console --url https://keys.example.com --token-file admin.key\n",
+     .client = ClientUse::reaches},
+    {.run = with_settings<run_doctor>,
+     .words = "doctor",
+     .summary = "Diagnose problems and suggest fixes",
+     .about =
+         "Checks the data directory of --data (disk, free space, permissions, clock), the TLS\n"
+         "certificate, and the server at --url or KEYLEDGER_URL. With a token it also checks the\n"
+         "cluster (scope cluster:read), the webhooks (events:read), and the time zones of the "
+         "newest\n"
+         "keys' quotas (workspaces:read and keys:read). It changes nothing: its one temporary file "
+         "is\n"
+         "deleted. Each line starts with ok, warn or fail; exit code 1 if any line says fail.\n",
+     .example = "keyledger doctor --data /var/lib/keyledger\n"
+                "keyledger doctor --config /etc/keyledger.toml --url https://keys.example.com\n",
+     .settings = SettingsUse::doctor,
+     .client = ClientUse::reaches},
+    {.run = with_settings<run_health>,
+     .words = "health",
+     .summary = "Say whether a server is ready",
+     .about = "For health checks of containers. Without --url or KEYLEDGER_URL it asks the server "
+              "that runs\n"
+              "here with the same settings, by its first `listen`. Exit code 0 if it is ready, "
+              "else 7.\n",
+     .example = "keyledger health\n"
+                "keyledger health --config /etc/keyledger/keyledger.toml\n",
+     .settings = SettingsUse::health,
+     .flags = health_flags},
+};
+
+}  // namespace client_commands
+
+std::span<const CommandRow> client_command_rows() {
+    return client_commands::rows;
+}
+
+}}  // namespace keyledger::tools

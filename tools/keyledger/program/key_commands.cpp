@@ -1,0 +1,394 @@
+// The commands about keys, for the table.
+
+#include "ledger/rules/key_fields.hpp"
+#include "tools/keyledger/backup/keys_compare.hpp"
+#include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/import/keys_import.hpp"
+#include "tools/keyledger/leaks/leaks.hpp"
+#include "tools/keyledger/program/commands_table.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace keyledger { inline namespace tools {
+
+namespace key_commands {
+
+constexpr CommandFlag workspace = {"workspace", "SLUG", "Workspace of the keys", true};
+constexpr CommandFlag if_match = {"if-match", "REVISION",
+                                  "Proceed only if the key is still at this revision"};
+constexpr CommandFlag all_scopes = {
+    "all", "", "Confirm full access: in some workspaces a key without scopes has all of them"};
+constexpr CommandFlag document = {
+    "file", "FILE", "JSON file with these fields, named as in the API; - reads standard input"};
+constexpr CommandFlag force = {"force", "", "Proceed even if no administrator key would remain"};
+constexpr CommandFlag quiet = {"quiet", "", "Print only the token"};
+
+constexpr CommandFlag field_flag(Setting setting, std::string_view value, std::string_view help) {
+    return {field_facts[static_cast<std::size_t>(setting)].flag, value, help};
+}
+
+constexpr CommandFlag name_flag = field_flag(Setting::name, "TEXT", "Display name");
+// `keys create` and `keys update` share these flags, and their help lists them in this order.
+constexpr CommandFlag field_flags[] = {
+    field_flag(Setting::owner, "TEXT", "Owner of the key, such as a user or team"),
+    field_flag(Setting::resource, "KIND/ID", "Bind the key to this one resource, such as agent/a1"),
+    field_flag(Setting::metadata, "JSON", "JSON object with your own data"),
+    field_flag(Setting::expires_at, "TIME", "Expiry: a time, a date, or relative, such as 30d"),
+    field_flag(Setting::not_before, "TIME", "Time from which the key is valid"),
+    field_flag(Setting::rate_limit, "N/WINDOW", "Maximum checks per time window, such as 300/1m"),
+    field_flag(Setting::quota, "N[/WINDOW]",
+               "Exact usage limit: 10000/month, 10000/30d or 10000/never; an update keeps an "
+               "omitted window"),
+    {"time-zone", "ZONE",
+     "Time zone of a quota per day, week or month, such as Europe/Madrid [UTC]"},
+    field_flag(Setting::account, "ID", "Account whose limits the key shares"),
+    field_flag(Setting::allowed_ranges, "LIST",
+               "Allowed client addresses and ranges, comma-separated"),
+    field_flag(Setting::allowed_origins, "URL",
+               "Web origin that may use the key, such as https://*.example.com; repeatable"),
+};
+
+template <std::size_t First, std::size_t Second, std::size_t Third>
+constexpr auto concatenated(const CommandFlag (&first)[First], const CommandFlag (&second)[Second],
+                            const CommandFlag (&third)[Third]) {
+    std::array<CommandFlag, First + Second + Third> all{};
+    std::ranges::copy(first, all.begin());
+    std::ranges::copy(second, all.begin() + First);
+    std::ranges::copy(third, all.begin() + First + Second);
+    return all;
+}
+
+constexpr CommandFlag new_key_flags[] = {
+    {"workspace", "SLUG", "Workspace of the new key; required without --like or --like-ids-file"},
+    {"like", "KEY",
+     "Copy the settings of this key, even if it is revoked; other flags override them"},
+    {"like-ids-file", "FILE",
+     "File with one key ID per line; create a new key for each; - reads standard input"},
+    {"like-owner", "TEXT",
+     "Create a new key for each key that this owner had at --as-of and that is revoked now"},
+    {"as-of", "SEQ|TIME", "Use the settings that the keys had at this time"},
+    name_flag,
+    {"environment", "NAME", "Environment, such as live"},
+    {"scopes", "LIST", "Scopes, comma-separated, such as leads:read,leads:write"},
+    all_scopes,
+};
+constexpr auto create_flags = concatenated(new_key_flags, field_flags, {document, quiet});
+constexpr CommandFlag list_flags[] = {
+    workspace,
+    {"status", "LIST",
+     "Only these statuses, comma-separated: active, suspended, expired, revoked, pending"},
+    {"environment", "NAME", "Only this environment"},
+    {"owner", "TEXT", "Only this owner"},
+    {"account", "ID", "Only keys of this account"},
+    {"scope", "SCOPE", "Only keys that may use this scope"},
+    {"unused-since", "TIME", "Only keys not used since this time, such as -90d"},
+    {"expires-before", "TIME", "Only keys that expire by this time, such as +14d"},
+    {"rotated-before", "TIME", "Only keys not rotated since this time, such as -365d"},
+    {"search", "TEXT", "Only keys with this text in their name, owner, ID or hint"},
+    {"as-of", "SEQ|TIME", "As of this event or time, instead of now"},
+    {"order", "oldest|newest", "Sort order: which come first [oldest]"},
+};
+constexpr CommandFlag get_flags[] = {
+    {"as-of", "SEQ|TIME", "As of this event or time, instead of now"}};
+constexpr auto update_flags = concatenated({name_flag}, field_flags, {document, if_match, force});
+
+constexpr bool has_one_flag(const FieldFacts& field) {
+    return !field.flag.empty() &&
+           std::ranges::count(update_flags, field.flag, &CommandFlag::name) == 1;
+}
+static_assert(std::ranges::all_of(field_facts, has_one_flag),
+              "Each field of a key needs a row in field_flags.");
+
+constexpr CommandFlag scopes_flags[] = {
+    {"scopes", "LIST", "The new list of scopes, replacing the old one; '' for none", true},
+    all_scopes,
+    if_match,
+    force,
+};
+constexpr CommandFlag rotate_flags[] = {
+    {"grace", "DURATION", "How long the old token stays valid [0s]"}, quiet, if_match};
+constexpr CommandFlag retire_flags[] = {if_match};
+constexpr CommandFlag revoke_flags[] = {
+    {"owner", "TEXT", "Revoke all keys of this owner; needs --workspace"},
+    {"workspace", "SLUG", "Workspace of the keys; revokes them in one request"},
+    {"ids-file", "FILE",
+     "File with one key ID per line; needs --workspace; - reads standard input"},
+    {"yes", "", "Skip the confirmation; required without a terminal"},
+    if_match,
+    force,
+};
+constexpr CommandFlag suspend_flags[] = {if_match, force};
+constexpr CommandFlag resume_flags[] = {if_match};
+constexpr CommandFlag import_flags[] = {
+    workspace,
+    {"environment", "NAME", "Environment of keys for which the file has none"},
+    {"scopes", "LIST", "Scopes of keys for which the file has none, comma-separated"},
+    all_scopes,
+    {"encoding", "NAME",
+     "Encoding of a table that is not in Unicode, such as windows-1252 [detected]"},
+    {"skip-existing", "", "Skip and count keys whose digest already exists"},
+    {"resume", "", "Continue where the last import of this file stopped"},
+    {"state", "FILE", "File that records the progress [FILE.import-state, or in ~/.local/state]"},
+};
+constexpr CommandFlag compare_flags[] = {
+    {"with", "DIR|FILE", "Other copy of the ledger: a data directory, a backup, or exported events",
+     true},
+    {"workspace", "SLUG", "Only keys of this workspace"},
+    {"revoke", "", "Revoke the keys that are revoked in the other copy"},
+    {"reason", "TEXT", "With --revoke: reason, recorded in the events"},
+    {"yes", "", "Skip the confirmation; required without a terminal"},
+    {.name = "output",
+     .value = "FORMAT",
+     .help = "json, ndjson or table [table on a terminal; otherwise ndjson]",
+     .letter = 'o'},
+};
+constexpr CommandFlag events_flags[] = {
+    {"uses", "", "Include checks of the key"},
+    {"order", "oldest|newest", "Sort order: which come first [oldest]"},
+};
+constexpr CommandFlag usage_flags[] = {
+    {"since", "TIME", "From this time on, such as 2026-12-22 or -7d [-24h]"},
+    {"until", "TIME", "Before this time; a date includes the whole day"},
+    {"bucket", "1m|1h|1d", "Time span of each line [1h]"},
+};
+constexpr CommandFlag find_flags[] = {
+    {"file", "FILE", "File with tokens or digests anywhere in its text [standard input]"},
+};
+
+constexpr CommandFlag tokens_flags[] = {
+    {"file", "FILE",
+     "File with tokens or digests (sha256:HEX) anywhere in its text [standard input]"},
+    {"yes", "", "Skip the confirmation; required without a terminal"},
+    force,
+};
+
+constexpr CommandRow rows[] = {
+    {.run = via_api<create_key>,
+     .words = "keys create",
+     .summary = "Create a key and show its token, once",
+     .about =
+         "With --quiet it prints only the token, ready to be piped into a file or secret store.\n\n"
+         "--like-ids-file and --like-owner print one line for each new key as soon as it exists, "
+         "with\n"
+         "the ID of the old key in `like`. Wrong IDs are reported, and the other keys are still "
+         "created.\n"
+         "If keys were revoked by mistake, set --as-of to the moment just before that. With\n"
+         "--like-owner, the new key of a suspended key is suspended too, and a key that had "
+         "already\n"
+         "expired gets none.\n",
+     .example =
+         "keyledger keys create --workspace acme --name first --environment live --scopes "
+         "leads:read\n"
+         "keyledger keys create --workspace acme --file key.json --quiet > token\n"
+         "keyledger keys create --workspace acme --name ci --environment test --expires-at +30d\n"
+         "keyledger keys create --like key_01J00000000000000000000000 --quiet > token\n"
+         "keyledger keys create --workspace acme --like-owner globex --as-of "
+         "2026-12-22T09:59:00Z\n",
+     .flags = create_flags,
+     .client = ClientUse::commands},
+    {.run = via_api<list_keys>,
+     .words = "keys list",
+     .summary = "List keys",
+     .example = "keyledger keys list --workspace acme --owner ada\n"
+                "keyledger keys list --workspace acme --unused-since -90d -o ndjson\n"
+                "keyledger keys list --workspace acme --status active,suspended --order newest "
+                "--limit 20\n"
+                "keyledger keys list --workspace acme --rotated-before -365d --as-of "
+                "2026-01-01T00:00:00Z\n",
+     .flags = list_flags,
+     .client = ClientUse::lists},
+    {.run = via_api<get_key>,
+     .words = "keys get",
+     .summary = "Show a key, now or at an earlier time",
+     .example = "keyledger keys get key_01J00000000000000000000000\n"
+                "keyledger keys get key_01J00000000000000000000000 --as-of -7d\n",
+     .flags = get_flags,
+     .argument = "KEY",
+     .client = ClientUse::reads},
+    {.run = via_api<update_key>,
+     .words = "keys update",
+     .summary = "Update a key",
+     .about =
+         "Fields that you leave out stay as they are. An empty value clears a field: --owner ''.\n"
+         "Metadata is merged: set a member to null to remove it. The first change of --resource "
+         "or\n"
+         "--not-before raises the ledger to format 3, which older versions can't open; so does "
+         "the\n"
+         "first use of an account, a calendar quota or --allowed-origin. The origins that you "
+         "give\n"
+         "replace the key's list. A new quota window or time zone doesn't refill the quota.\n",
+     .example =
+         "keyledger keys update key_01J00000000000000000000000 --name second --rate-limit 600/1m\n"
+         "keyledger keys update key_01J00000000000000000000000 --quota 500/day --time-zone "
+         "Asia/Tokyo\n"
+         "keyledger keys update key_01J00000000000000000000000 --account '' --allowed-origin ''\n"
+         "keyledger keys update key_01J00000000000000000000000 --expires-at '' --if-match 3\n",
+     .flags = update_flags,
+     .argument = "KEY",
+     .client = ClientUse::commands},
+    {.run = via_api<set_key_scopes>,
+     .words = "keys scopes",
+     .summary = "Replace the scopes of a key",
+     .example =
+         "keyledger keys scopes key_01J00000000000000000000000 --scopes leads:read,leads:write\n",
+     .flags = scopes_flags,
+     .argument = "KEY",
+     .client = ClientUse::commands},
+    {.run = via_api<rotate_key>,
+     .words = "keys rotate",
+     .summary = "Give a key a new token, shown once",
+     .about = "The old token stops working immediately, or after --grace. `keys retire` ends it "
+              "earlier.\n",
+     .example = "keyledger keys rotate key_01J00000000000000000000000 --grace 24h\n"
+                "keyledger keys rotate key_01J00000000000000000000000 --quiet > token\n",
+     .flags = rotate_flags,
+     .argument = "KEY",
+     .client = ClientUse::commands},
+    {.run = via_api<retire_secrets>,
+     .words = "keys retire",
+     .summary = "End the old tokens of a rotated key now",
+     .about = "The current token stays valid. Use it once nobody needs the old token any more, or "
+              "if the\n"
+              "old token leaked. `keys get` shows when each secret was last used.\n",
+     .example = "keyledger keys retire key_01J00000000000000000000000\n",
+     .flags = retire_flags,
+     .argument = "KEY",
+     .client = ClientUse::commands},
+    {.run = via_api<revoke_keys>,
+     .words = "keys revoke",
+     .summary = "Revoke keys permanently",
+     .about =
+         "Asks for confirmation. Shows when each key was last used, and how often in the last 24\n"
+         "hours if the server provides it. With --workspace, up to 10,000 keys are revoked in one\n"
+         "request; without it, one by one. Keys that are already revoked stay as they are. Unknown "
+         "IDs\n"
+         "are reported and skipped. Exit code 3 if there were any, or if --owner has no keys.\n",
+     .example = "keyledger keys revoke key_01J00000000000000000000000 --reason leaked\n"
+                "keyledger keys revoke --workspace acme --owner ada --yes\n"
+                "keyledger keys revoke --workspace acme --ids-file ids.txt --yes\n",
+     .flags = revoke_flags,
+     .argument = "[KEY...]",
+     .client = ClientUse::commands},
+    {.run = via_api<suspend_key>,
+     .words = "keys suspend",
+     .summary = "Disable a key until it is resumed",
+     .example = "keyledger keys suspend key_01J00000000000000000000000 --reason 'not paid'\n",
+     .flags = suspend_flags,
+     .argument = "KEY",
+     .client = ClientUse::commands},
+    {.run = via_api<resume_key>,
+     .words = "keys resume",
+     .summary = "Re-enable a suspended key",
+     .example = "keyledger keys resume key_01J00000000000000000000000\n",
+     .flags = resume_flags,
+     .argument = "KEY",
+     .client = ClientUse::commands},
+    {.run = via_api<import_keys>,
+     .words = "keys import",
+     .summary = "Import existing keys by their SHA-256 hashes",
+     .about =
+         "Each line of FILE (- reads standard input) is one key, in the format of the API's "
+         "import:\n"
+         "  {\"digest\": \"sha256:HEX\", \"name\": \"...\", \"environment\": \"live\", \"scopes\": "
+         "[]}\n"
+         "FILE can also be a table from a database or spreadsheet, with column names in the first "
+         "line,\n"
+         "or a list of digests. Digests are SHA-256 in hexadecimal or Base64; tokens of Laravel "
+         "Sanctum\n"
+         "(id|secret) are hashed locally.\n\n"
+         "Keys that a table marks as revoked, disabled, suspended or deleted, in a column such as\n"
+         "status, revoked_at or enabled, are left out. The whole table is read before the first "
+         "key is\n"
+         "imported: an unknown status, or a date that stays ambiguous, such as 03/04/2027, stops "
+         "the\n"
+         "import. A date without a time means 00:00 UTC.\n\n"
+         "The file can have any size: it is sent in batches of at most 10,000 keys and 8 MiB, "
+         "each\n"
+         "imported completely or not at all. If a line is invalid, the command names it and "
+         "imports\n"
+         "nothing of its batch. Progress is saved in the state file; --resume continues from "
+         "there.\n"
+         "Running the same import again within 24 hours creates no duplicates.\n\n"
+         "If a digest already belongs to a key, in any workspace, the import stops with exit code "
+         "5.\n"
+         "With --skip-existing such keys are counted and skipped; this is faster if your own key\n"
+         "also has the scope keys:read.\n",
+     .example = "keyledger keys import old-keys.ndjson --workspace acme\n"
+                "keyledger keys import old-keys.ndjson --workspace acme --resume\n"
+                "keyledger keys import api_keys.csv --workspace acme --environment live --scopes "
+                "leads:read\n"
+                "keyledger keys import all-keys.ndjson --workspace acme --skip-existing\n",
+     .flags = import_flags,
+     .argument = "FILE|-",
+     .client = ClientUse::commands},
+    {.run = via_api<compare_keys>,
+     .words = "keys compare",
+     .summary = "Find keys that another copy of the ledger has revoked, but this one accepts",
+     .about = "A ledger that was restored, or recovered on one node, lacks all changes made later. "
+              "This\n"
+              "command lists the keys that the other copy has revoked, suspended, rotated, or "
+              "limited to\n"
+              "fewer scopes, a shorter validity, a lower rate limit or quota, other addresses or "
+              "origins,\n"
+              "or an account, if that is not so here. The other copy is an old data directory, "
+              "which is\n"
+              "only read, or the output of `audit export`. --revoke repeats the revocations, in "
+              "batches;\n"
+              "running it again is safe, and lists what is left.\n",
+     .example = "keyledger keys compare --with /mnt/old/keyledger\n"
+                "keyledger keys compare --with history.ndjson --revoke --yes\n",
+     .flags = compare_flags,
+     .client = ClientUse::reaches},
+    {.run = via_api<list_key_events>,
+     .words = "keys events",
+     .summary = "Show the history of a key",
+     .example = "keyledger keys events key_01J00000000000000000000000\n",
+     .flags = events_flags,
+     .argument = "KEY",
+     .client = ClientUse::lists},
+    {.run = via_api<show_key_usage>,
+     .words = "keys usage",
+     .summary = "Show how often a key was checked, and with what results",
+     .example = "keyledger keys usage key_01J00000000000000000000000 --since -7d --bucket 1d\n",
+     .flags = usage_flags,
+     .argument = "KEY",
+     .client = ClientUse::reads},
+    {.run = via_api<find_tokens>,
+     .words = "tokens find",
+     .summary = "Find the owners of leaked tokens",
+     .about = "Finds tokens anywhere in a file or standard input: in logs, shell histories, "
+              "configuration,\n"
+              "URLs. Never pass them as arguments. sha256: followed by 64 digits is a digest. The "
+              "command\n"
+              "changes nothing and does not count as a check. Exit code 1 if a token, or a line "
+              "that is a\n"
+              "single word, matches no key.\n",
+     .example = "keyledger tokens find --file leaked.txt\n",
+     .flags = find_flags,
+     .client = ClientUse::reads,
+     .reads_token = true},
+    {.run = via_api<revoke_tokens>,
+     .words = "tokens revoke",
+     .summary = "Revoke the keys of leaked tokens",
+     .about = "Finds tokens anywhere in a file or standard input, like `tokens find`. If rotation "
+              "already\n"
+              "replaced a token, only that token is revoked, and the key keeps its newer one. "
+              "Shows the\n"
+              "result for each token, by digest. Exit code 1 if a token, or a line that is a "
+              "single word,\n"
+              "matches no key, 5 if the last administrator key was kept.\n",
+     .example = "keyledger tokens revoke --file leaked.txt --reason 'found on a forum'\n"
+                "keyledger tokens revoke --yes < leaked.txt\n",
+     .flags = tokens_flags,
+     .client = ClientUse::commands,
+     .reads_token = true},
+};
+
+}  // namespace key_commands
+
+std::span<const CommandRow> key_command_rows() {
+    return key_commands::rows;
+}
+
+}}  // namespace keyledger::tools
