@@ -104,7 +104,8 @@ bool EventSearch::matches(const Event& event) const {
         return std::ranges::any_of(used->rows, [&](const UseRow& row) { return shows_row(row); });
     }
     if (filter_.workspace && envelope.workspace != *filter_.workspace) return false;
-    if (filter_.bound_workspace && envelope.workspace != *filter_.bound_workspace) return false;
+    if (filter_.bound_workspace && !is_within_workspace(event, *filter_.bound_workspace))
+        return false;
     const KeyId* key = key_of(event.body);
     return !filter_.key || (key && *key == *filter_.key);
 }

@@ -59,6 +59,7 @@ std::optional<PortalSessions::Found> PortalSessions::find(std::string_view token
     if (checker_.tables().retention()->erased_until > bounds.erasures_cleared) {
         bounds.erasures_cleared =
             erasures_.cleared_for(bounds.owner, bounds.erasures_cleared, checker_.history().log());
+        bounds.is_owner_erased = erasures_.has_erased(bounds.owner, bounds.erasures_cleared);
     }
     auto authority = authority_of(checker_.stored_keys(), *session, checker_.now());
     if (!authority) return {};

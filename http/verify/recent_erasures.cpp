@@ -4,6 +4,7 @@
 #include "ledger/base/keyed_hash.hpp"
 #include "projections/indexes/index_rows.hpp"
 
+#include <algorithm>
 #include <vector>
 
 namespace keyledger { inline namespace http {
@@ -36,6 +37,13 @@ std::uint64_t RecentErasures::cleared_for(std::string_view owner, std::uint64_t 
         from = known->second.end;
     }
     return from;
+}
+
+bool RecentErasures::has_erased(std::string_view owner, std::uint64_t from) const {
+    const std::uint64_t own_hash = keyed_hash(owner);
+    const std::scoped_lock lock(mutex_);
+    return std::any_of(by_first_event_.lower_bound(from), by_first_event_.end(),
+                       [&](const auto& one) { return one.second.owner_hash == own_hash; });
 }
 
 }}  // namespace keyledger::http

@@ -23,6 +23,9 @@ public:
     std::uint64_t cleared_for(std::string_view owner, std::uint64_t from,
                               const EventLog& log) const;
 
+    // Whether this node has erased the owner at the event `from` or later.
+    bool has_erased(std::string_view owner, std::uint64_t from) const;
+
 private:
     struct Erasure {
         std::uint64_t end = 0, owner_hash = 0;

@@ -174,6 +174,7 @@ Result<void> authorize_command(const Circumstances& given) {
     const Demand demand = demand_of(command);
     if (authority.bound_owner) {
         TRY(require_customers_command(*authority.bound_owner, command));
+        TRY(require_owner_not_erased(given));
     } else {
         if (signs_in_or_out(authority, command)) return {};
         const bool has_scope = std::ranges::any_of(

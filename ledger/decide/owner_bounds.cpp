@@ -54,16 +54,22 @@ std::vector<KeyState> customers_keys(const Circumstances& given) {
     return owned;
 }
 
+Result<void> require_owner_not_erased(const Circumstances& given) {
+    const std::uint64_t cleared = given.customer()->erasures_cleared;
+    if (given.state.retention().erased_until <= cleared) return {};
+    // The ledger doesn't keep who was erased. But an erasure takes the names of all the owner's
+    // keys, so an older key with a name shows that it was somebody else's. A key that has changed
+    // since shows nothing, because it may have been given to this owner afterwards.
+    const auto has_survived = [&](const KeyState& key) {
+        return key.seq < cleared && !key.settings.name.empty();
+    };
+    if (std::ranges::any_of(customers_keys(given), has_survived)) return {};
+    return Rejection{Refusal::credential_ended};
+}
+
 Result<void> require_room_for_key(const Circumstances& given, std::span<const KeyState> owned) {
     const OwnerBounds& bounds = *given.customer();
-    // The ledger doesn't keep who was erased. But an erasure takes the names of all the owner's
-    // keys, so an older key with a name shows that it was somebody else's.
-    const auto has_survived = [&](const KeyState& key) {
-        return key.created_seq < bounds.erasures_cleared && !key.settings.name.empty();
-    };
-    const bool is_in_doubt = given.state.retention().erased_until > bounds.erasures_cleared;
-    if (is_in_doubt && std::ranges::none_of(owned, has_survived))
-        return Rejection{Refusal::credential_ended};
+    TRY(require_right(bounds.may_create));
     std::uint64_t newest_key = 0, working = 0;
     for (const KeyState& key : owned) {
         newest_key = std::max(newest_key, key.created_seq);

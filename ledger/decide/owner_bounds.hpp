@@ -16,6 +16,9 @@ Result<void> require_customers_command(const OwnerBounds& bounds, const Command&
 // All keys of the customer in the workspace, whatever their status.
 std::vector<KeyState> customers_keys(const Circumstances& given);
 
+// Refuses a session whose owner may have been erased since it was opened.
+Result<void> require_owner_not_erased(const Circumstances& given);
+
 // Whether the customer may have one more working key, be it a new one or one that a rotation
 // revives. `owned` is the result of customers_keys.
 Result<void> require_room_for_key(const Circumstances& given, std::span<const KeyState> owned);

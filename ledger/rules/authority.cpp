@@ -1,6 +1,7 @@
 #include "ledger/rules/authority.hpp"
 
 #include "ledger/base/unicode.hpp"
+#include "ledger/rules/overloaded.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/values/scope.hpp"
 
@@ -132,10 +133,21 @@ Sight sight_of(const Authority& authority, const WorkspaceDocument& workspace,
     const std::optional<OwnerBounds>& bounds = authority.bound_owner;
     if (!authority.reaches(key.workspace)) return bounds ? Sight::hidden : Sight::forbidden;
     if (!bounds) return Sight::visible;
+    if (bounds->is_owner_erased) return Sight::hidden;
     if (tidied(key.settings.owner) != bounds->owner) return Sight::hidden;
     return out_of_bounds(*bounds, workspace, key.environment, key.settings.resource, key.scopes)
                ? Sight::forbidden
                : Sight::visible;
+}
+
+bool is_within_workspace(const Event& event, std::string_view workspace) {
+    if (event.envelope.workspace != workspace) return false;
+    if (workspace != system_slug) return true;
+    return std::visit(
+        []<class Fact>(const Fact&) {
+            return !OneOf<Fact, KeysUsed, UsageSummarized, HistoryRead, ValuesErased>;
+        },
+        event.body);
 }
 
 }}  // namespace keyledger::ledger

@@ -33,6 +33,8 @@ struct OwnerBounds {
     std::optional<RateLimit> rate_limit;
     // Erasures before this event are older than the session, or known to be of other owners.
     std::uint64_t erasures_cleared = 0;
+    // This node knows that the owner was erased after the session was opened. No token holds this.
+    bool is_owner_erased = false;
 };
 
 struct Authority {
@@ -118,5 +120,9 @@ enum class Sight : std::uint8_t {
     visible
 };
 Sight sight_of(const Authority& authority, const WorkspaceDocument& workspace, const KeyState& key);
+
+// Whether a caller that is bound to the workspace may read the whole event. Some events are filed
+// under `system` although they name keys of any workspace.
+bool is_within_workspace(const Event& event, std::string_view workspace);
 
 }}  // namespace keyledger::ledger

@@ -68,6 +68,10 @@ class CustomerLimits:
             for customer, kind in list(self.spent):
                 if customer[1] == owner:
                     self.spent[customer, kind], self.grants[customer, kind] = [], {}
+        if step.caller.kind == "portal" and step.changes and not step.operation.is_public:
+            erasure = self.erasures.get(step.caller.bounds["owner"])
+            if erasure and erasure.number > step.caller.origin.number:
+                yield IN_BOUNDS, "a session from before an erasure acts for the erased owner"
         for before, after in step.changes:
             if after["workspace"] == SYSTEM:
                 continue
@@ -153,9 +157,6 @@ class CustomerLimits:
             yield WITHIN_LIMITS, f"a customer {verb} a key while another is suspended"
         elif customer in self.blocked:
             yield WITHIN_LIMITS, f"a customer {verb} a key after revoking a suspended one"
-        erasure = self.erasures.get(bounds["owner"])
-        if erasure and erasure.number > step.caller.origin.number:
-            yield IN_BOUNDS, f"a session from before an erasure {verb} a key for the erased owner"
         if before is None:
             last = max(map(end_of, others), default=None)
             sources = working or [each for each in others if end_of(each) == last]
