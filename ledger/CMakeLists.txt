@@ -6,7 +6,14 @@ set(CAPNPC_OUTPUT_DIR ${PROJECT_BINARY_DIR}/generated/ledger/stored)
 file(MAKE_DIRECTORY ${CAPNPC_OUTPUT_DIR})
 set(CAPNPC_SRC_PREFIX ${CMAKE_CURRENT_SOURCE_DIR}/stored)
 capnp_generate_cpp(event_schema_sources event_schema_headers stored/event.capnp)
-add_library(event_schema STATIC ${event_schema_sources} ${event_schema_headers})
+set(event_layout ${CAPNPC_OUTPUT_DIR}/event_layout.hpp)
+add_custom_command(OUTPUT ${event_layout}
+    COMMAND ${CMAKE_COMMAND} -DCAPNP=${CAPNP_EXECUTABLE}
+        -DSCHEMA=event.capnp -DHEADER=${event_layout} -P event_layout.cmake
+    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/stored
+    DEPENDS stored/event.capnp stored/event_layout.cmake
+    VERBATIM)
+add_library(event_schema STATIC ${event_schema_sources} ${event_schema_headers} ${event_layout})
 target_include_directories(event_schema SYSTEM PUBLIC ${PROJECT_BINARY_DIR}/generated)
 target_link_libraries(event_schema PUBLIC CapnProto::capnp)
 
@@ -119,21 +126,10 @@ add_library(ledger STATIC
     rules/workspace.cpp
     stored/erased_value.cpp
     stored/event_codec.cpp
-    stored/event_fields.cpp
-    stored/event_reader.cpp
-    stored/batch_encoder.cpp
-    stored/event_writer.cpp
     stored/leaf_links.cpp
-    stored/notice_writer.cpp
     stored/packed_uses.cpp
     stored/personal.cpp
-    stored/removed_event.cpp
-    stored/retention_writer.cpp
-    stored/spelling.cpp
-    stored/value_writer.cpp
-    stored/batch_decoder.cpp
-    stored/frequent_events.cpp
-    stored/wire_writer.cpp)
+    stored/removed_event.cpp)
 compile_alone(base/openssl_random.cpp base/sha256.cpp)  # want OpenSSL without its warnings
 target_link_libraries(ledger
     PUBLIC project_options Boost::headers

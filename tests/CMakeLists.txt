@@ -135,13 +135,12 @@ if(KEYLEDGER_TESTS)
 
     add_executable(stored_tests
         ledger/backup/backup_archive_test.cpp
-        ledger/stored/batch_decoder_test.cpp
+        ledger/stored/canonical_test.cpp
         ledger/stored/event_codec_test.cpp
         ledger/log/event_log_test.cpp
         ledger/stored/event_schema_test.cpp
         ledger/stored/event_spelling_test.cpp
         ledger/rules/event_test.cpp
-        ledger/stored/frequent_events_test.cpp
         ledger/stored/golden_events_test.cpp
         ledger/stored/leaf_links_test.cpp
         ledger/log/log_rows_test.cpp
@@ -157,7 +156,6 @@ if(KEYLEDGER_TESTS)
         ledger/rocksdb/rocksdb_purge_test.cpp
         ledger/log/tree_reader_test.cpp
         ledger/log/tree_rows_test.cpp
-        ledger/stored/wire_writer_test.cpp
         support/database_edit.cpp)
     target_link_libraries(stored_tests PRIVATE
         project_root test_support event_schema RocksDB::rocksdb-shared Catch2::Catch2WithMain)
@@ -237,7 +235,6 @@ if(KEYLEDGER_TESTS)
         http/profiles_test.cpp
         http/query_test.cpp
         http/retention_body_test.cpp
-        http/router_test.cpp
         http/verify_body_test.cpp
         http/webhooks_test.cpp
         http/workspace_body_test.cpp
@@ -255,6 +252,7 @@ if(KEYLEDGER_TESTS)
         http/request_id_test.cpp
         http/retention_test.cpp
         http/revocation_test.cpp
+        http/router_test.cpp
         http/stale_test.cpp
         support/net/test_node.cpp)
     target_link_libraries(http_cluster_tests

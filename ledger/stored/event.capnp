@@ -1,5 +1,6 @@
 # An event as it is hashed and kept, schema 1 (ledger/stored/event_codec.hpp has the frame around it).
 # Final: fields and kinds are only ever added, at the end. Bytes once written are never written again.
+# The build derives all offsets from this file; event_mapping.hpp pairs each field with a C++ member.
 #
 # Each event has exactly one spelling, which the reader holds every leaf to:
 # - The message is canonical, and has nothing that this schema does not know.
@@ -108,7 +109,7 @@ struct KeyScoped {
 }
 
 struct KeyChanged {
-  changed @0 :UInt64;   # bit 1 << Setting, ledger/rules/event.hpp
+  changed @0 :UInt64;   # bit 1 << Setting, ledger/rules/key_fields.hpp
   before @1 :Settings;  # name: erasable 6, owner: erasable 7, metadata: erasable 8
   after @2 :Settings;   # name: erasable 3, owner: erasable 4, metadata: erasable 5
   window @3 :Int64;     # since format 3; if it sets a calendar quota: when the current window ends
@@ -257,7 +258,7 @@ struct ErasureFinished {
 struct WebhookSet {
   idHigh @0 :UInt64;
   idLow @1 :UInt64;
-  types @2 :UInt32;   # bit 1 << NoticeType, ledger/rules/notice_facts.hpp; 0: it is removed
+  types @2 :UInt32;   # bit 1 << NoticeType, ledger/rules/event_kind.hpp; 0: it is removed
   logKey @3 :UInt32;  # a key id, as in a verifier key
   url @4 :Data;       # erasable 10
   ofWorkspace @5 :Text;
@@ -267,7 +268,7 @@ struct WebhookSet {
 struct NoticeRaised {
   ofKeyHigh @0 :UInt64;
   ofKeyLow @1 :UInt64;
-  type @2 :UInt64;  # NoticeType, ledger/rules/notice_facts.hpp; from `expiring` on
+  type @2 :UInt64;  # NoticeType, ledger/rules/event_kind.hpp; from `expiring` on
   moment @3 :Int64;
   level @4 :UInt64;
   limit @5 :UInt64;
@@ -357,7 +358,7 @@ struct ErasedKey {
   keyLow @1 :UInt64;
   from @2 :UInt64;
   until @3 :UInt64;
-  lost @4 :UInt64;  # bit 1 << Setting, ledger/rules/event.hpp
+  lost @4 :UInt64;  # bit 1 << Setting, ledger/rules/key_fields.hpp
 }
 
 struct Settings {

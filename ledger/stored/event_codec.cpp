@@ -1,7 +1,8 @@
 #include "ledger/stored/event_codec.hpp"
 
-#include "ledger/stored/event_reader.hpp"
-#include "ledger/stored/event_writer.hpp"
+#include "ledger/stored/canonical_reader.hpp"
+#include "ledger/stored/canonical_writer.hpp"
+#include "ledger/stored/event_mapping.hpp"
 #include "ledger/stored/personal.hpp"
 #include "ledger/stored/removed_event.hpp"
 
@@ -15,8 +16,6 @@ using namespace std::string_view_literals;
 constexpr std::string_view frame = "KL\0\1\0\0\0\1"sv;
 static_assert(frame.size() == leaf_frame_bytes);
 
-constexpr std::size_t leaf_bytes_usual = 640;
-
 }  // namespace
 
 StoredEvent encode(Event& event, Random& salts) {
@@ -27,10 +26,11 @@ StoredEvent encode(Event& event, Random& salts) {
 }
 
 std::string encode_leaf(const Event& event) {
+    thread_local wire::CanonicalWriter writer;
+    const std::string_view message = writer.write_root(schema::Event{}, event);
     std::string leaf;
-    leaf.reserve(leaf_bytes_usual);
-    leaf = frame;
-    append_message(event, leaf);
+    leaf.reserve(frame.size() + message.size());
+    leaf.append(frame).append(message);
     return leaf;
 }
 
@@ -40,11 +40,19 @@ bool has_leaf_frame(std::string_view leaf) {
 }
 
 std::optional<Event> decode(std::string_view leaf, std::string_view personal) {
-    if (is_removed(leaf)) return personal.empty() ? read_removed(leaf) : std::nullopt;
-    if (!has_leaf_frame(leaf)) return std::nullopt;
-    std::optional<Event> event = read_message(leaf.substr(frame.size()));
-    if (event && !restore(*event, personal)) event.reset();
+    std::optional<Event> event;
+    decode_into(leaf, personal, event);
     return event;
+}
+
+void decode_into(std::string_view leaf, std::string_view personal, std::optional<Event>& event) {
+    if (!has_leaf_frame(leaf)) {
+        event = personal.empty() ? read_removed(leaf) : std::nullopt;
+        return;
+    }
+    if (!event) event.emplace();
+    wire::CanonicalReader reader(leaf.substr(frame.size()));
+    if (!reader.read_root(schema::Event{}, *event) || !restore(*event, personal)) event.reset();
 }
 
 }}  // namespace keyledger::ledger

@@ -24,6 +24,8 @@
 namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t leaf_bytes_max = 65'535;
+// What precedes the message in a leaf.
+inline constexpr std::size_t leaf_frame_bytes = 8;
 
 struct StoredEvent {
     std::string leaf;
@@ -31,7 +33,7 @@ struct StoredEvent {
 };
 
 // Writes `event`, drawing salts, and sets the commitments in it. The leaf may come out longer than
-// leaf_bytes_max: the caller refuses it. Any thread.
+// leaf_bytes_max: the caller refuses it. Asserts the conditions of event_mapping.hpp. Any thread.
 StoredEvent encode(Event& event, Random& salts);
 // The leaf alone, of an event whose commitments are set.
 std::string encode_leaf(const Event& event);
@@ -42,7 +44,9 @@ bool has_leaf_frame(std::string_view leaf);
 
 // The event that `leaf` holds, with its erasable values from `personal` where they are still there;
 // an EventRemoved if it was removed (removed_event.hpp). Nothing if the bytes are neither, or a
-// value does not fit its commitment.
+// value does not fit its commitment. Texts are not checked to be UTF-8. Any thread.
 std::optional<Event> decode(std::string_view leaf, std::string_view personal);
+// The same, but reuses the memory that `event` holds.
+void decode_into(std::string_view leaf, std::string_view personal, std::optional<Event>& event);
 
 }}  // namespace keyledger::ledger

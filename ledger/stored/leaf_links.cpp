@@ -4,225 +4,151 @@
 #include "ledger/stored/numbers.hpp"
 #include "ledger/stored/personal.hpp"
 #include "ledger/stored/removed_event.hpp"
-#include "ledger/stored/words.hpp"
+#include "ledger/stored/wire.hpp"
+
+#include <ledger/stored/event_layout.hpp>
 
 #include <algorithm>
-#include <cassert>
 #include <cstddef>
 #include <cstring>
-#include <iterator>
 #include <optional>
 
 namespace keyledger { inline namespace ledger {
 namespace {
 
-constexpr std::size_t word = leaf_word_bytes;
-constexpr std::size_t frame_bytes = 8;
+using wire::StructView;
+using StoredBody = decltype(schema::Event::body)::Type;
 
-// Where event.capnp has them: numbers by word, or word and bit; pointers by their number.
-constexpr std::size_t seq_word = 0, time_word = 3, revision_word = 4, kinds_word = 5;
-constexpr std::size_t stream_key_word = 6;
-constexpr unsigned stream_kind_bit = 32, body_kind_bit = 48;
-constexpr std::size_t previous_pointer = 1, body_pointer = 6, rows_pointer = 0;
-constexpr std::size_t address_pointer = 3, reason_pointer = 4;
-constexpr std::uint64_t created_kind = 2, changed_kind = 4, keys_used_kind = 9, sealed_kind = 14;
-constexpr std::uint64_t summarized_kind = 22, removed_kind = 23, erased_kind = 25;
-constexpr std::uint64_t webhook_kind = 27;
-constexpr std::size_t webhook_url_pointer = 0;
-constexpr std::size_t summary_first_word = 0, summary_next_word = 1;
-constexpr std::size_t stated_key_word = 0, stated_total_word = 2, stated_last_seq_word = 3;
-constexpr std::size_t removal_details_word = 0, removal_until_word = 1, removal_before_word = 2;
-constexpr std::size_t erased_key_word = 0, erased_from_word = 2, erased_until_word = 3;
-constexpr std::size_t erased_lost_word = 4;
-constexpr std::size_t erasable_settings = 3;  // the first pointers of Settings
-constexpr std::size_t sealed_keys_word = 0, sealed_at_seq_word = 1, sealed_root_pointer = 0;
-constexpr std::size_t row_key_word = 0, row_count_word = 2, row_total_word = 5;
-constexpr std::size_t row_prev_seq_word = 6, row_address_pointer = 2;
-constexpr unsigned row_count_bit = 32;
+// Unlike CanonicalReader, these functions skip fields. They accept any target inside the message.
+bool is_inside_message(std::string_view message, std::size_t begin, std::size_t words) {
+    const std::size_t size = message.size() / leaf_word_bytes;
+    return begin <= size && words <= size - begin;
+}
 
-// A struct inside the message: what lies behind its end is zero.
-class Struct {
-public:
-    Struct(std::string_view message, std::size_t begin, std::size_t words, std::size_t pointers)
-        : message_(message), begin_(begin), words_(words), pointers_(pointers) {}
+std::optional<StructView> struct_at(std::string_view message, wire::Pointer from) {
+    if (from.kind() != wire::PointerKind::to_struct) return {};
+    if (!is_inside_message(message, from.target(), from.shape().words())) return {};
+    return StructView{message, from.target(), from.shape()};
+}
 
-    std::uint64_t number(std::size_t index) const {
-        return index < words_ ? load_word(message_, begin_ + index * word) : 0;
-    }
-    KeyId key(std::size_t index) const { return {joined({number(index), number(index + 1)})}; }
-    // Where a pointer that is not null stands.
-    std::optional<std::size_t> pointer(std::size_t index) const {
-        const std::size_t at = begin_ + (words_ + index) * word;
-        if (index >= pointers_ || load_word(message_, at) == 0) return {};
-        return at;
-    }
+std::optional<StructView> required_struct(const StructView& in, auto field) {
+    return in[field].is_null() ? std::nullopt : struct_at(in.message, in[field]);
+}
 
-private:
-    std::string_view message_;
-    std::size_t begin_, words_, pointers_;
-};
+std::optional<StructView> root_struct(std::string_view leaf) {
+    if (!has_leaf_frame(leaf)) return {};
+    const std::string_view message = leaf.substr(leaf_frame_bytes);
+    return struct_at(message, wire::root_of(message));
+}
 
-// Reads pointers; each gives nothing where it would lead out of the message.
-class Message {
-public:
-    explicit Message(std::string_view bytes) : bytes_(bytes) {}
+// Calls `visit` with each element. Returns false if the field is neither null nor a list of
+// structs.
+bool each_element(const StructView& in, auto field, const auto& visit) {
+    const wire::Pointer from = in[field];
+    if (from.is_null()) return true;
+    if (!from.is_list_of(wire::Elements::structs) ||
+        !is_inside_message(in.message, from.target(), 1))
+        return false;
+    const wire::Pointer tag{load_word(in.message, from.target() * leaf_word_bytes)};
+    const std::size_t begin = from.target() + 1, words = tag.shape().words();
+    if (words == 0 || !is_inside_message(in.message, begin, tag.tag_count() * words)) return false;
+    for (std::size_t i = 0; i < tag.tag_count(); ++i)
+        visit(StructView{in.message, begin + i * words, tag.shape()});
+    return true;
+}
 
-    std::optional<Struct> struct_at(std::size_t at) const {
-        if (at + word > bytes_.size()) return {};
-        const std::uint64_t pointer = load_word(bytes_, at);
-        if ((pointer & 3) != 0) return {};
-        return inside(target(at, pointer), pointer >> 32 & 0xffff, pointer >> 48);
-    }
-
-    std::optional<std::string_view> bytes_at(std::size_t at) const {
-        const std::uint64_t pointer = load_word(bytes_, at);
-        const std::uint64_t begin = target(at, pointer);
-        const std::uint64_t size = pointer >> 35;
-        constexpr std::uint64_t of_bytes = 2;
-        if ((pointer & 3) != 1 || (pointer >> 32 & 7) != of_bytes) return {};
-        if (begin > bytes_.size() || size > bytes_.size() - begin) return {};
-        return bytes_.substr(begin, size);
-    }
-
-    // Calls `visit` with each element of a list of structs; false if it is none.
-    template <class Visit>
-    bool each(std::size_t at, Visit visit) const {
-        const std::uint64_t pointer = load_word(bytes_, at);
-        constexpr std::uint64_t of_structs = 7;
-        if ((pointer & 3) != 1 || (pointer >> 32 & 7) != of_structs) return false;
-        const std::uint64_t begin = target(at, pointer);
-        if (begin > bytes_.size() - word) return false;
-        const std::uint64_t tag = load_word(bytes_, begin);
-        const std::uint64_t count = (tag & 0xffff'ffff) >> 2;
-        const std::uint64_t words = tag >> 32 & 0xffff, pointers = tag >> 48;
-        if (words + pointers == 0 || count > bytes_.size()) return false;
-        for (std::uint64_t i = 0; i < count; ++i) {
-            const auto element =
-                inside(begin + word + i * (words + pointers) * word, words, pointers);
-            if (!element) return false;
-            visit(*element);
-        }
-        return true;
-    }
-
-private:
-    // The offset is signed, in words from behind the pointer; one before the message comes out as
-    // a number that is beyond its end.
-    static std::uint64_t target(std::size_t at, std::uint64_t pointer) {
-        const auto low = static_cast<std::int32_t>(pointer & 0xffff'ffff);
-        return at + word + static_cast<std::uint64_t>(std::int64_t{low >> 2} * 8);
-    }
-
-    std::optional<Struct> inside(std::uint64_t begin, std::uint64_t words,
-                                 std::uint64_t pointers) const {
-        const std::uint64_t size = (words + pointers) * word;
-        if (begin > bytes_.size() || size > bytes_.size() - begin) return {};
-        return Struct(bytes_, begin, words, pointers);
-    }
-
-    std::string_view bytes_;
-};
-
-// All zero where the pointer is null.
-bool read_digest(const Message& message, const std::optional<std::size_t>& pointer, Digest& out) {
+// A null pointer gives a digest of zeros.
+bool read_digest(const StructView& in, auto field, Digest& out) {
+    const wire::Pointer from = in[field];
     out = {};
-    if (!pointer) return true;
-    const auto bytes = message.bytes_at(*pointer);
-    const auto digest = bytes ? digest_from_bytes(*bytes) : std::nullopt;
-    if (digest) out = *digest;
-    return digest.has_value();
+    if (from.is_null()) return true;
+    if (!from.is_list_of(wire::Elements::bytes) || from.length() != out.size()) return false;
+    if (!is_inside_message(in.message, from.target(), whole_words(out.size()))) return false;
+    std::memcpy(out.data(), in.message.data() + from.target() * leaf_word_bytes, out.size());
+    return true;
 }
 
-bool read_uses(const Message& message, const Struct& used, LeafLinks& links) {
-    const auto rows = used.pointer(rows_pointer);
-    if (!rows) return true;
-    return message.each(*rows, [&](const Struct& row) {
-        links.commitments += row.pointer(row_address_pointer) ? 1U : 0U;
-        const auto checks = static_cast<std::uint32_t>(row.number(row_count_word) >> row_count_bit);
+void count_commitments(const StructView& in, LeafLinks& links, auto... fields) {
+    links.commitments += ((in[fields].is_null() ? 0U : 1U) + ...);
+}
+
+bool count_settings(const StructView& body, auto field, LeafLinks& links) {
+    using Settings = schema::Settings;
+    const auto settings = required_struct(body, field);
+    if (settings)
+        count_commitments(*settings, links, Settings::name, Settings::owner, Settings::metadata);
+    return settings.has_value();
+}
+
+bool read_body(schema::KeyCreated field, const StructView& body, LeafLinks& links) {
+    return count_settings(body, field.settings, links);
+}
+
+bool read_body(schema::KeyChanged field, const StructView& body, LeafLinks& links) {
+    return count_settings(body, field.before, links) && count_settings(body, field.after, links);
+}
+
+bool read_body(schema::KeysUsed field, const StructView& body, LeafLinks& links) {
+    using Row = schema::UseRow;
+    return each_element(body, field.rows, [&](const StructView& row) {
+        count_commitments(row, links, Row::address);
         // A row without checks adds 1 to the total, or a proof could leave it out unnoticed.
-        links.uses.push_back({.key = row.key(row_key_word),
-                              .count = std::max(checks, 1U),
-                              .total = row.number(row_total_word),
-                              .prev_seq = row.number(row_prev_seq_word)});
+        links.uses.push_back({.key = {row[Row::key]},
+                              .count = std::max(row[Row::count], 1U),
+                              .total = row[Row::total],
+                              .prev_seq = row[Row::prev_seq]});
     });
 }
 
-bool read_summary(const Message& message, const Struct& summarized, LeafLinks& links) {
-    links.summary = SummaryLink{.begins = summarized.number(summary_first_word) == 0,
-                                .ends = summarized.number(summary_next_word) == 0};
-    const auto rows = summarized.pointer(rows_pointer);
-    if (!rows) return true;
-    return message.each(*rows, [&](const Struct& row) {
-        links.stated.push_back({.key = row.key(stated_key_word),
-                                .total = row.number(stated_total_word),
-                                .last_seq = row.number(stated_last_seq_word)});
+bool read_body(schema::UsageSummarized field, const StructView& body, LeafLinks& links) {
+    using Row = schema::StatedUse;
+    links.summary = SummaryLink{.begins = body[field.first] == 0, .ends = body[field.next] == 0};
+    return each_element(body, field.rows, [&](const StructView& row) {
+        links.stated.push_back(
+            {.key = {row[Row::key]}, .total = row[Row::total], .last_seq = row[Row::last_seq]});
     });
 }
 
-bool read_erasure(const Message& message, const Struct& erased, LeafLinks& links) {
-    const auto keys = erased.pointer(rows_pointer);
-    if (!keys) return true;
-    return message.each(*keys, [&](const Struct& key) {
-        links.erased.push_back({.key = key.key(erased_key_word),
-                                .from = key.number(erased_from_word),
-                                .until = key.number(erased_until_word),
-                                .lost = static_cast<std::uint32_t>(key.number(erased_lost_word))});
+bool read_body(schema::ValuesErased field, const StructView& body, LeafLinks& links) {
+    using Row = schema::ErasedKey;
+    return each_element(body, field.keys, [&](const StructView& row) {
+        links.erased.push_back({.key = {row[Row::key]},
+                                .from = row[Row::from],
+                                .until = row[Row::until],
+                                .lost = static_cast<std::uint32_t>(row[Row::lost])});
     });
 }
 
-bool read_removal(const Struct& removed, std::optional<RemovalLink>& removal) {
-    removal.emplace().until = removed.number(removal_until_word);
-    removal->before = at(static_cast<std::int64_t>(removed.number(removal_before_word)));
-    return number(removed.number(removal_details_word), Details::reads, removal->details);
+bool read_body(schema::DetailsRemoved field, const StructView& body, LeafLinks& links) {
+    links.removal = RemovalLink{.until = body[field.until], .before = at(body[field.before])};
+    return number(body[field.details], Details::reads, links.removal->details);
 }
 
-bool read_seal(const Message& message, const Struct& sealed, std::optional<SealLink>& seal) {
-    seal = SealLink{.root = {},
-                    .keys = sealed.number(sealed_keys_word),
-                    .at_seq = sealed.number(sealed_at_seq_word)};
-    return read_digest(message, sealed.pointer(sealed_root_pointer), seal->root);
+bool read_body(schema::StreamHeadsSealed field, const StructView& body, LeafLinks& links) {
+    links.seal = SealLink{.keys = body[field.keys], .at_seq = body[field.at_seq]};
+    return read_digest(body, field.root, links.seal->root);
 }
 
-// Of the settings that the body's pointer `index` leads to.
-bool count_settings(const Message& message, const Struct& body, std::size_t index,
-                    LeafLinks& links) {
-    const auto at = body.pointer(index);
-    const auto settings = at ? message.struct_at(*at) : std::nullopt;
-    if (!settings) return false;
-    for (std::size_t i = 0; i < erasable_settings; ++i) {
-        links.commitments += settings->pointer(i) ? 1U : 0U;
+bool read_body(schema::WebhookSet field, const StructView& body, LeafLinks& links) {
+    count_commitments(body, links, field.url);
+    return true;
+}
+
+template <class Case>
+bool read_body_if(const StructView& event, LeafLinks& links) {
+    if constexpr (requires { read_body(Case{}, event, links); }) {
+        if (event[StoredBody::tag] == StoredBody::tag_of<Case>) {
+            const auto body = required_struct(event, schema::Event::body);
+            return body && read_body(Case{}, *body, links);
+        }
     }
     return true;
 }
 
-bool read_body(const Message& message, const Struct& event, std::uint64_t kind, LeafLinks& links) {
-    constexpr std::uint64_t linked[] = {created_kind, changed_kind,    keys_used_kind,
-                                        sealed_kind,  summarized_kind, removed_kind,
-                                        erased_kind,  webhook_kind};
-    if (std::ranges::find(linked, kind) == std::end(linked)) return true;
-    const auto at = event.pointer(body_pointer);
-    const auto body = at ? message.struct_at(*at) : std::nullopt;
-    if (!body) return false;
-    switch (kind) {
-        case created_kind:
-            return count_settings(message, *body, 0, links);
-        case changed_kind:
-            return count_settings(message, *body, 0, links) &&
-                   count_settings(message, *body, 1, links);
-        case keys_used_kind:
-            return read_uses(message, *body, links);
-        case summarized_kind:
-            return read_summary(message, *body, links);
-        case removed_kind:
-            return read_removal(*body, links.removal);
-        case erased_kind:
-            return read_erasure(message, *body, links);
-        case webhook_kind:
-            links.commitments += body->pointer(webhook_url_pointer) ? 1U : 0U;
-            return true;
-        default:
-            return read_seal(message, *body, links.seal);
-    }
+// Event types without a read_body() above, including unknown ones, have no links in their body.
+template <std::size_t TagBit, class... Cases>
+bool read_any_body(wire::Union<TagBit, Cases...>, const StructView& event, LeafLinks& links) {
+    return (read_body_if<Cases>(event, links) && ...);
 }
 
 bool read_place(std::string_view stored, LeafLinks& links) {
@@ -238,7 +164,8 @@ bool read_place(std::string_view stored, LeafLinks& links) {
 
 }  // namespace
 
-bool read_links(std::string_view leaf, LeafLinks& links) {
+// Verification calls this for every event, so its helpers are inlined.
+[[gnu::flatten]] bool read_links(std::string_view leaf, LeafLinks& links) {
     links.uses.clear();
     links.stated.clear();
     links.erased.clear();
@@ -248,47 +175,31 @@ bool read_links(std::string_view leaf, LeafLinks& links) {
     links.commitments = 0;
     links.is_removed = is_removed(leaf);
     if (links.is_removed) return read_place(leaf, links);
-    if (!has_leaf_frame(leaf)) return false;
-    const Message message(leaf.substr(frame_bytes));
-    const auto event = message.struct_at(0);
-    if (!event) return false;
-    links.seq = event->number(seq_word);
-    links.time = at(static_cast<std::int64_t>(event->number(time_word)));
-    links.stream_revision = event->number(revision_word);
-    const std::uint64_t kinds = event->number(kinds_word);
-    const std::uint64_t stream_kind = kinds >> stream_kind_bit & 0xff;
-    if (!number(stream_kind, StreamKind::audit, links.stream.kind)) return false;
-    links.stream.key = event->key(stream_key_word);
-    if (!read_digest(message, event->pointer(previous_pointer), links.previous)) return false;
-    for (const std::size_t erasable : {address_pointer, reason_pointer}) {
-        links.commitments += event->pointer(erasable) ? 1U : 0U;
-    }
-    return read_body(message, *event, kinds >> body_kind_bit, links);
+    const auto root = root_struct(leaf);
+    if (!root) return false;
+    const StructView& event = *root;
+    constexpr schema::Event field;
+    links.seq = event[field.seq];
+    links.time = at(event[field.time]);
+    links.stream_revision = event[field.stream_revision];
+    links.stream.key = {event[field.stream_key]};
+    count_commitments(event, links, field.actor_address, field.reason);
+    return number(event[field.stream_kind], StreamKind::audit, links.stream.kind) &&
+           read_digest(event, field.previous, links.previous) &&
+           read_any_body(StoredBody{}, event, links);
 }
 
 std::optional<StreamKind> stream_kind_of(std::string_view leaf) {
-    if (!has_leaf_frame(leaf)) return {};
-    const auto event = Message(leaf.substr(frame_bytes)).struct_at(0);
+    const auto event = root_struct(leaf);
     StreamKind kind{};
-    if (!event ||
-        !number(event->number(kinds_word) >> stream_kind_bit & 0xff, StreamKind::audit, kind))
-        return {};
+    if (!event || !number((*event)[schema::Event::stream_kind], StreamKind::audit, kind)) return {};
     return kind;
 }
 
-void set_previous(std::string& leaf, const Digest& previous) {
-    const Message message(std::string_view(leaf).substr(frame_bytes));
-    const std::size_t pointer = message.struct_at(0).value().pointer(previous_pointer).value();
-    const std::string_view old = message.bytes_at(pointer).value();
-    assert(old.size() == previous.size());
-    std::memcpy(leaf.data() + (old.data() - leaf.data()), previous.data(), previous.size());
-}
-
 std::optional<KeyId> created_key(std::string_view leaf) {
-    if (!has_leaf_frame(leaf)) return {};
-    const auto event = Message(leaf.substr(frame_bytes)).struct_at(0);
-    if (!event || event->number(kinds_word) >> body_kind_bit != created_kind) return {};
-    return event->key(stream_key_word);
+    const auto event = root_struct(leaf);
+    if (!event || (*event)[StoredBody::tag] != StoredBody::tag_of<schema::KeyCreated>) return {};
+    return KeyId{(*event)[schema::Event::stream_key]};
 }
 
 // A commitment is a list of bytes, and so stands at a whole word.
@@ -296,7 +207,8 @@ std::optional<std::size_t> committed_values(std::string_view leaf, std::string_v
     std::size_t values = 0;
     const bool all = each_commitment(personal, [&](const Digest& commitment) {
         ++values;
-        for (std::size_t at = frame_bytes; at + commitment.size() <= leaf.size(); at += word) {
+        for (std::size_t at = leaf_frame_bytes; at + commitment.size() <= leaf.size();
+             at += leaf_word_bytes) {
             if (std::memcmp(leaf.data() + at, commitment.data(), commitment.size()) == 0)
                 return true;
         }

@@ -12,7 +12,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <string>
 #include <string_view>
 #include <vector>
 
@@ -74,9 +73,6 @@ bool read_links(std::string_view leaf, LeafLinks& links);
 
 // Reads nothing else. Nothing for a removed event, or other bytes that are not a leaf. Any thread.
 std::optional<StreamKind> stream_kind_of(std::string_view leaf);
-
-// Overwrites `previous` in a leaf that has one. Any thread.
-void set_previous(std::string& leaf, const Digest& previous);
 
 // The key that the event creates; nothing if it is of another kind. Any thread.
 std::optional<KeyId> created_key(std::string_view leaf);

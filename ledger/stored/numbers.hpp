@@ -5,9 +5,9 @@
 #include "ledger/base/time.hpp"
 
 #include <array>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
-#include <string_view>
 
 namespace keyledger { inline namespace ledger {
 
@@ -18,19 +18,17 @@ struct Halves {
     std::uint64_t high = 0, low = 0;
 };
 
-inline Halves halves(const SixteenBytes& bytes) {
-    const std::string_view view(reinterpret_cast<const char*>(bytes.data()), bytes.size());
-    return {.high = load_u64(view), .low = load_u64(view.substr(8))};
+inline SixteenBytes joined(const Halves& halves) {
+    const auto big_endian = [](std::uint64_t word) {
+        return std::endian::native == std::endian::little ? __builtin_bswap64(word) : word;
+    };
+    return std::bit_cast<SixteenBytes>(std::array{big_endian(halves.high), big_endian(halves.low)});
 }
 
-inline SixteenBytes joined(const Halves& halves) {
-    SixteenBytes bytes;
-#pragma GCC unroll 8  // the compiler then merges the bytes into two swapped words
-    for (std::size_t i = 0; i < 8; ++i) {
-        bytes[i] = static_cast<std::uint8_t>(halves.high >> (56 - 8 * i));
-        bytes[8 + i] = static_cast<std::uint8_t>(halves.low >> (56 - 8 * i));
-    }
-    return bytes;
+// Comparing with Digest{} would call memcmp.
+inline bool is_all_zero(const Digest& digest) {
+    const auto words = std::bit_cast<std::array<std::uint64_t, 4>>(digest);
+    return (words[0] | words[1] | words[2] | words[3]) == 0;
 }
 
 // Since the epoch.

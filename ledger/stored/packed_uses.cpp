@@ -14,9 +14,6 @@ namespace {
 using namespace std::string_view_literals;
 
 constexpr std::string_view packed_frame = "KL\0\3"sv;
-constexpr std::uint64_t uses_kind = 9;
-constexpr std::size_t uses_body_pointer = 6;  // the last one of Event
-constexpr unsigned leaf_kind_bit = 48;
 constexpr std::size_t time_in_id_bytes = 6, rest_of_id_bytes = 10;
 // Most events have few texts. Where each row has its own there is nothing to find.
 constexpr std::size_t texts_compared_max = 16;
@@ -25,19 +22,18 @@ std::uint64_t word_of(std::string_view leaf, std::size_t index) {
     return index < leaf.size() / leaf_word_bytes ? load_word(leaf, index * leaf_word_bytes) : 0;
 }
 
-// What the pointer at that word leads to: the number of a word, which may be anywhere.
-std::size_t target_of(std::string_view leaf, std::size_t pointer_at) {
-    const auto low = static_cast<std::int32_t>(word_of(leaf, pointer_at) & half_word);
-    return pointer_at + 1 + static_cast<std::size_t>(std::int64_t{low >> 2});
+// Its target may be anywhere.
+wire::Pointer pointer_in(std::string_view leaf, std::size_t index) {
+    return {word_of(leaf, index), index};
 }
 
 // Only what would lead out of the leaf is looked at: the packed form is compared with it anyway.
 std::optional<UseRowsPlace> find_rows(std::string_view leaf) {
-    const std::size_t event_words = word_of(leaf, leaf_root_word) >> 32 & 0xffff;
-    const std::size_t body_at = leaf_root_word + 1 + event_words + uses_body_pointer;
-    const std::size_t body_words = word_of(leaf, body_at) >> 32 & 0xffff;
-    const std::size_t tag_at = target_of(leaf, target_of(leaf, body_at) + body_words);
-    const auto rows = use_rows_behind(tag_at, word_of(leaf, tag_at));
+    const std::size_t event_words = pointer_in(leaf, leaf_root_word).shape().numbers;
+    const auto body = pointer_in(leaf, leaf_event_word + event_words + schema::Event::body.slot);
+    const auto list =
+        pointer_in(leaf, body.target() + body.shape().numbers + schema::KeysUsed::rows.slot);
+    const auto rows = use_rows_behind(pointer_in(leaf, list.target()));
     const bool is_inside =
         rows && rows->begin > leaf_kinds_word + 1 && rows->end() <= leaf.size() / leaf_word_bytes;
     return is_inside ? rows : std::nullopt;
@@ -152,9 +148,9 @@ class TextTable {
 public:
     // From 1 on; 0 for a null pointer. Nothing if it leads to no bytes.
     std::optional<std::uint64_t> place_of(std::string_view leaf, std::size_t pointer_at) {
-        const std::uint64_t pointer = word_of(leaf, pointer_at);
-        if (pointer == 0) return 0;
-        const std::size_t begin = target_of(leaf, pointer_at), size = pointer >> 35;
+        const wire::Pointer pointer = pointer_in(leaf, pointer_at);
+        if (pointer.is_null()) return 0;
+        const std::size_t begin = pointer.target(), size = pointer.length();
         if (begin > leaf.size() / leaf_word_bytes) return {};
         if (size > leaf.size() - begin * leaf_word_bytes) return {};
         const std::string_view text = leaf.substr(begin * leaf_word_bytes, size);
@@ -222,10 +218,6 @@ std::vector<std::string_view> read_texts(PackedReader& in) {
     return texts;
 }
 
-std::size_t whole_words(std::size_t bytes) {
-    return (bytes + leaf_word_bytes - 1) / leaf_word_bytes;
-}
-
 // Behind the rows, in their order; `places` are those of the first row, then those of the next.
 bool write_texts(std::string& leaf, const UseRowsPlace& place,
                  const std::vector<std::string_view>& texts,
@@ -243,10 +235,8 @@ bool write_texts(std::string& leaf, const UseRowsPlace& place,
         for (std::size_t at = row + place.words; at < row + place.stride(); ++at, ++next) {
             if (*next == 0) continue;
             const std::string_view text = texts[*next - 1];
-            constexpr std::uint64_t list = 1, of_bytes = 2;
-            store_word(
-                leaf, at * leaf_word_bytes,
-                list | (begin - at - 1) << 2 | of_bytes << 32 | std::uint64_t{text.size()} << 35);
+            store_word(leaf, at * leaf_word_bytes,
+                       wire::list_pointer(at, begin, wire::Elements::bytes, text.size()));
             text.copy(leaf.data() + begin * leaf_word_bytes, text.size());
             begin += whole_words(text.size());
         }
@@ -261,7 +251,9 @@ bool is_packed(std::string_view stored) {
 }
 
 bool tells_of_uses(std::string_view leaf) {
-    return has_leaf_frame(leaf) && word_of(leaf, leaf_kinds_word) >> leaf_kind_bit == uses_kind;
+    const auto tag =
+        static_cast<wire::UInt16>(word_of(leaf, leaf_kinds_word) >> LeafBody::tag.shift);
+    return has_leaf_frame(leaf) && tag == LeafBody::tag_of<schema::KeysUsed>;
 }
 
 std::optional<std::string> pack_uses(std::string_view leaf, KeyNumbers* numbers) {
@@ -286,7 +278,7 @@ std::optional<std::string> unpack_uses(std::string_view packed, KeyNumbers* numb
     if (head <= leaf_kinds_word + 1 || head > leaf_words_max) return {};
     std::string leaf(head * leaf_word_bytes, '\0');
     for (std::size_t i = 0; i < head; ++i) store_word(leaf, i * leaf_word_bytes, in.word());
-    const auto place = use_rows_behind(head - 1, word_of(leaf, head - 1));
+    const auto place = use_rows_behind(pointer_in(leaf, head - 1));
     if (in.failed() || !place) return {};
     std::vector<UseNumbers> rows(place->count);
     if (!read_keys(in, rows, numbers)) return {};

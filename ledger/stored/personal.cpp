@@ -2,18 +2,15 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/sha256.hpp"
-#include "ledger/base/sha256_many.hpp"
+#include "ledger/stored/numbers.hpp"
 
 #include <algorithm>
-#include <array>
-#include <bit>
 #include <cassert>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
 #include <limits>
 #include <optional>
-#include <vector>
 
 namespace keyledger { inline namespace ledger {
 
@@ -57,6 +54,10 @@ struct Place {
     friend bool operator==(const Place&, const Place&) = default;
 };
 
+static_assert(personal_settings ==
+                  (bit_of(Setting::name) | bit_of(Setting::owner) | bit_of(Setting::metadata)),
+              "a personal setting needs two ordinals here, and must be counted in leaf_links.cpp");
+
 // Visits the erasable values that an event of its kind can have, in the order of their places.
 template <class AnyEvent, class Visit>
 void each_erasable(AnyEvent& event, Visit visit) {
@@ -94,14 +95,6 @@ void append(std::string& out, const Entry& entry) {
     out.append(entry.value);
 }
 
-// Takes `size` bytes off the front; nothing if there are not so many.
-std::optional<std::string_view> take(std::string_view& bytes, std::size_t size) {
-    if (bytes.size() < size) return std::nullopt;
-    const std::string_view taken = bytes.substr(0, size);
-    bytes.remove_prefix(size);
-    return taken;
-}
-
 // Takes an entry off the front; nothing, and nothing is taken, if there is no whole one.
 std::optional<Entry> take_entry(std::string_view& from) {
     if (from.empty()) return std::nullopt;
@@ -118,51 +111,19 @@ std::optional<Entry> take_entry(std::string_view& from) {
                  .value = bytes.substr(value_at, length)};
 }
 
-// Comparing with Digest{} would call memcmp.
-bool has_commitment(const Erasable& erasable) {
-    const auto words = std::bit_cast<std::array<std::uint64_t, 4>>(erasable.commitment);
-    return (words[0] | words[1] | words[2] | words[3]) != 0;
-}
+}  // namespace
 
-template <class Verify>
-bool restore_values(Event& event, std::string_view personal, Verify verify) {
-    bool fits = true;
-    std::optional<Entry> entry = take_entry(personal);
-    each_erasable(event, [&](Place place, Erasable& erasable) {
-        if (!has_commitment(erasable)) return;
-        if (!entry || entry->place != place) {
-            erasable.erased = true;
-            return;
-        }
-        fits = fits && verify(CommitmentOpening{entry->salt, entry->value, erasable.commitment});
-        erasable.value.clear();
-        erasable.value += entry->value;  // cheaper than assign, which allows for overlap
-        entry = take_entry(personal);
+std::string commit(Event& event, Random& salts) {
+    std::size_t count = 0, bytes = 0;
+    each_erasable(event, [&](Place, const Erasable& erasable) {
+        if (erasable.value.empty()) return;
+        count += 1;
+        bytes += 1 + 4 + salt_bytes + 4 + erasable.value.size();
     });
-    // What is left is malformed, out of order, there twice or without a commitment.
-    return fits && !entry && personal.empty();
-}
-
-// One call for all salts: each is a call of the kernel.
-std::string draw_salts(std::span<const Event> events, Random& salts) {
-    std::size_t count = 0;
-    for (const Event& event : events) {
-        each_erasable(event, [&](Place, const Erasable& erasable) {
-            if (!erasable.value.empty()) count += 1;
-        });
-    }
+    // All salts are drawn at once, because each draw is a system call.
     std::string drawn(count * salt_bytes, '\0');
     if (count > 0) salts.fill({reinterpret_cast<std::uint8_t*>(drawn.data()), drawn.size()});
-    return drawn;
-}
-
-// Takes a salt from `unused` for each value, and calls `hash` with it: a view into the result.
-template <class Hash>
-std::string salt_values(Event& event, std::string_view& unused, Hash hash) {
-    std::size_t bytes = 0;
-    each_erasable(event, [&](Place, const Erasable& erasable) {
-        if (!erasable.value.empty()) bytes += 1 + 4 + salt_bytes + 4 + erasable.value.size();
-    });
+    std::string_view unused = drawn;
 
     std::string personal;
     personal.reserve(bytes);
@@ -173,56 +134,30 @@ std::string salt_values(Event& event, std::string_view& unused, Hash hash) {
             return;
         }
         assert(!erasable.erased);
-        const std::string_view salt = *take(unused, salt_bytes);
+        const std::string_view salt = unused.substr(0, salt_bytes);
+        unused.remove_prefix(salt_bytes);
         append(personal, {.place = place, .salt = salt, .value = erasable.value});
-        const std::size_t salt_at = personal.size() - erasable.value.size() - 4 - salt_bytes;
-        hash(std::string_view(personal).substr(salt_at, salt_bytes), erasable);
-    });
-    return personal;
-}
-
-}  // namespace
-
-std::string commit(Event& event, Random& salts) {
-    const std::string drawn = draw_salts({&event, 1}, salts);
-    std::string_view unused = drawn;
-    return salt_values(event, unused, [](std::string_view salt, Erasable& erasable) {
         erasable.commitment = sha256({salt, erasable.value});
     });
-}
-
-std::vector<std::string> commit_many(std::span<Event> events, Random& salts) {
-    std::vector<std::string> personal;
-    personal.reserve(events.size());
-    std::vector<Sha256Message> messages;
-    std::vector<Erasable*> values;
-    const std::string drawn = draw_salts(events, salts);
-    std::string_view unused = drawn;
-    // The salts stay where they are: a string that holds one is too long to be stored inline.
-    for (Event& event : events) {
-        personal.push_back(salt_values(event, unused, [&](std::string_view salt, Erasable& value) {
-            messages.push_back({salt, value.value});
-            values.push_back(&value);
-        }));
-    }
-    std::vector<Digest> commitments(messages.size());
-    sha256_many(messages, commitments);
-    for (std::size_t i = 0; i < values.size(); ++i) values[i]->commitment = commitments[i];
     return personal;
 }
 
 bool restore(Event& event, std::string_view personal) {
-    return restore_values(event, personal, [](const CommitmentOpening& opening) {
-        return sha256({opening.salt, opening.value}) == opening.commitment;
+    bool fits = true;
+    std::optional<Entry> entry = take_entry(personal);
+    each_erasable(event, [&](Place place, Erasable& erasable) {
+        if (is_all_zero(erasable.commitment)) return;
+        if (!entry || entry->place != place) {
+            erasable.erased = true;
+            return;
+        }
+        fits = fits && sha256({entry->salt, entry->value}) == erasable.commitment;
+        erasable.value.clear();
+        erasable.value += entry->value;  // cheaper than assign, which allows for overlap
+        entry = take_entry(personal);
     });
-}
-
-bool restore_unverified(Event& event, std::string_view personal,
-                        std::vector<CommitmentOpening>& openings) {
-    return restore_values(event, personal, [&](const CommitmentOpening& opening) {
-        openings.push_back(opening);
-        return true;
-    });
+    // What is left is malformed, out of order, there twice or without a commitment.
+    return fits && !entry && personal.empty();
 }
 
 void each_erased(const Event& event,

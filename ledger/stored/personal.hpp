@@ -7,10 +7,8 @@
 
 #include <cstdint>
 #include <functional>
-#include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace keyledger { inline namespace ledger {
 
@@ -19,24 +17,11 @@ namespace keyledger { inline namespace ledger {
 // none. One that was erased keeps the commitment that it has, asserted, and is not among them. Any
 // thread.
 std::string commit(Event& event, Random& salts);
-// The same for each of `events`, with all salts drawn and all hashes computed at once.
-std::vector<std::string> commit_many(std::span<Event> events, Random& salts);
 
 // The reverse: `event` has the commitments, and gets the values that `personal` still holds; one
 // with a commitment and no value is marked erased. False if `personal` is anything else than such
 // values in order, or one does not fit its commitment; `event` is then of no use. Any thread.
 bool restore(Event& event, std::string_view personal);
-
-// A value with its salt, and what SHA-256(salt || value) must be.
-struct CommitmentOpening {
-    std::string_view salt, value;
-    Digest commitment{};
-};
-
-// Like restore(), but leaves the hashing to the caller, who must verify each opening that this
-// appends before using `event`. The openings point into `personal`.
-bool restore_unverified(Event& event, std::string_view personal,
-                        std::vector<CommitmentOpening>& openings);
 
 // Visits the values that a decoded event has lost, by the names and rows of PersonalValue.
 void each_erased(const Event& event,

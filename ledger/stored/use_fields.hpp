@@ -4,7 +4,9 @@
 
 #include "ledger/stored/event_codec.hpp"
 #include "ledger/stored/numbers.hpp"
-#include "ledger/stored/words.hpp"
+#include "ledger/stored/wire.hpp"
+
+#include <ledger/stored/event_layout.hpp>
 
 #include <array>
 #include <cstddef>
@@ -14,9 +16,14 @@
 
 namespace keyledger { inline namespace ledger {
 
-// Words of the leaf, from its frame on.
-inline constexpr std::size_t leaf_root_word = 1, leaf_seq_word = 2, leaf_time_word = 5,
-                             leaf_kinds_word = 7;
+using LeafBody = decltype(schema::Event::body)::Type;
+
+// Words of the leaf, from its frame on. The event directly follows the root pointer.
+inline constexpr std::size_t leaf_root_word = leaf_frame_bytes / leaf_word_bytes,
+                             leaf_event_word = leaf_root_word + 1,
+                             leaf_seq_word = leaf_event_word + schema::Event::seq.word,
+                             leaf_time_word = leaf_event_word + schema::Event::time.word,
+                             leaf_kinds_word = leaf_event_word + LeafBody::tag.word;
 inline constexpr std::size_t leaf_words_max = leaf_bytes_max / leaf_word_bytes;
 
 // The numbers of a row but for its key, in the order of their columns: each is expected by those
@@ -35,29 +42,28 @@ enum class UseField : std::uint8_t {
     remaining,
     credits
 };
-inline constexpr std::size_t use_fields = 12, use_row_texts = 3;
+inline constexpr std::size_t use_fields = 12, use_row_texts = schema::UseRow::shape.pointers;
+static_assert(1 + use_fields + use_row_texts == schema::UseRow::field_count,
+              "each number of UseRow except its key needs a column");
 
 struct UseFieldPlace {
     std::size_t word;  // of the row
     unsigned shift;
     std::uint64_t mask;
+
+    template <class Field>
+    constexpr UseFieldPlace(Field field)
+        : word(field.word),
+          shift(field.shift),
+          mask(~std::uint64_t{0} >> (64 - 8 * sizeof(typename Field::Type))) {}
 };
-inline constexpr std::uint64_t half_word = 0xffff'ffff, whole_word = ~std::uint64_t{0};
-inline constexpr std::array<UseFieldPlace, use_fields> use_field_places{{
-    {2, 0, half_word},
-    {2, 32, half_word},
-    {4, 0, whole_word},
-    {3, 0, whole_word},
-    {5, 0, whole_word},
-    {6, 0, whole_word},
-    {7, 0, half_word},
-    {7, 32, half_word},
-    {8, 0, whole_word},
-    {9, 0, whole_word},
-    {10, 0, whole_word},
-    {11, 0, whole_word},
-}};
-inline constexpr std::size_t use_row_words_max = 12, use_key_words = 2;
+inline constexpr std::array<UseFieldPlace, use_fields> use_field_places{
+    schema::UseRow::secret_version, schema::UseRow::count,     schema::UseRow::last,
+    schema::UseRow::first,          schema::UseRow::total,     schema::UseRow::prev_seq,
+    schema::UseRow::outcome,        schema::UseRow::spent,     schema::UseRow::cost,
+    schema::UseRow::window,         schema::UseRow::remaining, schema::UseRow::credits};
+inline constexpr std::size_t use_row_words_max = schema::UseRow::shape.numbers, use_key_words = 2;
+static_assert(schema::UseRow::key.word == 0);
 
 struct UseNumbers {
     Halves key;
@@ -78,11 +84,11 @@ struct UseRowsPlace {
 };
 
 // As the list's tag says, which stands before them. Nothing if no leaf has such a list.
-inline std::optional<UseRowsPlace> use_rows_behind(std::size_t tag_at, std::uint64_t tag) {
-    const UseRowsPlace rows{.begin = tag_at + 1,
-                            .count = (tag & half_word) >> 2,
-                            .words = tag >> 32 & 0xffff,
-                            .pointers = tag >> 48};
+inline std::optional<UseRowsPlace> use_rows_behind(wire::Pointer tag) {
+    const UseRowsPlace rows{.begin = tag.position + 1,
+                            .count = tag.tag_count(),
+                            .words = tag.shape().numbers,
+                            .pointers = tag.shape().pointers};
     if (rows.words < use_key_words || rows.words > use_row_words_max) return {};
     if (rows.pointers > use_row_texts || rows.count == 0 || rows.begin > leaf_words_max) return {};
     if (rows.count > (leaf_words_max - rows.begin) / rows.stride()) return {};

@@ -12,6 +12,10 @@ namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t leaf_word_bytes = 8;
 
+constexpr std::size_t whole_words(std::size_t bytes) {
+    return (bytes + leaf_word_bytes - 1) / leaf_word_bytes;
+}
+
 // `at` is in bytes; the word lies within them.
 inline std::uint64_t load_word(std::string_view bytes, std::size_t at) {
     std::uint64_t value;

@@ -5,10 +5,13 @@
 #include "ledger/stored/leaf_links.hpp"
 #include "ledger/stored/packed_uses.hpp"
 
+#include <capnp/message.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
+#include <cstring>
 #include <string>
 #include <string_view>
 
@@ -25,6 +28,13 @@ public:
     void fill(std::span<std::uint8_t>) override { std::abort(); }
 };
 
+bool is_canonical(std::string_view message) {
+    auto words = kj::heapArray<capnp::word>(message.size() / sizeof(capnp::word));
+    std::memcpy(words.asBytes().begin(), message.data(), message.size());
+    const kj::ArrayPtr<const capnp::word> segment = words;
+    return capnp::SegmentArrayMessageReader({&segment, 1}).isCanonical();
+}
+
 void check_leaf(std::string_view leaf) {
     LeafLinks links;
     const bool has_links = read_links(leaf, links);
@@ -32,7 +42,9 @@ void check_leaf(std::string_view leaf) {
     if (!event) return;
     require(has_links && links.seq == event->envelope.seq);
     require(links.previous == event->envelope.previous);
+    if (std::holds_alternative<EventRemoved>(event->body)) return;  // it is never encoded
     require(has_leaf_frame(leaf));
+    require(is_canonical(leaf.substr(leaf_frame_bytes)));
     NoSalts salts;
     const StoredEvent again = encode(*event, salts);
     require(again.leaf == leaf);

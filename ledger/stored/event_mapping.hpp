@@ -1,0 +1,444 @@
+#pragma once
+// Says which C++ member each field of event.capnp holds. One `map` for each struct drives both
+// CanonicalWriter and CanonicalReader. It has up to three parts:
+//
+//  1. A structured binding names all members, in the order of the C++ struct.
+//  2. `io(...)` pairs each field with its member, in the order of event.capnp.
+//  3. Conditions follow. The reader refuses an event that breaks one, and the writer asserts them.
+//
+// A member missing from the binding, a field missing from `io`, or an event type without a `map` is
+// a compile error. The types select the encoding:
+//
+//   field            member
+//   UInt8 to UInt64  an unsigned integer, bool or enumeration; the reader checks its range
+//   Int64            std::int64_t, Timestamp, Duration, or an optional Duration with 0 for none
+//   xHigh and xLow   16 bytes, as the one field `x`
+//   Text             std::string
+//   Data             Digest, or the commitment of an Erasable, which personal.cpp must also list
+//   a struct         a type with a `map`, in a std::optional if the pointer may be null
+//   List             std::vector
+
+#include "ledger/rules/event.hpp"
+#include "ledger/stored/wire.hpp"
+
+#include <ledger/stored/event_layout.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <type_traits>
+#include <utility>
+#include <variant>
+
+namespace keyledger { inline namespace ledger { namespace wire {
+
+// The writer passes a const value, the reader a mutable one.
+template <class Value, class Type>
+concept Of = std::is_same_v<std::remove_const_t<Value>, Type>;
+
+// For a member that is computed from stored fields: the reader sets it, the writer compares it.
+template <class Member>
+bool derive(Member& member, const std::remove_const_t<Member>& value) {
+    if constexpr (!std::is_const_v<Member>) member = value;
+    return member == value;
+}
+
+template <>
+inline constexpr auto last_value<ActorKind> = ActorKind::admin_key;
+template <>
+inline constexpr auto last_value<CalendarUnit> = CalendarUnit::month;
+template <>
+inline constexpr auto last_value<Details> = Details::reads;
+template <>
+inline constexpr auto last_value<EmptyScopes> = EmptyScopes::all;
+template <>
+inline constexpr auto last_value<Locale> = Locale::es;
+template <>
+inline constexpr auto last_value<NoticeType> = NoticeType::used_after_end;
+template <>
+inline constexpr auto last_value<OnStale> = OnStale::serve;
+template <>
+inline constexpr auto last_value<Origin> = Origin::account;
+template <>
+inline constexpr auto last_value<Outcome> = last_outcome;
+template <>
+inline constexpr auto last_value<StreamKind> = StreamKind::audit;
+
+// The envelope.
+
+static_assert(decltype(schema::Event::body)::Type::case_count == stored_kinds,
+              "Event.body in event.capnp and AnyFact must list the same types in the same order");
+
+// A key's event stores its key only as its stream, and no other event has such a stream.
+bool map_stream(const Stream& stream, auto& body) {
+    return std::visit(
+        [&]<class Fact>(Fact& fact) {
+            if constexpr (OfOneKey<Fact>)
+                return stream.kind == StreamKind::key && derive(fact.key, stream.key);
+            else
+                return stream.kind != StreamKind::key && stream.key == KeyId{};
+        },
+        body);
+}
+
+bool map(auto io, schema::Event field, Of<Event> auto& event) {
+    auto& [envelope, body] = event;
+    auto& [seq, id, time, workspace, stream, stream_revision, previous, actor, request_id, reason,
+           idempotency, command_events] = envelope;
+    auto& [stream_kind, stream_key] = stream;
+    auto& [actor_kind, actor_id, actor_address] = actor;
+    return io(field.seq(seq), field.id(id), field.time(time),
+              field.stream_revision(stream_revision), field.command_events(command_events),
+              field.stream_kind(stream_kind), field.actor_kind(actor_kind),
+              field.stream_key(stream_key.uuid), field.actor_id(actor_id.uuid),
+              field.workspace(workspace), field.previous(previous), field.request_id(request_id),
+              field.actor_address(actor_address), field.reason(reason),
+              field.idempotency(idempotency), field.body(body)) &&
+           map_stream(stream, body);
+}
+
+bool map(auto io, schema::Idempotency field, Of<Idempotency> auto& idempotency) {
+    auto& [slot, request] = idempotency;
+    return io(field.slot(slot), field.request(request));
+}
+
+// A key's settings.
+
+// KeyCreated has its own fields for `resource` and `not_before`, and leaves those of Settings null.
+template <class Settings>
+struct AtCreation {
+    Settings& settings;
+};
+
+bool map_settings(auto io, schema::Settings field, auto& settings, auto unless_created) {
+    auto& [name, owner, metadata, expires_at, rate_limit, quota, allowed_ranges, resource,
+           not_before, account, allowed_origins] = settings;
+    return io(field.name(name), field.owner(owner), field.metadata(metadata),
+              field.expires_at(expires_at), field.rate_limit(rate_limit), field.quota(quota),
+              field.allowed_ranges(allowed_ranges), field.resource(unless_created(resource)),
+              field.not_before(unless_created(not_before)), field.account(account),
+              field.allowed_origins(allowed_origins));
+}
+
+bool map(auto io, schema::Settings field, Of<StatedSettings> auto& settings) {
+    const auto keep = [](auto& member) -> decltype(auto) { return member; };
+    return map_settings(io, field, settings, keep);
+}
+
+template <class Settings>
+bool map(auto io, schema::Settings field, AtCreation<Settings> created) {
+    const auto omit = [](auto&) -> const Absent& { return absent; };
+    return map_settings(io, field, created.settings, omit);
+}
+
+bool map(auto io, schema::Moment field, Of<Timestamp> auto& time) {
+    return io(field.at(time));
+}
+
+bool map(auto io, schema::KeyRef field, Of<KeyId> auto& key) {
+    return io(field.key(key.uuid));
+}
+
+bool map(auto io, schema::RateLimit field, Of<RateLimit> auto& rate) {
+    auto& [limit, window] = rate;
+    return io(field.limit(limit), field.window(window));
+}
+
+bool map(auto io, schema::QuotaLimit field, Of<QuotaLimit> auto& quota) {
+    auto& [limit, window, lease, unit, time_zone] = quota;
+    return io(field.limit(limit), field.window(window), field.lease(lease), field.unit(unit),
+              field.time_zone(time_zone)) &&
+           window != Duration::zero() && quota.is_calendar() == !time_zone.empty() &&
+           !(quota.is_calendar() && window);
+}
+
+bool map(auto io, schema::AddressRange field, Of<AddressRange> auto& range) {
+    auto& [base, prefix_bits] = range;
+    return io(field.base(base.bytes), field.prefix_bits(prefix_bits)) && prefix_bits <= 128;
+}
+
+bool map(auto io, schema::Resource field, Of<Resource> auto& resource) {
+    auto& [kind, id] = resource;
+    return io(field.kind(kind), field.id(id));
+}
+
+// A key's events. map_stream() handles their member `key`.
+
+bool map(auto io, schema::KeyCreated field, Of<KeyCreated> auto& fact) {
+    auto& [key, environment, settings, scopes, origin, digest, hint] = fact;
+    const AtCreation<std::remove_reference_t<decltype((fact.settings))>> created{settings};
+    return io(field.origin(origin), field.settings(created), field.environment(environment),
+              field.digest(digest), field.hint(hint), field.scopes(scopes),
+              field.resource(settings.resource), field.not_before(settings.not_before));
+}
+
+bool map(auto io, schema::KeyScoped field, Of<KeyScoped> auto& fact) {
+    auto& [key, before, after] = fact;
+    return io(field.before(before), field.after(after));
+}
+
+bool map(auto io, schema::KeyChanged field, Of<KeyChanged> auto& fact) {
+    auto& [key, changed, before, after, window] = fact;
+    return io(field.changed(changed), field.before(before), field.after(after),
+              field.window(window)) &&
+           changed <= all_settings;
+}
+
+bool map(auto io, schema::KeyRotated field, Of<KeyRotated> auto& fact) {
+    auto& [key, version, digest, hint, older_valid_until] = fact;
+    return io(field.version(version), field.older_valid_until(older_valid_until),
+              field.digest(digest), field.hint(hint));
+}
+
+bool map(auto io, schema::KeySuspended, Of<KeySuspended> auto& fact) {
+    [[maybe_unused]] auto& [key] = fact;
+    return io();
+}
+
+bool map(auto io, schema::KeyResumed, Of<KeyResumed> auto& fact) {
+    [[maybe_unused]] auto& [key] = fact;
+    return io();
+}
+
+bool map(auto io, schema::KeyRevoked, Of<KeyRevoked> auto& fact) {
+    [[maybe_unused]] auto& [key] = fact;
+    return io();
+}
+
+bool map(auto io, schema::KeyCredited field, Of<KeyCredited> auto& fact) {
+    auto& [key, units] = fact;
+    return io(field.units(units));
+}
+
+// Workspaces.
+
+bool map(auto io, schema::WorkspaceCreated field, Of<WorkspaceCreated> auto& fact) {
+    auto& [document] = fact;
+    return io(field.document(document));
+}
+
+bool map(auto io, schema::WorkspaceChanged field, Of<WorkspaceChanged> auto& fact) {
+    auto& [before, after] = fact;
+    return io(field.before(before), field.after(after));
+}
+
+bool map(auto io, schema::WorkspaceDocument field, Of<WorkspaceDocument> auto& document) {
+    auto& [slug, name, prefix, environments, scopes, empty_scopes, on_stale, locale, errors, portal,
+           max_key_lifetime] = document;
+    return io(field.locale(locale), field.empty_scopes(empty_scopes), field.on_stale(on_stale),
+              field.slug(slug), field.name(name), field.prefix(prefix),
+              field.environments(environments), field.scopes(scopes), field.errors(errors),
+              field.portal(portal), field.max_key_lifetime(max_key_lifetime));
+}
+
+bool map(auto io, schema::Environment field, Of<Environment> auto& environment) {
+    auto& [name, tag, rate_limit] = environment;
+    return io(field.name(name), field.tag(tag), field.rate_limit(rate_limit));
+}
+
+bool map(auto io, schema::ScopeEntry field, Of<ScopeEntry> auto& scope) {
+    auto& [name, description] = scope;
+    return io(field.name(name), field.description(description));
+}
+
+bool map(auto io, schema::ErrorDialect field, Of<ErrorDialect> auto& errors) {
+    auto& [content_type, body, messages, names] = errors;
+    return io(field.content_type(content_type), field.body(body), field.messages(messages),
+              field.names(names));
+}
+
+bool map(auto io, schema::Portal field, Of<PortalSettings> auto& portal) {
+    auto& [origins, texts] = portal;
+    return io(field.origins(origins), field.texts(texts));
+}
+
+bool map(auto io, schema::NamedText field, Of<std::pair<std::string, std::string>> auto& named) {
+    auto& [name, text] = named;
+    return io(field.name(name), field.text(text));
+}
+
+// Checks and quota leases.
+
+bool map(auto io, schema::KeysUsed field, Of<KeysUsed> auto& fact) {
+    auto& [flush, rows] = fact;
+    auto& [node, boot, number] = flush;
+    return io(field.node(node), field.boot(boot), field.number(number), field.rows(rows));
+}
+
+bool map(auto io, schema::UseRow field, Of<UseRow> auto& row) {
+    auto& [key, secret_version, outcome, scope, resource, address, count, spent, cost, first, last,
+           total, prev_seq, window, balance] = row;
+    auto& [remaining, credits] = balance;
+    return io(field.key(key.uuid), field.secret_version(secret_version), field.count(count),
+              field.first(first), field.last(last), field.total(total), field.prev_seq(prev_seq),
+              field.outcome(outcome), field.spent(spent), field.cost(cost), field.scope(scope),
+              field.resource(resource), field.address(address), field.window(window),
+              field.remaining(remaining), field.credits(credits));
+}
+
+bool map(auto io, schema::UsageGap field, Of<UsageGap> auto& fact) {
+    auto& [node, boot, from, until] = fact;
+    return io(field.node(node), field.boot(boot), field.from(from), field.until(until));
+}
+
+bool map(auto io, schema::QuotaLeased field, Of<QuotaLeased> auto& fact) {
+    auto& [of_key, holder, units, until, window, key_revision] = fact;
+    auto& [node, boot, number] = holder;
+    return io(field.of_key(of_key.uuid), field.node(node), field.boot(boot), field.number(number),
+              field.units(units), field.until(until), field.key_revision(key_revision),
+              field.window(window));
+}
+
+bool map(auto io, schema::QuotaReturned field, Of<QuotaReturned> auto& fact) {
+    auto& [of_key, holder, units, spent] = fact;
+    auto& [node, boot, number] = holder;
+    return io(field.of_key(of_key.uuid), field.node(node), field.boot(boot), field.number(number),
+              field.units(units), field.spent(spent));
+}
+
+// The ledger and its nodes.
+
+bool map(auto io, schema::LedgerStarted field, Of<LedgerStarted> auto& fact) {
+    auto& [node, boot, version] = fact;
+    return io(field.node(node), field.boot(boot), field.version(version));
+}
+
+bool map(auto io, schema::LedgerStopped field, Of<LedgerStopped> auto& fact) {
+    auto& [node, boot] = fact;
+    return io(field.node(node), field.boot(boot));
+}
+
+bool map(auto io, schema::HistoryRead field, Of<HistoryRead> auto& fact) {
+    auto& [route, of_key, of_workspace, filter, from, until, events, count, first, last] = fact;
+    return io(field.of_key(of_key.uuid), field.from(from), field.until(until), field.events(events),
+              field.count(count), field.first(first), field.last(last), field.route(route),
+              field.of_workspace(of_workspace), field.filter(filter));
+}
+
+bool map(auto io, schema::StreamHeadsSealed field, Of<StreamHeadsSealed> auto& fact) {
+    auto& [root, keys, at_seq] = fact;
+    return io(field.keys(keys), field.at_seq(at_seq), field.root(root));
+}
+
+bool map(auto io, schema::LogKeyRotated field, Of<LogKeyRotated> auto& fact) {
+    auto& [before, after] = fact;
+    return io(field.before(before), field.after(after));
+}
+
+bool map(auto io, schema::TablesDigest field, Of<TablesDigest> auto& fact) {
+    auto& [at_seq, digest] = fact;
+    return io(field.at_seq(at_seq), field.digest(digest));
+}
+
+bool map(auto io, schema::NodeAdded field, Of<NodeAdded> auto& fact) {
+    auto& [node, peer, api, edge, cosigner] = fact;
+    return io(field.node(node), field.edge(edge), field.peer(peer), field.api(api),
+              field.cosigner(cosigner));
+}
+
+bool map(auto io, schema::NodeRemoved field, Of<NodeRemoved> auto& fact) {
+    auto& [node] = fact;
+    return io(field.node(node));
+}
+
+// Retention and erasure.
+
+bool map(auto io, schema::RetentionSet field, Of<RetentionSet> auto& fact) {
+    auto& [uses, reads, needs_archive] = fact;
+    return io(field.uses(uses), field.reads(reads), field.needs_archive(needs_archive));
+}
+
+bool map(auto io, schema::UsageSummarized field, Of<UsageSummarized> auto& fact) {
+    auto& [first, next, rows, runs] = fact;
+    return io(field.first(first), field.next(next), field.rows(rows), field.runs(runs));
+}
+
+bool map(auto io, schema::StatedUse field, Of<StatedUse> auto& row) {
+    auto& [key, use, leases, secrets, days] = row;
+    auto& [total, last_used_at, last_seq, quota_spent, quota_window, credits] = use;
+    return io(field.key(key.uuid), field.total(total), field.last_seq(last_seq),
+              field.quota_spent(quota_spent), field.quota_window(quota_window),
+              field.last_used_at(last_used_at), field.leases(leases), field.secrets(secrets),
+              field.days(days), field.credits(credits));
+}
+
+bool map(auto io, schema::StatedLease field, Of<QuotaLease> auto& lease) {
+    auto& [holder, units, window, key_revision, lasts] = lease;
+    auto& [node, boot, number] = holder;
+    return io(field.node(node), field.boot(boot), field.number(number), field.units(units),
+              field.key_revision(key_revision), field.lasts(lasts), field.window(window));
+}
+
+bool map(auto io, schema::StatedSecret field, Of<StatedSecret> auto& secret) {
+    auto& [version, time, seq] = secret;
+    return io(field.version(version), field.time(time), field.seq(seq));
+}
+
+bool map(auto io, schema::DayOfUse field, Of<DayOfUse> auto& use) {
+    auto& [day, outcome, count, cost] = use;
+    auto days = static_cast<std::uint32_t>(day.time_since_epoch() / std::chrono::days(1));
+    return io(field.day(days), field.outcome(outcome), field.count(count), field.cost(cost)) &&
+           derive(day, Timestamp(std::chrono::days(days)));
+}
+
+bool map(auto io, schema::StatedRun field, Of<StatedRun> auto& run) {
+    auto& [node, boot, last_flush, last_counted] = run;
+    return io(field.node(node), field.boot(boot), field.last_flush(last_flush),
+              field.last_counted(last_counted));
+}
+
+bool map(auto io, schema::DetailsRemoved field, Of<DetailsRemoved> auto& fact) {
+    auto& [details, until, before] = fact;
+    return io(field.details(details), field.until(until), field.before(before));
+}
+
+bool map(auto io, schema::EventsArchived field, Of<EventsArchived> auto& fact) {
+    auto& [until, label] = fact;
+    return io(field.until(until), field.label(label));
+}
+
+bool map(auto io, schema::ValuesErased field, Of<ValuesErased> auto& fact) {
+    auto& [keys] = fact;
+    return io(field.keys(keys));
+}
+
+bool map(auto io, schema::ErasedKey field, Of<ErasedKey> auto& erased) {
+    auto& [key, from, until, lost] = erased;
+    return io(field.key(key.uuid), field.from(from), field.until(until), field.lost(lost)) &&
+           lost <= all_settings;
+}
+
+bool map(auto io, schema::ErasureFinished field, Of<ErasureFinished> auto& fact) {
+    auto& [node, until] = fact;
+    return io(field.node(node), field.until(until));
+}
+
+// Webhooks.
+
+bool map(auto io, schema::WebhookSet field, Of<WebhookSet> auto& fact) {
+    auto& [webhook, of_workspace, url, types, log_key, after] = fact;
+    return io(field.id(webhook.uuid), field.types(types), field.log_key(log_key), field.url(url),
+              field.of_workspace(of_workspace), field.after(after)) &&
+           types <= all_notice_types;
+}
+
+bool map(auto io, schema::NoticeRaised field, Of<NoticeRaised> auto& fact) {
+    auto& [type, of_key, subject] = fact;
+    auto& [moment, level, limit] = subject;
+    return io(field.of_key(of_key.uuid), field.type(type), field.moment(moment), field.level(level),
+              field.limit(limit)) &&
+           type >= NoticeType::expiring;
+}
+
+bool map(auto io, schema::DeliveriesStated field, Of<DeliveriesStated> auto& fact) {
+    auto& [webhook, start_seq, cursor, aside, given_up] = fact;
+    return io(field.id(webhook.uuid), field.start_seq(start_seq), field.cursor(cursor),
+              field.aside(aside), field.given_up(given_up));
+}
+
+bool map(auto io, schema::EventSeq field, Of<std::uint64_t> auto& seq) {
+    std::uint64_t next = seq + 1;
+    return io(field.next(next)) && next != 0 && derive(seq, next - 1);
+}
+
+}}}  // namespace keyledger::ledger::wire
