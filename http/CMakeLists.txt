@@ -20,7 +20,6 @@ add_library(http_transport STATIC
     server/server.cpp
     server/session.cpp
     server/session_pool.cpp
-    server/sessions.cpp
     server/tls.cpp)
 target_link_libraries(http_transport
     PUBLIC http_messages net_base
@@ -56,7 +55,6 @@ add_library(http_documents STATIC
     requests/client_address.cpp
     verify/credential.cpp
     verify/session_cookie.cpp
-    verify/known_questions.cpp
     verify/browser.cpp
     verify/limit_headers.cpp
     verify/verify_body.cpp
@@ -64,7 +62,6 @@ add_library(http_documents STATIC
     requests/json_document.cpp
     requests/merge_patch.cpp
     requests/query.cpp
-    router.cpp
     responses/error_dialect.cpp
     responses/messages.cpp
     responses/messages_en.cpp
@@ -133,10 +130,9 @@ add_library(http STATIC
     admin/find_tokens_handler.cpp
     admin/key_counts.cpp
     admin/key_handlers.cpp
-    admin/key_status_handlers.cpp
     admin/session_handlers.cpp
     admin/limit_handlers.cpp
-    admin/admin_door_reads.cpp
+    admin/past_reader.cpp
     admin/key_list_handler.cpp
     audit/key_proof_handler.cpp
     audit/ledger_handlers.cpp
@@ -150,16 +146,17 @@ add_library(http STATIC
     admin/stale_answers.cpp
     admin/workspace_handlers.cpp
     application.cpp
-    application_actions.cpp
-    application_pages.cpp
+    node_pages.cpp
+    router.cpp
+    routes.cpp
     verify/authenticate.cpp
     verify/account_limits.cpp
-    verify/client_answer.cpp
+    verify/check_writer.cpp
     verify/answers.cpp
-    verify/check.cpp
+    verify/checker.cpp
     verify/data_plane.cpp
     verify/portal_sessions.cpp
-    verify/read_check.cpp
+    verify/check_reader.cpp
     verify/recent_erasures.cpp
     responses/exchange.cpp
     front_door.cpp

@@ -25,22 +25,6 @@ constexpr std::string_view latest = "latest";
 constexpr std::chrono::milliseconds at_least_wait{1000};
 // For this node to show what it says that another one did. The answer is given all the same.
 constexpr std::chrono::milliseconds shown_wait{1000};
-// For the leader to say how the cluster does: else this node says what it knows.
-constexpr std::chrono::milliseconds status_deadline{1000};
-
-// Only the leader knows how followers and webhooks are doing at this moment.
-bool shows_leaders_view(const Routed& routed) {
-    return routed.kind == Routed::Kind::action &&
-           (routed.action == Action::show_cluster || routed.action == Action::list_webhooks ||
-            routed.action == Action::get_webhook);
-}
-
-Duration leaders_time_for(const Routed& routed) {
-    if (shows_leaders_view(routed)) return status_deadline;
-    // The leader waits up to 15 s for the webhook's endpoint.
-    const bool pings = routed.kind == Routed::Kind::action && routed.action == Action::test_webhook;
-    return pings ? 2 * leader_deadline : leader_deadline;
-}
 
 }  // namespace
 
@@ -50,17 +34,16 @@ Application::Application(const Tables& tables, AppliedSignal& signal, DataPlane&
     : tables_(tables),
       signal_(signal),
       data_(data),
-      door_(door),
-      workspaces_(door),
-      keys_(door),
-      audit_(door, signal),
-      ledger_(door, std::move(proofs)),
-      backups_(door, std::move(backups)),
-      nodes_(door),
-      sessions_(door),
-      portals_(door, portals),
-      webhooks_(door),
-      leaks_(door, keys_),
+      authenticator_(door.authenticator()),
+      handlers_{.door = door,
+                .node{tables},
+                .workspaces = WorkspaceHandlers(door),
+                .audit{door, signal},
+                .proofs{door, proofs},
+                .backups{door, std::move(backups)},
+                .portals{door, portals},
+                .webhooks = WebhookHandlers(door),
+                .leaks = LeakHandlers(door)},
       limits_(limits) {}
 
 // The body of one who may not ask is drained and not kept: strangers must not be able to fill the
@@ -71,7 +54,7 @@ std::size_t Application::body_bytes_max(const Request& request) const {
 
 BodyAllowance Application::allow_body(const Request& request) {
     const Routed routed = route(request.method, request.path);
-    if (routed.body == BodyRead::signed_report) return leaks_.allow_github_body(request);
+    if (routed.body == BodyRead::signed_report) return handlers_.leaks.allow_github_body(request);
     return {.bytes_max = body_bytes_max(routed, request)};
 }
 
@@ -84,9 +67,9 @@ std::size_t Application::body_bytes_max(const Routed& routed, const Request& req
 bool Application::may_send_body(const Routed& routed, const Request& request) const {
     if (routed.body == BodyRead::nothing || routed.body == BodyRead::signed_report) return false;
     if (routed.body == BodyRead::token_form) return true;
-    if (!routed.portal.empty()) return door_.is_known_customer(request, routed.portal);
+    if (!routed.portal.empty()) return authenticator_.is_known_customer(request, routed.portal);
     return routed.kind == Routed::Kind::data ? data_.may_send_body(request)
-                                             : door_.is_known_admin(request);
+                                             : authenticator_.is_known_admin(request);
 }
 
 Exchange Application::exchange(const Request& request, Response& response) const {
@@ -104,14 +87,14 @@ Exchange Application::exchange(const Request& request, Response& response) const
 void Application::finish(const Exchange& exchange) const {
     append_all(exchange.response.headers, "X-Request-Id: ", exchange.request_id,
                "\r\nX-Ledger-Seq: ", Digits(exchange.seq), "\r\n");
-    if (!quarantine_.empty()) {
-        append_header(exchange.response.headers, "X-Ledger-Quarantine", quarantine_);
+    if (!handlers_.node.quarantine.empty()) {
+        append_header(exchange.response.headers, "X-Ledger-Quarantine", handlers_.node.quarantine);
     }
 }
 
 // True if the request is answered: it is none that a check can be made of, or none may be made.
 bool Application::refuse_data(DataRoute route, Exchange& exchange) const {
-    if (!quarantine_.empty() && route != DataRoute::errors) {
+    if (!handlers_.node.quarantine.empty() && route != DataRoute::errors) {
         answer_unavailable(exchange, ApiError::quarantined);
         return true;
     }
@@ -133,21 +116,33 @@ Service::Later Application::answer(const Request& request, Response& response) {
     return answer_later(std::move(waiting));
 }
 
-bool Application::answer_now(Waiting& waiting) const {
+bool Application::answer_now(Waiting& waiting) {
     const Routed& routed = waiting.routed;
     Exchange& now = waiting.exchange;
-    if (routed.kind == Routed::Kind::action && routed.action < Action::livez) return false;
+    if (routed.row && routed.row->dispatch.to != Dispatch::To::this_node_at_once) return false;
     if (header(now.request, at_least_header)) return false;
     switch (routed.kind) {
         case Routed::Kind::data:
             return refuse_data(routed.data, now) ||
                    data_.answer_now(routed.data, routed.rest, now, waiting.use);
-        case Routed::Kind::action:
+        case Routed::Kind::row:
             now.captures = routed.captures;
-            return answer_page(routed.action, now);
+            return !routed.row->handler(handlers_, now, nullptr);
         default:
             answer_unrouted(routed, now);
             return true;
+    }
+}
+
+void Application::answer_unrouted(const Routed& routed, Exchange& exchange) const {
+    if (routed.kind == Routed::Kind::wrong_method) {
+        answer_problem(exchange, ApiError::method_not_allowed);
+        append_header(exchange.response.headers, "Allow", routed.allow);
+    } else if (routed.kind == Routed::Kind::not_for_customers) {
+        answer_problem(exchange, Rejection{Refusal::beyond_authority});
+    } else if (!handlers_.node.has_console() ||
+               !lead_to_console(exchange.request, exchange.response)) {
+        answer_problem(exchange, ApiError::not_found);
     }
 }
 
@@ -168,9 +163,7 @@ asio::awaitable<bool> Application::reach(Exchange& exchange) {
     std::uint64_t seq = 0;
     const auto [stop, error] = std::from_chars(field->data(), field->data() + field->size(), seq);
     if (error != std::errc{} || stop != field->data() + field->size()) {
-        const FieldFault fault{
-            std::string(at_least_header), FieldProblem::malformed_header, {}, FaultPlace::header};
-        answer_problem(exchange, std::span<const FieldFault>(&fault, 1));
+        answer_bad_header(exchange, at_least_header, FieldProblem::malformed_header);
         co_return false;
     }
     const bool reached = co_await signal_.wait(seq, at_least_wait);
@@ -183,48 +176,59 @@ asio::awaitable<void> Application::answer_later(Waiting waiting) {
     const Routed& routed = waiting.routed;
     Exchange& now = waiting.exchange;
     now.captures = routed.captures;
-    if (routed.body == BodyRead::token_form && !self_revocation_) {
-        answer_problem(now, ApiError::not_found);
-        co_return finish(now);
-    }
-    if (routed.body == BodyRead::signed_report) {
-        const bool is_admitted = co_await leaks_.admit_github(now);
-        if (!is_admitted) co_return finish(now);
-    }
-    const bool shows_status = shows_leaders_view(routed);
-    const bool for_leader = routed.changes || shows_status;
-    // A change by one who may make none any more comes to nothing, since a node that was deposed
-    // can commit none; and how the cluster does is asked when it does badly.
-    const bool shows_cluster = shows_status && routed.action == Action::show_cluster;
-    if (routed.changes || shows_cluster) now.read_leases = nullptr;
-    // Who leads seals the heads of all keys, and alone has what such a proof is made of.
-    const bool wants_seal = routed.kind == Routed::Kind::action &&
-                            routed.action == Action::key_events && asks_for_proof(now.request);
-    const bool was_passed = now.request.passed_by != 0;
-    if ((for_leader || wants_seal) && cluster_ && !was_passed && !cluster_->leads()) {
-        const auto why = co_await answer_by_leader(now, leaders_time_for(routed));
-        if (!why) {
-            // All headers are there. What was changed is told when it shows here too.
-            if (routed.changes) co_await signal_.wait(now.seq, shown_wait);
-            co_return;
+    if (const Route* const row = routed.row) {
+        // These two rules are checked before forwarding, by the settings of the node that was
+        // asked.
+        if (row->access.who == AccessRule::Who::token_holder && !self_revocation_) {
+            answer_problem(now, ApiError::not_found);
+            co_return finish(now);
         }
-        // Nothing was done, and by now it may be this node that leads.
-        const bool leads_now = *why == Unavailable::not_leading && cluster_->leads();
-        if (routed.changes && !leads_now) {
-            const bool removes =
-                routed.kind == Routed::Kind::action && routed.action == Action::remove_node;
-            if (removes && *why == Unavailable::outcome_unknown)
-                co_await nodes_.remove_unanswered(now);
-            else
-                answer_unavailable(now, *why);
-            finish(now);
-            co_return;
+        if (row->access.who == AccessRule::Who::github) {
+            const bool is_admitted = co_await handlers_.leaks.admit_github(now);
+            if (!is_admitted) co_return finish(now);
+        }
+        if (!row->dispatch.needs_read_lease) now.read_leases = nullptr;
+        const bool was_passed = now.request.passed_by != 0;
+        if (row->dispatch.forwards(now.request) && cluster_ && !was_passed && !cluster_->leads()) {
+            const bool is_answered = co_await forward(*row, now);
+            if (is_answered) co_return;
         }
     }
     co_await answer_here(waiting);
-    // So is a use that the leader committed.
+    // A use that the leader committed is answered once this node shows it too.
     if (now.seq > tables_.applied()) co_await signal_.wait(now.seq, shown_wait);
     finish(now);
+}
+
+// Hands the request to the leader. Returns false if this node has to answer after all.
+asio::awaitable<bool> Application::forward(const Route& row, Exchange& exchange) {
+    const auto why = co_await answer_by_leader(exchange, row.dispatch.deadline);
+    if (!why) {
+        // The leader's answer has all its headers. A change is answered once this node shows it
+        // too.
+        if (row.changes()) co_await signal_.wait(exchange.seq, shown_wait);
+        co_return true;
+    }
+    // Nothing was done, and by now it may be this node that leads.
+    const bool leads_now = *why == Unavailable::not_leading && cluster_->leads();
+    if (!row.changes() || leads_now) co_return false;
+    if (row.dispatch.if_outcome_unknown && *why == Unavailable::outcome_unknown)
+        co_await run(row.access, *row.dispatch.if_outcome_unknown, exchange);
+    else
+        answer_unavailable(exchange, *why);
+    finish(exchange);
+    co_return true;
+}
+
+asio::awaitable<void> Application::run(const AccessRule& rule, Handler handler,
+                                       Exchange& exchange) {
+    std::optional<Caller> caller;
+    if (rule.needs_caller(exchange.request)) {
+        caller = co_await authenticator_.require(rule, exchange);
+        if (!caller) co_return;
+    }
+    Later later = handler(handlers_, exchange, caller ? &*caller : nullptr);
+    if (later) co_await std::move(*later);
 }
 
 asio::awaitable<void> Application::answer_here(Waiting& waiting) {
@@ -243,8 +247,8 @@ asio::awaitable<void> Application::answer_here(Waiting& waiting) {
                 co_await data_.answer(routed.data, routed.rest, exchange, waiting.use);
             }
             break;
-        case Routed::Kind::action:
-            co_await answer_action(routed.action, exchange);
+        case Routed::Kind::row:
+            co_await run(routed.row->access, routed.row->handler, exchange);
             break;
         default:
             answer_unrouted(routed, exchange);

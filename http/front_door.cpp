@@ -1,7 +1,6 @@
 #include "http/front_door.hpp"
 
 #include "http/responses/exchange.hpp"
-#include "http/router.hpp"
 #include "ledger/base/json_writer.hpp"
 
 #include <string>
@@ -59,13 +58,12 @@ Service::Later FrontDoor::answer(const Request& request, Response& response) {
         application && request.body_discarded && application->body_bytes_max(request) > 0;
     if (application && !lacks_body) return application->answer(request, response);
     Exchange now = exchange_of(request, response);
-    const Routed routed = route(request.method, request.path);
-    const bool is_page = routed.kind == Routed::Kind::action;
-    if (is_page && (routed.action == Action::livez || routed.action == Action::readyz)) {
+    const bool is_get = request.method == Method::get || request.method == Method::head;
+    if (is_get && (request.path == "/livez" || request.path == "/readyz")) {
         append_header(response.headers, "Cache-Control", "no-store");
         response.content_type = "text/plain; charset=utf-8";
         response.body = "ok\n";
-        if (routed.action == Action::readyz) answer_not_ready(now);
+        if (request.path == "/readyz") answer_not_ready(now);
     } else {
         answer_unavailable(now, ApiError::unavailable);
     }

@@ -21,7 +21,7 @@ using prometheus::ClientMetric;
 using prometheus::MetricFamily;
 using prometheus::MetricType;
 
-class Page {
+class MetricsPage {
 public:
     void counter(std::string name, std::string help, double value) {
         add(std::move(name), std::move(help), MetricType::Counter, value);
@@ -47,7 +47,7 @@ private:
     std::vector<MetricFamily> families_;
 };
 
-void add_checks(Page& page, const Checker& checker) {
+void add_checks(MetricsPage& page, const Checker& checker) {
     MetricFamily& family = page.family("keyledger_checks_total",
                                        "Number of key checks, by outcome.", MetricType::Counter);
     for (std::size_t i = 0; i < outcomes_count; ++i) {
@@ -66,7 +66,7 @@ void add_labelled(MetricFamily& family, std::string label, std::string value, do
 
 // What only the node that leads knows of the others: elsewhere there is no line for them, so that
 // none looks dead. A node is a label, since there are few.
-void add_followers(Page& page, const ClusterStatus& cluster) {
+void add_followers(MetricsPage& page, const ClusterStatus& cluster) {
     MetricFamily& live = page.family(
         "keyledger_cluster_node_live",
         "1 if the node has responded to the leader recently. Reported by the leader only.",
@@ -86,7 +86,7 @@ void add_followers(Page& page, const ClusterStatus& cluster) {
     }
 }
 
-void add_cluster(Page& page, const Cluster& cluster) {
+void add_cluster(MetricsPage& page, const Cluster& cluster) {
     const ClusterStatus status = cluster.status();
     const bool leads = cluster.leads();
     page.gauge("keyledger_cluster_term", "Current Raft term. Each election starts a new one.",
@@ -126,7 +126,7 @@ void add_cluster(Page& page, const Cluster& cluster) {
 }
 
 // Alert on it: `keyledger_certificate_end_timestamp_seconds - time() < 30 * 86400`.
-void add_certificates(Page& page, const std::vector<CertificateInUse>& certificates) {
+void add_certificates(MetricsPage& page, const std::vector<CertificateInUse>& certificates) {
     if (certificates.empty()) return;
     MetricFamily& family = page.family(
         "keyledger_certificate_end_timestamp_seconds",
@@ -140,7 +140,7 @@ void add_certificates(Page& page, const std::vector<CertificateInUse>& certifica
     }
 }
 
-void add_witnesses(Page& page, const std::vector<WitnessState>& witnesses) {
+void add_witnesses(MetricsPage& page, const std::vector<WitnessState>& witnesses) {
     if (witnesses.empty()) return;
     MetricFamily& up_to_date = page.family(
         "keyledger_witness_up_to_date",
@@ -170,7 +170,7 @@ void add_witnesses(Page& page, const std::vector<WitnessState>& witnesses) {
     }
 }
 
-void add_syncs(Page& page, const SyncTimes& syncs) {
+void add_syncs(MetricsPage& page, const SyncTimes& syncs) {
     MetricFamily& family =
         page.family("keyledger_sync_seconds", "Time to write and sync changes to disk, in seconds.",
                     MetricType::Histogram);
@@ -185,7 +185,7 @@ void add_syncs(Page& page, const SyncTimes& syncs) {
     histogram.sample_sum = std::chrono::duration<double>(syncs.sum()).count();
 }
 
-void add_disk(Page& page, const MetricsSources& sources) {
+void add_disk(MetricsPage& page, const MetricsSources& sources) {
     const DiskSpace& disk = sources.disk;
     if (disk.size_bytes == 0) return;
     page.gauge("keyledger_disk_free_bytes",
@@ -203,7 +203,7 @@ void add_disk(Page& page, const MetricsSources& sources) {
             static_cast<double>(sources.disk_full_in->count()));
 }
 
-void add_retention(Page& page, const MetricsSources& sources) {
+void add_retention(MetricsPage& page, const MetricsSources& sources) {
     if (sources.oldest_details) {
         const auto age = system_clock().now() - *sources.oldest_details;
         page.gauge("keyledger_details_oldest_seconds",
@@ -216,7 +216,7 @@ void add_retention(Page& page, const MetricsSources& sources) {
                static_cast<double>(sources.tables.summary_mismatches()));
 }
 
-void add_erasures(Page& page, const Tables& tables) {
+void add_erasures(MetricsPage& page, const Tables& tables) {
     const auto state = tables.retention();
     const auto outstanding = std::ranges::count_if(
         nodes_with_ledger(*tables.formats(), *tables.nodes()),
@@ -226,7 +226,7 @@ void add_erasures(Page& page, const Tables& tables) {
                state->erased_until == 0 ? 0 : static_cast<double>(outstanding));
 }
 
-void add_webhooks(Page& page, const WebhookStatuses& webhooks) {
+void add_webhooks(MetricsPage& page, const WebhookStatuses& webhooks) {
     if (webhooks.empty()) return;
     MetricFamily& sent = page.family(
         "keyledger_notices_sent_total",
@@ -262,7 +262,7 @@ void add_webhooks(Page& page, const WebhookStatuses& webhooks) {
               [](const WebhookStatus& status) { return status.lacks_secret ? 1.0 : 0.0; });
 }
 
-void add_build(Page& page) {
+void add_build(MetricsPage& page) {
     MetricFamily& family =
         page.family("keyledger_build_info",
                     "Version of keyledger, as a label. The value is always 1.", MetricType::Gauge);
@@ -274,7 +274,7 @@ void add_build(Page& page) {
 }  // namespace
 
 std::string metrics_page(const MetricsSources& sources) {
-    Page page;
+    MetricsPage page;
     const auto number = [](std::uint64_t value) { return static_cast<double>(value); };
     const SequencerCounts& writer = sources.sequencer;
     const TransportCounts& transport = sources.transport;

@@ -1,3 +1,5 @@
+# Request schemas have no `default`: generated clients would require the member, or fail to compile.
+# Nullable members of a patch have `x-omitempty`, or Go clients would clear what was not set.
 openapi: 3.1.0
 info:
   title: keyledger
@@ -1864,7 +1866,8 @@ paths:
         Scope `events:read`. Depending on `Accept`, returns a JSON page, NDJSON, or server-sent events with the
         seq as their ID. A stream of server-sent events continues after `Last-Event-ID`, and sends new events
         unless `follow` is false. A key that is bound to a workspace sees only the events of that workspace, and
-        only the checks of its keys.
+        only the checks of its keys. Erasures, usage summaries and reads of the history concern all workspaces,
+        so a key that is bound to `system` doesn't see them either.
 
         Events whose details were removed by the retention rule are left out. If some may be missing,
         `X-Ledger-Details-From` names the first event from which on the list is complete.

@@ -78,12 +78,13 @@ int main(int argc, char** argv) {
         append(json, YAML::LoadFile(argv[1]));
         constexpr std::size_t piece = 8000;
         std::ofstream source(argv[2]);
-        source << "#include \"http/openapi.hpp\"\n\nnamespace keyledger::inline http {\n\n"
+        source << "#include \"http/openapi.hpp\"\n\n"
+               << "namespace keyledger { inline namespace http {\n\n"
                << "std::string_view openapi_json() {\n    return\n";
         for (std::size_t i = 0; i < json.size(); i += piece) {
             source << "        R\"openapi(" << json.substr(i, piece) << ")openapi\"\n";
         }
-        source << "        ;\n}\n\n}  // namespace keyledger::inline http\n";
+        source << "        ;\n}\n\n}}  // namespace keyledger::http\n";
         return source.flush() ? 0 : 1;
     } catch (const std::exception& error) {
         std::fprintf(stderr, "%s: %s\n", argv[1], error.what());

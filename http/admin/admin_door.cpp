@@ -23,11 +23,6 @@ namespace asio = boost::asio;
 // Longer than any lease: an answer that does not wait so long would promise too much.
 constexpr Duration everywhere_deadline = std::chrono::seconds(60);
 
-void answer_bad_header(Exchange& exchange, std::string name, FieldProblem problem) {
-    const FieldFault fault{std::move(name), problem, {}, FaultPlace::header};
-    answer_problem(exchange, std::span<const FieldFault>(&fault, 1));
-}
-
 // Of another caller, method or path, the same Idempotency-Key is another one. All customers of a
 // company act by one key of its own.
 Digest idempotency_slot(const Request& request, const Caller& caller, std::string_view key) {
@@ -81,22 +76,24 @@ std::unique_ptr<Submission> submission_of(const Exchange& exchange, const Caller
 
 }  // namespace
 
+bool answer_faults(Exchange& exchange, const QueryReader& query) {
+    if (query.faults().empty()) return false;
+    answer_problem(exchange, query.faults());
+    return true;
+}
+
+bool has_no_query(Exchange& exchange) {
+    return !answer_faults(exchange, QueryReader(exchange.request.query, {}));
+}
+
 bool is_bound_elsewhere(const Caller& caller, std::string_view workspace) {
     return !caller.authority.reaches(workspace);
 }
 
+// An ETag names a revision, not bytes: a key's uses change its document but not its revision. That
+// is why If-None-Match is not read and no answer is 304.
 std::string etag_of(std::uint64_t revision) {
     return '"' + std::to_string(revision) + '"';
-}
-
-asio::awaitable<std::optional<Caller>> AdminDoor::require_unbound(std::string_view scope,
-                                                                  Exchange& exchange) const {
-    std::optional<Caller> caller = co_await require(scope, exchange);
-    if (caller && caller->authority.bound_workspace) {
-        answer_problem(exchange, Rejection{Refusal::beyond_authority});
-        caller.reset();
-    }
-    co_return caller;
 }
 
 bool AdminDoor::has_type(Exchange& exchange, BodyType type) const {

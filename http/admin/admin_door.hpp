@@ -3,6 +3,7 @@
 // an answer.
 
 #include "http/admin/history_thread.hpp"
+#include "http/admin/past_reader.hpp"
 #include "http/admin/reads.hpp"
 #include "http/requests/bodies.hpp"
 #include "http/requests/query.hpp"
@@ -26,12 +27,6 @@
 
 namespace keyledger { inline namespace http {
 
-// What `asOf` means: after which event, and at which moment, which may lie after it.
-struct AsOf {
-    std::uint64_t seq = 0;
-    Timestamp at{};
-};
-
 enum class BodyType : std::uint8_t { json, merge_patch };
 
 // One for all HTTP threads. All outlive it.
@@ -47,35 +42,6 @@ public:
           authenticator_(authenticator),
           checker_(checker),
           random_(random) {}
-
-    boost::asio::awaitable<std::optional<Caller>> require(std::string_view scope,
-                                                          Exchange& exchange) const {
-        return authenticator_.require(scope, exchange);
-    }
-
-    // For what concerns the whole ledger: refuses a caller that is bound to a workspace.
-    boost::asio::awaitable<std::optional<Caller>> require_unbound(std::string_view scope,
-                                                                  Exchange& exchange) const;
-
-    boost::asio::awaitable<std::optional<Caller>> require_either(std::string_view scope,
-                                                                 std::string_view other,
-                                                                 Exchange& exchange) const {
-        return authenticator_.require_either(scope, other, exchange);
-    }
-
-    boost::asio::awaitable<std::optional<Caller>> require_sign_in(Exchange& exchange) const {
-        return authenticator_.require_sign_in(exchange);
-    }
-
-    bool is_known_admin(const Request& request) const {
-        return authenticator_.is_known_admin(request);
-    }
-    bool is_known_customer(const Request& request, std::string_view workspace) const {
-        return authenticator_.is_known_customer(request, workspace);
-    }
-    bool still_holds(const Authority& authority, std::string_view scope) const {
-        return authenticator_.still_holds(authority, scope);
-    }
 
     // A write: the caller, the body's remarks and the request's headers become the circumstances. A
     // refusal is answered, and there is no receipt. Raises the exchange's seq to the command's own.
@@ -119,27 +85,12 @@ public:
     // The same for a workspace's slug.
     bool workspace_in_path(Exchange& exchange, const Caller& caller) const;
 
-    // The key after the event `seq`; from the tables where it has not changed since. Its uses may
-    // be newer.
-    std::optional<PastKey> key_at(const KeyId& key, std::uint64_t seq) const;
-    // The same with its uses as of then: so a command and its repeat are answered alike.
-    std::optional<PastKey> key_as_of(const KeyId& key, std::uint64_t seq) const;
-    // The same for a recent event. If the key has had too many uses to count its quota from the
-    // history, the counts are the current ones.
-    std::optional<PastKey> key_after(const KeyId& key, std::uint64_t seq) const;
-    // As it is now, with PastKey::is_last_charged.
-    std::optional<PastKey> key_to_change(const KeyId& key) const;
-    // The key's counts as that reader sees them. Customers don't see accounts, so
-    // they get what is left of a quota that their keys share, where that is less.
-    KeyUse use_for(KeyReader reader, const KeyState& key, KeyUse use) const;
-    // The key that a command created: `asked`, unless the request is a repeat.
-    KeyId created_key(const KeyId& asked, const Receipt& receipt) const;
-    // Without a moment: now. Not beyond what is applied; nothing before the first event.
-    std::optional<AsOf> as_of(const std::optional<AskedMoment>& moment) const;
     // The history was read: an event will say so.
     void note_read(const Caller& caller, const QueryReader& query, HistoryView view) const;
     std::optional<WorkspaceState> workspace_now(std::string_view slug) const;
 
+    const Authenticator& authenticator() const { return authenticator_; }
+    PastReader past() const { return {tables_, history_, checker_}; }
     const Tables& tables() const { return tables_; }
     const History& history() const { return history_; }
     // Where to read more of the history than a request's own event.
@@ -182,6 +133,16 @@ private:
     const Checker& checker_;
     Random& random_;
 };
+
+// These return true if the query or body has faults, which they have then answered.
+bool answer_faults(Exchange& exchange, const QueryReader& query);
+template <class Body>
+bool answer_faults(Exchange& exchange, const Parsed<Body>& body) {
+    if (!body) answer_problem(exchange, body.faults());
+    return !body;
+}
+// Returns false, and answers 400, if the request has any query parameter.
+bool has_no_query(Exchange& exchange);
 
 bool is_bound_elsewhere(const Caller& caller, std::string_view workspace);
 std::string etag_of(std::uint64_t revision);

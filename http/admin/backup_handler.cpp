@@ -13,7 +13,6 @@ namespace asio = boost::asio;
 
 namespace {
 
-constexpr std::string_view scope = "cluster:write";
 constexpr std::string_view archive_type = "application/x-tar";
 // A reader that takes less on average holds on to room on the disk, and keeps others from a backup.
 constexpr std::uint64_t bytes_per_second_min = 16 * 1024;
@@ -72,7 +71,7 @@ bool BackupStream::is_too_slow() const {
 
 asio::awaitable<std::string> BackupStream::next() {
     std::string piece;
-    is_cut_ = is_too_slow() || !door_.still_holds(reader_, scope);
+    is_cut_ = is_too_slow() || !door_.authenticator().still_holds(reader_, backup_scope);
     if (is_cut_) co_return piece;
     const auto read = [&] { is_cut_ = !backup_->read_on(piece, door_.now()); };
     co_await thread_.once(read);
@@ -80,14 +79,9 @@ asio::awaitable<std::string> BackupStream::next() {
     co_return piece;
 }
 
-asio::awaitable<void> BackupHandler::make(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require_unbound(scope, exchange);
-    if (!caller) co_return;
+asio::awaitable<void> BackupHandler::make(Exchange& exchange, const Caller& caller) {
     const QueryReader query(exchange.request.query, {});
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, query)) co_return;
     if (!sources_.is_whole) {
         answer_unavailable(exchange, ApiError::unavailable);
         co_return;
@@ -109,14 +103,14 @@ asio::awaitable<void> BackupHandler::make(Exchange& exchange) {
         co_return;
     }
     door_.note_read(
-        *caller, query,
+        caller, query,
         {.route = "/v1/backups", .until = backup->events() - 1, .events = backup->events()});
     exchange.response.content_type = archive_type;
     append_header(exchange.response.headers, "Cache-Control", "no-store");
     append_header(exchange.response.headers, "Content-Disposition",
                   "attachment; filename=\"keyledger-backup.tar\"");
-    exchange.response.stream = std::make_shared<BackupStream>(
-        door_, sources_.thread, std::move(backup), caller->authority);
+    exchange.response.stream =
+        std::make_shared<BackupStream>(door_, sources_.thread, std::move(backup), caller.authority);
 }
 
 }}  // namespace keyledger::http

@@ -20,6 +20,9 @@
 
 namespace keyledger { inline namespace http {
 
+// The reader must hold this scope until the last byte is sent.
+inline constexpr std::string_view backup_scope = "cluster:write";
+
 // What backups are made of. All outlive the handler.
 struct BackupSources {
     const RocksdbLog& log;
@@ -99,7 +102,7 @@ public:
         : door_(door), sources_(std::move(sources)) {}
 
     // 409 while another is being made.
-    boost::asio::awaitable<void> make(Exchange& exchange);
+    boost::asio::awaitable<void> make(Exchange& exchange, const Caller& caller);
 
 private:
     AdminDoor& door_;

@@ -163,64 +163,46 @@ asio::awaitable<std::vector<SeenVoter>> look_for_voters(const Cluster& cluster,
     co_return voters;
 }
 
+// Returns false, and answers, if the request has a query or the node is in no cluster.
+bool can_ask_cluster(Exchange& exchange) {
+    if (!has_no_query(exchange)) return false;
+    if (!exchange.cluster) answer_unavailable(exchange, ApiError::unavailable);
+    return exchange.cluster != nullptr;
+}
+
 }  // namespace
 
-asio::awaitable<std::optional<Caller>> ClusterHandlers::require(std::string_view scope,
-                                                                Exchange& exchange) const {
-    std::optional<Caller> caller = co_await door_.require_unbound(scope, exchange);
-    if (!caller) co_return std::nullopt;
-    const QueryReader query(exchange.request.query, {});
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return std::nullopt;
-    }
-    if (!exchange.cluster) {
-        answer_unavailable(exchange, ApiError::unavailable);
-        co_return std::nullopt;
-    }
-    co_return std::move(caller);
-}
-
-asio::awaitable<void> ClusterHandlers::show(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require("cluster:read", exchange);
-    if (!caller) co_return;
+void show_cluster(AdminDoor& door, Exchange& exchange) {
+    if (!can_ask_cluster(exchange)) return;
     const ReadLease lease = exchange.cluster->read_lease();
     if (!exchange.cluster->is_current(lease)) mark_stale(exchange, exchange.cluster->age(lease));
-    answer_cluster(exchange, door_.tables(), 200);
+    answer_cluster(exchange, door.tables(), 200);
 }
 
-asio::awaitable<void> ClusterHandlers::add(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require("cluster:write", exchange);
-    if (!caller || !door_.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> add_node(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!can_ask_cluster(exchange) || !door.has_type(exchange, BodyType::json)) co_return;
     Parsed<AddNodeBody> body = parse_add_node(exchange.request.body);
-    if (!body) {
-        answer_problem(exchange, body.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, body)) co_return;
     Command command = AddNode{std::move(body->added), body->format};
     const auto receipt =
-        co_await door_.submit(exchange, *caller, std::move(command), std::move(body->remarks));
-    if (receipt) answer_cluster(exchange, door_.tables(), 201);
+        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
+    if (receipt) answer_cluster(exchange, door.tables(), 201);
 }
 
-asio::awaitable<void> ClusterHandlers::remove(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require("cluster:write", exchange);
-    if (!caller || !door_.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> remove_node(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!can_ask_cluster(exchange) || !door.has_type(exchange, BodyType::json)) co_return;
     const std::optional<std::uint64_t> node = parse_node_id(exchange.captures.front());
     if (!node) {
         answer_problem(exchange, Rejection{Refusal::node_not_found});
         co_return;
     }
     Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
-    if (!remarks) {
-        answer_problem(exchange, remarks.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, remarks)) co_return;
     std::vector<SeenVoter> voters =
-        co_await look_for_voters(*exchange.cluster, door_.tables(), *node);
+        co_await look_for_voters(*exchange.cluster, door.tables(), *node);
     Command command = RemoveNode{*node, std::move(voters)};
     const auto outcome =
-        co_await door_.try_submit(exchange, *caller, std::move(command), std::move(*remarks));
+        co_await door.try_submit(exchange, caller, std::move(command), std::move(*remarks));
     if (std::holds_alternative<std::monostate>(outcome)) co_return;
     // What the ledger has removed may be a member still: then this call is a repeated one.
     const auto* refused = std::get_if<Rejection>(&outcome);
@@ -230,32 +212,27 @@ asio::awaitable<void> ClusterHandlers::remove(Exchange& exchange) {
         answer_problem(exchange, *refused);
         co_return;
     }
-    co_await answer_when_left(exchange, door_.tables(), NodeId{*node}, ApiError::node_still_votes);
+    co_await answer_when_left(exchange, door.tables(), NodeId{*node}, ApiError::node_still_votes);
 }
 
-asio::awaitable<void> ClusterHandlers::remove_unanswered(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require("cluster:write", exchange);
-    if (!caller) co_return;
+asio::awaitable<void> await_node_removal(AdminDoor& door, Exchange& exchange) {
+    if (!can_ask_cluster(exchange)) co_return;
     const std::optional<std::uint64_t> node = parse_node_id(exchange.captures.front());
     if (node)
-        co_await answer_when_left(exchange, door_.tables(), NodeId{*node},
+        co_await answer_when_left(exchange, door.tables(), NodeId{*node},
                                   ApiError::outcome_unknown);
     else
         answer_problem(exchange, Rejection{Refusal::node_not_found});
 }
 
-asio::awaitable<void> ClusterHandlers::transfer(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require("cluster:write", exchange);
-    if (!caller || !door_.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> transfer_leadership(AdminDoor& door, Exchange& exchange) {
+    if (!can_ask_cluster(exchange) || !door.has_type(exchange, BodyType::json)) co_return;
     const Parsed<std::optional<std::uint64_t>> to = parse_transfer(exchange.request.body);
-    if (!to) {
-        answer_problem(exchange, to.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, to)) co_return;
     const NodeId next{(*to).value_or(0)};
     switch (co_await exchange.cluster->transfer(next, transfer_deadline)) {
         case Transferred::done:
-            answer_cluster(exchange, door_.tables(), 200);
+            answer_cluster(exchange, door.tables(), 200);
             break;
         case Transferred::unknown_node:
             answer_problem(exchange, ApiError::no_such_voter);

@@ -3,30 +3,15 @@
 
 #include "http/admin/admin_door.hpp"
 
-#include <optional>
-#include <string_view>
-
 namespace keyledger { inline namespace http {
 
-// A key that is bound to a workspace has no say here. Without a cluster all is 503.
-class ClusterHandlers {
-public:
-    explicit ClusterHandlers(AdminDoor& door) : door_(door) {}
-
-    // All answer the cluster as this node sees it.
-    boost::asio::awaitable<void> show(Exchange& exchange);
-    boost::asio::awaitable<void> add(Exchange& exchange);
-    boost::asio::awaitable<void> remove(Exchange& exchange);
-    // On the node that had the leader remove a node, and has no answer: it may have been the leader
-    // itself, which is gone then.
-    boost::asio::awaitable<void> remove_unanswered(Exchange& exchange);
-    boost::asio::awaitable<void> transfer(Exchange& exchange);
-
-private:
-    boost::asio::awaitable<std::optional<Caller>> require(std::string_view scope,
-                                                          Exchange& exchange) const;
-
-    AdminDoor& door_;
-};
+// These answer with the cluster as this node sees it, or with 503 if there is no cluster.
+void show_cluster(AdminDoor& door, Exchange& exchange);
+boost::asio::awaitable<void> add_node(AdminDoor& door, Exchange& exchange, const Caller& caller);
+boost::asio::awaitable<void> remove_node(AdminDoor& door, Exchange& exchange, const Caller& caller);
+// Runs on a follower that forwarded a removal and got no answer: the leader may have removed
+// itself.
+boost::asio::awaitable<void> await_node_removal(AdminDoor& door, Exchange& exchange);
+boost::asio::awaitable<void> transfer_leadership(AdminDoor& door, Exchange& exchange);
 
 }}  // namespace keyledger::http

@@ -32,7 +32,6 @@ namespace asio = boost::asio;
 
 namespace {
 
-constexpr std::string_view erasure_scope = "cluster:write";
 // Some of them are read from the history.
 constexpr std::size_t keys_looked_at_per_turn = 256;
 // Keys that change while they are looked at are looked at again.
@@ -194,29 +193,21 @@ asio::awaitable<void> answer_erasure(const AdminDoor& door, Exchange& exchange, 
 bool has_right_idempotency_key(Exchange& exchange) {
     const auto field = header(exchange.request, "Idempotency-Key");
     if (!field || parse_idempotency_key(*field)) return true;
-    const FieldFault fault{
-        "Idempotency-Key", FieldProblem::malformed_header, {}, FaultPlace::header};
-    answer_problem(exchange, std::span<const FieldFault>(&fault, 1));
+    answer_bad_header(exchange, "Idempotency-Key", FieldProblem::malformed_header);
     return false;
 }
 
 }  // namespace
 
-asio::awaitable<void> erase_owner(AdminDoor& door, RecentErasures& recent, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door.require_unbound(erasure_scope, exchange);
-    if (!caller || !door.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> erase_owner(AdminDoor& door, RecentErasures& recent, Exchange& exchange,
+                                  const Caller& caller) {
+    if (!door.has_type(exchange, BodyType::json)) co_return;
     QueryReader query(exchange.request.query, {"preview"});
     const bool is_preview = query.boolean("preview").value_or(false);
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, query)) co_return;
     if (is_preview && !has_right_idempotency_key(exchange)) co_return;
     const Parsed<ErasureBody> body = parse_erasure(exchange.request.body);
-    if (!body) {
-        answer_problem(exchange, body.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, body)) co_return;
     const std::string& owner = body->owner;
     for (int looks = 1;; ++looks) {
         std::vector<OwnedKey> found = co_await find_keys_of(door, owner);
@@ -234,7 +225,7 @@ asio::awaitable<void> erase_owner(AdminDoor& door, RecentErasures& recent, Excha
         Command command = std::move(erase);
         Remarks remarks = body->remarks;
         const auto outcome =
-            co_await door.try_submit(exchange, *caller, std::move(command), std::move(remarks));
+            co_await door.try_submit(exchange, caller, std::move(command), std::move(remarks));
         const auto* refused = std::get_if<Rejection>(&outcome);
         if (refused && refused->refusal == Refusal::stale_revision && looks < looks_max) {
             // Perhaps the owner was erased a moment ago, and this node's events still name them.
@@ -255,13 +246,7 @@ asio::awaitable<void> erase_owner(AdminDoor& door, RecentErasures& recent, Excha
 }
 
 asio::awaitable<void> show_erasure(AdminDoor& door, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door.require_unbound(erasure_scope, exchange);
-    if (!caller) co_return;
-    const QueryReader query(exchange.request.query, {});
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    if (!has_no_query(exchange)) co_return;
     const std::string& text = exchange.captures.front();
     std::uint64_t seq = 0;
     const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), seq);
@@ -272,15 +257,10 @@ asio::awaitable<void> show_erasure(AdminDoor& door, Exchange& exchange) {
 }
 
 asio::awaitable<void> list_erasures(AdminDoor& door, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door.require_unbound(erasure_scope, exchange);
-    if (!caller) co_return;
     QueryReader query(exchange.request.query, {"limit", "cursor", "format"});
     const Page page = read_page(query);
     const bool is_list = query.word("format", {"list"}).has_value();
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, query)) co_return;
     std::string body;
     if (is_list) {
         const auto list = [&] { body = erasure_list(door.history()); };

@@ -5,9 +5,8 @@
 
 namespace keyledger { inline namespace http {
 
-// All want the scope cluster:write, and none is for a key that is bound to a workspace.
 boost::asio::awaitable<void> erase_owner(AdminDoor& door, RecentErasures& recent,
-                                         Exchange& exchange);
+                                         Exchange& exchange, const Caller& caller);
 boost::asio::awaitable<void> list_erasures(AdminDoor& door, Exchange& exchange);
 boost::asio::awaitable<void> show_erasure(AdminDoor& door, Exchange& exchange);
 

@@ -85,24 +85,20 @@ KnownDigest known_to(const AdminDoor& door, const Caller& caller) {
     };
 }
 
-asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door.require("keys:read", exchange);
-    if (!caller || !door.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!door.has_type(exchange, BodyType::json)) co_return;
     std::optional<Parsed<std::vector<Digest>>> digests;
-    const KnownDigest is_known = known_to(door, *caller);
+    const KnownDigest is_known = known_to(door, caller);
     const auto read = [&] { digests = parse_find_tokens(exchange.request.body, is_known); };
     co_await door.work_on_body(exchange, read);
-    if (!*digests) {
-        answer_problem(exchange, digests->faults());
-        co_return;
-    }
+    if (answer_faults(exchange, *digests)) co_return;
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().key("items").begin_array();
     std::span<const Digest> left(**digests);
     const auto show_more = [&] {
         const std::size_t taken = std::min(left.size(), tokens_per_turn);
-        write_slice(writer, door, *caller, left.first(taken));
+        write_slice(writer, door, caller, left.first(taken));
         left = left.subspan(taken);
         return !left.empty() && body.size() <= found_bytes_max;
     };

@@ -9,6 +9,6 @@ namespace keyledger { inline namespace http {
 KnownDigest known_to(const AdminDoor& door, const Caller& caller);
 
 // For each token or digest the key that it belongs to, and its uses of late. No use is counted.
-boost::asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange);
+boost::asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange, const Caller& caller);
 
 }}  // namespace keyledger::http

@@ -1,7 +1,6 @@
-// The doors of an incident: many keys revoked at once, or whichever keys some tokens belong to.
+#include "http/admin/incident_handlers.hpp"
 
 #include "http/admin/find_tokens_handler.hpp"
-#include "http/admin/key_handlers.hpp"
 #include "http/admin/owned_keys.hpp"
 #include "http/responses/usage_json.hpp"
 #include "ledger/base/json_writer.hpp"
@@ -11,6 +10,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include <algorithm>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -93,65 +93,11 @@ std::string_view to_text(DigestResult::Kind kind) {
     return "";
 }
 
-}  // namespace
-
-asio::awaitable<void> KeyHandlers::revoke_many(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("keys:write", exchange);
-    if (!caller || !door_.workspace_in_path(exchange, *caller)) co_return;
-    if (!door_.has_type(exchange, BodyType::json)) co_return;
-    std::optional<Parsed<RevokeKeysBody>> body;
-    const auto read = [&] { body = parse_revoke_keys(exchange.request.body); };
-    co_await door_.work_on_body(exchange, read);
-    if (!*body) {
-        answer_problem(exchange, body->faults());
-        co_return;
-    }
-    const std::string& workspace = exchange.captures.front();
-    const std::optional<std::string> owner = (*body)->owner;
-    const bool partial = (*body)->partial;
-    const bool skips = (*body)->skip_unknown;
-    std::vector<std::string> unknown;
-    if (skips) unknown = take_unknown(door_.tables(), workspace, (*body)->keys);
-    if (owner) co_await index_owners(door_, workspace);
-    Command command = RevokeKeys{workspace, owner, std::move((*body)->keys), partial};
-    const auto receipt =
-        co_await door_.submit(exchange, *caller, std::move(command), std::move((*body)->remarks));
-    if (!receipt) co_return;
-    std::vector<KeyId> keys;
-    const auto find = [&] { keys = keys_of(*receipt); };
-    co_await door_.history_thread().once(find);
-    std::string answer;
-    JsonWriter writer(answer);
-    writer.begin_object().field("revoked", receipt->events).key("items").begin_array();
-    std::size_t shown = 0;
-    const auto show_more = [&] {
-        const std::span<const KeyId> slice = slice_of(keys, shown);
-        const auto uses = uses_of_last_day(door_.history(), slice, door_.now());
-        for (const KeyId& key : slice) {
-            const std::optional<PastKey> past = door_.key_as_of(key, receipt->seq);
-            if (past) write_revoked(writer, *past, uses.at(key), door_.now());
-        }
-        shown += slice.size();
-        return shown < keys.size();
-    };
-    co_await door_.history_thread().run(show_more);
-    writer.end_array();
-    if (partial) {
-        std::uint64_t remaining = 0;
-        const auto count = [&] { remaining = living_keys_of(door_.tables(), workspace, owner); };
-        co_await door_.history_thread().once(count);
-        writer.field("remaining", remaining);
-    }
-    if (skips) write_texts(writer.key("unknown"), unknown);
-    writer.end_object();
-    answer_json(exchange, 200, std::move(answer));
-}
-
 // Of a command's events, in their order.
-std::vector<KeyId> KeyHandlers::keys_of(const Receipt& receipt) const {
+std::vector<KeyId> keys_of(const AdminDoor& door, const Receipt& receipt) {
     std::vector<KeyId> keys;
     for (std::uint64_t i = 0; i < receipt.events; ++i) {
-        const std::optional<PastEvent> event = door_.history().event(receipt.first_seq + i);
+        const std::optional<PastEvent> event = door.history().event(receipt.first_seq + i);
         if (const KeyId* key = event ? key_of(event->event.body) : nullptr) keys.push_back(*key);
     }
     return keys;
@@ -159,54 +105,100 @@ std::vector<KeyId> KeyHandlers::keys_of(const Receipt& receipt) const {
 
 // For a repeat of a request that was answered: from its events, and from what its keys were then.
 // Of the digests that name a key, the first is said to have revoked it, and is taken off `revoked`.
-DigestResult KeyHandlers::result_again(const Digest& digest, const Caller& caller,
-                                       const Receipt& receipt, std::set<KeyId>& revoked) const {
+DigestResult result_again(const AdminDoor& door, const Digest& digest, const Caller& caller,
+                          const Receipt& receipt, std::set<KeyId>& revoked) {
     using Kind = DigestResult::Kind;
     std::optional<KeyId> id;
     {
-        const ReadGuard reading = door_.tables().read();
-        const KeyEntry* entry = door_.tables().find_digest(digest);
+        const ReadGuard reading = door.tables().read();
+        const KeyEntry* entry = door.tables().find_digest(digest);
         if (entry && !is_bound_elsewhere(caller, entry->workspace.slug)) id = entry->id;
     }
-    const std::optional<PastKey> past = id ? door_.key_at(*id, receipt.seq) : std::nullopt;
+    const std::optional<PastKey> past = id ? door.past().key_at(*id, receipt.seq) : std::nullopt;
     if (!past) return {Kind::unknown, {}};
     if (revoked.erase(*id) > 0) return {Kind::revoked, id};
     const bool is_kept = !past->state.revoked_at && past->state.secrets.back().digest == digest;
     return {is_kept ? Kind::refused : Kind::already_revoked, id};
 }
 
-std::vector<DigestResult> KeyHandlers::results_of(const std::vector<Digest>& digests,
-                                                  const Caller& caller,
-                                                  const Receipt& receipt) const {
+}  // namespace
+
+asio::awaitable<void> revoke_keys(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!door.workspace_in_path(exchange, caller)) co_return;
+    if (!door.has_type(exchange, BodyType::json)) co_return;
+    std::optional<Parsed<RevokeKeysBody>> body;
+    const auto read = [&] { body = parse_revoke_keys(exchange.request.body); };
+    co_await door.work_on_body(exchange, read);
+    if (answer_faults(exchange, *body)) co_return;
+    const std::string& workspace = exchange.captures.front();
+    const std::optional<std::string> owner = (*body)->owner;
+    const bool partial = (*body)->partial;
+    const bool skips = (*body)->skip_unknown;
+    std::vector<std::string> unknown;
+    if (skips) unknown = take_unknown(door.tables(), workspace, (*body)->keys);
+    if (owner) co_await index_owners(door, workspace);
+    Command command = RevokeKeys{workspace, owner, std::move((*body)->keys), partial};
+    const auto receipt =
+        co_await door.submit(exchange, caller, std::move(command), std::move((*body)->remarks));
+    if (!receipt) co_return;
+    std::vector<KeyId> keys;
+    const auto find = [&] { keys = keys_of(door, *receipt); };
+    co_await door.history_thread().once(find);
+    std::string answer;
+    JsonWriter writer(answer);
+    writer.begin_object().field("revoked", receipt->events).key("items").begin_array();
+    std::size_t shown = 0;
+    const auto show_more = [&] {
+        const std::span<const KeyId> slice = slice_of(keys, shown);
+        const auto uses = uses_of_last_day(door.history(), slice, door.now());
+        for (const KeyId& key : slice) {
+            const std::optional<PastKey> past = door.past().key_as_of(key, receipt->seq);
+            if (past) write_revoked(writer, *past, uses.at(key), door.now());
+        }
+        shown += slice.size();
+        return shown < keys.size();
+    };
+    co_await door.history_thread().run(show_more);
+    writer.end_array();
+    if (partial) {
+        std::uint64_t remaining = 0;
+        const auto count = [&] { remaining = living_keys_of(door.tables(), workspace, owner); };
+        co_await door.history_thread().once(count);
+        writer.field("remaining", remaining);
+    }
+    if (skips) write_texts(writer.key("unknown"), unknown);
+    writer.end_object();
+    answer_json(exchange, 200, std::move(answer));
+}
+
+std::vector<DigestResult> revocation_results(const AdminDoor& door,
+                                             const std::vector<Digest>& digests,
+                                             const Caller& caller, const Receipt& receipt) {
     if (receipt.digests.size() == digests.size()) return receipt.digests;
-    const std::vector<KeyId> keys = keys_of(receipt);
+    const std::vector<KeyId> keys = keys_of(door, receipt);
     std::set<KeyId> revoked(keys.begin(), keys.end());
     std::vector<DigestResult> results;
     for (const Digest& digest : digests) {
-        results.push_back(result_again(digest, caller, receipt, revoked));
+        results.push_back(result_again(door, digest, caller, receipt, revoked));
     }
     return results;
 }
 
-asio::awaitable<void> KeyHandlers::revoke_tokens(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("keys:write", exchange);
-    if (!caller || !door_.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> revoke_tokens(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!door.has_type(exchange, BodyType::json)) co_return;
     std::optional<Parsed<RevokeTokensBody>> body;
-    const KnownDigest is_known = known_to(door_, *caller);
+    const KnownDigest is_known = known_to(door, caller);
     const auto read = [&] { body = parse_revoke_tokens(exchange.request.body, is_known); };
-    co_await door_.work_on_body(exchange, read);
-    if (!*body) {
-        answer_problem(exchange, body->faults());
-        co_return;
-    }
+    co_await door.work_on_body(exchange, read);
+    if (answer_faults(exchange, *body)) co_return;
     const std::vector<Digest> digests = (*body)->digests;
     Command command = RevokeDigests{std::move((*body)->digests), {}, (*body)->shown};
     const auto receipt =
-        co_await door_.submit(exchange, *caller, std::move(command), std::move((*body)->remarks));
+        co_await door.submit(exchange, caller, std::move(command), std::move((*body)->remarks));
     if (!receipt) co_return;
     std::vector<DigestResult> results;
-    const auto find = [&] { results = results_of(digests, *caller, *receipt); };
-    co_await door_.history_thread().once(find);
+    const auto find = [&] { results = revocation_results(door, digests, caller, *receipt); };
+    co_await door.history_thread().once(find);
     std::string answer;
     JsonWriter writer(answer);
     writer.begin_object().key("items").begin_array();
@@ -217,7 +209,7 @@ asio::awaitable<void> KeyHandlers::revoke_tokens(Exchange& exchange) {
         for (const DigestResult& result : slice) {
             if (result.key) keys.push_back(*result.key);
         }
-        const auto uses = uses_of_last_day(door_.history(), keys, door_.now());
+        const auto uses = uses_of_last_day(door.history(), keys, door.now());
         for (std::size_t i = 0; i < slice.size(); ++i) {
             const std::optional<KeyId>& key = slice[i].key;
             writer.begin_object();
@@ -225,7 +217,7 @@ asio::awaitable<void> KeyHandlers::revoke_tokens(Exchange& exchange) {
             write_text_or_null(writer.key("keyId"), key ? to_text(*key) : std::string());
             writer.field("result", to_text(slice[i].kind));
             if (key) {
-                const std::optional<PastKey> past = door_.key_as_of(*key, receipt->seq);
+                const std::optional<PastKey> past = door.past().key_as_of(*key, receipt->seq);
                 write_text_or_null(writer.key("ended"), what_ended(slice[i].kind, past));
                 write_uses(writer, past ? past->use.last_used_at : std::nullopt, uses.at(*key));
             }
@@ -234,7 +226,7 @@ asio::awaitable<void> KeyHandlers::revoke_tokens(Exchange& exchange) {
         shown += slice.size();
         return shown < results.size();
     };
-    co_await door_.history_thread().run(show_more);
+    co_await door.history_thread().run(show_more);
     writer.end_array().end_object();
     answer_json(exchange, 200, std::move(answer));
 }

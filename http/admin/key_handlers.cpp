@@ -41,34 +41,25 @@ TokenShape token_shape(const WorkspaceDocument& workspace, std::string_view envi
     return found ? TokenShape{workspace.prefix, found->tag} : TokenShape{};
 }
 
-}  // namespace
-
-SecretTimes KeyHandlers::secrets_after(const PastKey& key, const Receipt& receipt) const {
-    return secret_times_as_of(door_.history(), door_.tables().secret_uses(), key, receipt.seq);
+// When each secret of the key was last used, as of a change that was made to it.
+SecretTimes secrets_after(const AdminDoor& door, const PastKey& key, const Receipt& receipt) {
+    return secret_times_as_of(door.history(), door.tables().secret_uses(), key, receipt.seq);
 }
 
-void KeyHandlers::answer_key(Exchange& exchange, int status, const PastKey& key,
-                             const SecretTimes& secrets, Timestamp at) {
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object();
-    const KeyUse use = door_.use_for(reader_of(exchange), key.state, key.use);
-    write_key_members(writer, key.state, use, at, secrets, reader_of(exchange));
-    if (!key.has_all_uses) writer.field("usesAsOf", key.uses_as_of);
-    writer.end_object();
-    append_header(exchange.response.headers, "ETag", etag_of(key.state.revision));
-    answer_json(exchange, status, std::move(body));
-}
+// Whether a key may do everything because its list of scopes is empty, which nobody may notice.
+enum class Access : std::uint8_t { by_scopes, full };
 
-void KeyHandlers::answer_key_and_token(Exchange& exchange, int status, const PastKey& key,
-                                       const SecretTimes& secrets, const std::string_view* token,
-                                       Access access) {
+// {"key", "token"}, and "fullAccess": true where it is so. A token that is null was shown
+// before.
+void answer_key_and_token(const AdminDoor& door, Exchange& exchange, int status, const PastKey& key,
+                          const SecretTimes& secrets, const std::string_view* token,
+                          Access access = Access::by_scopes) {
     std::string body;
     body.reserve(key_answer_bytes_usual);
     JsonWriter writer(body);
     writer.begin_object().key("key").begin_object();
-    const KeyUse use = door_.use_for(reader_of(exchange), key.state, key.use);
-    write_key_members(writer, key.state, use, door_.now(), secrets, reader_of(exchange));
+    const KeyUse use = door.past().use_for(reader_of(exchange), key.state, key.use);
+    write_key_members(writer, key.state, use, door.now(), secrets, reader_of(exchange));
     writer.end_object().key("token");
     token ? writer.value(*token) : writer.value(nullptr);
     if (access == Access::full) writer.field("fullAccess", true);
@@ -78,53 +69,83 @@ void KeyHandlers::answer_key_and_token(Exchange& exchange, int status, const Pas
     answer_json(exchange, status, std::move(body));
 }
 
-bool KeyHandlers::answer_key_after(Exchange& exchange, const KeyId& key, const Receipt& receipt) {
-    const std::optional<PastKey> past = door_.key_after(key, receipt.seq);
-    if (!past) {
-        answer_problem(exchange, Rejection{Refusal::key_not_found, "", {to_text(key)}});
-        return false;
-    }
-    answer_key(exchange, 200, *past, secrets_after(*past, receipt), door_.now());
-    return true;
+// A command on the key in the path, whose body holds nothing but remarks.
+asio::awaitable<std::optional<Receipt>> submit_simple(AdminDoor& door, Exchange& exchange,
+                                                      Command command, const Caller& caller) {
+    if (!door.has_type(exchange, BodyType::json)) co_return std::nullopt;
+    Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
+    if (answer_faults(exchange, remarks)) co_return std::nullopt;
+    co_return co_await door.submit(exchange, caller, std::move(command), std::move(*remarks));
 }
 
-asio::awaitable<void> KeyHandlers::create(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("keys:write", exchange);
-    if (!caller || !door_.workspace_in_path(exchange, *caller)) co_return;
-    if (!door_.has_type(exchange, BodyType::json)) co_return;
-    const std::optional<WorkspaceState> workspace = door_.workspace_now(exchange.captures.front());
-    OwnNames names(workspace->document);
-    Parsed<CreateKeyBody> body = parse_create_key(exchange.request.body, names, door_.now());
-    if (!body) {
-        answer_problem(exchange, body.faults());
-        co_return;
+// The whole answer to such a request.
+template <class KeyCommand>
+asio::awaitable<void> act(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
+    if (!key) co_return;
+    Command command = KeyCommand{*key};
+    const auto receipt = co_await submit_simple(door, exchange, std::move(command), caller);
+    if (receipt) answer_key_after(door, exchange, *key, *receipt);
+}
+
+}  // namespace
+
+void answer_key(const AdminDoor& door, Exchange& exchange, int status, const PastKey& key,
+                const SecretTimes& secrets, Timestamp at) {
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object();
+    const KeyUse use = door.past().use_for(reader_of(exchange), key.state, key.use);
+    write_key_members(writer, key.state, use, at, secrets, reader_of(exchange));
+    if (!key.has_all_uses) writer.field("usesAsOf", key.uses_as_of);
+    writer.end_object();
+    append_header(exchange.response.headers, "ETag", etag_of(key.state.revision));
+    answer_json(exchange, status, std::move(body));
+}
+
+void answer_key_after(const AdminDoor& door, Exchange& exchange, const KeyId& key,
+                      const Receipt& receipt) {
+    const std::optional<PastKey> past = door.past().key_after(key, receipt.seq);
+    if (!past) {
+        answer_problem(exchange, Rejection{Refusal::key_not_found, "", {to_text(key)}});
+        return;
     }
+    answer_key(door, exchange, 200, *past, secrets_after(door, *past, receipt), door.now());
+}
+
+asio::awaitable<void> create_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!door.workspace_in_path(exchange, caller)) co_return;
+    if (!door.has_type(exchange, BodyType::json)) co_return;
+    const std::optional<WorkspaceState> workspace = door.workspace_now(exchange.captures.front());
+    OwnNames names(workspace->document);
+    Parsed<CreateKeyBody> body = parse_create_key(exchange.request.body, names, door.now());
+    if (answer_faults(exchange, body)) co_return;
     CreateKey create = std::move(body->command);
-    if (const auto& bounds = caller->authority.bound_owner) {
+    if (const auto& bounds = caller.authority.bound_owner) {
         if (create.settings.owner.empty()) create.settings.owner = bounds->owner;
         // The owner's other keys are counted, and say which restrictions this one gets.
-        co_await index_owners(door_, exchange.captures.front());
+        co_await index_owners(door, exchange.captures.front());
     }
     create.workspace = exchange.captures.front();
     const TokenShape shape = token_shape(workspace->document, create.environment);
-    MintedSecret secret = mint_secret(shape.prefix, shape.tag, door_.random());
-    create.key = KeyId{mint_uuid7(door_.now(), door_.random())};
+    MintedSecret secret = mint_secret(shape.prefix, shape.tag, door.random());
+    create.key = KeyId{mint_uuid7(door.now(), door.random())};
     create.digest = secret.digest;
     create.hint = secret.hint;
     KeyId key = create.key;
     Command command = std::move(create);
     auto outcome =
-        co_await door_.try_submit(exchange, *caller, std::move(command), std::move(body->remarks));
+        co_await door.try_submit(exchange, caller, std::move(command), std::move(body->remarks));
     if (auto* rejection = std::get_if<Rejection>(&outcome)) {
         rejection->pointer = names.to_theirs(std::move(rejection->pointer));
         answer_problem(exchange, *rejection);
     }
     const auto* const receipt = std::get_if<Receipt>(&outcome);
     if (!receipt) co_return;
-    key = door_.created_key(key, *receipt);
+    key = door.past().created_key(key, *receipt);
     // A portal session with other bounds may have sent the first request.
-    if (receipt->replayed && !door_.may_see(exchange, *caller, key)) co_return;
-    const std::optional<PastKey> past = door_.key_as_of(key, receipt->seq);
+    if (receipt->replayed && !door.may_see(exchange, caller, key)) co_return;
+    const std::optional<PastKey> past = door.past().key_as_of(key, receipt->seq);
     if (!past) {
         answer_problem(exchange, ApiError::internal);
         co_return;
@@ -133,38 +154,35 @@ asio::awaitable<void> KeyHandlers::create(Exchange& exchange) {
     const std::string_view token = secret.token.text();
     const bool grants_all =
         past->state.scopes.empty() && workspace->document.empty_scopes == EmptyScopes::all;
-    answer_key_and_token(exchange, receipt->replayed ? 200 : 201, *past,
-                         secrets_after(*past, *receipt), receipt->replayed ? nullptr : &token,
+    answer_key_and_token(door, exchange, receipt->replayed ? 200 : 201, *past,
+                         secrets_after(door, *past, *receipt), receipt->replayed ? nullptr : &token,
                          grants_all ? Access::full : Access::by_scopes);
 }
 
-asio::awaitable<void> KeyHandlers::get(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("keys:read", exchange);
-    if (!caller) co_return;
-    const std::optional<KeyId> key = door_.key_in_path(exchange, *caller);
+asio::awaitable<void> show_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
     if (!key) co_return;
     QueryReader query(exchange.request.query, {"asOf"});
-    const std::optional<AskedMoment> as_of = query.moment("asOf", door_.now());
+    const std::optional<AskedMoment> as_of = query.moment("asOf", door.now());
     // The key may have been another customer's then.
-    if (as_of && caller->portal) query.add_fault("asOf", FieldProblem::unknown_parameter);
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    if (as_of && caller.portal) query.add_fault("asOf", FieldProblem::unknown_parameter);
+    if (answer_faults(exchange, query)) co_return;
     std::optional<AsOf> then;
     std::optional<PastKey> past;
     std::optional<SecretUseSearch> secrets;
     const auto find = [&] {
-        then = door_.as_of(as_of);
-        if (then) past = as_of ? door_.key_as_of(*key, then->seq) : door_.key_at(*key, then->seq);
+        then = door.past().as_of(as_of);
+        if (then)
+            past = as_of ? door.past().key_as_of(*key, then->seq)
+                         : door.past().key_at(*key, then->seq);
         if (past)
-            secrets.emplace(door_.history(), door_.tables().secret_uses(), *past,
+            secrets.emplace(door.history(), door.tables().secret_uses(), *past,
                             as_of ? then->seq : no_end);
     };
     const auto find_uses = [&] { return secrets->go_on(); };
     if (as_of) {
-        co_await door_.history_thread().once(find);
-        if (past) co_await door_.history_thread().run(find_uses);
+        co_await door.history_thread().once(find);
+        if (past) co_await door.history_thread().run(find_uses);
     } else {
         find();
     }
@@ -173,32 +191,27 @@ asio::awaitable<void> KeyHandlers::get(Exchange& exchange) {
         co_return;
     }
     if (as_of) {
-        door_.note_read(*caller, query,
-                        {.route = "/v1/keys/{id}", .until = then->seq, .of_key = *key});
+        door.note_read(caller, query,
+                       {.route = "/v1/keys/{id}", .until = then->seq, .of_key = *key});
     }
     // Of very many uses, `past` has seen the newest alone.
     for (const std::optional<Timestamp>& time : secrets->times())
         past->use.last_used_at = std::max(past->use.last_used_at, time);
-    answer_key(exchange, 200, *past, secrets->times(), then->at);
+    answer_key(door, exchange, 200, *past, secrets->times(), then->at);
 }
 
-asio::awaitable<void> KeyHandlers::change(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("keys:write", exchange);
-    if (!caller) co_return;
-    const std::optional<KeyId> key = door_.key_in_path(exchange, *caller);
-    if (!key || !door_.has_type(exchange, BodyType::merge_patch)) co_return;
+asio::awaitable<void> change_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
+    if (!key || !door.has_type(exchange, BodyType::merge_patch)) co_return;
     const auto merged_until = std::chrono::steady_clock::now() + merging_max;
     for (;;) {
-        const std::optional<PastKey> current = door_.key_to_change(*key);
+        const std::optional<PastKey> current = door.past().key_to_change(*key);
         if (!current) {
             answer_problem(exchange, ApiError::internal);
             co_return;
         }
-        Parsed<ChangeKeyBody> body = parse_change_key(exchange.request.body, *current, door_.now());
-        if (!body) {
-            answer_problem(exchange, body.faults());
-            co_return;
-        }
+        Parsed<ChangeKeyBody> body = parse_change_key(exchange.request.body, *current, door.now());
+        if (answer_faults(exchange, body)) co_return;
         const bool conditional =
             body->revision || header(exchange.request, "If-Match").value_or("*") != "*";
         // What was merged holds for the revision that it was merged with.
@@ -210,8 +223,8 @@ asio::awaitable<void> KeyHandlers::change(Exchange& exchange) {
         }
         body->command.key = *key;
         Command command = std::move(body->command);
-        const auto outcome = co_await door_.try_submit(exchange, *caller, std::move(command),
-                                                       std::move(body->remarks), revision);
+        const auto outcome = co_await door.try_submit(exchange, caller, std::move(command),
+                                                      std::move(body->remarks), revision);
         const auto* rejection = std::get_if<Rejection>(&outcome);
         const bool stale = rejection && rejection->refusal == Refusal::stale_revision;
         if (stale && merges_again) {
@@ -221,98 +234,74 @@ asio::awaitable<void> KeyHandlers::change(Exchange& exchange) {
         }
         if (rejection) answer_problem(exchange, *rejection);
         if (const auto* receipt = std::get_if<Receipt>(&outcome)) {
-            answer_key_after(exchange, *key, *receipt);
+            answer_key_after(door, exchange, *key, *receipt);
         }
         co_return;
     }
 }
 
-asio::awaitable<void> KeyHandlers::set_scopes(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("keys:write", exchange);
-    if (!caller) co_return;
-    const std::optional<KeyId> key = door_.key_in_path(exchange, *caller);
-    if (!key || !door_.has_type(exchange, BodyType::json)) co_return;
-    const std::optional<PastKey> current = door_.key_to_change(*key);
+asio::awaitable<void> set_scopes(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
+    if (!key || !door.has_type(exchange, BodyType::json)) co_return;
+    const std::optional<PastKey> current = door.past().key_to_change(*key);
     if (!current) {
         answer_problem(exchange, ApiError::internal);
         co_return;
     }
-    Parsed<ScopesBody> body = parse_scopes(exchange.request.body, *current, door_.now());
-    if (!body) {
-        answer_problem(exchange, body.faults());
-        co_return;
-    }
+    Parsed<ScopesBody> body = parse_scopes(exchange.request.body, *current, door.now());
+    if (answer_faults(exchange, body)) co_return;
     Command command = ScopeKey{*key, std::move(body->scopes), body->all};
-    const auto receipt = co_await door_.submit(exchange, *caller, std::move(command),
-                                               std::move(body->remarks), body->revision);
-    if (receipt) answer_key_after(exchange, *key, *receipt);
+    const auto receipt = co_await door.submit(exchange, caller, std::move(command),
+                                              std::move(body->remarks), body->revision);
+    if (receipt) answer_key_after(door, exchange, *key, *receipt);
 }
 
-asio::awaitable<void> KeyHandlers::rotate(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("keys:write", exchange);
-    if (!caller) co_return;
-    const std::optional<KeyId> key = door_.key_in_path(exchange, *caller);
-    if (!key || !door_.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> rotate_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
+    if (!key || !door.has_type(exchange, BodyType::json)) co_return;
     Parsed<RotateBody> body = parse_rotate(exchange.request.body);
-    if (!body) {
-        answer_problem(exchange, body.faults());
-        co_return;
-    }
-    const std::optional<PastKey> current = door_.key_at(*key, door_.tables().applied());
+    if (answer_faults(exchange, body)) co_return;
+    const std::optional<PastKey> current = door.past().key_at(*key, door.tables().applied());
     if (!current) {
         answer_problem(exchange, ApiError::internal);
         co_return;
     }
-    const std::optional<WorkspaceState> workspace = door_.workspace_now(current->state.workspace);
+    const std::optional<WorkspaceState> workspace = door.workspace_now(current->state.workspace);
     const TokenShape shape = token_shape(workspace->document, current->state.environment);
-    MintedSecret secret = mint_secret(shape.prefix, shape.tag, door_.random());
+    MintedSecret secret = mint_secret(shape.prefix, shape.tag, door.random());
     // A key that the rotation revives is counted with the owner's others.
-    if (caller->portal) co_await index_owners(door_, workspace->document.slug);
+    if (caller.portal) co_await index_owners(door, workspace->document.slug);
     Command command = RotateKey{*key, secret.digest, secret.hint, body->grace};
     const auto receipt =
-        co_await door_.submit(exchange, *caller, std::move(command), std::move(body->remarks));
+        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
     if (!receipt) co_return;
-    const std::optional<PastKey> past = door_.key_after(*key, receipt->seq);
+    const std::optional<PastKey> past = door.past().key_after(*key, receipt->seq);
     if (!past) {
         answer_problem(exchange, ApiError::internal);
         co_return;
     }
     const std::string_view token = secret.token.text();
-    answer_key_and_token(exchange, 200, *past, secrets_after(*past, *receipt),
+    answer_key_and_token(door, exchange, 200, *past, secrets_after(door, *past, *receipt),
                          receipt->replayed ? nullptr : &token);
 }
 
-asio::awaitable<std::optional<Receipt>> KeyHandlers::submit_simple(Exchange& exchange,
-                                                                   Command command,
-                                                                   const Caller& caller) {
-    if (!door_.has_type(exchange, BodyType::json)) co_return std::nullopt;
-    Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
-    if (!remarks) {
-        answer_problem(exchange, remarks.faults());
-        co_return std::nullopt;
-    }
-    co_return co_await door_.submit(exchange, caller, std::move(command), std::move(*remarks));
-}
-
 // With what an incident needs to know: when it was last used, and how often in the last 24 hours.
-asio::awaitable<void> KeyHandlers::revoke(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("keys:write", exchange);
-    if (!caller) co_return;
-    const std::optional<KeyId> key = door_.key_in_path(exchange, *caller);
+asio::awaitable<void> revoke_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
     if (!key) co_return;
     Command command = RevokeKey{*key};
-    const auto receipt = co_await submit_simple(exchange, std::move(command), *caller);
+    const auto receipt = co_await submit_simple(door, exchange, std::move(command), caller);
     if (!receipt) co_return;
-    const Timestamp now = door_.now();
+    const Timestamp now = door.now();
     std::optional<PastKey> past;
     SecretTimes secrets;
     UsageCounts uses;
     const auto find = [&] {
-        past = door_.key_after(*key, receipt->seq);
-        if (past) secrets = secrets_after(*past, *receipt);
-        uses = uses_of_last_day(door_.history(), {&*key, 1}, now).at(*key);
+        past = door.past().key_after(*key, receipt->seq);
+        if (past) secrets = secrets_after(door, *past, *receipt);
+        uses = uses_of_last_day(door.history(), {&*key, 1}, now).at(*key);
     };
-    co_await door_.history_thread().once(find);
+    co_await door.history_thread().once(find);
     if (!past) {
         answer_problem(exchange, ApiError::internal);
         co_return;
@@ -327,6 +316,18 @@ asio::awaitable<void> KeyHandlers::revoke(Exchange& exchange) {
     writer.end_object();
     append_header(exchange.response.headers, "ETag", etag_of(past->state.revision));
     answer_json(exchange, 200, std::move(body));
+}
+
+asio::awaitable<void> retire_secrets(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    return act<RetireSecrets>(door, exchange, caller);
+}
+
+asio::awaitable<void> suspend_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    return act<SuspendKey>(door, exchange, caller);
+}
+
+asio::awaitable<void> resume_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    return act<ResumeKey>(door, exchange, caller);
 }
 
 }}  // namespace keyledger::http

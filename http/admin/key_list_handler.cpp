@@ -166,7 +166,7 @@ void list_key(const AdminDoor& door, const KeyState& state, const KeyUse& use, s
     if (!matches(listing.filter, state, use, listing.workspace, listing.then)) return;
     const SecretTimes secrets =
         secret_times_as_of(door.history(), door.tables().secret_uses(), PastKey{state, use}, until);
-    const KeyUse shown = door.use_for(listing.reader, state, use);
+    const KeyUse shown = door.past().use_for(listing.reader, state, use);
     write_key_members(writer.begin_object(), state, shown, listing.then, secrets, listing.reader);
     writer.end_object();
     --listing.left;
@@ -271,9 +271,9 @@ void note_past_list(const AdminDoor& door, Exchange& exchange, const Caller& cal
 
 }  // namespace
 
-asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, Listed listed) {
-    const std::optional<Caller> caller = co_await door.require("keys:read", exchange);
-    if (!caller || !door.workspace_in_path(exchange, *caller)) co_return;
+asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, const Caller& caller,
+                                Listed listed) {
+    if (!door.workspace_in_path(exchange, caller)) co_return;
     const Timestamp now = door.now();
     QueryReader query(exchange.request.query,
                       {"limit", "cursor", "asOf", "status", "environment", "owner", "scope", "q",
@@ -284,16 +284,13 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, Listed list
     KeyFilter filter = read_filter(query, now);
     filter.accounts = listed == Listed::accounts;
     const bool newest_first = query.word("order", {"oldest", "newest"}) == 1;
-    const bool is_customer = caller->portal != nullptr;
+    const bool is_customer = caller.portal != nullptr;
     if (is_customer) {
         if (as_of) query.add_fault("asOf", FieldProblem::unknown_parameter);
-        filter.owner = caller->authority.bound_owner->owner;
-        filter.customer = &caller->authority;
+        filter.owner = caller.authority.bound_owner->owner;
+        filter.customer = &caller.authority;
     }
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, query)) co_return;
     if (filter.forged && exchange.captures.front() == system_slug)
         co_await find_forged(door, *filter.forged);
     // Before the page's event is chosen: the index then knows every owner that a key has had since.
@@ -302,7 +299,7 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, Listed list
     std::optional<AsOf> then;
     std::optional<WorkspaceState> workspace;
     const auto find_workspace = [&] {
-        then = door.as_of(as_of);
+        then = door.past().as_of(as_of);
         if (then) {
             workspace = workspace_then(door, exchange.captures.front(), *then, as_of.has_value());
         }
@@ -337,7 +334,7 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, Listed list
     if (more && is_customer) next = cursor_at(own_places(door, listing), next);
     write_next_cursor(writer, more ? std::optional(next) : std::nullopt);
     writer.end_object();
-    if (as_of) note_past_list(door, exchange, *caller, query, listing);
+    if (as_of) note_past_list(door, exchange, caller, query, listing);
     answer_json(exchange, 200, std::move(body));
 }
 

@@ -1,4 +1,4 @@
-// Accounts, charges and credits (declared in key_handlers.hpp).
+#include "http/admin/limit_handlers.hpp"
 
 #include "http/admin/key_handlers.hpp"
 #include "http/requests/limit_bodies.hpp"
@@ -18,7 +18,7 @@ namespace {
 
 void write_charged_quota(JsonWriter& writer, const AdminDoor& door, const UseRow& row,
                          std::uint64_t seq) {
-    const std::optional<PastKey> key = door.key_at(row.key, seq);
+    const std::optional<PastKey> key = door.past().key_at(row.key, seq);
     writer.key("quota");
     if (!key || !key->state.settings.quota) {
         writer.value(nullptr);
@@ -32,7 +32,7 @@ void write_charged_quota(JsonWriter& writer, const AdminDoor& door, const UseRow
 std::string charge_result(const AdminDoor& door, const KeyId& id, std::uint64_t seq) {
     const std::optional<PastEvent> read = door.history().event(seq);
     const auto* charge = read ? std::get_if<KeysUsed>(&read->event.body) : nullptr;
-    const std::optional<PastKey> key = door.key_at(id, seq);
+    const std::optional<PastKey> key = door.past().key_at(id, seq);
     if (!charge || !charge->is_charge() || !key) return {};
     std::string body;
     JsonWriter writer(body);
@@ -52,69 +52,54 @@ std::string charge_result(const AdminDoor& door, const KeyId& id, std::uint64_t 
 
 }  // namespace
 
-asio::awaitable<void> KeyHandlers::create_account(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("keys:write", exchange);
-    if (!caller || !door_.workspace_in_path(exchange, *caller)) co_return;
-    if (!door_.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> create_account(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!door.workspace_in_path(exchange, caller)) co_return;
+    if (!door.has_type(exchange, BodyType::json)) co_return;
     Parsed<CreateKeyBody> body = parse_create_account(exchange.request.body);
-    if (!body) {
-        answer_problem(exchange, body.faults());
-        co_return;
-    }
-    const KeyId asked{mint_uuid7(door_.now(), door_.random())};
+    if (answer_faults(exchange, body)) co_return;
+    const KeyId asked{mint_uuid7(door.now(), door.random())};
     body->command.key = asked;
     body->command.workspace = exchange.captures.front();
-    door_.random().fill(body->command.digest);
+    door.random().fill(body->command.digest);
     Command command = std::move(body->command);
     const auto receipt =
-        co_await door_.submit(exchange, *caller, std::move(command), std::move(body->remarks));
+        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
     if (!receipt) co_return;
-    const KeyId id = door_.created_key(asked, *receipt);
-    const std::optional<PastKey> account = door_.key_as_of(id, receipt->seq);
+    const KeyId id = door.past().created_key(asked, *receipt);
+    const std::optional<PastKey> account = door.past().key_as_of(id, receipt->seq);
     if (!account) {
         answer_problem(exchange, ApiError::internal);
         co_return;
     }
     append_header(exchange.response.headers, "Location", "/v1/keys/" + to_text(id));
-    answer_key(exchange, receipt->replayed ? 200 : 201, *account, {}, door_.now());
+    answer_key(door, exchange, receipt->replayed ? 200 : 201, *account, {}, door.now());
 }
 
-// A trusted address is not enough: here an id spends units without the key's token.
-asio::awaitable<void> KeyHandlers::charge(Exchange& exchange) {
-    const auto caller = co_await door_.require_either("keys:verify", "keys:write", exchange);
-    if (!caller) co_return;
-    const std::optional<KeyId> key = door_.key_in_path(exchange, *caller);
-    if (!key || !door_.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> charge_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
+    if (!key || !door.has_type(exchange, BodyType::json)) co_return;
     Parsed<UnitsBody> body = parse_charge(exchange.request.body);
-    if (!body) {
-        answer_problem(exchange, body.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, body)) co_return;
     Command command = ChargeKey{*key, body->units};
     const auto receipt =
-        co_await door_.submit(exchange, *caller, std::move(command), std::move(body->remarks));
+        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
     if (!receipt) co_return;
-    std::string result = charge_result(door_, *key, receipt->first_seq);
+    std::string result = charge_result(door, *key, receipt->first_seq);
     if (result.empty())
         answer_problem(exchange, ApiError::internal);
     else
         answer_json(exchange, 200, std::move(result));
 }
 
-asio::awaitable<void> KeyHandlers::credit(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("keys:write", exchange);
-    if (!caller) co_return;
-    const std::optional<KeyId> key = door_.key_in_path(exchange, *caller);
-    if (!key || !door_.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> credit_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
+    if (!key || !door.has_type(exchange, BodyType::json)) co_return;
     Parsed<UnitsBody> body = parse_credit(exchange.request.body);
-    if (!body) {
-        answer_problem(exchange, body.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, body)) co_return;
     Command command = CreditKey{*key, body->units};
     const auto receipt =
-        co_await door_.submit(exchange, *caller, std::move(command), std::move(body->remarks));
-    if (receipt) answer_key_after(exchange, *key, *receipt);
+        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
+    if (receipt) answer_key_after(door, exchange, *key, *receipt);
 }
 
 }}  // namespace keyledger::http

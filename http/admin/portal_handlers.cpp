@@ -6,16 +6,12 @@
 #include "ledger/values/scope.hpp"
 #include "projections/export/value_json.hpp"
 
-#include <boost/asio/use_awaitable.hpp>
-
 #include <algorithm>
 #include <optional>
 #include <string_view>
 #include <vector>
 
 namespace keyledger { inline namespace http {
-
-namespace asio = boost::asio;
 
 namespace {
 
@@ -39,7 +35,7 @@ std::optional<Rejection> impossible(const WorkspaceDocument& workspace, const Ow
 }
 
 bool is_companys_account(const AdminDoor& door, const KeyId& id, const std::string& workspace) {
-    const std::optional<PastKey> key = door.key_at(id, door.tables().applied());
+    const std::optional<PastKey> key = door.past().key_at(id, door.tables().applied());
     return key && key->state.is_account() && key->state.workspace == workspace &&
            !is_shared_account(key->state);
 }
@@ -126,20 +122,19 @@ std::string document_of(const PortalSession& session, const WorkspaceDocument& w
 
 }  // namespace
 
-asio::awaitable<void> PortalHandlers::open(Exchange& exchange) const {
-    const auto caller = co_await door_.require_either(portal_scope, "keys:write", exchange);
-    if (!caller || !door_.workspace_in_path(exchange, *caller)) co_return;
-    if (!door_.has_type(exchange, BodyType::json)) co_return;
+void PortalHandlers::open(Exchange& exchange, const Caller& caller) const {
+    if (!door_.workspace_in_path(exchange, caller)) return;
+    if (!door_.has_type(exchange, BodyType::json)) return;
     Parsed<PortalSession> session = parse_portal_session(exchange.request.body, door_.now());
     if (!session) {
         answer_problem(exchange, session.faults());
-        co_return;
+        return;
     }
     const std::string& slug = exchange.captures.front();
     const std::optional<WorkspaceState> workspace = door_.workspace_now(slug);
     if (!workspace) {
         answer_problem(exchange, ApiError::internal);
-        co_return;
+        return;
     }
     std::optional<Rejection> rejection = impossible(workspace->document, session->bounds);
     if (const auto& account = session->bounds.account;
@@ -148,10 +143,10 @@ asio::awaitable<void> PortalHandlers::open(Exchange& exchange) const {
     // Keys of administrators have no customers.
     if (slug == system_slug) rejection = Rejection{Refusal::beyond_authority};
     session->workspace = slug;
-    session->by = caller->authority.key;
-    session->revision = caller->authority.revision;
+    session->by = caller.authority.key;
+    session->revision = caller.authority.revision;
     session->ends =
-        std::min(session->ends, caller->authority.restrictions.until.value_or(session->ends));
+        std::min(session->ends, caller.authority.restrictions.until.value_or(session->ends));
     const std::optional<std::string> token = sessions_.token_for(*session);
     if (token && token->size() > link_bytes_max) {
         rejection =
@@ -161,11 +156,11 @@ asio::awaitable<void> PortalHandlers::open(Exchange& exchange) const {
     }
     if (rejection) {
         answer_problem(exchange, *rejection);
-        co_return;
+        return;
     }
     if (!token) {
         answer_unavailable(exchange, ApiError::unavailable);
-        co_return;
+        return;
     }
     const std::string base = url_.empty() ? address_asked(exchange.request) : url_;
     std::string body;
@@ -177,16 +172,14 @@ asio::awaitable<void> PortalHandlers::open(Exchange& exchange) const {
     answer_json(exchange, 201, std::move(body));
 }
 
-asio::awaitable<void> PortalHandlers::show(Exchange& exchange) const {
-    const std::optional<Caller> caller = co_await door_.require({}, exchange);
-    if (!caller) co_return;
-    const auto workspace = door_.workspace_now(caller->portal->workspace);
+void PortalHandlers::show(Exchange& exchange, const Caller& caller) const {
+    const auto workspace = door_.workspace_now(caller.portal->workspace);
     if (!workspace) {
         answer_problem(exchange, ApiError::internal);
-        co_return;
+        return;
     }
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, 200, document_of(*caller->portal, workspace->document));
+    answer_json(exchange, 200, document_of(*caller.portal, workspace->document));
 }
 
 }}  // namespace keyledger::http

@@ -5,8 +5,6 @@
 #include "http/admin/admin_door.hpp"
 #include "http/verify/portal_sessions.hpp"
 
-#include <boost/asio/awaitable.hpp>
-
 #include <string>
 #include <utility>
 
@@ -27,9 +25,9 @@ public:
 
     const PortalSessions& sessions() const { return sessions_; }
 
-    boost::asio::awaitable<void> open(Exchange& exchange) const;
+    void open(Exchange& exchange, const Caller& caller) const;
     // What the page needs to know before it shows anything.
-    boost::asio::awaitable<void> show(Exchange& exchange) const;
+    void show(Exchange& exchange, const Caller& caller) const;
 
 private:
     AdminDoor& door_;

@@ -62,43 +62,28 @@ void answer_retention(Exchange& exchange, const Tables& tables) {
     answer_json(exchange, 200, std::move(body));
 }
 
-asio::awaitable<std::optional<Caller>> require_whole(const AdminDoor& door, std::string_view scope,
-                                                     Exchange& exchange) {
-    std::optional<Caller> caller = co_await door.require_unbound(scope, exchange);
-    if (!caller) co_return std::nullopt;
-    const QueryReader query(exchange.request.query, {});
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return std::nullopt;
-    }
-    co_return std::move(caller);
-}
-
 }  // namespace
 
-asio::awaitable<void> show_retention(AdminDoor& door, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_whole(door, "cluster:read", exchange);
-    if (caller) answer_retention(exchange, door.tables());
+void show_retention(AdminDoor& door, Exchange& exchange) {
+    if (has_no_query(exchange)) answer_retention(exchange, door.tables());
 }
 
-asio::awaitable<void> change_retention(AdminDoor& door, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_whole(door, "cluster:write", exchange);
-    if (!caller || !door.has_type(exchange, BodyType::json)) co_return;
+// Unlike most PUTs, this one keeps what the body omits. A client that doesn't know `archive` must
+// not turn it off, because removed details don't come back.
+asio::awaitable<void> change_retention(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!has_no_query(exchange) || !door.has_type(exchange, BodyType::json)) co_return;
     const auto merged_until = std::chrono::steady_clock::now() + merging_max;
     for (;;) {
         const auto current = door.tables().retention();
         Parsed<RetentionBody> body = parse_retention(exchange.request.body, *current);
-        if (!body) {
-            answer_problem(exchange, body.faults());
-            co_return;
-        }
+        if (answer_faults(exchange, body)) co_return;
         const bool is_conditional =
             body->revision || header(exchange.request, "If-Match").value_or("*") != "*";
         // What was merged holds for the revision that it was merged with.
         const bool merges_again = body->is_merged && !is_conditional;
         if (merges_again) body->revision = current->revision;
         Command command = SetRetention{body->rule};
-        const auto outcome = co_await door.try_submit(exchange, *caller, std::move(command),
+        const auto outcome = co_await door.try_submit(exchange, caller, std::move(command),
                                                       std::move(body->remarks), body->revision);
         const auto* rejection = std::get_if<Rejection>(&outcome);
         const bool is_stale = rejection && rejection->refusal == Refusal::stale_revision;
@@ -109,17 +94,13 @@ asio::awaitable<void> change_retention(AdminDoor& door, Exchange& exchange) {
     }
 }
 
-asio::awaitable<void> record_archive(AdminDoor& door, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_whole(door, "cluster:write", exchange);
-    if (!caller || !door.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> record_archive(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!has_no_query(exchange) || !door.has_type(exchange, BodyType::json)) co_return;
     Parsed<ArchiveBody> body = parse_archive(exchange.request.body, door.tables().applied() + 1);
-    if (!body) {
-        answer_problem(exchange, body.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, body)) co_return;
     Command command = ConfirmArchive{std::move(body->archived)};
     const auto receipt =
-        co_await door.submit(exchange, *caller, std::move(command), std::move(body->remarks));
+        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
     if (receipt) answer_retention(exchange, door.tables());
 }
 

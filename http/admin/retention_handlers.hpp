@@ -7,10 +7,12 @@
 namespace keyledger { inline namespace http {
 
 // GET /v1/ledger/retention. All of these answer the rule, and how far it was carried out.
-boost::asio::awaitable<void> show_retention(AdminDoor& door, Exchange& exchange);
+void show_retention(AdminDoor& door, Exchange& exchange);
 // PUT /v1/ledger/retention
-boost::asio::awaitable<void> change_retention(AdminDoor& door, Exchange& exchange);
+boost::asio::awaitable<void> change_retention(AdminDoor& door, Exchange& exchange,
+                                              const Caller& caller);
 // POST /v1/ledger/archive:confirm
-boost::asio::awaitable<void> record_archive(AdminDoor& door, Exchange& exchange);
+boost::asio::awaitable<void> record_archive(AdminDoor& door, Exchange& exchange,
+                                            const Caller& caller);
 
 }}  // namespace keyledger::http

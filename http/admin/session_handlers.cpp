@@ -77,34 +77,29 @@ void answer_link(Exchange& exchange, const MintedSecret& secret, const KeyState&
 
 }  // namespace
 
-asio::awaitable<void> SessionHandlers::create(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require_sign_in(exchange);
-    if (!caller || !door_.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> sign_in(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!door.has_type(exchange, BodyType::json)) co_return;
     Parsed<SessionBody> body = parse_session(exchange.request.body);
-    if (!body) {
-        answer_problem(exchange, body.faults());
-        co_return;
-    }
-    const WorkspaceDocument system = door_.workspace_now(system_slug)->document;
+    if (answer_faults(exchange, body)) co_return;
+    const WorkspaceDocument system = door.workspace_now(system_slug)->document;
     const MintedSecret secret =
-        mint_secret(system.prefix, system.environments.front().tag, door_.random());
+        mint_secret(system.prefix, system.environments.front().tag, door.random());
     const auto cookie = session_cookie(exchange.request, secret.token.text());
     if (!body->link && !cookie) {
-        const FieldFault fault{"Origin", FieldProblem::needs_https, {}, FaultPlace::header};
-        answer_problem(exchange, std::span<const FieldFault>(&fault, 1));
+        answer_bad_header(exchange, "Origin", FieldProblem::needs_https);
         co_return;
     }
-    const KeyId id{mint_uuid7(door_.now(), door_.random())};
+    const KeyId id{mint_uuid7(door.now(), door.random())};
     Command command = OpenSession{.key = id,
                                   .digest = secret.digest,
                                   .hint = secret.hint,
                                   .person = body->person,
                                   .is_link = body->link,
                                   .lasts = body->expires_in};
-    const bool is_opened = co_await door_.submit_plain(exchange, *caller, std::move(command));
+    const bool is_opened = co_await door.submit_plain(exchange, caller, std::move(command));
     if (!is_opened) co_return;
-    const auto session = door_.key_at(id, door_.tables().applied());
-    const auto admin = door_.key_at(caller->authority.admin_key(), door_.tables().applied());
+    const auto session = door.past().key_at(id, door.tables().applied());
+    const auto admin = door.past().key_at(caller.authority.admin_key(), door.tables().applied());
     if (!session || !admin) {
         answer_problem(exchange, ApiError::internal);
         co_return;
@@ -117,32 +112,20 @@ asio::awaitable<void> SessionHandlers::create(Exchange& exchange) {
     answer_session(exchange, 201, session->state, admin->state);
 }
 
-asio::awaitable<std::optional<Caller>> SessionHandlers::require_session(Exchange& exchange) {
-    std::optional<Caller> caller = co_await door_.require_sign_in(exchange);
-    if (caller && caller->is_admin && caller->authority.signed_in) co_return caller;
-    // An administrator's key by itself is no session.
-    if (caller) answer_problem(exchange, ApiError::not_found);
-    co_return std::nullopt;
-}
-
-asio::awaitable<void> SessionHandlers::show(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_session(exchange);
-    if (!caller) co_return;
-    const std::uint64_t now = door_.tables().applied();
-    const auto session = door_.key_at(caller->authority.key, now);
-    const auto admin = door_.key_at(caller->authority.admin_key(), now);
+void show_session(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const std::uint64_t now = door.tables().applied();
+    const auto session = door.past().key_at(caller.authority.key, now);
+    const auto admin = door.past().key_at(caller.authority.admin_key(), now);
     if (!session || !admin) {
         answer_problem(exchange, ApiError::internal);
-        co_return;
+        return;
     }
     answer_session(exchange, 200, session->state, admin->state);
 }
 
-asio::awaitable<void> SessionHandlers::end(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_session(exchange);
-    if (!caller) co_return;
-    Command command = RevokeKey{caller->authority.key};
-    const bool is_ended = co_await door_.submit_plain(exchange, *caller, std::move(command));
+asio::awaitable<void> sign_out(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    Command command = RevokeKey{caller.authority.key};
+    const bool is_ended = co_await door.submit_plain(exchange, caller, std::move(command));
     if (!is_ended) co_return;
     if (const auto cookie = session_cookie(exchange.request, {}))
         append_header(exchange.response.headers, "Set-Cookie", *cookie);

@@ -123,25 +123,20 @@ std::vector<KeyId> keys_at(const Tables& tables, const std::string& workspace, s
 
 }  // namespace
 
-asio::awaitable<void> show_usage(AdminDoor& door, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door.require("keys:read", exchange);
-    if (!caller) co_return;
-    const std::optional<KeyId> key = door.key_in_path(exchange, *caller);
+asio::awaitable<void> show_usage(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
     if (!key) co_return;
     QueryReader query(exchange.request.query,
                       {"since", "until", "bucket", "limit", "cursor", "by"});
     UsageQuestion question = read_question(query, door.now());
     question.grouping = read_grouping(query);
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, query)) co_return;
     Buckets buckets;
     std::optional<PastKey> past;
     const auto find = [&] {
         buckets = door.history().usage(*key, question.width, question.since, question.until,
                                        std::numeric_limits<std::size_t>::max());
-        past = door.key_at(*key, door.tables().applied());
+        past = door.past().key_at(*key, door.tables().applied());
     };
     co_await door.history_thread().once(find);
     std::optional<UseGroups> groups;
@@ -165,16 +160,13 @@ asio::awaitable<void> show_usage(AdminDoor& door, Exchange& exchange) {
     answer_json(exchange, 200, std::move(body));
 }
 
-asio::awaitable<void> show_workspace_usage(AdminDoor& door, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door.require("keys:read", exchange);
-    if (!caller || !door.workspace_in_path(exchange, *caller)) co_return;
+asio::awaitable<void> show_workspace_usage(AdminDoor& door, Exchange& exchange,
+                                           const Caller& caller) {
+    if (!door.workspace_in_path(exchange, caller)) co_return;
     const std::string workspace = exchange.captures.front();
     QueryReader query(exchange.request.query, {"since", "until", "bucket", "limit", "cursor"});
     const UsageQuestion question = read_question(query, door.now());
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, query)) co_return;
     std::map<Timestamp, UsageCounts> sums;
     std::size_t place = 0;
     const auto count_more = [&] {

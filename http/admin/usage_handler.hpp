@@ -6,8 +6,9 @@
 namespace keyledger { inline namespace http {
 
 // A page of buckets, and the sum of all that were asked for.
-boost::asio::awaitable<void> show_usage(AdminDoor& door, Exchange& exchange);
+boost::asio::awaitable<void> show_usage(AdminDoor& door, Exchange& exchange, const Caller& caller);
 // The same for all keys of a workspace together.
-boost::asio::awaitable<void> show_workspace_usage(AdminDoor& door, Exchange& exchange);
+boost::asio::awaitable<void> show_workspace_usage(AdminDoor& door, Exchange& exchange,
+                                                  const Caller& caller);
 
 }}  // namespace keyledger::http

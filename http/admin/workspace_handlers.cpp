@@ -31,14 +31,8 @@ void WorkspaceHandlers::set_profiles(std::span<const WorkspaceDocument> profiles
     writer.end_array().end_object();
 }
 
-asio::awaitable<void> WorkspaceHandlers::list_profiles(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require({}, exchange);
-    if (!caller) co_return;
-    QueryReader query(exchange.request.query, {});
-    if (query.faults().empty())
-        answer_json(exchange, 200, profiles_);
-    else
-        answer_problem(exchange, query.faults());
+void WorkspaceHandlers::list_profiles(Exchange& exchange) {
+    if (has_no_query(exchange)) answer_json(exchange, 200, profiles_);
 }
 
 void WorkspaceHandlers::answer_workspace(Exchange& exchange, int status,
@@ -49,18 +43,14 @@ void WorkspaceHandlers::answer_workspace(Exchange& exchange, int status,
     answer_json(exchange, status, std::move(body));
 }
 
-asio::awaitable<void> WorkspaceHandlers::create(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("workspaces:write", exchange);
-    if (!caller || !door_.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> WorkspaceHandlers::create(Exchange& exchange, const Caller& caller) {
+    if (!door_.has_type(exchange, BodyType::json)) co_return;
     Parsed<WorkspaceBody> body = parse_workspace(exchange.request.body);
-    if (!body) {
-        answer_problem(exchange, body.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, body)) co_return;
     const std::string slug = body->document.slug;
     Command command = CreateWorkspace{std::move(body->document)};
     const auto receipt =
-        co_await door_.submit(exchange, *caller, std::move(command), std::move(body->remarks));
+        co_await door_.submit(exchange, caller, std::move(command), std::move(body->remarks));
     if (!receipt) co_return;
     // As it was made: a repeat that comes later must not show what became of it.
     const std::optional<PastEvent> created = door_.history().event(receipt->first_seq);
@@ -74,16 +64,11 @@ asio::awaitable<void> WorkspaceHandlers::create(Exchange& exchange) {
     answer_workspace(exchange, 201, state);
 }
 
-asio::awaitable<void> WorkspaceHandlers::list(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("workspaces:read", exchange);
-    if (!caller) co_return;
+asio::awaitable<void> WorkspaceHandlers::list(Exchange& exchange, const Caller& caller) {
     QueryReader query(exchange.request.query, {"limit", "cursor", "asOf"});
     const Page page = read_page(query);
     const std::optional<AskedMoment> as_of = query.moment("asOf", door_.now());
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, query)) co_return;
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().key("items").begin_array();
@@ -92,11 +77,11 @@ asio::awaitable<void> WorkspaceHandlers::list(Exchange& exchange) {
     std::size_t shown = 0;
     std::size_t position = page.position;
     const auto show_more = [&] {
-        if (as_of && !then) then = door_.as_of(as_of);
+        if (as_of && !then) then = door_.past().as_of(as_of);
         const std::size_t end = std::min(total, position + workspaces_per_turn);
         for (; position < end && shown < page.limit; ++position) {
             const std::string& slug = door_.tables().workspaces()[position].slug;
-            if (is_bound_elsewhere(*caller, slug)) continue;
+            if (is_bound_elsewhere(caller, slug)) continue;
             std::optional<WorkspaceState> state;
             if (!as_of) {
                 state = door_.workspace_now(slug);
@@ -116,21 +101,17 @@ asio::awaitable<void> WorkspaceHandlers::list(Exchange& exchange) {
     write_next_cursor(writer, position < total ? std::optional(position) : std::nullopt);
     writer.end_object();
     if (then && as_of) {
-        door_.note_read(*caller, query, {.route = "/v1/workspaces", .until = then->seq});
+        door_.note_read(caller, query, {.route = "/v1/workspaces", .until = then->seq});
     }
     answer_json(exchange, 200, std::move(body));
 }
 
-asio::awaitable<void> WorkspaceHandlers::get(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("workspaces:read", exchange);
-    if (!caller || !door_.workspace_in_path(exchange, *caller)) co_return;
+asio::awaitable<void> WorkspaceHandlers::get(Exchange& exchange, const Caller& caller) {
+    if (!door_.workspace_in_path(exchange, caller)) co_return;
     QueryReader query(exchange.request.query, {"asOf", "counts"});
     const std::optional<AskedMoment> as_of = query.moment("asOf", door_.now());
     const bool has_counts = query.boolean("counts").value_or(false);
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, query)) co_return;
     const std::string& slug = exchange.captures.front();
     if (!as_of) {
         KeyCounts counts;
@@ -142,7 +123,7 @@ asio::awaitable<void> WorkspaceHandlers::get(Exchange& exchange) {
     std::optional<AsOf> then;
     std::optional<WorkspaceState> workspace;
     const auto find = [&] {
-        then = door_.as_of(as_of);
+        then = door_.past().as_of(as_of);
         if (then) workspace = door_.history().workspace_at(slug, then->seq);
     };
     co_await door_.history_thread().once(find);
@@ -151,7 +132,7 @@ asio::awaitable<void> WorkspaceHandlers::get(Exchange& exchange) {
         co_return;
     }
     door_.note_read(
-        *caller, query,
+        caller, query,
         {.route = "/v1/workspaces/{workspace}", .until = then->seq, .of_workspace = slug});
     answer_workspace(exchange, 200, *workspace);
 }
@@ -167,23 +148,19 @@ asio::awaitable<std::optional<WorkspaceState>> WorkspaceHandlers::workspace_as_o
     co_return workspace;
 }
 
-asio::awaitable<void> WorkspaceHandlers::change(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("workspaces:write", exchange);
-    if (!caller || !door_.workspace_in_path(exchange, *caller)) co_return;
+asio::awaitable<void> WorkspaceHandlers::change(Exchange& exchange, const Caller& caller) {
+    if (!door_.workspace_in_path(exchange, caller)) co_return;
     if (!door_.has_type(exchange, BodyType::merge_patch)) co_return;
     const auto merged_until = std::chrono::steady_clock::now() + merging_max;
     for (;;) {
         const std::optional<WorkspaceState> current =
             door_.workspace_now(exchange.captures.front());
         Parsed<WorkspaceBody> body = parse_workspace_patch(exchange.request.body, *current);
-        if (!body) {
-            answer_problem(exchange, body.faults());
-            co_return;
-        }
+        if (answer_faults(exchange, body)) co_return;
         Command command = ChangeWorkspace{std::move(body->document), current->revision};
         const bool conditional =
             body->revision || header(exchange.request, "If-Match").value_or("*") != "*";
-        const auto outcome = co_await door_.try_submit(exchange, *caller, std::move(command),
+        const auto outcome = co_await door_.try_submit(exchange, caller, std::move(command),
                                                        std::move(body->remarks), body->revision);
         const auto* rejection = std::get_if<Rejection>(&outcome);
         const bool stale = rejection && rejection->refusal == Refusal::stale_revision;

@@ -15,11 +15,11 @@ class WorkspaceHandlers {
 public:
     explicit WorkspaceHandlers(AdminDoor& door) : door_(door) {}
 
-    boost::asio::awaitable<void> create(Exchange& exchange);
-    boost::asio::awaitable<void> list(Exchange& exchange);
-    boost::asio::awaitable<void> get(Exchange& exchange);
-    boost::asio::awaitable<void> change(Exchange& exchange);
-    boost::asio::awaitable<void> list_profiles(Exchange& exchange);
+    boost::asio::awaitable<void> create(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<void> list(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<void> get(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<void> change(Exchange& exchange, const Caller& caller);
+    void list_profiles(Exchange& exchange);
 
     // Before the server starts: what `list_profiles` answers.
     void set_profiles(std::span<const WorkspaceDocument> profiles);

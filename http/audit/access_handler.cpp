@@ -93,14 +93,14 @@ TimeQuestion read_time(QueryReader& query, Timestamp now) {
 // Nothing where it is before the first event.
 std::optional<AskedTime> settle(const AdminDoor& door, const TimeQuestion& asked) {
     if (!asked.since && !asked.until) {
-        const std::optional<AsOf> as_of = door.as_of(asked.as_of);
+        const std::optional<AsOf> as_of = door.past().as_of(asked.as_of);
         return as_of ? std::optional(AskedTime{*as_of, {}}) : std::nullopt;
     }
     const Timestamp until = asked.until.value_or(door.now());
-    const std::optional<AsOf> last = door.as_of(AskedMoment(until - Duration(1)));
+    const std::optional<AsOf> last = door.past().as_of(AskedMoment(until - Duration(1)));
     if (!last) return {};
     const Timestamp since = asked.since.value_or(Timestamp{});
-    const std::optional<AsOf> first = door.as_of(AskedMoment(since));
+    const std::optional<AsOf> first = door.past().as_of(AskedMoment(since));
     return AskedTime{{.seq = last->seq, .at = until},
                      AsOf{.seq = first ? first->seq : 0, .at = since}};
 }
@@ -146,9 +146,7 @@ void begin_search(std::optional<AccessSearch>& search, const AdminDoor& door,
 
 }  // namespace
 
-asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door.require("events:read", exchange);
-    if (!caller) co_return;
+asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     QueryReader query(exchange.request.query, {"workspace", "asOf", "since", "until", "scope",
                                                "resource", "limit", "cursor"});
     const std::size_t limit =
@@ -162,11 +160,8 @@ asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange) {
     }
     question.resource = query.resource("resource");
     const TimeQuestion asked = read_time(query, door.now());
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
-    question.workspaces = workspaces(door, *caller, workspace);
+    if (answer_faults(exchange, query)) co_return;
+    question.workspaces = workspaces(door, caller, workspace);
     if (workspace && question.workspaces.empty()) {
         answer_unknown_workspace(exchange, *workspace);
         co_return;
@@ -198,7 +193,7 @@ asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange) {
         writer.value(encode({*time, search->cursor()}));
     }
     writer.end_object();
-    door.note_read(*caller, query,
+    door.note_read(caller, query,
                    {.route = "/v1/access",
                     .from = time && time->begin ? time->begin->seq : 0,
                     .until = time ? time->as_of.seq : 0,

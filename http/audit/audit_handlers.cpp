@@ -100,25 +100,18 @@ void append_key_event(JsonWriter& writer, const History& history, const KeyId& k
 
 }  // namespace
 
-asio::awaitable<void> AuditHandlers::events(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("events:read", exchange);
-    if (!caller) co_return;
+asio::awaitable<void> AuditHandlers::events(Exchange& exchange, const Caller& caller) {
     QueryReader query(exchange.request.query,
                       {"from", "limit", "cursor", "type", "key", "workspace", "actor", "since",
                        "until", "follow", "order"});
-    EventQuestion question = read_question(query, *caller, door_.now());
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    EventQuestion question = read_question(query, caller, door_.now());
+    if (answer_faults(exchange, query)) co_return;
     const Format format = format_of(exchange.request);
     append_header(exchange.response.headers, "Vary", "Accept");
     const bool newest_first = question.range.order == EventOrder::newest;
     if (format == Format::server_sent && !newest_first &&
         !go_on_behind_last_event(exchange.request, question.range.begin)) {
-        const FieldFault fault{
-            "Last-Event-ID", FieldProblem::malformed_header, {}, FaultPlace::header};
-        answer_problem(exchange, std::span<const FieldFault>(&fault, 1));
+        answer_bad_header(exchange, "Last-Event-ID", FieldProblem::malformed_header);
         co_return;
     }
     const std::uint64_t newest = door_.tables().applied();
@@ -144,10 +137,10 @@ asio::awaitable<void> AuditHandlers::events(Exchange& exchange) {
         response.content_type = is_ndjson ? "application/x-ndjson" : "text/event-stream";
         append_header(response.headers, "Cache-Control", "no-store");
         response.stream = std::make_shared<EventStream>(door_, signal_, std::move(search), settings,
-                                                        caller->authority);
+                                                        caller.authority);
     }
     tell_removed_details(exchange, shown_from, whole_from);
-    door_.note_read(*caller, query, view);
+    door_.note_read(caller, query, view);
 }
 
 asio::awaitable<std::size_t> AuditHandlers::append_page(std::string& body, EventSearch& search,
@@ -178,10 +171,8 @@ asio::awaitable<std::size_t> AuditHandlers::append_page(std::string& body, Event
     co_return shown;
 }
 
-asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("events:read", exchange);
-    if (!caller) co_return;
-    const std::optional<KeyId> key = door_.key_in_path(exchange, *caller);
+asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange, const Caller& caller) {
+    const std::optional<KeyId> key = door_.key_in_path(exchange, caller);
     if (!key) co_return;
     QueryReader query(exchange.request.query,
                       {"limit", "cursor", "uses", "proof", "order", "covers"});
@@ -191,10 +182,7 @@ asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange) {
         query.boolean("uses").value_or(false) ? KeyEvents::with_leases : KeyEvents::life_cycle;
     query.boolean("proof");  // here it can only be false, or a fault
     query.whole_number("covers", 0, door_.tables().applied());  // as each list does
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, query)) co_return;
     std::vector<std::uint64_t> seqs;
     std::string body;
     JsonWriter writer(body);
@@ -234,7 +222,7 @@ asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange) {
     if (seqs.size() > page.limit) next = seqs[page.limit] + (newest_first ? 1 : 0);
     write_next_cursor(writer, next);
     writer.end_object();
-    door_.note_read(*caller, query,
+    door_.note_read(caller, query,
                     {.route = "/v1/keys/{id}/events",
                      .from = newest_first ? 0 : page.position,
                      .until = newest,

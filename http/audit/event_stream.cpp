@@ -48,7 +48,7 @@ asio::awaitable<std::string> EventStream::next() {
     while (settings_.limit > 0) {
         // In this order: the reader sees nothing that came after it was revoked.
         const std::uint64_t newest = door_.tables().applied();
-        is_cut_ = !door_.still_holds(reader_, "events:read");
+        is_cut_ = !door_.authenticator().still_holds(reader_, "events:read");
         if (is_cut_) co_return std::string();
         bool more = false;
         const auto look_on = [&] { more = gather(newest, piece); };

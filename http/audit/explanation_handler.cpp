@@ -107,16 +107,8 @@ std::string versions_of(const KeyState& key) {
 
 }  // namespace
 
-asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door.require("keys:read", exchange);
-    if (!caller) co_return;
-    // It names events, their actors and reasons.
-    constexpr std::string_view also_needed = "events:read";
-    if (!covers(caller->authority.scopes, also_needed)) {
-        answer_lacking_scope(exchange, also_needed);
-        co_return;
-    }
-    const std::optional<KeyId> key = door.key_in_path(exchange, *caller);
+asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
     if (!key) co_return;
     QueryReader query(exchange.request.query,
                       {"at", "scopes", "resource", "environment", "workspace", "ip", "secret",
@@ -124,10 +116,7 @@ asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange) {
     const std::optional<AskedMoment> moment = query.moment("at", door.now());
     const AskedQuestion asked = read_question(query);
     const auto secret = query.whole_number("secret", 1, std::numeric_limits<std::uint32_t>::max());
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, query)) co_return;
     const std::vector<std::string_view> scopes(asked.scopes.begin(), asked.scopes.end());
     Question question{.workspace = asked.workspace,
                       .environment = asked.environment,
@@ -142,9 +131,10 @@ asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange) {
     std::optional<std::uint32_t> version;
     if (secret) version = static_cast<std::uint32_t>(*secret);
     const auto find = [&] {
-        as_of = door.as_of(moment);
+        as_of = door.past().as_of(moment);
         const auto read = [&](const KeyId& id) {
-            return moment ? door.key_as_of(id, as_of->seq) : door.key_after(id, as_of->seq);
+            return moment ? door.past().key_as_of(id, as_of->seq)
+                          : door.past().key_after(id, as_of->seq);
         };
         if (as_of) past = read(*key);
         if (!past) return;
@@ -168,7 +158,7 @@ asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange) {
         answer_problem(exchange, ApiError::internal);
         co_return;
     }
-    door.note_read(*caller, query,
+    door.note_read(caller, query,
                    {.route = "/v1/keys/{id}/explanation", .until = as_of->seq, .of_key = *key});
     answer_json(exchange, 200, std::move(*document));
 }

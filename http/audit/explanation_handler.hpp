@@ -6,6 +6,6 @@
 namespace keyledger { inline namespace http {
 
 // {keyId, at, asOf, code, rules, decidedBy}: now, as of a seq or a time, or at a time to come.
-boost::asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange);
+boost::asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange, const Caller& caller);
 
 }}  // namespace keyledger::http

@@ -1,6 +1,5 @@
-// GET /v1/keys/{id}/events?proof=true (declared in ledger_handlers.hpp).
+#include "http/audit/key_proof_handler.hpp"
 
-#include "http/audit/ledger_handlers.hpp"
 #include "http/requests/query.hpp"
 #include "http/responses/documents.hpp"
 #include "ledger/base/json_writer.hpp"
@@ -94,60 +93,57 @@ void write_tips(JsonWriter& writer, const StreamHeads& heads, const KeyId& key) 
     writer.end_array();
 }
 
-void answer_not_covered_yet(Exchange& exchange) {
-    append_header(exchange.response.headers, "Retry-After", "1");
-    append_header(exchange.response.headers, "Cache-Control", "no-store");
-    exchange.response.status = 202;
-}
-
-}  // namespace
-
 // Uses stand in one event with those of other keys, and the proof that there is no key names two
 // others: not for who is bound to a workspace.
-bool LedgerHandlers::may_read_proof(Exchange& exchange, const Caller& caller,
-                                    bool with_uses) const {
+bool may_read_proof(const AdminDoor& door, Exchange& exchange, const Caller& caller,
+                    bool with_uses) {
     if (!caller.authority.bound_workspace) return true;
-    if (!door_.key_in_path(exchange, caller)) return false;
+    if (!door.key_in_path(exchange, caller)) return false;
     if (!with_uses) return true;
     answer_problem(exchange, Rejection{Refusal::beyond_authority});
     return false;
 }
 
-asio::awaitable<void> LedgerHandlers::key_proof(Exchange& exchange) const {
-    const std::optional<Caller> caller = co_await door_.require("events:read", exchange);
-    if (!caller) co_return;
+}  // namespace
+
+bool asks_for_proof(const Request& request) {
+    QueryReader query(request.query, {"proof"});
+    return query.boolean("proof").value_or(false);
+}
+
+asio::awaitable<void> prove_key(const AdminDoor& door, const ProofSources& sources,
+                                Exchange& exchange, const Caller& caller) {
     QueryReader query(exchange.request.query, {"proof", "uses", "covers"});
     query.boolean("proof");
     const bool with_uses = query.boolean("uses").value_or(false);
-    std::uint64_t covers = query.whole_number("covers", 0, door_.tables().applied()).value_or(0);
-    if (!query.faults().empty()) {
-        answer_problem(exchange, query.faults());
-        co_return;
-    }
+    std::uint64_t covers = query.whole_number("covers", 0, door.tables().applied()).value_or(0);
+    if (answer_faults(exchange, query)) co_return;
     const std::optional<KeyId> key = parse_key_id(exchange.captures.front());
     if (!key) {
         answer_problem(exchange, Rejection{Refusal::key_not_found});
         co_return;
     }
-    if (!may_read_proof(exchange, *caller, with_uses)) co_return;
-    const Published published = cosigned(exchange);
+    if (!may_read_proof(door, exchange, caller, with_uses)) co_return;
+    // What somebody keeps is proved under this one. It may cover nothing, until enough have
+    // cosigned.
+    const auto published = sources.provable(exchange) ? sources.signer.cosigned() : nullptr;
     if (!published) co_return;
     // The seal tells what the removed checks had come to.
     const RemovedRange removal =
-        with_uses ? door_.tables().retention()->removal(Details::uses) : RemovedRange();
+        with_uses ? door.tables().retention()->removal(Details::uses) : RemovedRange();
     if (removal.until > 0) covers = std::max(covers, removal.until - 1);
-    const std::shared_ptr<const SealedHeads> sealed = sources_.sealer.sealed(published->head.size);
+    const std::shared_ptr<const SealedHeads> sealed = sources.sealer.sealed(published->head.size);
     if (!sealed || sealed->at_seq < covers || removal.seq >= published->head.size) {
-        if (sealed) sources_.sealer.cover(covers);
+        if (sealed) sources.sealer.cover(covers);
         answer_not_covered_yet(exchange);
         co_return;
     }
     std::vector<std::uint64_t> seqs, leases;
-    Prover prover(sources_.log, *published);
+    Prover prover(sources.log, *published);
     std::optional<ProvedEntry> seal, removed;
     const auto find = [&] {
         const auto events = [&](KeyEvents which) {
-            auto found = door_.history().key_events(*key, 0, proved_events_max + 1, which);
+            auto found = door.history().key_events(*key, 0, proved_events_max + 1, which);
             std::erase_if(found, [&](std::uint64_t seq) { return seq >= published->head.size; });
             return found;
         };
@@ -159,7 +155,7 @@ asio::awaitable<void> LedgerHandlers::key_proof(Exchange& exchange) const {
         seal = prover.entry(sealed->seq);
         if (removal.until > 0) removed = prover.entry(removal.seq);
     };
-    co_await door_.history_thread().once(find);
+    co_await door.history_thread().once(find);
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().field("keyId", std::string_view(to_text(*key)));
@@ -182,9 +178,9 @@ asio::awaitable<void> LedgerHandlers::key_proof(Exchange& exchange) const {
         }
         return shown < seqs.size() && body.size() <= proved_bytes_max;
     };
-    if (seqs.size() <= proved_events_max) co_await door_.history_thread().run(prove_more);
+    if (seqs.size() <= proved_events_max) co_await door.history_thread().run(prove_more);
     // More was removed meanwhile: the next try shows what is left.
-    if (with_uses && removed_uses(sources_.log).until != removal.until) {
+    if (with_uses && removed_uses(sources.log).until != removal.until) {
         answer_not_covered_yet(exchange);
         co_return;
     }
@@ -209,12 +205,12 @@ asio::awaitable<void> LedgerHandlers::key_proof(Exchange& exchange) const {
     writer.field("atSeq", sealed->at_seq).field("keys", sealed->heads->keys());
     write_tips(writer, *sealed->heads, *key);
     writer.end_object().end_object();
-    door_.note_read(*caller, query,
-                    {.route = "/v1/keys/{id}/events",
-                     .from = 0,
-                     .until = published->head.size - 1,
-                     .of_key = *key,
-                     .events = shown});
+    door.note_read(caller, query,
+                   {.route = "/v1/keys/{id}/events",
+                    .from = 0,
+                    .until = published->head.size - 1,
+                    .of_key = *key,
+                    .events = shown});
     append_header(exchange.response.headers, "Cache-Control", "private, no-cache");
     answer_json(exchange, 200, std::move(body));
 }

@@ -17,8 +17,6 @@
 
 namespace keyledger { inline namespace http {
 
-namespace asio = boost::asio;
-
 namespace {
 
 constexpr std::string_view text_type = "text/plain; charset=utf-8";
@@ -75,7 +73,24 @@ void blame(QueryReader& query, std::string_view name, std::uint64_t least, std::
                     {std::to_string(least), std::to_string(greatest)});
 }
 
+std::optional<Tile> tile_in_path(const Request& request) {
+    // Clients that take the path of a tile for one segment escape its slashes.
+    const std::optional<std::string> path = decoded_segment(request.path);
+    return path ? parse_tile_path(*path) : std::nullopt;
+}
+
 }  // namespace
+
+bool asks_for_entries(const Request& request) {
+    const std::optional<Tile> tile = tile_in_path(request);
+    return tile && tile->kind == TileKind::entries;
+}
+
+void answer_not_covered_yet(Exchange& exchange) {
+    append_header(exchange.response.headers, "Retry-After", "1");
+    append_header(exchange.response.headers, "Cache-Control", "no-store");
+    exchange.response.status = 202;
+}
 
 void LedgerHandlers::checkpoint(Exchange& exchange) const {
     answer_checkpoint(exchange, *sources_.signer.published());
@@ -94,19 +109,13 @@ void LedgerHandlers::policy(Exchange& exchange) const {
     answer_kept(exchange, text_type, kept_briefly, to_text(*sources_.signer.policy()));
 }
 
-// The newest checkpoint, if the log is the one that it speaks of; else 503 is answered.
-LedgerHandlers::Published LedgerHandlers::provable(Exchange& exchange) const {
-    Published published = sources_.signer.published();
+std::shared_ptr<const PublishedCheckpoint> ProofSources::provable(Exchange& exchange) const {
+    auto published = signer.published();
     if (published->note.empty() || published->tree.head() != published->head) {
         answer_unavailable(exchange, ApiError::unavailable);
         return nullptr;
     }
     return published;
-}
-
-// What somebody keeps is proved under this one. It may cover nothing, until enough have cosigned.
-LedgerHandlers::Published LedgerHandlers::cosigned(Exchange& exchange) const {
-    return provable(exchange) ? sources_.signer.cosigned() : nullptr;
 }
 
 // False, and 503 is answered, if too much must be read for it as long as no checkpoint covers it.
@@ -118,7 +127,7 @@ bool LedgerHandlers::may_be_proved(Exchange& exchange, const PublishedCheckpoint
 }
 
 void LedgerHandlers::inclusion(Exchange& exchange) const {
-    const Published published = provable(exchange);
+    const Published published = sources_.provable(exchange);
     if (!published) return;
     const std::uint64_t newest = door_.tables().applied() + 1;
     QueryReader query(exchange.request.query, {"seq", "size"});
@@ -146,7 +155,7 @@ void LedgerHandlers::inclusion(Exchange& exchange) const {
 }
 
 void LedgerHandlers::consistency(Exchange& exchange) const {
-    const Published published = provable(exchange);
+    const Published published = sources_.provable(exchange);
     if (!published) return;
     const std::uint64_t newest = door_.tables().applied() + 1;
     QueryReader query(exchange.request.query, {"from", "to"});
@@ -192,7 +201,7 @@ std::optional<StoredEvent> LedgerHandlers::readable_event(Exchange& exchange, co
     }
     if (caller.authority.bound_workspace) {
         const std::optional<Event> event = decode(stored->leaf, stored->personal);
-        if (!event || is_bound_elsewhere(caller, event->envelope.workspace)) {
+        if (!event || !is_within_workspace(*event, *caller.authority.bound_workspace)) {
             answer_problem(exchange, Rejection{Refusal::beyond_authority});
             return {};
         }
@@ -203,57 +212,51 @@ std::optional<StoredEvent> LedgerHandlers::readable_event(Exchange& exchange, co
     return {};
 }
 
-asio::awaitable<void> LedgerHandlers::entry(Exchange& exchange) const {
-    const std::optional<Caller> caller = co_await door_.require("events:read", exchange);
-    if (!caller) co_return;
+void LedgerHandlers::entry(Exchange& exchange, const Caller& caller) const {
     const std::optional<std::uint64_t> seq = seq_in_path(exchange);
-    if (!seq) co_return;
-    std::optional<StoredEvent> stored = readable_event(exchange, *caller, *seq);
-    if (!stored) co_return;
+    if (!seq) return;
+    std::optional<StoredEvent> stored = readable_event(exchange, caller, *seq);
+    if (!stored) return;
     const QueryReader query(exchange.request.query, {});
     door_.note_read(
-        *caller, query,
+        caller, query,
         {.route = "/v1/ledger/entries/{seq}", .from = *seq, .until = *seq, .events = 1});
     append_header(exchange.response.headers, "Vary", "Accept");
     if (!wants_json(exchange.request)) {
         answer_kept(exchange, bytes_type, kept_for_ever_by_the_asker, std::move(stored->leaf));
-        co_return;
+        return;
     }
     const std::optional<Event> event = decode(stored->leaf, stored->personal);
     if (!event) {
         answer_problem(exchange, ApiError::internal);
-        co_return;
+        return;
     }
     std::string body;
     append_event(body, *event, leaf_hash(stored->leaf));
     answer_json(exchange, 200, std::move(body));
 }
 
-asio::awaitable<void> LedgerHandlers::receipt(Exchange& exchange) const {
-    const std::optional<Caller> caller = co_await door_.require("events:read", exchange);
-    if (!caller) co_return;
+void LedgerHandlers::receipt(Exchange& exchange, const Caller& caller) const {
     const std::optional<std::uint64_t> seq = seq_in_path(exchange);
-    if (!seq) co_return;
-    if (!provable(exchange)) co_return;
+    if (!seq) return;
+    if (!sources_.provable(exchange)) return;
     const Published published = sources_.signer.covering(*seq);
-    std::optional<StoredEvent> stored = readable_event(exchange, *caller, *seq);
-    if (!stored) co_return;
+    std::optional<StoredEvent> stored = readable_event(exchange, caller, *seq);
+    if (!stored) return;
     if (*seq >= published->head.size) {
         // It is committed; others cosign a checkpoint over it within the second.
-        append_header(exchange.response.headers, "Retry-After", "1");
-        append_header(exchange.response.headers, "Cache-Control", "no-store");
-        exchange.response.status = 202;
-        co_return;
+        answer_not_covered_yet(exchange);
+        return;
     }
     TreeReader tree(sources_.log, published->tree);
     std::optional<Proof> proof = inclusion_proof(
         {*seq, published->head.size}, [&](Subtree subtree) { return tree.subtree(subtree); });
     if (!proof) {
         answer_problem(exchange, ApiError::internal);
-        co_return;
+        return;
     }
     door_.note_read(
-        *caller, QueryReader(exchange.request.query, {}),
+        caller, QueryReader(exchange.request.query, {}),
         {.route = "/v1/ledger/receipts/{seq}", .from = *seq, .until = *seq, .events = 1});
     const ProofReceipt receipt{.extra = std::move(stored->leaf),
                                .index = *seq,
@@ -262,33 +265,26 @@ asio::awaitable<void> LedgerHandlers::receipt(Exchange& exchange) const {
     answer_kept(exchange, text_type, "private, no-cache", to_text(receipt));
 }
 
-asio::awaitable<void> LedgerHandlers::tile(Exchange& exchange) const {
-    // Clients that take the path of a tile for one segment escape its slashes.
-    const std::optional<std::string> path = decoded_segment(exchange.request.path);
-    const std::optional<Tile> asked = path ? parse_tile_path(*path) : std::nullopt;
-    const bool entries = asked && asked->kind == TileKind::entries;
-    std::optional<Caller> caller;
-    if (entries) {
-        caller = co_await door_.require_unbound("events:read", exchange);
-        if (!caller) co_return;
-    }
-    const Published published = provable(exchange);
-    if (!published) co_return;
+void LedgerHandlers::tile(Exchange& exchange, const Caller* caller) const {
+    const std::optional<Tile> asked = tile_in_path(exchange.request);
+    const bool entries = asks_for_entries(exchange.request);
+    const Published published = sources_.provable(exchange);
+    if (!published) return;
     if (!asked || !is_inside(*asked, published->head.size)) {
         answer_problem(exchange, ApiError::not_found);
-        co_return;
+        return;
     }
     const std::uint64_t whole_from = entries ? door_.tables().retention()->whole_from() : 0;
     if (asked->index < whole_from / tile_width_max) {
         answer_problem(exchange, ApiError::not_found);
         append_header(exchange.response.headers, "X-Ledger-Minimum-Index", whole_from);
-        co_return;
+        return;
     }
     TreeReader tree(sources_.log, published->tree);
     std::optional<std::string> bytes = tree.tile(*asked);
     if (!bytes) {
         answer_problem(exchange, ApiError::internal);
-        co_return;
+        return;
     }
     if (caller) {
         const std::uint64_t first = asked->index * tile_width_max;

@@ -1,15 +1,10 @@
 #pragma once
 // What lets others prove the ledger: checkpoints, proofs, receipts and tiles, in public formats.
-//
-// Checkpoint, key, policy, proofs and tiles of hashes hold no data and need no credential; entries,
-// bundles of them and receipts want the scope events:read.
 
 #include "http/admin/admin_door.hpp"
 #include "projections/integrity/key_proof.hpp"
 #include "replication/commit/checkpoint_signer.hpp"
 #include "replication/sequencer/head_sealer.hpp"
-
-#include <boost/asio/awaitable.hpp>
 
 #include <cstdint>
 #include <memory>
@@ -25,7 +20,15 @@ struct ProofSources {
     const CheckpointSigner& signer;
     HeadSealer& sealer;
     const LogKeys& keys;
+
+    // The newest checkpoint, if the log is the one that it speaks of; else 503 is answered.
+    std::shared_ptr<const PublishedCheckpoint> provable(Exchange& exchange) const;
 };
+
+// Whether the path names a bundle of entries, rather than a tile of hashes.
+bool asks_for_entries(const Request& request);
+// Answers 202: the event is committed, but no cosigned checkpoint covers it yet.
+void answer_not_covered_yet(Exchange& exchange);
 
 // One for all HTTP threads.
 class LedgerHandlers {
@@ -46,24 +49,21 @@ public:
     // GET /v1/ledger/proofs/consistency?from=&to=
     void consistency(Exchange& exchange) const;
     // GET /v1/ledger/entries/{seq}: the stored bytes, or the event by Accept.
-    boost::asio::awaitable<void> entry(Exchange& exchange) const;
+    void entry(Exchange& exchange, const Caller& caller) const;
     // GET /v1/ledger/receipts/{seq}
-    boost::asio::awaitable<void> receipt(Exchange& exchange) const;
-    // GET /v1/keys/{id}/events?proof=true: all that proves the key's history whole, or that there
-    // is no such key (key_proof.hpp).
-    boost::asio::awaitable<void> key_proof(Exchange& exchange) const;
+    void receipt(Exchange& exchange, const Caller& caller) const;
     // GET /tile/{level}/{index}, GET /tile/entries/{index}
-    boost::asio::awaitable<void> tile(Exchange& exchange) const;
+    // `caller` is null unless the request asks_for_entries.
+    void tile(Exchange& exchange, const Caller* caller) const;
+
+    const ProofSources& sources() const { return sources_; }
 
 private:
     using Published = std::shared_ptr<const PublishedCheckpoint>;
 
-    Published provable(Exchange& exchange) const;
-    Published cosigned(Exchange& exchange) const;
     bool may_be_proved(Exchange& exchange, const PublishedCheckpoint& under,
                        std::uint64_t size) const;
     std::optional<std::uint64_t> seq_in_path(Exchange& exchange) const;
-    bool may_read_proof(Exchange& exchange, const Caller& caller, bool with_uses) const;
     std::optional<StoredEvent> readable_event(Exchange& exchange, const Caller& caller,
                                               std::uint64_t seq) const;
 

@@ -91,7 +91,8 @@ int main(int argc, char** argv) {
         put(document, "@STYLE@", style);
         put(document, "@SCRIPT@", script);
         std::ofstream source(argv[5]);
-        source << "#include \"http/console/page.hpp\"\n\nnamespace keyledger::inline http {\n\n"
+        source << "#include \"http/console/page.hpp\"\n\n"
+               << "namespace keyledger { inline namespace http {\n\n"
                << "const ConsoleDocument " << argv[4] << "{\n    .etag = \""
                << digest_of(policy + document).substr(0, 22) << "\",\n    .policy =\n    ";
         write_literal(source, policy);
@@ -100,7 +101,7 @@ int main(int argc, char** argv) {
         source << ", " << document.size() << "),\n    .gzip = std::string_view(\n    ";
         const std::string packed = gzipped(document);
         write_literal(source, packed);
-        source << ", " << packed.size() << ")};\n\n}  // namespace keyledger::inline http\n";
+        source << ", " << packed.size() << ")};\n\n}}  // namespace keyledger::http\n";
         return source.flush() ? 0 : 1;
     } catch (const std::exception& error) {
         std::fprintf(stderr, "%s: %s\n", argv[1], error.what());

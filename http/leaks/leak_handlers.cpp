@@ -1,6 +1,7 @@
 #include "http/leaks/leak_handlers.hpp"
 
 #include "http/admin/find_tokens_handler.hpp"
+#include "http/admin/incident_handlers.hpp"
 #include "http/leaks/leak_bodies.hpp"
 #include "http/requests/field_reader.hpp"
 #include "http/wire/media_type.hpp"
@@ -36,7 +37,7 @@ std::string_view leak_result(const AdminDoor& door, const DigestResult& result, 
     using Kind = DigestResult::Kind;
     if (!result.key) return "unknown";
     if (result.kind == Kind::refused) return "last_administrator";
-    const std::optional<PastKey> key = door.key_at(*result.key, seq);
+    const std::optional<PastKey> key = door.past().key_at(*result.key, seq);
     if (key && !key->state.revoked_at) return "secret_ended";
     return result.kind == Kind::revoked ? "revoked" : "already_revoked";
 }
@@ -105,28 +106,23 @@ KnownDigest LeakHandlers::known_anywhere() const {
     };
 }
 
-// Anyone who has a token could use it, which is worse than revoking it: keys:verify is enough.
-asio::awaitable<void> LeakHandlers::report(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await door_.require("keys:verify", exchange);
-    if (!caller || !door_.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> LeakHandlers::report(Exchange& exchange, const Caller& caller) {
+    if (!door_.has_type(exchange, BodyType::json)) co_return;
     std::optional<Parsed<LeakReport>> body;
-    const KnownDigest is_known = known_to(door_, *caller);
+    const KnownDigest is_known = known_to(door_, caller);
     const auto read = [&] { body = parse_leak_report(exchange.request.body, is_known); };
     co_await door_.work_on_body(exchange, read);
     if (!body) co_return;
-    if (!*body) {
-        answer_problem(exchange, body->faults());
-        co_return;
-    }
+    if (answer_faults(exchange, *body)) co_return;
     const std::vector<Digest> digests = (*body)->command.digests;
     (*body)->command.shown = Shown::tokens;
     Command command = std::move((*body)->command);
     Remarks remarks{.reason = {}, .force = (*body)->force};
     const auto receipt =
-        co_await door_.submit(exchange, *caller, std::move(command), std::move(remarks));
+        co_await door_.submit(exchange, caller, std::move(command), std::move(remarks));
     if (!receipt) co_return;
     std::vector<DigestResult> results;
-    const auto find = [&] { results = keys_.results_of(digests, *caller, *receipt); };
+    const auto find = [&] { results = revocation_results(door_, digests, caller, *receipt); };
     co_await door_.history_thread().once(find);
     std::string answer;
     JsonWriter writer(answer);
@@ -247,10 +243,7 @@ asio::awaitable<void> LeakHandlers::report_from_github(Exchange& exchange) {
     const auto read = [&] { matches = parse_github_report(exchange.request.body, is_known); };
     co_await door_.work_on_body(exchange, read);
     if (!matches) co_return;
-    if (!*matches) {
-        answer_problem(exchange, matches->faults());
-        co_return;
-    }
+    if (answer_faults(exchange, *matches)) co_return;
     spare_public_tokens(door_.tables(), **matches);
     for (std::size_t next = 0;;) {
         RevokeDigests leaks = known_leaks(**matches, next);

@@ -2,7 +2,6 @@
 // The routes by which leaked tokens are reported: by scanners, by GitHub, and by their holders.
 
 #include "http/admin/admin_door.hpp"
-#include "http/admin/key_handlers.hpp"
 #include "http/leaks/github_keys.hpp"
 #include "http/server/service.hpp"
 
@@ -23,13 +22,13 @@ inline constexpr std::size_t revocation_form_bytes_max = 8 * 1024;
 // One for all HTTP threads.
 class LeakHandlers {
 public:
-    LeakHandlers(AdminDoor& door, const KeyHandlers& keys) : door_(door), keys_(keys) {}
+    explicit LeakHandlers(AdminDoor& door) : door_(door) {}
 
     // Before the server starts. Without a file, no report of GitHub is accepted. `logger` outlives
     // it.
     void set_github_keys(const std::string& file, spdlog::logger& logger);
 
-    boost::asio::awaitable<void> report(Exchange& exchange);
+    boost::asio::awaitable<void> report(Exchange& exchange, const Caller& caller);
     // RFC 7009.
     boost::asio::awaitable<void> revoke_own(Exchange& exchange);
 
@@ -46,7 +45,6 @@ private:
     void warn_of_refusal(std::string_view why);
 
     AdminDoor& door_;
-    const KeyHandlers& keys_;
     spdlog::logger* logger_ = nullptr;
     std::unique_ptr<GithubKeyFile> github_keys_;
     std::atomic<std::chrono::steady_clock::time_point> next_warning_{};

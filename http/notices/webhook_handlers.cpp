@@ -5,7 +5,6 @@
 #include "http/notices/webhook_json.hpp"
 #include "http/notices/webhook_sender.hpp"
 #include "http/requests/if_match.hpp"
-#include "ledger/values/scope.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
@@ -17,18 +16,10 @@ namespace asio = boost::asio;
 
 namespace {
 
-constexpr std::string_view webhook_read_scope = "events:read";
-constexpr std::string_view webhook_write_scope = "workspaces:write";
 constexpr std::size_t tests_per_minute = 10;
 
 PlainHttp plain_http_for(const WebhookSender& sender) {
     return sender.has_allowed_networks() ? PlainHttp::allowed : PlainHttp::refused;
-}
-
-bool has_no_query(Exchange& exchange) {
-    const QueryReader query(exchange.request.query, {});
-    if (!query.faults().empty()) answer_problem(exchange, query.faults());
-    return query.faults().empty();
 }
 
 // Of several revisions that If-Match names, the one that the webhook has.
@@ -40,25 +31,9 @@ std::optional<std::uint64_t> matching_revision(const Request& request, const Web
 
 }  // namespace
 
-asio::awaitable<std::optional<Caller>> WebhookHandlers::require_reader(Exchange& exchange) const {
-    std::optional<Caller> caller = co_await door_.require(webhook_read_scope, exchange);
-    if (caller && !has_no_query(exchange)) caller.reset();
-    co_return caller;
-}
-
-// A webhook shows events to its receiver: who sets one must be allowed to read them.
-asio::awaitable<std::optional<Caller>> WebhookHandlers::require_writer(Exchange& exchange) const {
-    std::optional<Caller> caller = co_await door_.require(webhook_write_scope, exchange);
-    if (!caller) co_return std::nullopt;
-    if (!covers(caller->authority.scopes, webhook_read_scope)) {
-        answer_lacking_scope(exchange, webhook_read_scope);
-        co_return std::nullopt;
-    }
-    if (!sender_) {
-        answer_unavailable(exchange, ApiError::unavailable);
-        co_return std::nullopt;
-    }
-    co_return caller;
+bool WebhookHandlers::has_sender(Exchange& exchange) const {
+    if (!sender_) answer_unavailable(exchange, ApiError::unavailable);
+    return sender_ != nullptr;
 }
 
 std::optional<Webhook> WebhookHandlers::webhook_in_path(Exchange& exchange,
@@ -103,14 +78,11 @@ asio::awaitable<void> WebhookHandlers::answer_webhook(Exchange& exchange, int st
     answer_json(exchange, status, std::move(body));
 }
 
-asio::awaitable<void> WebhookHandlers::create(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_writer(exchange);
-    if (!caller || !door_.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> WebhookHandlers::create(Exchange& exchange, const Caller& caller) {
+    if (!has_sender(exchange)) co_return;
+    if (!door_.has_type(exchange, BodyType::json)) co_return;
     Parsed<WebhookBody> body = parse_new_webhook(exchange.request.body, plain_http_for(*sender_));
-    if (!body) {
-        answer_problem(exchange, body.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, body)) co_return;
     const auto keys = sender_->keys().load();
     if (!keys->signing) {
         answer_unavailable(exchange, ApiError::unavailable);
@@ -118,14 +90,14 @@ asio::awaitable<void> WebhookHandlers::create(Exchange& exchange) {
     }
     WebhookSet set;
     set.webhook.uuid = mint_uuid7(door_.now(), door_.random());
-    set.of_workspace = body->workspace.value_or(caller->authority.bound_workspace.value_or(""));
+    set.of_workspace = body->workspace.value_or(caller.authority.bound_workspace.value_or(""));
     set.url = body->url.value_or("");
     set.types = body->types.value_or(all_notice_types);
     set.log_key = keys->signing->current.verifier().key_id();
     Command command = CreateWebhook{std::move(set)};
     Remarks remarks = std::move(body->remarks);
     const auto receipt =
-        co_await door_.submit(exchange, *caller, std::move(command), std::move(remarks));
+        co_await door_.submit(exchange, caller, std::move(command), std::move(remarks));
     if (!receipt) co_return;
     // The event has the id, of a repeated request too.
     const std::optional<PastEvent> made = door_.history().event(receipt->first_seq);
@@ -136,9 +108,8 @@ asio::awaitable<void> WebhookHandlers::create(Exchange& exchange) {
         answer_problem(exchange, ApiError::internal);
 }
 
-asio::awaitable<void> WebhookHandlers::list(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_reader(exchange);
-    if (!caller) co_return;
+asio::awaitable<void> WebhookHandlers::list(Exchange& exchange, const Caller& caller) {
+    if (!has_no_query(exchange)) co_return;
     const auto all = door_.tables().webhooks();
     std::string body;
     JsonWriter writer(body);
@@ -147,7 +118,7 @@ asio::awaitable<void> WebhookHandlers::list(Exchange& exchange) {
     const auto write_next = [&] {
         if (next == all->end()) return false;
         const Webhook& webhook = next++->second;
-        if (is_bound_elsewhere(*caller, webhook.workspace)) return true;
+        if (is_bound_elsewhere(caller, webhook.workspace)) return true;
         write_members(writer.begin_object(), webhook);
         writer.end_object();
         return true;
@@ -158,42 +129,34 @@ asio::awaitable<void> WebhookHandlers::list(Exchange& exchange) {
     answer_json(exchange, 200, std::move(body));
 }
 
-asio::awaitable<void> WebhookHandlers::show(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_reader(exchange);
-    const std::optional<Webhook> webhook =
-        caller ? webhook_in_path(exchange, *caller) : std::nullopt;
+asio::awaitable<void> WebhookHandlers::show(Exchange& exchange, const Caller& caller) {
+    if (!has_no_query(exchange)) co_return;
+    const std::optional<Webhook> webhook = webhook_in_path(exchange, caller);
     if (webhook) co_await answer_webhook(exchange, 200, webhook->id, ShowSecret::no);
 }
 
-asio::awaitable<void> WebhookHandlers::change(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_writer(exchange);
-    const std::optional<Webhook> webhook =
-        caller ? webhook_in_path(exchange, *caller) : std::nullopt;
-    if (!webhook || !caller || !door_.has_type(exchange, BodyType::merge_patch)) co_return;
+asio::awaitable<void> WebhookHandlers::change(Exchange& exchange, const Caller& caller) {
+    if (!has_sender(exchange)) co_return;
+    const std::optional<Webhook> webhook = webhook_in_path(exchange, caller);
+    if (!webhook || !door_.has_type(exchange, BodyType::merge_patch)) co_return;
     Parsed<WebhookBody> body = parse_webhook_patch(
         exchange.request.body, *webhook, door_.tables().applied(), plain_http_for(*sender_));
-    if (!body) {
-        answer_problem(exchange, body.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, body)) co_return;
     Command command = ChangeWebhook{webhook->id, body->url, body->types, body->after};
     Remarks remarks = std::move(body->remarks);
     const auto revision =
         body->revision ? body->revision : matching_revision(exchange.request, *webhook);
     const auto receipt =
-        co_await door_.submit(exchange, *caller, std::move(command), std::move(remarks), revision);
+        co_await door_.submit(exchange, caller, std::move(command), std::move(remarks), revision);
     if (receipt) co_await answer_webhook(exchange, 200, webhook->id, ShowSecret::no);
 }
 
 // Whether it exists is left to the ledger: a repeated request is answered like the first.
-asio::awaitable<void> WebhookHandlers::remove(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_writer(exchange);
-    if (!caller || !door_.has_type(exchange, BodyType::json)) co_return;
+asio::awaitable<void> WebhookHandlers::remove(Exchange& exchange, const Caller& caller) {
+    if (!has_sender(exchange)) co_return;
+    if (!door_.has_type(exchange, BodyType::json)) co_return;
     Parsed<Remarks> parsed = parse_remarks(exchange.request.body);
-    if (!parsed) {
-        answer_problem(exchange, parsed.faults());
-        co_return;
-    }
+    if (answer_faults(exchange, parsed)) co_return;
     const WebhookId id = parse_webhook_id(exchange.captures.front()).value_or(WebhookId{});
     const auto all = door_.tables().webhooks();
     const auto revision =
@@ -201,15 +164,15 @@ asio::awaitable<void> WebhookHandlers::remove(Exchange& exchange) {
     Command command = RemoveWebhook{id};
     Remarks remarks = std::move(*parsed);
     const auto receipt =
-        co_await door_.submit(exchange, *caller, std::move(command), std::move(remarks), revision);
+        co_await door_.submit(exchange, caller, std::move(command), std::move(remarks), revision);
     if (receipt) exchange.response.status = 204;
 }
 
-asio::awaitable<void> WebhookHandlers::test(Exchange& exchange) {
-    const std::optional<Caller> caller = co_await require_writer(exchange);
-    std::optional<Webhook> webhook = caller ? webhook_in_path(exchange, *caller) : std::nullopt;
-    if (!webhook || !caller) co_return;
-    if (const auto wait = take_test(caller->authority.admin_key())) {
+asio::awaitable<void> WebhookHandlers::test(Exchange& exchange, const Caller& caller) {
+    if (!has_sender(exchange)) co_return;
+    std::optional<Webhook> webhook = webhook_in_path(exchange, caller);
+    if (!webhook) co_return;
+    if (const auto wait = take_test(caller.authority.admin_key())) {
         answer_problem(exchange, ApiError::too_many_requests);
         append_header(exchange.response.headers, "Retry-After", *wait);
         co_return;

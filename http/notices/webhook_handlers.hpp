@@ -25,16 +25,16 @@ public:
     // webhooks can only be read.
     void set_sender(WebhookSender& sender) { sender_ = &sender; }
 
-    boost::asio::awaitable<void> create(Exchange& exchange);
-    boost::asio::awaitable<void> list(Exchange& exchange);
-    boost::asio::awaitable<void> show(Exchange& exchange);
-    boost::asio::awaitable<void> change(Exchange& exchange);
-    boost::asio::awaitable<void> remove(Exchange& exchange);
-    boost::asio::awaitable<void> test(Exchange& exchange);
+    boost::asio::awaitable<void> create(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<void> list(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<void> show(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<void> change(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<void> remove(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<void> test(Exchange& exchange, const Caller& caller);
 
 private:
-    boost::asio::awaitable<std::optional<Caller>> require_reader(Exchange& exchange) const;
-    boost::asio::awaitable<std::optional<Caller>> require_writer(Exchange& exchange) const;
+    // Answers 503 if there is none.
+    bool has_sender(Exchange& exchange) const;
     // Nothing, and 404 is answered, if the caller can't see it.
     std::optional<Webhook> webhook_in_path(Exchange& exchange, const Caller& caller) const;
     enum class ShowSecret : std::uint8_t { no, yes };

@@ -113,6 +113,11 @@ void answer_problem(Exchange& exchange, const RemovedDetails& removed) {
     answer(exchange, removed);
 }
 
+void answer_bad_header(Exchange& exchange, std::string_view name, FieldProblem problem) {
+    const FieldFault fault{std::string(name), problem, {}, FaultPlace::header};
+    answer_problem(exchange, std::span<const FieldFault>(&fault, 1));
+}
+
 void answer_unknown_workspace(Exchange& exchange, const std::string& slug) {
     Rejection rejection{Refusal::workspace_not_found};
     if (is_slug(slug)) rejection.arguments.push_back(slug);

@@ -68,13 +68,13 @@ bool pay_with_account(QuotaPurses& purses, Check& check) {
     const QuotaLimit& quota = *payer.settings.quota;
     if (!quota.lease) return false;
     if (!take_rates(check)) return true;
-    const QuotaPayment payment =
-        purses.pay(is_shared ? *account.entry : *check.key, payer, nullptr, check.cost, check.now);
+    const QuotaPayment payment = purses.pay(is_shared ? *account.entry : *check.key, payer, nullptr,
+                                            check.asked.cost, check.now);
     if (payment.kind != QuotaPayment::Kind::paid) {
         give_back_rates(check);
         return false;
     }
-    check.paid = check.cost;
+    check.paid = check.asked.cost;
     (is_shared ? account.quota_remaining : check.quota_remaining) =
         quota_remaining(quota, is_shared ? account.use : check.use, check.now) +
         static_cast<std::int64_t>(payment.left);

@@ -130,7 +130,7 @@ void answer_verify(Exchange& exchange, const Check& check) {
     if (check.outcome == Outcome::insufficient_scope) {
         writer.key("missingScopes").begin_array();
         for (const std::string_view scope :
-             missing_scopes(*check.state, *check.workspace, check.question.scopes)) {
+             missing_scopes(*check.state, *check.workspace, check.question->scopes)) {
             writer.value(scope);
         }
         writer.end_array();

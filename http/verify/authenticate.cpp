@@ -21,13 +21,13 @@ namespace asio = boost::asio;
 
 // What is asked of a caller's key. A bound one is judged as the workspace that it is bound to,
 // which the handlers then hold it to.
-Check check_of(Presented presented, std::span<const std::string_view> scopes) {
-    Check check;
-    check.token = presented.token;
-    check.of_own_resource = true;
-    check.question.scopes = scopes;
-    check.question.address = presented.address;
-    return check;
+CheckRequest check_of(Presented presented, std::span<const std::string_view> scopes) {
+    CheckRequest asked;
+    asked.token = presented.token;
+    asked.of_own_resource = true;
+    asked.question.scopes = scopes;
+    asked.question.address = presented.address;
+    return asked;
 }
 
 Caller judged_caller(const Check& check, const Checker& checker) {
@@ -40,7 +40,7 @@ Caller judged_caller(const Check& check, const Checker& checker) {
     if (authority) {
         caller.is_admin = !authority->is_link;
         caller.authority = *std::move(authority);
-        caller.address = check.question.address;
+        caller.address = check.question->address;
     }
     return caller;
 }
@@ -66,8 +66,7 @@ Credential admin_credential(const Request& request) {
 bool has_credential(const Credential& credential, Exchange& exchange) {
     if (credential.kind == CredentialKind::one) return true;
     if (credential.kind == CredentialKind::differing) {
-        FieldFault fault{"Authorization", FieldProblem::credentials_differ, {}, FaultPlace::header};
-        answer_problem(exchange, std::span<const FieldFault>(&fault, 1));
+        answer_bad_header(exchange, "Authorization", FieldProblem::credentials_differ);
     } else {
         answer_unauthenticated(exchange);
     }
@@ -87,8 +86,9 @@ std::variant<Caller, UseKey> Authenticator::judge_now(Presented presented,
                                                       const Exchange& exchange,
                                                       StaleCaller stale) const {
     const ReadGuard reading = checker_.tables().read();
-    Check check = check_of(presented, {&scope, scope.empty() ? 0U : 1U});
-    check.accepts_stale = stale == StaleCaller::accepted;
+    CheckRequest asked = check_of(presented, {&scope, scope.empty() ? 0U : 1U});
+    asked.accepts_stale = stale == StaleCaller::accepted;
+    Check check(asked);
     checker_.decide(check, exchange.thread, exchange.read_leases);
     if (check.needs_commit) return checker_.command_for(check);
     return caller_of(check, checker_);
@@ -105,9 +105,9 @@ asio::awaitable<Caller> Authenticator::caller(Presented presented, std::string_v
     // Whatever became of the use, nothing came of the request.
     if (!receipt) co_return Caller{.authority = {}, .unavailable = ApiError::unavailable};
     const ReadGuard reading = checker_.tables().read();
-    Check check = check_of(presented, {&scope, scope.empty() ? 0U : 1U});
-    check.digest = digest;
-    checker_.decide_committed(check, receipt->use, exchange.thread);
+    const CheckRequest asked = check_of(presented, {&scope, scope.empty() ? 0U : 1U});
+    Check check(asked);
+    checker_.decide_committed(check, digest, receipt->use, exchange.thread);
     co_return caller_of(check, checker_);
 }
 
@@ -129,10 +129,6 @@ bool Authenticator::still_holds(const Authority& authority, std::string_view sco
     return now && covers(now->scopes, scope) &&
            (!now->bound_workspace || now->bound_workspace == authority.bound_workspace) &&
            is_within(authority.restrictions.allowed_ranges, now->restrictions.allowed_ranges);
-}
-
-Presented Authenticator::presented_in(const Request& request, std::string_view token) const {
-    return {token, trust_.client_address(request, CallerKey::none)};
 }
 
 bool Authenticator::is_known_customer(const Request& request, std::string_view workspace) const {
@@ -166,39 +162,44 @@ std::optional<Caller> Authenticator::customer(Exchange& exchange) const {
     return caller;
 }
 
-asio::awaitable<std::optional<Caller>> Authenticator::require(std::string_view scope,
+// The scope is chosen first, so that the caller's key is checked and counted once.
+std::string_view Authenticator::scope_to_check(const AccessRule& rule,
+                                               std::string_view token) const {
+    if (rule.alternative_scope.empty()) return rule.scope;
+    const ReadGuard reading = checker_.tables().read();
+    const KeyEntry* entry = checker_.tables().find_digest(digest_of_token(token));
+    if (!entry) return rule.scope;
+    const std::vector<std::string> held = entry->state().scopes;
+    return !covers(held, rule.scope) && covers(held, rule.alternative_scope)
+               ? rule.alternative_scope
+               : rule.scope;
+}
+
+asio::awaitable<std::optional<Caller>> Authenticator::require(const AccessRule& rule,
                                                               Exchange& exchange) const {
+    using Who = AccessRule::Who;
     if (!exchange.portal.empty()) co_return customer(exchange);
     const Credential credential = admin_credential(exchange.request);
     if (!has_credential(credential, exchange)) co_return std::nullopt;
-    const Presented presented = presented_in(exchange.request, credential.token);
-    Caller who = co_await caller(presented, scope, exchange);
-    if (who.outcome == Outcome::valid && who.is_admin) co_return std::move(who);
-    answer_refused_caller(exchange, who, scope);
-    co_return std::nullopt;
-}
-
-// The scope is chosen first, so that the caller's key is checked and counted once.
-asio::awaitable<std::optional<Caller>> Authenticator::require_either(std::string_view scope,
-                                                                     std::string_view other,
-                                                                     Exchange& exchange) const {
-    const ReadGuard reading = checker_.tables().read();
-    const Digest digest = digest_of_token(admin_credential(exchange.request).token);
-    if (const KeyEntry* entry = checker_.tables().find_digest(digest)) {
-        const std::vector<std::string> held = entry->state().scopes;
-        if (!covers(held, scope) && covers(held, other)) scope = other;
+    const Presented presented{credential.token,
+                              trust_.client_address(exchange.request, CallerKey::none)};
+    const std::string_view scope = scope_to_check(rule, credential.token);
+    Caller found = co_await caller(presented, scope, exchange);
+    const Authority& authority = found.authority;
+    const bool knows_links = rule.who == Who::admin_or_link || rule.who == Who::session;
+    const bool is_known = found.is_admin || (knows_links && authority.is_link);
+    if (found.outcome != Outcome::valid || !is_known) {
+        answer_refused_caller(exchange, found, scope);
+    } else if (rule.who == Who::session && !(found.is_admin && authority.signed_in)) {
+        // The credential is good, but it has no session to show or end.
+        answer_problem(exchange, ApiError::not_found);
+    } else if (!rule.second_scope.empty() && !covers(authority.scopes, rule.second_scope)) {
+        answer_lacking_scope(exchange, rule.second_scope);
+    } else if (rule.needs_unbound && authority.bound_workspace) {
+        answer_problem(exchange, Rejection{Refusal::beyond_authority});
+    } else {
+        co_return std::move(found);
     }
-    return require(scope, exchange);
-}
-
-asio::awaitable<std::optional<Caller>> Authenticator::require_sign_in(Exchange& exchange) const {
-    const Credential credential = admin_credential(exchange.request);
-    if (!has_credential(credential, exchange)) co_return std::nullopt;
-    const Presented presented = presented_in(exchange.request, credential.token);
-    Caller who = co_await caller(presented, {}, exchange);
-    if (who.outcome == Outcome::valid && (who.is_admin || who.authority.is_link))
-        co_return std::move(who);
-    answer_refused_caller(exchange, who, {});
     co_return std::nullopt;
 }
 

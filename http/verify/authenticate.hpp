@@ -2,6 +2,7 @@
 // Who asks: the admin key behind a request, and whether it may.
 
 #include "http/responses/exchange.hpp"
+#include "http/verify/access_rule.hpp"
 #include "http/verify/caller_trust.hpp"
 #include "http/verify/checker.hpp"
 #include "http/verify/portal_sessions.hpp"
@@ -68,24 +69,16 @@ public:
     // restricted than when the response began.
     bool still_holds(const Authority& authority, std::string_view scope) const;
 
-    // The caller of an administrative route. If it may not, the answer is written and there is
-    // none. In the portal, where the router lets through only what a customer may ask, that is a
-    // session for whatever scope.
-    boost::asio::awaitable<std::optional<Caller>> require(std::string_view scope,
+    // Returns the caller if the rule admits it; otherwise writes the refusal. Scopes don't apply in
+    // the portal, where the router only finds the routes that are open to customers.
+    boost::asio::awaitable<std::optional<Caller>> require(const AccessRule& rule,
                                                           Exchange& exchange) const;
-    // The same for a route that either scope opens. A refusal names the first.
-    boost::asio::awaitable<std::optional<Caller>> require_either(std::string_view scope,
-                                                                 std::string_view other,
-                                                                 Exchange& exchange) const;
-    // The same for whoever may sign in to the console, or has signed in, whatever its scopes; for
-    // links too.
-    boost::asio::awaitable<std::optional<Caller>> require_sign_in(Exchange& exchange) const;
 
 private:
     // Who it is, or what must be committed before that can be said.
     std::variant<Caller, UseKey> judge_now(Presented presented, std::string_view scope,
                                            const Exchange& exchange, StaleCaller stale) const;
-    Presented presented_in(const Request& request, std::string_view token) const;
+    std::string_view scope_to_check(const AccessRule& rule, std::string_view token) const;
     std::optional<Caller> customer(Exchange& exchange) const;
 
     const Checker& checker_;

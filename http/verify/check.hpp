@@ -31,27 +31,34 @@ struct CheckedAccount {
     std::optional<std::int64_t> quota_remaining;
 };
 
-// The code that reads the request fills in the first part, and Checker the second. The response is
-// written from both. It stays on one thread, under one ReadGuard, and never lives across a
-// co_await.
-struct Check {
-    // What is asked. The views are into the Exchange, or into buffers of this thread that its next
-    // request uses again.
+// The input of a check, which CheckReader fills in. The views are into the Exchange, or into
+// buffers of this thread that its next request uses again.
+struct CheckRequest {
     std::string_view token;
-    std::optional<Digest> digest;  // of the token; Checker makes it if it isn't known yet
-    Question question;             // workspace, environment, scopes, resource, address
-    std::uint64_t cost = 1;        // units of the key's quota
-    bool durable = false;          // committed before the answer, whatever the key
-    bool spends = true;            // takes from rate limit and quota, if it is valid
+    std::optional<Outcome> token_fault;  // missing or malformed: there is nothing to look up
+    Question question;                   // workspace, environment, scopes, resource, address
+    std::uint64_t cost = 1;              // units of the key's quota
+    bool durable = false;                // committed before the answer, whatever the key
+    bool spends = true;                  // takes from rate limit and quota, if it is valid
     bool of_own_resource = false;  // the resource asked about is the one that the key is bound to
     bool accepts_stale = false;    // judged by a stale node too, whatever the workspace says
     bool wants_answer = false;     // verify also returns the response for the client
     // The client's own request, if that is what came. Few keys need its origin, so it is read late.
     const Request* client = nullptr;
+};
 
-    // What it comes to. `unknown` is also what it is before: whoever reads a request that holds no
-    // usable token says so here (missing, malformed), and then there is nothing to look up.
-    Outcome outcome = Outcome::unknown;
+// The output of a check, which Checker fills in. It stays on one thread, under one ReadGuard, and
+// never lives across a co_await.
+struct Check {
+    explicit Check(const CheckRequest& request) : asked(request) {}
+    explicit Check(CheckRequest&&) = delete;
+
+    const CheckRequest& asked;
+    // The question as it was judged: for some keys, Checker adds the origin or the resource.
+    const Question* question = &asked.question;
+    std::optional<Digest> digest;  // of the token
+
+    Outcome outcome = asked.token_fault.value_or(Outcome::unknown);
     bool needs_commit = false;  // not decided yet: the sequencer must (Checker::command_for)
     Freshness freshness = Freshness::current;
     std::optional<Duration> age;  // where it isn't current: how old the tables may be, if known

@@ -1,6 +1,5 @@
 #pragma once
-// Is this credential good, now? Looks it up, judges it, and counts the answer. Defined in
-// check.cpp.
+// Is this credential good, now? Looks it up, judges it, and counts the answer.
 
 #include "http/verify/check.hpp"
 #include "ledger/base/clock.hpp"
@@ -44,7 +43,8 @@ public:
     // same question as a new Check: what the sequencer said, with what the tables say now. A denial
     // is counted here; a valid use is an event already.
     UseKey command_for(const Check& check) const;
-    void decide_committed(Check& check, const UseVerdict& verdict, std::size_t thread) const;
+    void decide_committed(Check& check, const Digest& digest, const UseVerdict& verdict,
+                          std::size_t thread) const;
 
     // Whether such a check is answered where this node is stale. Counts nothing.
     bool is_answered_stale(Check& check) const;

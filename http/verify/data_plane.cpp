@@ -1,14 +1,12 @@
 #include "http/verify/data_plane.hpp"
 
 #include "http/forward/leader.hpp"
-#include "http/requests/query.hpp"
-#include "http/verify/browser.hpp"
 #include "http/verify/credential.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
 #include <algorithm>
-#include <span>
+#include <array>
 #include <utility>
 #include <variant>
 
@@ -18,8 +16,92 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr std::string_view verify_scope = "keys:verify";
+constexpr std::string_view caller_header = "X-Keyledger-Caller";
+
+// Headers by which some applications take a request for one of another method.
+constexpr std::array<std::string_view, 3> method_overrides{"X-Http-Method-Override",
+                                                           "X-Http-Method", "X-Method-Override"};
+
+// A browser's question whether a page may send its request (Fetch, "CORS-preflight request"). The
+// method must be the request's own: whatever else names one, a client can write.
+// Preflights pass without a key: browsers send none, and older gateway configurations rely on it.
+bool is_preflight(const Request& request) {
+    return request.method == Method::options &&
+           !header(request, "Access-Control-Request-Method").value_or("").empty() &&
+           std::ranges::none_of(method_overrides, [&](std::string_view name) {
+               return header(request, name).has_value();
+           });
+}
 
 }  // namespace
+
+// At once for trusted callers without a credential of their own, which gateways are; the others
+// take the way that may wait, so that nobody's credential is counted twice.
+bool DataPlane::answer_now(DataRoute route, std::string_view rest, Exchange& exchange,
+                           std::optional<UseKey>& use) {
+    if (route == DataRoute::errors) {
+        writer_.answer_errors(rest, exchange);
+        return true;
+    }
+    std::string decoded;
+    if (caller_credential(route, exchange.request, decoded).kind == CredentialKind::one)
+        return false;
+    if (!is_trusted(route, exchange)) return false;
+    use = answer_check(route, rest, {}, exchange);
+    return !use;
+}
+
+// Verify and introspect name their caller in Authorization; authorize and ext-authz, where that is
+// the client's, in a header of their own. `me` asks about itself.
+Credential DataPlane::caller_credential(DataRoute route, const Request& request,
+                                        std::string& decoded) const {
+    if (route == DataRoute::me) return {};
+    if (!is_gateway_route(route)) {
+        const Credential credential = credential_of(request);
+        if (route != DataRoute::introspect || credential.kind != CredentialKind::other_scheme)
+            return credential;
+        // OAuth clients authenticate by HTTP Basic (RFC 6749, 2.3.1). No other route accepts it,
+        // because a browser would send it again by itself.
+        decoded = basic_key(request);
+        return decoded.empty() ? credential : Credential{CredentialKind::one, decoded};
+    }
+    const std::string_view field = header(request, caller_header).value_or("");
+    if (field.empty()) return {};
+    const std::string_view bearer = bearer_token(field);
+    return {CredentialKind::one, bearer.empty() ? field : bearer};
+}
+
+bool DataPlane::is_trusted(DataRoute route, const Exchange& exchange) const {
+    if (route == DataRoute::me) return true;
+    return is_gateway_route(route) ? trust_.is_trusted_gateway(exchange.request)
+                                   : trust_.is_trusted(exchange.request);
+}
+
+std::optional<UseKey> DataPlane::answer_check(DataRoute route, std::string_view rest,
+                                              const Admitted& caller, Exchange& exchange) {
+    const ReadGuard reading = checker_.tables().read();
+    CheckRequest asked;
+    if (!reader_.read(route, rest, caller, exchange, asked)) return {};
+    Check check(asked);
+    if (check.outcome == Outcome::missing && is_gateway_route(route) &&
+        is_preflight(exchange.request)) {
+        answer_preflight(exchange);
+        return {};
+    }
+    if (!asked.token_fault) checker_.decide(check, exchange.thread, exchange.read_leases);
+    if (check.needs_commit) {
+        UseKey use = checker_.command_for(check);
+        if (route == DataRoute::verify && !reader_.read_idempotency(exchange, use)) return {};
+        return use;
+    }
+    if (check.freshness == Freshness::stale) {
+        answer_unavailable(exchange, ApiError::stale);
+        return {};
+    }
+    if (check.freshness == Freshness::tolerated) mark_stale(exchange, check.age);
+    writer_.write_answer(route, exchange, check);
+    return {};
+}
 
 bool DataPlane::may_send_body(const Request& request) const {
     if (trust_.is_trusted(request)) return true;
@@ -66,11 +148,11 @@ void DataPlane::answer_committed(DataRoute route, std::string_view rest, const A
                                  const Digest& digest, const UseVerdict& verdict,
                                  Exchange& exchange) {
     const ReadGuard reading = checker_.tables().read();
-    Check check;
-    if (!read_check(route, rest, caller, exchange, check)) return;
-    check.digest = digest;
-    checker_.decide_committed(check, verdict, exchange.thread);
-    write_answer(route, exchange, check);
+    CheckRequest asked;
+    if (!reader_.read(route, rest, caller, exchange, asked)) return;
+    Check check(asked);
+    checker_.decide_committed(check, digest, verdict, exchange.thread);
+    writer_.write_answer(route, exchange, check);
 }
 
 // Whether the workspace that is asked about wants an old answer rather than none. Nothing: the
@@ -78,8 +160,9 @@ void DataPlane::answer_committed(DataRoute route, std::string_view rest, const A
 std::optional<bool> DataPlane::answers_stale(DataRoute route, std::string_view rest,
                                              const Admitted& caller, Exchange& exchange) const {
     const ReadGuard reading = checker_.tables().read();
-    Check check;
-    if (!read_check(route, rest, caller, exchange, check)) return {};
+    CheckRequest asked;
+    if (!reader_.read(route, rest, caller, exchange, asked)) return {};
+    Check check(asked);
     return checker_.is_answered_stale(check);
 }
 
@@ -89,9 +172,7 @@ asio::awaitable<bool> DataPlane::admit(DataRoute route, std::string_view rest, E
     std::string decoded;
     const Credential credential = caller_credential(route, exchange.request, decoded);
     if (credential.kind == CredentialKind::differing) {
-        const FieldFault fault{
-            "Authorization", FieldProblem::credentials_differ, {}, FaultPlace::header};
-        answer_problem(exchange, std::span<const FieldFault>(&fault, 1));
+        answer_bad_header(exchange, "Authorization", FieldProblem::credentials_differ);
         co_return false;
     }
     if (credential.kind == CredentialKind::one) {
@@ -120,37 +201,6 @@ asio::awaitable<bool> DataPlane::admit(DataRoute route, std::string_view rest, E
         co_return false;
     }
     co_return true;
-}
-
-// What a denial with that code looks like there; counts nothing.
-void DataPlane::answer_errors(std::string_view rest, Exchange& exchange) {
-    const std::vector<std::string_view> segments = segments_of(rest);
-    const ReadGuard reading = checker_.tables().read();
-    const WorkspaceEntry* entry =
-        segments.size() == 2
-            ? checker_.tables().find_workspace(decoded_segment(segments[0]).value_or(""))
-            : nullptr;
-    const auto outcome = segments.size() == 2 ? parse_outcome(segments[1]) : std::nullopt;
-    if (!entry || !outcome || *outcome == Outcome::valid) {
-        answer_problem(exchange, ApiError::not_found);
-        return;
-    }
-    Check check;
-    check.outcome = *outcome;
-    check.client = &exchange.request;
-    write_denied(exchange, *entry, check);
-}
-
-void DataPlane::write_denied(Exchange& exchange, const WorkspaceEntry& entry, const Check& check) {
-    const WorkspaceState& workspace = *entry.state.load();
-    const CompiledDialect& dialect =
-        dialects_.of(workspace.document, workspace.revision, exchange.thread);
-    answer_denied(exchange, check, workspace.document.slug, dialect);
-    const OriginIndex& origins = checker_.tables().origins();
-    if (origins.is_empty()) return;
-    const std::string_view origin =
-        check.client ? origin_of_request(*check.client) : check.question.origin;
-    if (origins.allows(entry.slug, origin)) append_cors_headers(exchange.response.headers, origin);
 }
 
 }}  // namespace keyledger::http

@@ -1,12 +1,21 @@
 #pragma once
-// The routes that gateways call: verify, authorize, ext-authz, errors, introspect, me. check.cpp
-// has what happens to a check, in order.
+// The routes that gateways call: verify, authorize, ext-authz, errors, introspect, me.
+// A check runs on the thread that took the request:
+//
+//   DataPlane::answer_now        admits the caller
+//   DataPlane::answer_check      holds a ReadGuard around the three steps:
+//     CheckReader::read          reads what is asked
+//     Checker::decide            looks up, judges, spends and counts
+//     CheckWriter::write_answer  writes the answer
+//
+// A check that must wait, for a commit or for the caller's own key, enters by DataPlane::answer.
 
 #include "http/responses/exchange.hpp"
-#include "http/verify/answers.hpp"
 #include "http/verify/authenticate.hpp"
 #include "http/verify/caller_trust.hpp"
 #include "http/verify/check.hpp"
+#include "http/verify/check_reader.hpp"
+#include "http/verify/check_writer.hpp"
 #include "http/verify/checker.hpp"
 #include "http/verify/credential.hpp"
 #include "http/verify/data_route.hpp"
@@ -18,7 +27,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace keyledger { inline namespace http {
 
@@ -31,7 +39,8 @@ public:
           trust_(trust),
           authenticator_(authenticator),
           sequencer_(sequencer),
-          dialects_(threads) {}
+          reader_(checker.tables(), trust),
+          writer_(checker.tables(), threads) {}
 
     // Whether the body of that route is worth taking in: whoever may not ask is not listened to.
     bool may_send_body(const Request& request) const;
@@ -45,11 +54,6 @@ public:
                                         std::optional<UseKey>& use);
 
 private:
-    // What is known of a caller that may ask.
-    struct Admitted {
-        CallerKey key = CallerKey::none;
-        std::optional<std::string> workspace;  // the only one that its key may ask about
-    };
     // The credential of the caller itself, where it names one; `differing` if it can't be told. Its
     // token may be in `decoded`.
     Credential caller_credential(DataRoute route, const Request& request,
@@ -64,28 +68,13 @@ private:
                                        const Admitted& caller, Exchange& exchange);
     void answer_committed(DataRoute route, std::string_view rest, const Admitted& caller,
                           const Digest& digest, const UseVerdict& verdict, Exchange& exchange);
-    void write_answer(DataRoute route, Exchange& exchange, const Check& check);
-    void write_denied(Exchange& exchange, const WorkspaceEntry& entry, const Check& check);
-    // Verify with "answer": true (client_answer.cpp).
-    void write_client_answer(Exchange& exchange, const Check& check);
-    void answer_errors(std::string_view rest, Exchange& exchange);
-
-    // Fill in what is asked (read_check.cpp). False if the answer is written already.
-    bool read_check(DataRoute route, std::string_view rest, const Admitted& caller,
-                    Exchange& exchange, Check& out) const;
-    bool read_verify(Exchange& exchange, Check& out) const;
-    bool has_workspace(std::string_view slug, Exchange& exchange) const;
-    bool read_form(Exchange& exchange, Check& out) const;
-    bool read_path(DataRoute route, std::string_view rest, const Admitted& caller,
-                   Exchange& exchange, Check& out) const;
-    void read_client(const Request& request, const Admitted& caller, Check& out) const;
-    bool read_idempotency(Exchange& exchange, UseKey& use) const;
 
     const Checker& checker_;
     const CallerTrust& trust_;
     const Authenticator& authenticator_;
     Sequencer& sequencer_;
-    DialectCache dialects_;
+    CheckReader reader_;
+    CheckWriter writer_;
 };
 
 }}  // namespace keyledger::http

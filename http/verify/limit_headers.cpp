@@ -149,7 +149,7 @@ std::optional<std::uint64_t> retry_after_seconds(const Check& check) {
     const AppliedLimits limits(check);
     const LimitState* denied = limits.find(exceeded_limit(check));
     if (!denied) return 1;
-    const std::uint64_t needed = check.outcome == Outcome::quota_exceeded ? check.cost : 1;
+    const std::uint64_t needed = check.outcome == Outcome::quota_exceeded ? check.asked.cost : 1;
     if (!denied->end || denied->next < needed) return {};
     // The window may have ended while the leader decided: nobody should wait out the next one.
     if (denied->refilled >= static_cast<std::int64_t>(std::max<std::uint64_t>(needed, 1))) return 1;

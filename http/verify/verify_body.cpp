@@ -3,7 +3,6 @@
 #include "http/requests/bodies.hpp"
 #include "http/requests/client_address.hpp"
 #include "http/requests/field_reader.hpp"
-#include "http/verify/known_questions.hpp"
 #include "http/wire/message.hpp"
 #include "ledger/base/characters.hpp"
 #include "ledger/values/identifiers.hpp"
@@ -63,7 +62,7 @@ bool is_resource_id(std::string_view text) {
            !has_control_character(text, Controls::refused);
 }
 
-bool read_scope_list(ondemand::value value, Check& out) {
+bool read_scope_list(ondemand::value value, CheckRequest& out) {
     thread_local std::array<std::string_view, scopes_per_key_max> scopes;
     std::size_t count = 0;
     ondemand::array array;
@@ -77,7 +76,7 @@ bool read_scope_list(ondemand::value value, Check& out) {
     return true;
 }
 
-bool read_bound(ondemand::value value, Check& out) {
+bool read_bound(ondemand::value value, CheckRequest& out) {
     ondemand::object object;
     if (value.get_object().get(object) != simdjson::SUCCESS) return false;
     ResourceView resource;
@@ -99,7 +98,7 @@ bool read_bound(ondemand::value value, Check& out) {
     return true;
 }
 
-bool read_cost(ondemand::value value, Check& out) {
+bool read_cost(ondemand::value value, CheckRequest& out) {
     if (value.get_uint64().get(out.cost) == simdjson::SUCCESS) return out.cost <= cost_max;
     // 1.0 and 1e3 are whole numbers too. This asks simdjson whether it is a number at all.
     std::string_view text = value.raw_json_token();
@@ -111,7 +110,7 @@ bool read_cost(ondemand::value value, Check& out) {
 }
 
 // The client chose this text, so a malformed origin is not an error: it just never matches.
-bool read_asked_origin(ondemand::value value, Check& out) {
+bool read_asked_origin(ondemand::value value, CheckRequest& out) {
     thread_local std::string origin;
     std::string_view url;
     if (value.get_string().get(url) != simdjson::SUCCESS) return false;
@@ -120,7 +119,7 @@ bool read_asked_origin(ondemand::value value, Check& out) {
     return true;
 }
 
-bool read_field(unsigned field, ondemand::value value, Check& out) {
+bool read_field(unsigned field, ondemand::value value, CheckRequest& out) {
     std::string_view text;
     switch (field) {
         case token_field:
@@ -192,8 +191,9 @@ bool may_be_null(unsigned field) {
     return field != token_field && field < fields_count;
 }
 
-// `token_at` is where the token's text begins.
-bool parse(std::string_view body, Check& out, std::size_t& token_at) {
+}  // namespace
+
+bool parse_verify_body(std::string_view body, CheckRequest& out) {
     thread_local ondemand::parser parser;
     // simdjson checks the structure's UTF-8, but not that of a string that nobody reads.
     if (!simdjson::validate_utf8(body.data(), body.size()) || !has_only_paired_surrogates(body))
@@ -219,27 +219,12 @@ bool parse(std::string_view body, Check& out, std::size_t& token_at) {
             if (value.is_null().get(null) != simdjson::SUCCESS) return false;
             if (null) continue;
         }
-        if (field == token_field) {
-            const char* const quotation_mark = value.raw_json_token().data();
-            token_at = static_cast<std::size_t>(quotation_mark - body.data()) + 1;
-        }
         if (!read_field(field, value, out)) return false;
     }
     // On-demand parsing does not look behind the object by itself.
     const char* behind = nullptr;
     const bool at_end = document.current_location().get(behind) == simdjson::OUT_OF_BOUNDS;
     return at_end && (seen & (1U << token_field));
-}
-
-}  // namespace
-
-bool parse_verify_body(std::string_view body, Check& out) {
-    thread_local KnownQuestions known;
-    if (known.find(body, out)) return true;
-    std::size_t token_at = 0;
-    if (!parse(body, out, token_at)) return false;
-    known.learn(body, token_at, out);
-    return true;
 }
 
 std::vector<FieldFault> explain_verify_body(std::string_view body) {

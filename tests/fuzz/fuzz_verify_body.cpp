@@ -11,7 +11,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     std::string text(reinterpret_cast<const char*>(data), size);
     text.append(keyledger::body_slack, '\0');
     const std::string_view body(text.data(), size);
-    keyledger::Check read;
+    keyledger::CheckRequest read;
     const bool quick = keyledger::parse_verify_body(body, read);
     if (quick && !keyledger::explain_verify_body(body).empty()) std::abort();
     return 0;

@@ -22,7 +22,8 @@ struct Case {
 
     Check check(KeyState& state) const {
         state.settings.quota = quota;
-        Check made;
+        static const CheckRequest asked{};
+        Check made(asked);
         made.outcome = outcome;
         made.state = &state;
         made.now = morning;

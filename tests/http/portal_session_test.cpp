@@ -3,7 +3,6 @@
 #include "http/requests/portal_session.hpp"
 
 #include "http/requests/portal_settings.hpp"
-#include "http/router.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -68,32 +67,6 @@ TEST_CASE("an origin that may frame the portal can stand in a header") {
           "https://a:1e3", "https://a..b", "https://.a", "https://u@a", "'none'"}) {
         CAPTURE(wrong);
         CHECK_FALSE(parse_frame_origin(wrong));
-    }
-}
-
-TEST_CASE("a portal has those routes of the API that are about one's own keys") {
-    const Routed made = route(Method::post, "/portal/acme/v1/workspaces/acme/keys");
-    REQUIRE(made.kind == Routed::Kind::action);
-    CHECK((made.action == Action::create_key && made.portal == "acme" && made.changes));
-    CHECK(made.body == BodyRead::usual);
-    CHECK(made.captures == std::vector<std::string>{"acme"});
-    CHECK(route(Method::get, "/portal/acme/v1/session").action == Action::show_portal_session);
-    CHECK(route(Method::get, "/portal/acme/").action == Action::portal);
-    CHECK(route(Method::get, "/v1/workspaces/acme/keys").portal.empty());
-    for (const char* path : {"/portal/acme/v1/workspaces", "/portal/acme/v1/events",
-                             "/portal/acme/v1/keys/key_1/events", "/portal/acme/v1/me",
-                             "/portal/acme/v1/authorize/x", "/portal/acme/v1/sessions"}) {
-        CAPTURE(path);
-        CHECK(route(Method::get, path).kind == Routed::Kind::not_for_customers);
-    }
-    CHECK(route(Method::delete_, "/portal/acme/v1/session").kind ==
-          Routed::Kind::not_for_customers);
-    for (const char* path : {"/portal", "/portal/", "/portal/acme", "/portal//v1/session",
-                             "/portal/acme/metrics", "/portal/acme/portal/acme/v1/session",
-                             "/portal/acme/console/", "/portal/acme/v1/nothing"}) {
-        CAPTURE(path);
-        const Routed::Kind kind = route(Method::get, path).kind;
-        CHECK(kind == Routed::Kind::unknown);
     }
 }
 

@@ -3,29 +3,31 @@
 #include <catch2/catch.hpp>
 
 #include <string>
+#include <type_traits>
 #include <vector>
 
 namespace keyledger {
 
 TEST_CASE("a path and a method lead to one route, with its variable parts decoded once") {
     const Routed made = route(Method::post, "/v1/workspaces/acme/keys");
-    REQUIRE(made.kind == Routed::Kind::action);
-    CHECK(made.action == Action::create_key);
+    REQUIRE(made.kind == Routed::Kind::row);
+    CHECK(made.row->pattern == "/v1/workspaces/{}/keys");
+    CHECK(made.row->method == Method::post);
     CHECK(made.captures == std::vector<std::string>{"acme"});
     CHECK(made.body == BodyRead::usual);
 
     const Routed encoded = route(Method::get, "/v1/workspaces/a%2562c");
-    REQUIRE(encoded.kind == Routed::Kind::action);
+    REQUIRE(encoded.kind == Routed::Kind::row);
     CHECK(encoded.captures == std::vector<std::string>{"a%62c"});
 
     const Routed rotated = route(Method::post, "/v1/keys/key_1:rotate");
-    REQUIRE(rotated.kind == Routed::Kind::action);
-    CHECK(rotated.action == Action::rotate_key);
+    REQUIRE(rotated.kind == Routed::Kind::row);
+    CHECK(rotated.row->pattern == "/v1/keys/{}:rotate");
     CHECK(rotated.captures == std::vector<std::string>{"key_1"});
 }
 
 TEST_CASE("HEAD is GET") {
-    CHECK(route(Method::head, "/v1/events").action == Action::events);
+    CHECK(route(Method::head, "/v1/events").row->pattern == "/v1/events");
     CHECK(route(Method::head, "/v1/me").kind == Routed::Kind::data);
 }
 
@@ -42,12 +44,13 @@ TEST_CASE("paths are matched as they came, never normalised") {
 
 TEST_CASE("the colon before a verb may be escaped, as by clients that encode whole segments") {
     const Routed revoked = route(Method::post, "/v1/keys/key_1%3Arevoke");
-    REQUIRE(revoked.kind == Routed::Kind::action);
-    CHECK(revoked.action == Action::revoke_key);
+    REQUIRE(revoked.kind == Routed::Kind::row);
+    CHECK(revoked.row->pattern == "/v1/keys/{}:revoke");
     CHECK(revoked.captures == std::vector<std::string>{"key_1"});
-    CHECK(route(Method::post, "/v1/workspaces/acme/keys%3aimport").action == Action::import_keys);
-    CHECK(route(Method::post, "/v1/tokens%3Afind").action == Action::find_tokens);
-    CHECK(route(Method::post, "/v1/cluster%3Atransfer").action == Action::transfer_leadership);
+    CHECK(route(Method::post, "/v1/workspaces/acme/keys%3aimport").row->pattern ==
+          "/v1/workspaces/{}/keys:import");
+    CHECK(route(Method::post, "/v1/tokens%3Afind").row->pattern == "/v1/tokens:find");
+    CHECK(route(Method::post, "/v1/cluster%3Atransfer").row->pattern == "/v1/cluster:transfer");
     CHECK(route(Method::post, "/v1/keys/key_1%253Arevoke").kind == Routed::Kind::wrong_method);
 }
 
@@ -63,8 +66,8 @@ TEST_CASE("a route that has the path but not the method says which it has") {
 TEST_CASE("what changes something is for the node that leads, and what only looks is not") {
     const auto changes = [](Method method, const char* path) {
         const Routed routed = route(method, path);
-        REQUIRE(routed.kind == Routed::Kind::action);
-        return routed.changes;
+        REQUIRE(routed.kind == Routed::Kind::row);
+        return routed.row->changes();
     };
     CHECK(changes(Method::post, "/v1/workspaces/acme/keys"));
     CHECK(changes(Method::patch, "/v1/keys/key_1"));
@@ -96,6 +99,66 @@ TEST_CASE("the routes of gateways take any method, and what follows is theirs") 
         CHECK(asked.body == BodyRead::nothing);
     }
     CHECK(route(Method::post, "/v1/ext-authz/acme/-/_/any/path").data == DataRoute::ext_authz);
+}
+
+TEST_CASE("a portal has those routes of the API that are about one's own keys") {
+    const Routed made = route(Method::post, "/portal/acme/v1/workspaces/acme/keys");
+    REQUIRE(made.kind == Routed::Kind::row);
+    CHECK((made.row->pattern == "/v1/workspaces/{}/keys" && made.portal == "acme" &&
+           made.row->changes()));
+    CHECK(made.body == BodyRead::usual);
+    CHECK(made.captures == std::vector<std::string>{"acme"});
+    CHECK(route(Method::get, "/portal/acme/v1/session").row->access.who ==
+          AccessRule::Who::customer);
+    CHECK(route(Method::get, "/portal/acme/").row->pattern == "/portal/{}/");
+    CHECK(route(Method::get, "/v1/workspaces/acme/keys").portal.empty());
+    for (const char* path : {"/portal/acme/v1/workspaces", "/portal/acme/v1/events",
+                             "/portal/acme/v1/keys/key_1/events", "/portal/acme/v1/me",
+                             "/portal/acme/v1/authorize/x", "/portal/acme/v1/sessions"}) {
+        CAPTURE(path);
+        CHECK(route(Method::get, path).kind == Routed::Kind::not_for_customers);
+    }
+    CHECK(route(Method::delete_, "/portal/acme/v1/session").kind ==
+          Routed::Kind::not_for_customers);
+    for (const char* path : {"/portal", "/portal/", "/portal/acme", "/portal//v1/session",
+                             "/portal/acme/metrics", "/portal/acme/portal/acme/v1/session",
+                             "/portal/acme/console/", "/portal/acme/v1/nothing"}) {
+        CAPTURE(path);
+        const Routed::Kind kind = route(Method::get, path).kind;
+        CHECK(kind == Routed::Kind::unknown);
+    }
+}
+
+TEST_CASE("a row can't leave out its access rule or its handler") {
+    STATIC_REQUIRE_FALSE(std::is_default_constructible_v<AccessRule>);
+    STATIC_REQUIRE_FALSE(std::is_default_constructible_v<Handler>);
+    STATIC_REQUIRE_FALSE(std::is_constructible_v<Handler, std::nullptr_t>);
+}
+
+TEST_CASE("only these routes can be called without a key or a session") {
+    std::string open;
+    for (const Route& row : all_routes())
+        if (!row.access.has_caller() || row.access.condition) open.append(row.pattern).append(" ");
+    CHECK(open ==
+          "/v1/leaks/github /v1/revoke /v1/ledger/checkpoint /v1/ledger/key /v1/ledger/policy "
+          "/v1/ledger/proofs/inclusion /v1/ledger/proofs/consistency /checkpoint /tile/{*} /livez "
+          "/readyz /metrics /version /openapi.json /console/ /portal/{}/ ");
+}
+
+TEST_CASE("a bundle of entries needs a caller however its path is escaped") {
+    const auto needs_caller = [](const char* path) {
+        Request request;
+        request.path = path;
+        return route(Method::get, path).row->access.needs_caller(request);
+    };
+    CHECK(needs_caller("/tile/entries/000"));
+    CHECK(needs_caller("/tile/%65ntries%2F000"));
+    CHECK_FALSE(needs_caller("/tile/0/000"));
+}
+
+TEST_CASE("a row that is only for customers doesn't exist outside the portal") {
+    CHECK(route(Method::get, "/v1/session").row->access.who == AccessRule::Who::session);
+    CHECK(route(Method::put, "/v1/session").allow == "GET, HEAD, DELETE");
 }
 
 }  // namespace keyledger

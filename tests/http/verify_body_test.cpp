@@ -1,6 +1,5 @@
 #include "http/verify/verify_body.hpp"
 
-#include "http/verify/known_questions.hpp"
 #include "http/wire/message.hpp"
 #include "ledger/values/scope.hpp"
 #include "ledger/values/secret.hpp"
@@ -18,7 +17,7 @@ namespace {
 struct Read {
     bool quick;                         // the fast reader took it
     std::vector<FieldFault> explained;  // what the slow one finds
-    Check body;
+    CheckRequest body;
     std::string text;  // what the body's views look at, with slack
 };
 
@@ -168,8 +167,7 @@ TEST_CASE("as many scopes as a key may have can be asked for, and no more") {
     CHECK_FALSE(more.explained.empty());
 }
 
-// All but the token may come again, word by word: none of what is known then may change what
-// another body means.
+// The reader reuses its buffers, which must not carry anything over to the next body.
 TEST_CASE("each question is read by itself, whatever was asked before") {
     const std::uint64_t seed = test_seed();
     INFO("KEYLEDGER_TEST_SEED=" << seed);
@@ -208,20 +206,6 @@ TEST_CASE("each question is read by itself, whatever was asked before") {
         CHECK(asked.body.question.workspace.value_or("") == workspace.meaning);
         CHECK(asked.body.question.environment.has_value() == token.text.ends_with("live"));
         CHECK(asked.body.cost == static_cast<std::uint64_t>(std::stoi(cost.meaning)));
-    }
-}
-
-TEST_CASE("a known question is found beside one that begins and ends in the same words") {
-    KnownQuestions known;
-    for (const std::string_view behind : {R"("})", R"(","workspace":"acme"})", R"(","cost":1})"}) {
-        Check question;
-        question.token = "kl_0123456789abcdef";
-        const std::string before = R"({"token":")";
-        known.learn(before + std::string(question.token).append(behind), before.size(), question);
-        Check found;
-        const std::string body = (before + "kl_fedcba9876543210").append(behind);
-        REQUIRE(known.find(body, found));
-        CHECK(found.token == "kl_fedcba9876543210");
     }
 }
 

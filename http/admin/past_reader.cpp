@@ -1,6 +1,5 @@
-// Keys as of an event, for the answers of administrative routes (declared in admin_door.hpp).
+#include "http/admin/past_reader.hpp"
 
-#include "http/admin/admin_door.hpp"
 #include "ledger/decide/shared_limits.hpp"
 #include "projections/indexes/index_rows.hpp"
 
@@ -8,7 +7,7 @@
 
 namespace keyledger { inline namespace http {
 
-std::optional<PastKey> AdminDoor::key_at(const KeyId& key, std::uint64_t seq) const {
+std::optional<PastKey> PastReader::key_at(const KeyId& key, std::uint64_t seq) const {
     {
         const ReadGuard reading = tables_.read();
         const KeyEntry* entry = tables_.find_key(key);
@@ -18,13 +17,13 @@ std::optional<PastKey> AdminDoor::key_at(const KeyId& key, std::uint64_t seq) co
     return history_.key_at(key, seq);
 }
 
-std::optional<PastKey> AdminDoor::key_as_of(const KeyId& key, std::uint64_t seq) const {
+std::optional<PastKey> PastReader::key_as_of(const KeyId& key, std::uint64_t seq) const {
     std::optional<PastKey> past = key_at(key, seq);
     if (past && past->use.last_seq > seq) past = history_.key_at(key, seq);
     return past;
 }
 
-std::optional<AsOf> AdminDoor::as_of(const std::optional<AskedMoment>& moment) const {
+std::optional<AsOf> PastReader::as_of(const std::optional<AskedMoment>& moment) const {
     const std::uint64_t applied = tables_.applied();
     if (!moment) return AsOf{applied, now()};
     if (const auto* time = std::get_if<Timestamp>(&*moment)) {
@@ -40,7 +39,7 @@ std::optional<AsOf> AdminDoor::as_of(const std::optional<AskedMoment>& moment) c
     return AsOf{seq, judged ? std::max(judged->at, time) : time};
 }
 
-std::optional<PastKey> AdminDoor::key_after(const KeyId& key, std::uint64_t seq) const {
+std::optional<PastKey> PastReader::key_after(const KeyId& key, std::uint64_t seq) const {
     std::optional<PastKey> past = key_as_of(key, seq);
     if (!past || past->has_exact_quota) return past;
     const std::optional<PastKey> newest = key_at(key, no_end);
@@ -51,7 +50,7 @@ std::optional<PastKey> AdminDoor::key_after(const KeyId& key, std::uint64_t seq)
     return past;
 }
 
-std::optional<PastKey> AdminDoor::key_to_change(const KeyId& key) const {
+std::optional<PastKey> PastReader::key_to_change(const KeyId& key) const {
     std::optional<PastKey> past = key_at(key, tables_.applied());
     if (!past || !past->state.settings.quota || past->use.last_seq <= past->state.seq) return past;
     const std::optional<PastEvent> last = history_.event(past->use.last_seq);
@@ -60,7 +59,7 @@ std::optional<PastKey> AdminDoor::key_to_change(const KeyId& key) const {
     return past;
 }
 
-KeyUse AdminDoor::use_for(KeyReader reader, const KeyState& key, KeyUse use) const {
+KeyUse PastReader::use_for(KeyReader reader, const KeyState& key, KeyUse use) const {
     const auto& quota = key.settings.quota;
     if (reader != KeyReader::customer || !quota || !key.settings.account) return use;
     const std::optional<PastKey> account = key_at(*key.settings.account, no_end);
@@ -74,7 +73,7 @@ KeyUse AdminDoor::use_for(KeyReader reader, const KeyState& key, KeyUse use) con
     return use;
 }
 
-KeyId AdminDoor::created_key(const KeyId& asked, const Receipt& receipt) const {
+KeyId PastReader::created_key(const KeyId& asked, const Receipt& receipt) const {
     if (!receipt.replayed) return asked;
     // The events of an account that it shares come first.
     const std::optional<PastEvent> created = history_.event(receipt.first_seq + receipt.events - 1);

@@ -1,8 +1,7 @@
-// What is asked: from a request to a Check (declared in data_plane.hpp).
+#include "http/verify/check_reader.hpp"
 
 #include "http/requests/query.hpp"
 #include "http/verify/credential.hpp"
-#include "http/verify/data_plane.hpp"
 #include "http/verify/verify_body.hpp"
 #include "http/wire/idempotency_key.hpp"
 #include "http/wire/media_type.hpp"
@@ -67,8 +66,8 @@ void answer_faulty_body(Exchange& exchange) {
 }  // namespace
 
 // False if it can't be read, or may not be asked by this caller: that is answered.
-bool DataPlane::read_check(DataRoute route, std::string_view rest, const Admitted& caller,
-                           Exchange& exchange, Check& out) const {
+bool CheckReader::read(DataRoute route, std::string_view rest, const Admitted& caller,
+                       Exchange& exchange, CheckRequest& out) const {
     bool is_read = true;
     switch (route) {
         case DataRoute::verify:
@@ -97,19 +96,19 @@ bool DataPlane::read_check(DataRoute route, std::string_view rest, const Admitte
     return true;
 }
 
-bool DataPlane::read_verify(Exchange& exchange, Check& out) const {
+bool CheckReader::read_verify(Exchange& exchange, CheckRequest& out) const {
     if (!parse_verify_body(exchange.request.body, out)) {
         answer_faulty_body(exchange);
         return false;
     }
     if (!out.wants_answer) return true;
     // Middleware passes on a request without a credential as an empty token.
-    if (out.token.empty()) out.outcome = Outcome::missing;
+    if (out.token.empty()) out.token_fault = Outcome::missing;
     return !out.question.workspace || has_workspace(*out.question.workspace, exchange);
 }
 
-bool DataPlane::has_workspace(std::string_view slug, Exchange& exchange) const {
-    if (checker_.tables().find_workspace(slug)) return true;
+bool CheckReader::has_workspace(std::string_view slug, Exchange& exchange) const {
+    if (tables_.find_workspace(slug)) return true;
     // It may have been made since.
     if (exchange.read_leases && !exchange.read_leases->is_current()) {
         answer_unavailable(exchange, ApiError::stale);
@@ -119,7 +118,7 @@ bool DataPlane::has_workspace(std::string_view slug, Exchange& exchange) const {
     return false;
 }
 
-bool DataPlane::read_form(Exchange& exchange, Check& out) const {
+bool CheckReader::read_form(Exchange& exchange, CheckRequest& out) const {
     if (!has_body_type(exchange.request, "application/x-www-form-urlencoded")) {
         answer_problem(exchange, ApiError::unsupported_media_type);
         return false;
@@ -139,8 +138,8 @@ bool DataPlane::read_form(Exchange& exchange, Check& out) const {
 
 // /{workspace}[/{scopes}[/{kind}/{id}]], and behind /_/ in ext-authz the path that the client asked
 // for.
-bool DataPlane::read_path(DataRoute route, std::string_view rest, const Admitted& caller,
-                          Exchange& exchange, Check& out) const {
+bool CheckReader::read_path(DataRoute route, std::string_view rest, const Admitted& caller,
+                            Exchange& exchange, CheckRequest& out) const {
     if (route == DataRoute::ext_authz) {
         const std::size_t end = rest.find("/_/");
         if (end == std::string_view::npos) {
@@ -172,7 +171,8 @@ bool DataPlane::read_path(DataRoute route, std::string_view rest, const Admitted
     return true;
 }
 
-void DataPlane::read_client(const Request& request, const Admitted& caller, Check& out) const {
+void CheckReader::read_client(const Request& request, const Admitted& caller,
+                              CheckRequest& out) const {
     const std::string_view named = header(request, key_header).value_or("");
     const Credential credential =
         named.empty() ? credential_of(request) : credential_in(request, named);
@@ -180,29 +180,25 @@ void DataPlane::read_client(const Request& request, const Admitted& caller, Chec
     out.token = credential.token;
     out.client = &request;
     // nginx makes 500 of any 400, so that a pair of credentials that differ is 401 here.
-    if (credential.kind == CredentialKind::differing) out.outcome = Outcome::malformed;
+    if (credential.kind == CredentialKind::differing) out.token_fault = Outcome::malformed;
     if (credential.kind == CredentialKind::none ||
         credential.kind == CredentialKind::other_scheme) {
-        out.outcome = Outcome::missing;
+        out.token_fault = Outcome::missing;
     }
 }
 
 // Whoever asks, and whichever node: the same token and Idempotency-Key are the same check. What is
 // paid from a lease has no event by which it could be known again, and never comes here.
-bool DataPlane::read_idempotency(Exchange& exchange, UseKey& use) const {
+bool CheckReader::read_idempotency(Exchange& exchange, UseKey& use) const {
     const Request& request = exchange.request;
     const auto field = header(request, idempotency_key_header);
     if (!field) return true;
     const std::optional<std::string> key = parse_idempotency_key(*field);
     if (!key || header_count(request, idempotency_key_header) > 1) {
-        const FieldFault fault{std::string(idempotency_key_header),
-                               FieldProblem::malformed_header,
-                               {},
-                               FaultPlace::header};
-        answer_problem(exchange, std::span<const FieldFault>(&fault, 1));
+        answer_bad_header(exchange, idempotency_key_header, FieldProblem::malformed_header);
         return false;
     }
-    use.idempotency = Idempotency{.slot = sha256({"check\n", view_of(use.digest), *key}),
+    use.idempotency = Idempotency{.slot = sha256({"check\n", ledger::view_of(use.digest), *key}),
                                   .request = sha256(request.body)};
     return true;
 }

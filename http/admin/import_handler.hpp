@@ -1,0 +1,10 @@
+#pragma once
+// POST /v1/workspaces/{workspace}/keys:import.
+
+#include "http/admin/admin_door.hpp"
+
+namespace keyledger { inline namespace http {
+
+boost::asio::awaitable<void> import_keys(AdminDoor& door, Exchange& exchange, const Caller& caller);
+
+}}  // namespace keyledger::http

@@ -1,0 +1,97 @@
+#pragma once
+// The state that handlers share, and how a row of the route table names its handler.
+
+#include "http/admin/backup_handler.hpp"
+#include "http/admin/portal_handlers.hpp"
+#include "http/admin/workspace_handlers.hpp"
+#include "http/audit/audit_handlers.hpp"
+#include "http/audit/ledger_handlers.hpp"
+#include "http/leaks/leak_handlers.hpp"
+#include "http/node_pages.hpp"
+#include "http/notices/webhook_handlers.hpp"
+#include "http/server/service.hpp"
+
+#include <functional>
+#include <tuple>
+#include <type_traits>
+
+namespace keyledger { inline namespace http {
+
+// One instance serves all HTTP threads.
+struct Handlers {
+    AdminDoor& door;
+    NodeFacts node;
+    WorkspaceHandlers workspaces;
+    AuditHandlers audit;
+    LedgerHandlers proofs;
+    BackupHandler backups;
+    PortalHandlers portals;
+    WebhookHandlers webhooks;
+    LeakHandlers leaks;
+
+    template <class Part>
+    Part& part() {
+        return std::get<std::remove_const_t<Part>&>(std::tie(
+            *this, door, node, workspaces, audit, proofs, backups, portals, webhooks, leaks));
+    }
+};
+
+// A handler is a method of a part of Handlers, or a function whose first parameter is such a part.
+// It takes the Exchange and, if it needs it, the Caller. It returns void or an awaitable.
+class Handler {
+public:
+    template <auto function>
+    static constexpr Handler of() {
+        return Handler(call<function>, takes<function, const Caller&>);
+    }
+
+    Service::Later operator()(Handlers& handlers, Exchange& exchange, const Caller* caller) const {
+        return call_(handlers, exchange, caller);
+    }
+    constexpr bool needs_caller() const { return needs_caller_; }
+
+private:
+    using Call = Service::Later (*)(Handlers&, Exchange&, const Caller*);
+    constexpr Handler(Call function, bool needs) : call_(function), needs_caller_(needs) {}
+
+    template <class Part, class Signature>
+    static Part& part_for(Signature Part::*, Handlers& all) {
+        return all.part<Part>();
+    }
+    template <class Part, class Returned, class... Rest>
+    static Part& part_for(Returned (*)(Part&, Rest...), Handlers& all) {
+        return all.part<Part>();
+    }
+
+    template <auto function, class Last>
+    static constexpr bool takes =
+        std::is_invocable_v<decltype(function),
+                            decltype(part_for(function, std::declval<Handlers&>())), Exchange&,
+                            Last>;
+
+    template <auto function>
+    static auto invoke(Handlers& all, Exchange& exchange, [[maybe_unused]] const Caller* caller) {
+        auto& part = part_for(function, all);
+        if constexpr (takes<function, const Caller&>)
+            return std::invoke(function, part, exchange, *caller);
+        else if constexpr (takes<function, const Caller*>)
+            return std::invoke(function, part, exchange, caller);
+        else
+            return std::invoke(function, part, exchange);
+    }
+
+    template <auto function>
+    static Service::Later call(Handlers& all, Exchange& exchange, const Caller* caller) {
+        if constexpr (std::is_void_v<decltype(invoke<function>(all, exchange, caller))>) {
+            invoke<function>(all, exchange, caller);
+            return {};
+        } else {
+            return invoke<function>(all, exchange, caller);
+        }
+    }
+
+    Call call_;
+    bool needs_caller_;
+};
+
+}}  // namespace keyledger::http

@@ -1,0 +1,117 @@
+#include "http/node_pages.hpp"
+
+#include "http/openapi.hpp"
+#include "http/requests/query.hpp"
+#include "ledger/base/json_writer.hpp"
+#include "ledger/base/text.hpp"
+#include "ledger/base/version.hpp"
+#include "ledger/rules/ledger_format.hpp"
+#include "replication/cluster/cluster.hpp"
+
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace keyledger { inline namespace http {
+
+namespace {
+
+void begin_page(Exchange& exchange) {
+    append_header(exchange.response.headers, "Cache-Control", "no-store");
+    exchange.response.content_type = "text/plain; charset=utf-8";
+}
+
+}  // namespace
+
+void show_liveness(const NodeFacts&, Exchange& exchange) {
+    begin_page(exchange);
+    exchange.response.body = "ok\n";
+}
+
+// The word alone, or with `verbose` all that was looked at. What stands here is for anybody: how
+// many nodes there are, and not where.
+void show_readiness(const NodeFacts& node, Exchange& exchange) {
+    begin_page(exchange);
+    Response& response = exchange.response;
+    const bool whole = node.quarantine.empty();
+    const bool serving = !node.stopping.load();
+    const bool current = !exchange.cluster || exchange.cluster->is_current();
+    const bool ready = whole && serving && current;
+    const std::string_view word = !whole     ? "quarantined"
+                                  : !serving ? "stopping"
+                                  : !current ? "stale"
+                                             : "ready";
+    // A disk that is nearly full is no reason to send checks elsewhere, or to start again.
+    const DiskLevel disk = node.disk ? node.disk().level : DiskLevel::ok;
+    response.status = ready ? 200 : 503;
+    response.body = std::string(word);
+    if (disk != DiskLevel::ok) append_all(response.body, " (disk ", to_text(disk), ")");
+    response.body += "\n";
+    QueryReader query(exchange.request.query, {"verbose"});
+    if (!query.boolean("verbose").value_or(false)) return;
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object().field("ready", ready);
+    if (whole && serving && !current) {
+        const ClusterStatus cluster = exchange.cluster->status();
+        // It may have become current again since.
+        writer.field("reason", to_text(cluster.stale.value_or(StaleReason::catching_up)));
+        writer.field("voters", cluster.voters).field("votersReached", cluster.voters_reached);
+    } else if (!ready) {
+        writer.field("reason", word);
+    }
+    writer.key("checks").begin_object();
+    writer.field("serving", serving).field("ledgerWhole", whole);
+    writer.field("current", current).field("disk", to_text(disk));
+    writer.field("appliedSeq", node.tables.applied());
+    writer.field("ledgerTime", node.tables.ledger_time()).end_object().end_object();
+    answer_json(exchange, response.status, std::move(body));
+}
+
+// Of a workspace that isn't there, too: whether it is, strangers need not learn.
+void show_portal(const NodeFacts& node, Exchange& exchange) {
+    if (!node.has_console()) return answer_problem(exchange, ApiError::not_found);
+    std::vector<std::string> origins;
+    {
+        const ReadGuard reading = node.tables.read();
+        const WorkspaceEntry* const workspace =
+            node.tables.find_workspace(exchange.captures.front());
+        if (workspace) {
+            const auto& portal = workspace->state.load()->document.portal;
+            if (portal) origins = portal->origins;
+        }
+    }
+    answer_portal(exchange.request, exchange.response, origins);
+}
+
+void show_console(const NodeFacts& node, Exchange& exchange) {
+    if (!node.has_console()) return answer_problem(exchange, ApiError::not_found);
+    answer_console(exchange.request, exchange.response);
+}
+
+void show_metrics(const NodeFacts& node, Exchange& exchange) {
+    begin_page(exchange);
+    exchange.response.content_type = "text/plain; version=0.0.4; charset=utf-8";
+    exchange.response.body = node.metrics ? node.metrics() : "";
+}
+
+void show_version(const NodeFacts&, Exchange& exchange) {
+    begin_page(exchange);
+    std::string body;
+    JsonWriter writer(body);
+    const std::string commit = program_commit();
+    writer.begin_object()
+        .field("name", "keyledger")
+        .field("version", program_version())
+        .field("commit", commit.empty() ? std::nullopt : std::optional(commit))
+        .field("ledgerFormat", ledger_format_newest)
+        .end_object();
+    answer_json(exchange, 200, std::move(body));
+}
+
+void show_openapi(const NodeFacts&, Exchange& exchange) {
+    begin_page(exchange);
+    answer_json(exchange, 200, std::string(openapi_json()));
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,35 @@
+#pragma once
+// The public pages of a node: health, metrics, version, API description, console and portal.
+
+#include "http/console/page.hpp"
+#include "http/responses/exchange.hpp"
+#include "projections/tables/tables.hpp"
+#include "replication/disk/disk_level.hpp"
+
+#include <atomic>
+#include <functional>
+#include <string>
+
+namespace keyledger { inline namespace http {
+
+// What the pages show. Only `stopping` changes after the server has started.
+struct NodeFacts {
+    const Tables& tables;
+    std::function<std::string()> metrics{};
+    std::function<DiskSpace()> disk{};
+    std::string quarantine{};  // the reason, or empty
+    bool console = true;
+    std::atomic<bool> stopping{false};
+
+    bool has_console() const { return console && !console_document.plain.empty(); }
+};
+
+void show_liveness(const NodeFacts& node, Exchange& exchange);
+void show_readiness(const NodeFacts& node, Exchange& exchange);
+void show_metrics(const NodeFacts& node, Exchange& exchange);
+void show_version(const NodeFacts& node, Exchange& exchange);
+void show_openapi(const NodeFacts& node, Exchange& exchange);
+void show_console(const NodeFacts& node, Exchange& exchange);
+void show_portal(const NodeFacts& node, Exchange& exchange);
+
+}}  // namespace keyledger::http

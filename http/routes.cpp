@@ -1,0 +1,195 @@
+#include "http/routes.hpp"
+
+#include "http/admin/cluster_handlers.hpp"
+#include "http/admin/erasure_handlers.hpp"
+#include "http/admin/find_tokens_handler.hpp"
+#include "http/admin/import_handler.hpp"
+#include "http/admin/incident_handlers.hpp"
+#include "http/admin/key_handlers.hpp"
+#include "http/admin/key_list_handler.hpp"
+#include "http/admin/limit_handlers.hpp"
+#include "http/admin/retention_handlers.hpp"
+#include "http/admin/session_handlers.hpp"
+#include "http/admin/usage_handler.hpp"
+#include "http/audit/access_handler.hpp"
+#include "http/audit/explanation_handler.hpp"
+#include "http/audit/key_proof_handler.hpp"
+
+#include <chrono>
+
+namespace keyledger { inline namespace http {
+
+// The namespace keeps these short names apart from other files in a unity batch.
+namespace route_table { namespace {
+
+using Who = AccessRule::Who;
+using To = Dispatch::To;
+using boost::asio::awaitable;
+
+template <auto function>
+constexpr Handler run = Handler::of<function>();
+
+constexpr AccessRule admin_with(std::string_view scope) {
+    return AccessRule(Who::admin, scope);
+}
+
+constexpr AccessRule anyone(Who::anyone);
+constexpr AccessRule verify_keys = admin_with("keys:verify");
+constexpr AccessRule read_keys = admin_with("keys:read");
+constexpr AccessRule write_keys = admin_with("keys:write");
+constexpr AccessRule read_workspaces = admin_with("workspaces:read");
+constexpr AccessRule write_workspaces = admin_with("workspaces:write");
+constexpr AccessRule read_events = admin_with("events:read");
+constexpr AccessRule read_cluster = admin_with("cluster:read").unbound();
+constexpr AccessRule write_cluster = admin_with("cluster:write").unbound();
+// A webhook shows events to its receiver, so whoever sets one must be allowed to read them.
+constexpr AccessRule write_webhooks = write_workspaces.and_scope("events:read");
+
+constexpr Dispatch on_this_node{To::this_node};
+constexpr Dispatch at_once{To::this_node_at_once};
+// Only the leader knows how followers and webhooks are doing at this moment.
+constexpr Dispatch leaders_view{To::leader_if_reached, std::chrono::seconds(1)};
+// Operators ask for the cluster's state when it is in trouble, so a stale node answers too.
+constexpr Dispatch cluster_view{
+    .to = To::leader_if_reached, .deadline = leaders_view.deadline, .needs_read_lease = false};
+// Only the leader has the sealed heads that a key's proof is made of.
+constexpr Dispatch proof_from_leader{.to = To::leader_if_reached, .only_if = asks_for_proof};
+// The leader waits up to 15 s for the webhook's endpoint.
+constexpr Dispatch webhook_test{To::leader, 2 * leader_deadline};
+constexpr Dispatch node_removal{.to = To::leader, .if_outcome_unknown = run<await_node_removal>};
+
+template <Listed listed>
+awaitable<void> list_of(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    return list_keys(door, exchange, caller, listed);
+}
+
+awaitable<void> key_history(Handlers& all, Exchange& exchange, const Caller& caller) {
+    if (!asks_for_proof(exchange.request)) return all.audit.key_events(exchange, caller);
+    return prove_key(all.door, all.proofs.sources(), exchange, caller);
+}
+
+awaitable<void> begin_erasure(Handlers& all, Exchange& exchange, const Caller& caller) {
+    return erase_owner(all.door, all.portals.sessions().erasures(), exchange, caller);
+}
+
+// The Allow header lists the methods of a path in the order of these rows.
+constexpr Route rows[] = {
+    {Method::post, "/v1/workspaces", write_workspaces, run<&WorkspaceHandlers::create>,
+     BodyRead::usual},
+    {Method::get, "/v1/workspaces", read_workspaces, run<&WorkspaceHandlers::list>},
+    {Method::get, "/v1/workspaces/{}", read_workspaces, run<&WorkspaceHandlers::get>},
+    {Method::patch, "/v1/workspaces/{}", write_workspaces, run<&WorkspaceHandlers::change>,
+     BodyRead::usual},
+    {Method::get, "/v1/profiles", AccessRule(Who::admin), run<&WorkspaceHandlers::list_profiles>},
+
+    {Method::post, "/v1/workspaces/{}/keys", write_keys.or_customer(), run<create_key>,
+     BodyRead::usual},
+    {Method::get, "/v1/workspaces/{}/keys", read_keys.or_customer(), run<list_of<Listed::keys>>},
+    {Method::post, "/v1/workspaces/{}/keys:import", write_keys, run<import_keys>, BodyRead::import},
+    {Method::post, "/v1/workspaces/{}/keys:revoke", write_keys, run<revoke_keys>, BodyRead::usual},
+    {Method::post, "/v1/tokens:revoke", write_keys, run<revoke_tokens>, BodyRead::import},
+    {Method::post, "/v1/tokens:find", read_keys, run<find_tokens>, BodyRead::import, on_this_node},
+    {Method::get, "/v1/keys/{}", read_keys.or_customer(), run<show_key>},
+    {Method::patch, "/v1/keys/{}", write_keys, run<change_key>, BodyRead::usual},
+    {Method::put, "/v1/keys/{}/scopes", write_keys, run<set_scopes>, BodyRead::usual},
+    {Method::post, "/v1/keys/{}:rotate", write_keys.or_customer(), run<rotate_key>,
+     BodyRead::usual},
+    {Method::post, "/v1/keys/{}:revoke", write_keys.or_customer(), run<revoke_key>,
+     BodyRead::usual},
+    {Method::post, "/v1/keys/{}:retire", write_keys, run<retire_secrets>, BodyRead::usual},
+    {Method::post, "/v1/keys/{}:suspend", write_keys, run<suspend_key>, BodyRead::usual},
+    {Method::post, "/v1/keys/{}:resume", write_keys, run<resume_key>, BodyRead::usual},
+
+    {Method::post, "/v1/workspaces/{}/accounts", write_keys, run<create_account>, BodyRead::usual},
+    {Method::get, "/v1/workspaces/{}/accounts", read_keys, run<list_of<Listed::accounts>>},
+    // A trusted address is not enough: here an id spends units without the key's token.
+    {Method::post, "/v1/keys/{}:charge", verify_keys.or_scope("keys:write"), run<charge_key>,
+     BodyRead::usual},
+    {Method::post, "/v1/keys/{}:credit", write_keys, run<credit_key>, BodyRead::usual},
+
+    {Method::get, "/v1/keys/{}/events", read_events, run<key_history>, BodyRead::nothing,
+     proof_from_leader},
+    {Method::get, "/v1/keys/{}/usage", read_keys.or_customer(), run<show_usage>},
+    {Method::get, "/v1/workspaces/{}/usage", read_keys, run<show_workspace_usage>},
+    // An explanation names events, their actors and reasons.
+    {Method::get, "/v1/keys/{}/explanation", read_keys.and_scope("events:read"), run<explain_key>},
+    {Method::get, "/v1/events", read_events, run<&AuditHandlers::events>},
+    {Method::post, "/v1/backups", admin_with(backup_scope).unbound(), run<&BackupHandler::make>,
+     BodyRead::nothing, on_this_node},
+
+    {Method::post, "/v1/sessions", AccessRule(Who::admin_or_link), run<sign_in>, BodyRead::usual},
+    {Method::get, "/v1/session", AccessRule(Who::session), run<show_session>},
+    {Method::delete_, "/v1/session", AccessRule(Who::session), run<sign_out>},
+    {Method::post, "/v1/workspaces/{}/portal-sessions",
+     admin_with(portal_scope).or_scope("keys:write"), run<&PortalHandlers::open>, BodyRead::usual},
+    {Method::get, "/v1/session", AccessRule(Who::customer), run<&PortalHandlers::show>},
+
+    {Method::get, "/v1/cluster", read_cluster, run<show_cluster>, BodyRead::nothing, cluster_view},
+    {Method::post, "/v1/cluster/nodes", write_cluster, run<add_node>, BodyRead::usual},
+    {Method::delete_, "/v1/cluster/nodes/{}", write_cluster, run<remove_node>, BodyRead::usual,
+     node_removal},
+    {Method::post, "/v1/cluster:transfer", write_cluster, run<transfer_leadership>,
+     BodyRead::usual},
+    {Method::get, "/v1/ledger/retention", read_cluster, run<show_retention>},
+    {Method::put, "/v1/ledger/retention", write_cluster, run<change_retention>, BodyRead::usual},
+    {Method::post, "/v1/ledger/archive:confirm", write_cluster, run<record_archive>,
+     BodyRead::usual},
+    {Method::post, "/v1/erasures", write_cluster, run<begin_erasure>, BodyRead::usual},
+    {Method::get, "/v1/erasures", write_cluster, run<list_erasures>},
+    {Method::get, "/v1/erasures/{}", write_cluster, run<show_erasure>},
+
+    {Method::post, "/v1/webhooks", write_webhooks, run<&WebhookHandlers::create>, BodyRead::usual},
+    {Method::get, "/v1/webhooks", read_events, run<&WebhookHandlers::list>, BodyRead::nothing,
+     leaders_view},
+    {Method::get, "/v1/webhooks/{}", read_events, run<&WebhookHandlers::show>, BodyRead::nothing,
+     leaders_view},
+    {Method::patch, "/v1/webhooks/{}", write_webhooks, run<&WebhookHandlers::change>,
+     BodyRead::usual},
+    {Method::delete_, "/v1/webhooks/{}", write_webhooks, run<&WebhookHandlers::remove>,
+     BodyRead::usual},
+    {Method::post, "/v1/webhooks/{}:test", write_webhooks, run<&WebhookHandlers::test>,
+     BodyRead::nothing, webhook_test},
+
+    // Anyone who has a token could use it, which is worse than revoking it: keys:verify is enough.
+    {Method::post, "/v1/leaks", verify_keys, run<&LeakHandlers::report>, BodyRead::import},
+    {Method::post, "/v1/leaks/github", AccessRule(Who::github),
+     run<&LeakHandlers::report_from_github>, BodyRead::signed_report},
+    {Method::post, "/v1/revoke", AccessRule(Who::token_holder), run<&LeakHandlers::revoke_own>,
+     BodyRead::token_form},
+
+    // Checkpoints and hashes hold no data, so they are public.
+    {Method::get, "/v1/ledger/checkpoint", anyone, run<&LedgerHandlers::checkpoint>},
+    {Method::get, "/v1/ledger/key", anyone, run<&LedgerHandlers::key>},
+    {Method::get, "/v1/ledger/policy", anyone, run<&LedgerHandlers::policy>},
+    {Method::get, "/v1/ledger/entries/{}", read_events, run<&LedgerHandlers::entry>},
+    {Method::get, "/v1/ledger/proofs/inclusion", anyone, run<&LedgerHandlers::inclusion>},
+    {Method::get, "/v1/ledger/proofs/consistency", anyone, run<&LedgerHandlers::consistency>},
+    {Method::get, "/v1/ledger/receipts/{}", read_events, run<&LedgerHandlers::receipt>},
+    {Method::get, "/checkpoint", anyone, run<&LedgerHandlers::witnessed_checkpoint>},
+    {Method::get, "/tile/{*}", read_events.unbound().only_if(asks_for_entries),
+     run<&LedgerHandlers::tile>},
+    {Method::get, "/v1/access", read_events, run<list_access>},
+
+    {Method::get, "/livez", anyone, run<show_liveness>, BodyRead::nothing, at_once},
+    {Method::get, "/readyz", anyone, run<show_readiness>, BodyRead::nothing, at_once},
+    {Method::get, "/metrics", anyone, run<show_metrics>, BodyRead::nothing, at_once},
+    {Method::get, "/version", anyone, run<show_version>, BodyRead::nothing, at_once},
+    {Method::get, "/openapi.json", anyone, run<show_openapi>, BodyRead::nothing, at_once},
+    {Method::get, "/console/", anyone, run<show_console>, BodyRead::nothing, at_once},
+    {Method::get, "/portal/{}/", anyone, run<show_portal>, BodyRead::nothing, at_once},
+};
+
+constexpr bool fits_its_rule(const Route& row) {
+    if (row.dispatch.to == To::this_node_at_once && row.access.who != Who::anyone) return false;
+    return !row.handler.needs_caller() || (row.access.has_caller() && !row.access.condition);
+}
+static_assert(std::ranges::all_of(rows, fits_its_rule),
+              "A handler needs a caller that its rule doesn't provide, or at_once skips a rule.");
+
+}}  // namespace route_table
+
+std::span<const Route> all_routes() {
+    return route_table::rows;
+}
+
+}}  // namespace keyledger::http

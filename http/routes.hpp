@@ -1,0 +1,57 @@
+#pragma once
+// The table of routes. Checks of keys have their own pipeline: see verify/data_plane.hpp.
+
+#include "http/forward/leader.hpp"
+#include "http/handlers.hpp"
+#include "http/verify/access_rule.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string_view>
+
+namespace keyledger { inline namespace http {
+
+// How much of a body a route reads. The last two are read from callers without a key.
+enum class BodyRead : std::uint8_t { nothing, usual, import, token_form, signed_report };
+
+// Which node of a cluster answers a route.
+struct Dispatch {
+    enum class To : std::uint8_t {
+        this_node,
+        this_node_at_once,  // without a coroutine: only for public pages that never wait
+        leader_if_reached,  // otherwise this node answers with what it knows
+        leader,             // for changes
+    };
+    To to;
+    Duration deadline = leader_deadline;
+    // Whether a stale node refuses the caller, whose key may have been revoked. A change needs no
+    // lease, because a deposed leader can't commit it.
+    bool needs_read_lease = to != To::leader;
+    RequestTest only_if = nullptr;                // requests that fail the test stay on this node
+    std::optional<Handler> if_outcome_unknown{};  // runs on the follower, in place of a 503
+
+    bool forwards(const Request& request) const {
+        return (to == To::leader || to == To::leader_if_reached) && (!only_if || only_if(request));
+    }
+};
+
+// AccessRule and Handler have no defaults, so a row that lacks either doesn't compile.
+struct Route {
+    Method method;
+    std::string_view pattern;  // "{}" is a variable segment without ':', "{*}" all that follows
+    AccessRule access;
+    Handler handler;
+    BodyRead body = BodyRead::nothing;
+    Dispatch dispatch{method == Method::get ? Dispatch::To::this_node : Dispatch::To::leader};
+    // The number of slashes in a matching path, or -1 for any number.
+    std::ptrdiff_t slashes = pattern.ends_with("{*}") ? -1 : std::ranges::count(pattern, '/');
+
+    bool changes() const { return dispatch.to == Dispatch::To::leader; }
+};
+
+std::span<const Route> all_routes();
+
+}}  // namespace keyledger::http

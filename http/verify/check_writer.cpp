@@ -1,0 +1,120 @@
+#include "http/verify/check_writer.hpp"
+
+#include "http/requests/query.hpp"
+#include "http/verify/browser.hpp"
+#include "http/verify/limit_headers.hpp"
+#include "ledger/base/json_writer.hpp"
+#include "projections/export/value_json.hpp"
+
+#include <string>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+
+namespace {
+
+const WorkspaceEntry& dialect_workspace(const Tables& tables, const Check& check) {
+    const auto& named = check.question->workspace;
+    if (const WorkspaceEntry* entry = named ? tables.find_workspace(*named) : nullptr)
+        return *entry;
+    return check.key ? check.key->workspace : *tables.find_workspace(system_slug);
+}
+
+// `lines` are "Name: value\r\n", each name once.
+void write_header_object(JsonWriter& writer, std::string_view lines) {
+    writer.begin_object();
+    while (!lines.empty()) {
+        const std::size_t colon = lines.find(": "), end = lines.find("\r\n");
+        writer.field(lines.substr(0, colon), lines.substr(colon + 2, end - colon - 2));
+        lines.remove_prefix(end + 2);
+    }
+    writer.end_object();
+}
+
+}  // namespace
+
+void CheckWriter::write_answer(DataRoute route, Exchange& exchange, const Check& check) {
+    switch (route) {
+        case DataRoute::verify:
+            if (check.asked.wants_answer) [[unlikely]]
+                write_client_answer(exchange, check);
+            else
+                answer_verify(exchange, check);
+            return;
+        case DataRoute::introspect:
+            answer_introspect(exchange, check);
+            return;
+        case DataRoute::me:
+            answer_me(exchange, check, tables_);
+            return;
+        default:
+            break;
+    }
+    if (check.outcome == Outcome::valid) {
+        answer_allowed(exchange, check);
+    } else {
+        write_denied(exchange, *tables_.find_workspace(*check.question->workspace), check);
+    }
+}
+
+// What a denial with that code looks like there; counts nothing.
+void CheckWriter::answer_errors(std::string_view rest, Exchange& exchange) {
+    const std::vector<std::string_view> segments = segments_of(rest);
+    const ReadGuard reading = tables_.read();
+    const WorkspaceEntry* entry =
+        segments.size() == 2 ? tables_.find_workspace(decoded_segment(segments[0]).value_or(""))
+                             : nullptr;
+    const auto outcome = segments.size() == 2 ? parse_outcome(segments[1]) : std::nullopt;
+    if (!entry || !outcome || *outcome == Outcome::valid) {
+        answer_problem(exchange, ApiError::not_found);
+        return;
+    }
+    CheckRequest asked;
+    asked.client = &exchange.request;
+    Check check(asked);
+    check.outcome = *outcome;
+    write_denied(exchange, *entry, check);
+}
+
+void CheckWriter::write_denied(Exchange& exchange, const WorkspaceEntry& entry,
+                               const Check& check) {
+    const WorkspaceState& workspace = *entry.state.load();
+    const CompiledDialect& dialect =
+        dialects_.of(workspace.document, workspace.revision, exchange.thread);
+    answer_denied(exchange, check, workspace.document.slug, dialect);
+    const OriginIndex& origins = tables_.origins();
+    if (origins.is_empty()) return;
+    const std::string_view origin =
+        check.asked.client ? origin_of_request(*check.asked.client) : check.question->origin;
+    if (origins.allows(entry.slug, origin)) append_cors_headers(exchange.response.headers, origin);
+}
+
+void CheckWriter::write_client_answer(Exchange& exchange, const Check& check) {
+    // The denial is written by the code that authorize uses, so the two can't differ.
+    Response client;
+    std::swap(client, exchange.response);
+    if (check.outcome == Outcome::valid)
+        append_limit_headers(exchange.response.headers, check);
+    else
+        write_denied(exchange, dialect_workspace(tables_, check), check);
+    std::swap(client, exchange.response);
+
+    std::string more;
+    JsonWriter writer(more);
+    writer.begin_object();
+    // A caller that is bound to one workspace learns nothing about the keys of others.
+    if (check.state &&
+        check.question->workspace.value_or(check.state->workspace) == check.state->workspace) {
+        write_text_or_null(writer.key("name"), check.state->settings.name);
+        writer.field("expiresAt", check.state->settings.expires_at);
+    }
+    writer.key("answer").begin_object().field("status", client.status);
+    write_header_object(writer.key("headers"), client.headers);
+    writer.field("body", client.body).end_object().end_object();
+
+    answer_verify(exchange, check);
+    exchange.response.body.back() = ',';
+    exchange.response.body.append(more, 1);
+}
+
+}}  // namespace keyledger::http
