@@ -21,12 +21,14 @@ namespace {
 // includes, may include all of it.
 const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"ledger/base", {}},
-    {"ledger/rules", {"base"}},
-    {"ledger/decide", {"base", "rules"}},
-    {"ledger/proof", {"base", "rules"}},
-    {"ledger/stored", {"base", "rules", "proof"}},
-    {"ledger/log", {"base", "rules", "proof", "stored"}},
-    {"ledger/backup", {"base", "proof", "log"}},
+    {"ledger/values", {"base"}},
+    {"ledger/rules", {"base", "values"}},
+    {"ledger/decide", {"base", "values", "rules"}},
+    {"ledger/proof", {"base", "values"}},
+    {"ledger/stored", {"base", "values", "rules", "proof"}},
+    {"ledger/log", {"base", "values", "rules", "proof", "stored"}},
+    {"ledger/rocksdb", {"base", "rules", "stored", "log"}},
+    {"ledger/backup", {"base", "proof", "log", "rocksdb"}},
 
     {"projections/export", {}},
     {"projections/integrity", {}},
@@ -60,33 +62,46 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"http/notices", {"wire", "client", "requests", "responses", "admin"}},
     {"http/leaks", {"wire", "requests", "responses", "server", "admin"}},
 
-    {"tools/terminal", {}},
-    {"tools/settings", {"terminal"}},
-    {"tools/cli", {"terminal", "settings"}},
-    {"tools/datadir", {"terminal", "settings", "cli"}},
-    {"tools/profiles", {"settings"}},
-    {"tools/demo", {"datadir"}},
-    {"tools/server", {"terminal", "settings", "datadir", "profiles", "demo"}},
-    {"tools/commands", {"terminal", "settings", "cli", "datadir"}},
-    {"tools/report", {"terminal", "cli", "commands"}},
-    {"tools/audit", {"terminal", "settings", "cli", "datadir", "commands", "report"}},
-    {"tools/backup", {"terminal", "settings", "cli", "datadir", "commands", "audit"}},
-    {"tools/bench", {"datadir"}},
+    {"tools/keyledger/terminal", {}},
+    {"tools/keyledger/input", {}},
+    {"tools/keyledger/logging", {}},
+    {"tools/keyledger/settings", {"terminal", "input", "logging"}},
+    {"tools/keyledger/cli", {"terminal", "settings"}},
+    {"tools/keyledger/datadir", {"terminal", "input", "settings", "cli"}},
+    {"tools/keyledger/profiles", {"input"}},
+    {"tools/keyledger/demo", {"datadir"}},
+    {"tools/keyledger/server", {"terminal", "input", "settings", "datadir", "profiles", "demo"}},
+    {"tools/keyledger/api", {"terminal", "input", "cli"}},
+    {"tools/keyledger/commands", {"terminal", "input", "api"}},
+    {"tools/keyledger/import", {"terminal", "input", "api", "commands"}},
+    {"tools/keyledger/doctor", {"terminal", "settings", "cli", "datadir", "api", "commands"}},
+    {"tools/keyledger/leaks", {"terminal", "input", "api", "commands"}},
+    {"tools/keyledger/report", {"terminal", "cli", "api", "commands"}},
+    {"tools/keyledger/audit", {"terminal", "input", "cli", "datadir", "api", "report"}},
+    {"tools/keyledger/backup", {"terminal", "input", "cli", "datadir", "api", "commands", "audit"}},
+    {"tools/keyledger/program",
+     {"terminal", "input", "logging", "settings", "cli", "datadir", "server", "commands", "import",
+      "doctor", "leaks", "audit", "backup"}},
+    {"tools/bench", {"keyledger/datadir"}},
 };
 
 std::string_view folder_of(std::string_view path) {
     return path.substr(0, path.rfind('/'));
 }
 
+// The program's components are one level deeper than those of the other layers.
 std::string_view layer_of(std::string_view path) {
-    return path.substr(0, path.find('/'));
+    constexpr std::string_view program = "tools/keyledger";
+    return path.starts_with(program) ? program : path.substr(0, path.find('/'));
 }
 
 // What is wrong with an include in a file of that folder; empty if nothing is.
 std::string offence(std::string_view folder, std::string_view included) {
     const std::string_view layer = layer_of(folder), other = folder_of(included);
-    if (layer == "tests" || layer == folder || other == folder || layer_of(included) != layer)
-        return {};
+    const bool is_same_layer = included.starts_with(layer.substr(0, layer.find('/')));
+    if (layer == "tests" || other == folder || !is_same_layer) return {};
+    if (!other.starts_with(layer)) return "the program may not include " + std::string(other);
+    if (layer == folder) return {};
     const auto row = may_include.find(folder);
     if (row == may_include.end()) return std::string(folder) + " is not in the table of folders";
     if (other != layer && row->second.contains(std::string(other.substr(layer.size() + 1))))
@@ -94,9 +109,17 @@ std::string offence(std::string_view folder, std::string_view included) {
     return std::string(folder) + " may not include " + std::string(other);
 }
 
-// So that each file can say `namespace keyledger::inline http`.
-std::string namespace_of(std::string_view layer) {
-    return "namespace keyledger::inline " + std::string(layer) + " {";
+// The blocks are nested because `namespace keyledger::inline http` hides functions from Ctags.
+// A file may also open another layer's namespace, to declare a class of that layer.
+bool keeps_to_namespace(const std::string& layer, const std::string& text) {
+    const std::string opening = "namespace keyledger { inline namespace ";
+    const bool opens_its_own = text.find(opening + layer + " {") != text.npos;
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);) {
+        if (!line.starts_with("namespace keyledger")) continue;
+        if (!opens_its_own || !line.starts_with(opening)) return false;
+    }
+    return true;
 }
 
 }  // namespace
@@ -139,6 +162,11 @@ TEST_CASE("an include against the direction of folders is found") {
     CHECK(offence("http/wire", "http/application.hpp") == "http/wire may not include http");
     CHECK(offence("http/none", "http/wire/message.hpp") ==
           "http/none is not in the table of folders");
+    CHECK(offence("tools/keyledger/cli", "tools/keyledger/server/a.hpp") ==
+          "tools/keyledger/cli may not include tools/keyledger/server");
+    CHECK(offence("tools/keyledger", "tools/bench/a.hpp") ==
+          "the program may not include tools/bench");
+    CHECK(offence("tools/keyledger", "tools/keyledger/server/a.hpp").empty());
     CHECK(offence("http/verify", "http/wire/message.hpp").empty());
     CHECK(offence("http", "http/verify/checker.hpp").empty());
     CHECK(offence("http/verify", "ledger/rules/key_state.hpp").empty());
@@ -149,15 +177,17 @@ TEST_CASE("each layer has a namespace of its own") {
     for (const std::string& layer : layers) {
         if (layer == "tests") continue;
         for (const auto& source : sources_of(layer)) {
-            const std::string text = contents_of(source);
-            const bool is_outside = text.find("\nnamespace keyledger {") != text.npos;
-            const bool is_inside = text.find("\n" + namespace_of(layer)) != text.npos;
-            const bool has_none = text.find("\nnamespace keyledger") == text.npos;
             INFO(source);
-            CHECK((is_inside || has_none));
-            CHECK_FALSE(is_outside);
+            CHECK(keeps_to_namespace(layer, contents_of(source)));
         }
     }
+}
+
+TEST_CASE("another namespace, or another way to open it, is found") {
+    CHECK(keeps_to_namespace("http", "namespace keyledger { inline namespace http {\n"));
+    CHECK_FALSE(keeps_to_namespace("http", "namespace keyledger { inline namespace tools {\n"));
+    CHECK_FALSE(keeps_to_namespace("http", "namespace keyledger::inline http {\n"));
+    CHECK_FALSE(keeps_to_namespace("http", "namespace keyledger {\n"));
 }
 
 }  // namespace keyledger

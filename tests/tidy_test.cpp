@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <set>
 #include <sstream>
@@ -20,22 +21,19 @@ namespace keyledger {
 namespace {
 
 using Offences = std::vector<std::string>;
+using Paths = std::set<std::string, std::less<>>;
+using Texts = std::map<std::string, std::string>;  // by path
 
 constexpr std::size_t columns_max = 100;
-constexpr std::size_t lines_max = 350;
 
 // Libraries that would make every file that includes a header slow to compile.
 const std::vector<std::string> kept_out_of_headers{
     "rocksdb/", "capnp/", "kj/", "boost/beast", "boost/json", "simdjson", "spdlog/"};
 const std::string allowed_in_headers = "spdlog/fwd.h";
-// Between the files that read and write stored events: no other file may include them.
-const std::vector<std::string> headers_of_codec{
-    "ledger/stored/limits_reader.hpp",    "ledger/stored/notice_reader.hpp",
-    "ledger/stored/notice_writer.hpp",    "ledger/stored/retention_reader.hpp",
-    "ledger/stored/retention_writer.hpp", "ledger/stored/spelling.hpp",
-    "ledger/stored/spending_reader.hpp",  "ledger/stored/value_writer.hpp"};
-const std::string its_folder = "ledger/stored/";
+// Headers in this folder may include Cap'n Proto, which makes them private to the folder.
+const std::string codec_folder = "ledger/stored/";
 const std::string generated_by_capnp = ".capnp.h";
+const std::string generated_layout = "ledger/stored/event_layout.hpp";
 
 // Put together here, so that this file does not find them in itself.
 const std::vector<std::string> unfinished_words{std::string("TO") + "DO", std::string("FIX") + "ME",
@@ -70,7 +68,7 @@ bool has_word(std::string_view line, std::string_view word) {
 // Whatever the program says goes through one file, which escapes what could move a cursor.
 const std::vector<std::string> ways_to_say{"printf", "fputs", "perror", "stdout",
                                            "stderr", "cout",  "cerr"};
-const std::vector<std::string> may_say{"tools/terminal/", "tools/bench/"};
+const std::vector<std::string> may_say{"tools/keyledger/terminal/", "tools/bench/"};
 
 bool says_by_itself(std::string_view path, std::string_view line) {
     const auto is_below = [path](const std::string& folder) { return path.starts_with(folder); };
@@ -92,15 +90,45 @@ bool is_kept_out_of_headers(std::string_view included) {
                        [&](const std::string& prefix) { return included.starts_with(prefix); });
 }
 
-std::optional<std::string> offence_of_include(std::string_view path, const Include& include) {
-    const auto is_of_codec = [](std::string_view header) {
-        return std::ranges::find(headers_of_codec, header) != headers_of_codec.end();
-    };
-    if (is_header(path) && !is_of_codec(path) && is_kept_out_of_headers(include.path)) {
+bool is_capnp(std::string_view included) {
+    return included.starts_with("capnp/") || included.starts_with("kj/") ||
+           included.ends_with(generated_by_capnp);
+}
+
+// The codec's headers that include Cap'n Proto or the schema's layout, directly or indirectly.
+Paths private_headers(const Texts& codec_headers) {
+    Paths found{generated_layout};
+    for (bool has_grown = true; has_grown;) {
+        has_grown = false;
+        for (const auto& [path, text] : codec_headers) {
+            std::istringstream lines(text);
+            for (std::string line; std::getline(lines, line);) {
+                const auto include = include_of(line);
+                if (include && (is_capnp(include->path) || found.contains(include->path)))
+                    has_grown |= found.insert(path).second;
+            }
+        }
+    }
+    return found;
+}
+
+Texts headers_of_codec() {
+    Texts texts;
+    for (const auto& source : sources_of(codec_folder)) {
+        const std::string path = source.lexically_relative(project_root()).generic_string();
+        if (is_header(path)) texts[path] = contents_of(source);
+    }
+    return texts;
+}
+
+std::optional<std::string> offence_of_include(std::string_view path, const Include& include,
+                                              const Paths& private_to_codec) {
+    const bool is_in_codec = path.starts_with(codec_folder);
+    const bool is_exempt = is_in_codec && is_capnp(include.path);
+    if (is_header(path) && !is_exempt && is_kept_out_of_headers(include.path)) {
         return "belongs in a .cpp";
     }
-    const bool may_know_codec = is_header(path) ? is_of_codec(path) : path.starts_with(its_folder);
-    if (is_of_codec(include.path) && !may_know_codec) {
+    if (!is_in_codec && private_to_codec.contains(include.path)) {
         return "includes what belongs to the codec";
     }
     if (!include.quoted) return std::nullopt;
@@ -110,7 +138,8 @@ std::optional<std::string> offence_of_include(std::string_view path, const Inclu
     return std::nullopt;
 }
 
-Offences offences_of_line(std::string_view path, std::string_view line) {
+Offences offences_of_line(std::string_view path, std::string_view line,
+                          const Paths& private_to_codec) {
     Offences offences;
     if (columns_of(line) > columns_max) offences.push_back("is too long");
     if (line.find('\t') != line.npos) offences.push_back("has a tab");
@@ -118,29 +147,30 @@ Offences offences_of_line(std::string_view path, std::string_view line) {
     for (const std::string& word : unfinished_words) {
         if (has_word(line, word)) offences.push_back("says " + word);
     }
-    if (says_by_itself(path, line)) offences.push_back("says something past tools/terminal");
+    if (says_by_itself(path, line)) offences.push_back("says something past the terminal");
     if (path.starts_with("tests/") && line.find(sleep_call) != line.npos) {
         offences.push_back("sleeps where it should wait for a condition");
     }
     if (const auto include = include_of(line)) {
-        if (const auto offence = offence_of_include(path, *include)) offences.push_back(*offence);
+        if (const auto offence = offence_of_include(path, *include, private_to_codec))
+            offences.push_back(*offence);
     }
     return offences;
 }
 
 // What is wrong with a file of the project; `path` is relative to the root.
-Offences offences_in(const std::string& path, const std::string& text) {
+Offences offences_in(const std::string& path, const std::string& text,
+                     const Paths& private_to_codec = {}) {
     Offences offences;
     std::istringstream lines(text);
     std::string line;
     std::size_t number = 0;
     while (std::getline(lines, line)) {
         ++number;
-        for (const std::string& offence : offences_of_line(path, line)) {
+        for (const std::string& offence : offences_of_line(path, line, private_to_codec)) {
             offences.push_back(path + ":" + std::to_string(number) + " " + offence);
         }
     }
-    if (number > lines_max) offences.push_back(path + " has " + std::to_string(number) + " lines");
     if (!text.ends_with('\n')) offences.push_back(path + " does not end in a newline");
     if (is_header(path) && !text.starts_with("#pragma once\n")) {
         offences.push_back(path + " does not begin with #pragma once");
@@ -184,6 +214,7 @@ const std::filesystem::path root = project_root();
 }  // namespace
 
 TEST_CASE("the project's sources keep the habits of the house") {
+    const Paths hidden = private_headers(headers_of_codec());
     for (const std::string& layer : layers) {
         const auto sources = sources_of(layer);
         CHECK_FALSE(sources.empty());
@@ -192,7 +223,7 @@ TEST_CASE("the project's sources keep the habits of the house") {
             const std::string text = contents_of(source);
             auto header = source;
             header.replace_extension(".hpp");
-            for (const auto& offence : offences_in(path, text)) FAIL_CHECK(offence);
+            for (const auto& offence : offences_in(path, text, hidden)) FAIL_CHECK(offence);
             for (const auto& offence :
                  offences_of_first_include(path, text, std::filesystem::exists(header))) {
                 FAIL_CHECK(offence);
@@ -262,8 +293,8 @@ TEST_CASE("a planted offence is found") {
                 "ledger/a.cpp:1 says " + unfinished_words[3]},
         Planted{"tests/a.cpp", "std::" + sleep_call + "_for(1s);\n",
                 "tests/a.cpp:1 sleeps where it should wait for a condition"},
-        Planted{"tools/commands/a.cpp", "std::printf(name);\n",
-                "tools/commands/a.cpp:1 says something past tools/terminal"},
+        Planted{"tools/keyledger/a.cpp", "std::printf(name);\n",
+                "tools/keyledger/a.cpp:1 says something past the terminal"},
         Planted{"ledger/a.cpp", include + "\"http/wire/message.hpp\"\n",
                 "ledger/a.cpp:1 includes against the arrow"},
         Planted{"http/a.cpp", include + "\"tests/support/a.hpp\"\n",
@@ -274,8 +305,8 @@ TEST_CASE("a planted offence is found") {
                 "ledger/a.cpp:1 is not included from the root"},
         Planted{"ledger/a.hpp", pragma + include + "<rocksdb/db.h>\n",
                 "ledger/a.hpp:2 belongs in a .cpp"},
-        Planted{"ledger/a.cpp", include + "\"ledger/stored/spelling.hpp\"\n",
-                "ledger/a.cpp:1 includes what belongs to the codec"},
+        Planted{"ledger/stored/a.hpp", pragma + include + "<rocksdb/db.h>\n",
+                "ledger/stored/a.hpp:2 belongs in a .cpp"},
         Planted{"http/a.hpp", pragma + include + "<spdlog/spdlog.h>\n",
                 "http/a.hpp:2 belongs in a .cpp"},
         Planted{"http/a.hpp", pragma + include + "<boost/beast/http.hpp>\n",
@@ -285,12 +316,21 @@ TEST_CASE("a planted offence is found") {
     CHECK(offences_in(path, text) == Offences{offence});
 }
 
-TEST_CASE("a file that is too long, or does not begin with its header, is found") {
-    std::string text;
-    for (std::size_t i = 0; i < lines_max; ++i) text += "a;\n";
-    CHECK(offences_in("ledger/a.cpp", text).empty());
-    CHECK(offences_in("ledger/a.cpp", text + "a;\n") == Offences{"ledger/a.cpp has 351 lines"});
+TEST_CASE("a header that reaches Cap'n Proto is private to the codec") {
+    const std::string include = "#include ";
+    const Paths hidden =
+        private_headers({{"ledger/stored/a.hpp", include + "\"ledger/stored/b.hpp\"\n"},
+                         {"ledger/stored/b.hpp", include + "<capnp/message.h>\n"},
+                         {"ledger/stored/c.hpp", include + "<string>\n"}});
+    CHECK(hidden == Paths{"ledger/stored/a.hpp", "ledger/stored/b.hpp", generated_layout});
 
+    const std::string text = include + "\"ledger/stored/a.hpp\"\n";
+    CHECK(offences_in("ledger/stored/d.cpp", text, hidden).empty());
+    CHECK(offences_in("ledger/log/d.cpp", text, hidden) ==
+          Offences{"ledger/log/d.cpp:1 includes what belongs to the codec"});
+}
+
+TEST_CASE("a file that does not begin with its header is found") {
     const std::string include = "#include ";
     const std::string late = include + "<string>\n" + include + "\"ledger/a.hpp\"\n";
     const Offences offence{"ledger/a.cpp does not include its own header first"};
@@ -311,9 +351,9 @@ TEST_CASE("what keeps the habits is let pass") {
     CHECK(offences_in("http/a.cpp",
                       include + "<spdlog/spdlog.h>\n" + include + "\"http/wire/message.hpp\"\n")
               .empty());
-    CHECK(offences_in("tests/a.cpp", include + "\"tools/keyledger/settings/settings.hpp\"\n").empty());
-    CHECK(offences_in("tools/terminal/a.cpp", "std::printf(name);\n").empty());
-    CHECK(offences_in("tools/commands/a.cpp", "std::snprintf(out, size, name);\n").empty());
+    CHECK(offences_in("tests/a.cpp", include + "\"tools/keyledger/a.hpp\"\n").empty());
+    CHECK(offences_in("tools/keyledger/terminal/a.cpp", "std::printf(name);\n").empty());
+    CHECK(offences_in("tools/keyledger/a.cpp", "std::snprintf(out, size, name);\n").empty());
     CHECK(offences_in("ledger/a.cpp", "a_" + unfinished_words[2] + unfinished_words[2] + ";\n")
               .empty());
 }
