@@ -3,10 +3,11 @@
 import base64
 import json
 import shutil
+import sys
 
 from harness.program import run_program
 
-from audit.auditor import AuditCase, contents, run_script
+from audit.auditor import SCRIPT, AuditCase, contents, run_script
 from audit.auditor import verify_export as verifier
 
 USAGE, NOT_FOUND = 2, 3
@@ -53,6 +54,12 @@ class Verify(AuditCase):
 
 
 class Receipts(AuditCase):
+    def test_the_script_needs_no_other_file_of_the_project(self):
+        receipt = self.server.directory / "first.tlog-proof"
+        receipt.write_bytes(self.answer_of_200("/v1/ledger/receipts/0").body)
+        script = shutil.copy(SCRIPT, self.server.directory)
+        self.good(run_program("-I", script, "--key", self.vkey, receipt, binary=sys.executable))
+
     def test_a_receipt_is_verified_by_both_programs_with_the_key_alone(self):
         seq = self.busy.document["seq"]
         receipt = self.server.directory / f"{seq}.tlog-proof"

@@ -125,22 +125,29 @@ class Portal(LedgerCase):
 
     def test_every_other_route_is_refused(self):
         """All of the router's table, whatever is added to it."""
+        rows = (ROOT / "http" / "routes.cpp").read_text()
+        actions = re.findall(r'\{Method::(\w+),\s+"(/v1/[^"]+)",([^}]*)\}', rows)
+        self.assertEqual(len(actions), rows.count('"/v1/'))
         table = (ROOT / "http" / "router.cpp").read_text()
-        actions = re.findall(r'\{Method::(\w+), "(/v1/[^"]+)", Action::(\w+)([^}]*)\}', table)
         data = re.findall(r'\{"(/v1/[^"]+)", (?:true|false), DataRoute::\w+', table)
         self.assertGreater(len(actions), 30)
         self.assertGreater(len(data), 5)
         open_to_customers = {
-            "create_key", "list_keys", "get_key", "rotate_key", "revoke_key", "key_usage",
-            "show_session",
-        }  # fmt: skip
+            "post /v1/workspaces/{}/keys",
+            "get /v1/workspaces/{}/keys",
+            "get /v1/keys/{}",
+            "post /v1/keys/{}:rotate",
+            "post /v1/keys/{}:revoke",
+            "get /v1/keys/{}/usage",
+            "get /v1/session",
+        }
+        marked = {f"{method} {pattern}" for method, pattern, rest in actions if "customer" in rest}
+        self.assertEqual(marked, open_to_customers)
         home = self.workspace()
         key = self.key(home, owner="customer-42")
         customer, _ = self.session(home)
-        for method, pattern, action, rest in actions:
-            if "{*}" in pattern:
-                continue
-            self.assertEqual("true" in rest, action in open_to_customers - {"show_session"}, action)
+        for method, pattern, _ in actions:
+            action = f"{method} {pattern}"
             if action in open_to_customers:
                 continue
             name = home if "workspaces" in pattern else key.id if "/keys/" in pattern else "1"
