@@ -20,7 +20,7 @@ from retention import aged_ledger as aged
 from retention.aged_ledger import BUNDLE, HOUR, KEYS
 from retention.erased_data import PATH, files_with
 
-EVERY = budget(16, 1)
+EVERY = budget(16, 3)
 OLD_ADDRESS, NEW_ADDRESS = "203.0.113.41", "203.0.113.42"
 OWNER, OWNERS_ADDRESS = "used-7@example.com", "203.0.113.43"
 

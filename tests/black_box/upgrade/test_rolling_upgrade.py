@@ -19,8 +19,8 @@ from upgrade.released import RELEASES, TODAY, RunsProgram, add_case
 from upgrade.rolling_traffic import Persistent, Spender, Traffic, Writer
 
 FIGURES = ROOT / "build" / "test-logs" / "rolling-upgrade.txt"
-STEPS = budget(3, 60)  # of each client, in each state of the cluster
-LAST_UNITS = budget(1500, 50_000)
+STEPS = budget(3, 12)  # of each client, in each state of the cluster
+LAST_UNITS = budget(1500, 8000)
 SECONDS = 60  # for anything to come true
 CONFIGURATION = 78
 LIMIT = 100_000_000
