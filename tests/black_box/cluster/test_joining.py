@@ -160,6 +160,7 @@ class Joined(ClusterCase):
         self.assertEqual([node["id"] for node in left["nodes"]], [left["self"]])
         leader.close()
         self.cluster.nodes.remove(leader)
+        self.cluster.wait_for_leader()
         self.workspace(other)
 
     def test_nobody_waits_for_the_word_of_a_node_that_has_left(self):
