@@ -15,7 +15,7 @@ target_link_libraries(http_messages PUBLIC project_options boost_net)
 # Connections: knows nothing of routes, keys or JSON.
 add_library(http_transport STATIC
     server/conversation.cpp
-    admin/history_thread.cpp
+    door/history_thread.cpp
     server/listener.cpp
     server/server.cpp
     server/session.cpp
@@ -59,8 +59,8 @@ add_library(http_documents STATIC
     verify/limit_headers.cpp
     verify/verify_body.cpp
     requests/if_match.cpp
-    requests/json_document.cpp
-    requests/merge_patch.cpp
+    json/json_document.cpp
+    json/merge_patch.cpp
     requests/query.cpp
     responses/error_dialect.cpp
     responses/messages.cpp
@@ -116,7 +116,7 @@ add_subdirectory(console)
 add_compile_options(${unfuzzed})
 add_library(http STATIC
     audit/access_handler.cpp
-    admin/admin_door.cpp
+    door/admin_door.cpp
     audit/audit_handlers.cpp
     admin/backup_handler.cpp
     admin/cluster_handlers.cpp
@@ -132,18 +132,18 @@ add_library(http STATIC
     admin/key_handlers.cpp
     admin/session_handlers.cpp
     admin/limit_handlers.cpp
-    admin/past_reader.cpp
+    door/past_reader.cpp
     admin/key_list_handler.cpp
     audit/key_proof_handler.cpp
     audit/ledger_handlers.cpp
     admin/owned_keys.cpp
-    admin/paging.cpp
+    door/paging.cpp
     admin/portal_handlers.cpp
     admin/usage_handler.cpp
     responses/usage_json.cpp
-    admin/reads.cpp
+    door/reads.cpp
     admin/retention_handlers.cpp
-    admin/stale_answers.cpp
+    door/stale_answers.cpp
     admin/workspace_handlers.cpp
     application.cpp
     node_pages.cpp

@@ -1,8 +1,8 @@
 #pragma once
 // POST /v1/backups: the whole ledger, as an archive, while it is served.
 
-#include "http/admin/admin_door.hpp"
-#include "http/admin/history_thread.hpp"
+#include "http/door/admin_door.hpp"
+#include "http/door/history_thread.hpp"
 #include "http/wire/body_stream.hpp"
 #include "ledger/backup/backup_writer.hpp"
 #include "replication/commit/checkpoint_signer.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // The cluster over HTTP: who is in it, who leads, and changes of both.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
 namespace keyledger { inline namespace http {
 

@@ -1,7 +1,7 @@
 #include "http/admin/erasure_handlers.hpp"
 
 #include "http/admin/owned_keys.hpp"
-#include "http/admin/paging.hpp"
+#include "http/door/paging.hpp"
 #include "http/requests/erasure_body.hpp"
 #include "http/requests/query.hpp"
 #include "http/wire/idempotency_key.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // /v1/erasures: an owner's personal data goes, and which nodes have deleted it.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
 namespace keyledger { inline namespace http {
 

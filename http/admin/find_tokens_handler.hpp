@@ -1,7 +1,7 @@
 #pragma once
 // Whose is a token that turned up somewhere: POST /v1/tokens:find.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
 namespace keyledger { inline namespace http {
 

@@ -1,7 +1,7 @@
 #pragma once
 // The routes that revoke many keys at once: by id, by owner or by token.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
 #include <vector>
 

@@ -1,7 +1,7 @@
 #pragma once
 // How many keys a workspace has of each kind, for an overview.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 #include "http/responses/documents.hpp"
 
 #include <string>

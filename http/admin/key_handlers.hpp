@@ -1,7 +1,7 @@
 #pragma once
 // The routes that create, show and change one key.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
 namespace keyledger { inline namespace http {
 

@@ -1,7 +1,7 @@
 #include "http/admin/key_list_handler.hpp"
 
 #include "http/admin/owned_keys.hpp"
-#include "http/admin/paging.hpp"
+#include "http/door/paging.hpp"
 #include "http/responses/documents.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/unicode.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // GET /v1/workspaces/{ws}/keys and /accounts: by filter, the oldest or the newest first.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
 namespace keyledger { inline namespace http {
 

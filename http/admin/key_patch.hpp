@@ -2,8 +2,8 @@
 // The bodies that change a key: PATCH of its settings, PUT of its scopes. Either may be the key as
 // an answer showed it, changed or not (http/requests/read_only.hpp).
 
+#include "http/json/field_fault.hpp"
 #include "http/requests/bodies.hpp"
-#include "http/requests/field_fault.hpp"
 #include "projections/history/history.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 #pragma once
 // Accounts, charges and credits.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
 namespace keyledger { inline namespace http {
 

@@ -1,7 +1,7 @@
 #pragma once
 // Prepares for questions about one owner's keys.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
 #include <string_view>
 

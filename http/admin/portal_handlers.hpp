@@ -2,7 +2,7 @@
 // Sessions of the customer portal: POST /v1/workspaces/{workspace}/portal-sessions, and
 // GET /portal/{workspace}/v1/session.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 #include "http/verify/portal_sessions.hpp"
 
 #include <string>

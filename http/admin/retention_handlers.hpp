@@ -2,7 +2,7 @@
 // What the ledger keeps, over HTTP: the rule, and what an archive has. A key that is bound to a
 // workspace has no say here.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
 namespace keyledger { inline namespace http {
 

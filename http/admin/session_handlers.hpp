@@ -1,7 +1,7 @@
 #pragma once
 // Signing in to the web console, and out: POST /v1/sessions, GET and DELETE /v1/session.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
 namespace keyledger { inline namespace http {
 

@@ -1,6 +1,6 @@
 #include "http/admin/usage_handler.hpp"
 
-#include "http/admin/paging.hpp"
+#include "http/door/paging.hpp"
 #include "http/responses/usage_json.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/sign_in.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // How often keys were checked: GET /v1/keys/{id}/usage and /v1/workspaces/{workspace}/usage.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
 namespace keyledger { inline namespace http {
 

@@ -1,8 +1,8 @@
 #include "http/admin/workspace_handlers.hpp"
 
 #include "http/admin/key_counts.hpp"
-#include "http/admin/paging.hpp"
 #include "http/admin/workspace_body.hpp"
+#include "http/door/paging.hpp"
 #include "http/requests/merging.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/evolve.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // Workspaces over HTTP.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 #include "http/responses/documents.hpp"
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 #include "http/audit/access_handler.hpp"
 
-#include "http/admin/paging.hpp"
+#include "http/door/paging.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/values/scope.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // Who could use what: GET /v1/access.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
 namespace keyledger { inline namespace http {
 

@@ -1,8 +1,8 @@
 #include "http/audit/audit_handlers.hpp"
 
-#include "http/admin/paging.hpp"
 #include "http/audit/event_query.hpp"
 #include "http/audit/event_stream.hpp"
+#include "http/door/paging.hpp"
 #include "http/wire/media_type.hpp"
 #include "ledger/base/json_writer.hpp"
 

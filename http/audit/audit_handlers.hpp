@@ -1,8 +1,8 @@
 #pragma once
 // The history over HTTP.
 
-#include "http/admin/admin_door.hpp"
 #include "http/audit/event_query.hpp"
+#include "http/door/admin_door.hpp"
 #include "replication/commit/applied_signal.hpp"
 
 #include <cstddef>

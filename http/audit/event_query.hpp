@@ -1,7 +1,7 @@
 #pragma once
 // Which events are asked for, and finding them.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 #include "projections/export/event_json.hpp"
 
 #include <cstddef>

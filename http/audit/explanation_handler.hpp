@@ -1,7 +1,7 @@
 #pragma once
 // Why a check of a key comes to what it does: GET /v1/keys/{id}/explanation.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
 namespace keyledger { inline namespace http {
 

@@ -1,7 +1,7 @@
 #pragma once
 // What lets others prove the ledger: checkpoints, proofs, receipts and tiles, in public formats.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 #include "projections/integrity/key_proof.hpp"
 #include "replication/commit/checkpoint_signer.hpp"
 #include "replication/sequencer/head_sealer.hpp"

@@ -1,6 +1,6 @@
 #include "http/leaks/github_keys.hpp"
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/text_decoder.hpp"
 

@@ -1,8 +1,8 @@
 #pragma once
 // Reports of leaked tokens, as commands. Nothing of a token is kept but its digest. Pure.
 
+#include "http/json/field_fault.hpp"
 #include "http/requests/bodies.hpp"
-#include "http/requests/field_fault.hpp"
 
 #include <cstddef>
 #include <optional>

@@ -1,7 +1,7 @@
 #pragma once
 // The routes by which leaked tokens are reported: by scanners, by GitHub, and by their holders.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 #include "http/leaks/github_keys.hpp"
 #include "http/server/service.hpp"
 

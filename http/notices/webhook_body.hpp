@@ -1,8 +1,8 @@
 #pragma once
 // The JSON bodies that create and change webhooks. Pure.
 
+#include "http/json/field_fault.hpp"
 #include "http/requests/bodies.hpp"
-#include "http/requests/field_fault.hpp"
 #include "ledger/rules/webhook.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 #pragma once
 // Webhooks over HTTP.
 
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/webhook.hpp"
 

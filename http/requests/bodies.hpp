@@ -2,7 +2,7 @@
 // The JSON bodies of requests that change keys, as typed values. All that is wrong with a body is
 // told at once. Pure: whether a workspace, a scope or a key exists is not asked here.
 
-#include "http/requests/field_fault.hpp"
+#include "http/json/field_fault.hpp"
 #include "http/requests/own_names.hpp"
 #include "ledger/base/time.hpp"
 #include "ledger/rules/command.hpp"

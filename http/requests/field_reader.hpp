@@ -1,7 +1,7 @@
 #pragma once
 // Reads typed values out of a JSON tree; notes what is wrong where, and goes on.
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "ledger/base/moment.hpp"
 #include "ledger/rules/key_state.hpp"
 #include "ledger/values/address.hpp"

@@ -1,8 +1,8 @@
 #pragma once
 // The JSON bodies of requests about the nodes of a cluster. Pure.
 
+#include "http/json/field_fault.hpp"
 #include "http/requests/bodies.hpp"
-#include "http/requests/field_fault.hpp"
 #include "ledger/rules/event.hpp"
 
 #include <cstddef>

@@ -7,8 +7,8 @@
 //
 // In such a workspace `environment` may be left out, and is the first one.
 
-#include "http/requests/field_fault.hpp"
-#include "http/requests/json_document.hpp"
+#include "http/json/field_fault.hpp"
+#include "http/json/json_document.hpp"
 #include "ledger/rules/workspace.hpp"
 
 #include <string>

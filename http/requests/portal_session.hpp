@@ -2,7 +2,7 @@
 // A session of the customer portal: what a company lets one of its customers do with their own
 // keys, and until when.
 
-#include "http/requests/field_fault.hpp"
+#include "http/json/field_fault.hpp"
 #include "ledger/rules/command.hpp"
 
 #include <chrono>

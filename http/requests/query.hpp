@@ -1,7 +1,7 @@
 #pragma once
 // What stands in a request's target: path segments and query parameters, decoded once.
 
-#include "http/requests/field_fault.hpp"
+#include "http/json/field_fault.hpp"
 #include "ledger/base/moment.hpp"
 #include "ledger/rules/key_state.hpp"
 

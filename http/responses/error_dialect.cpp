@@ -1,6 +1,6 @@
 #include "http/responses/error_dialect.hpp"
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "http/responses/messages.hpp"
 #include "http/responses/problem.hpp"
 #include "ledger/base/json_writer.hpp"

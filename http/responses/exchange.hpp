@@ -1,7 +1,7 @@
 #pragma once
 // One request and the answer in the making, with what every handler needs to know about it.
 
-#include "http/requests/field_fault.hpp"
+#include "http/json/field_fault.hpp"
 #include "http/responses/problem.hpp"
 #include "http/wire/message.hpp"
 #include "ledger/rules/event.hpp"

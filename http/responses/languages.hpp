@@ -2,7 +2,7 @@
 // The tables behind messages.hpp: a language is a file with these functions. A switch in them has
 // no default, so that no text can be forgotten.
 
-#include "http/requests/field_fault.hpp"
+#include "http/json/field_fault.hpp"
 #include "http/responses/problem.hpp"
 #include "http/wire/transport_fault.hpp"
 #include "ledger/rules/outcome.hpp"

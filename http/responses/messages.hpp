@@ -1,7 +1,7 @@
 #pragma once
 // The texts that clients read, in each language; and which language a client asks for.
 
-#include "http/requests/field_fault.hpp"
+#include "http/json/field_fault.hpp"
 #include "http/wire/transport_fault.hpp"
 #include "ledger/rules/outcome.hpp"
 #include "ledger/rules/rejection.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // Refusals of the API itself, as RFC 9457 problem documents.
 
-#include "http/requests/field_fault.hpp"
+#include "http/json/field_fault.hpp"
 #include "http/wire/transport_fault.hpp"
 #include "ledger/base/time.hpp"
 #include "ledger/rules/rejection.hpp"

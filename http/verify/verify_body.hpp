@@ -1,7 +1,7 @@
 #pragma once
 // The body of POST /v1/verify.
 
-#include "http/requests/field_fault.hpp"
+#include "http/json/field_fault.hpp"
 #include "http/verify/check.hpp"
 
 #include <cstdint>

@@ -146,7 +146,8 @@ struct KeyRevoked {
 // Units are added to the key's quota. They outlast its window, and leave its limit alone.
 struct KeyCredited {
     static constexpr EventKind event_kind{
-        .name = "KeyCredited", .format = 3, .notice = NoticeType::updated, .changes = "credits"};
+        .name = "KeyCredited", .format = 3, .notice = NoticeType::updated, .changes = "credits",
+        .changes_terms = false};
     KeyId key;
     std::uint64_t units = 0;
     friend bool operator==(const KeyCredited&, const KeyCredited&) = default;
@@ -318,6 +319,9 @@ template <class Fact>
 concept OfOneKey = requires(const Fact& fact) {
     fact.key;
 };
+
+template <class Fact>
+concept KeepsKeyTerms = !OfOneKey<Fact> || !Fact::event_kind.changes_terms;
 
 struct Event {
     Envelope envelope;

@@ -29,6 +29,9 @@ struct EventKind {
     // How webhooks and OCSF announce it. Exactly the events of a key's stream have this.
     std::optional<NoticeType> notice{};
     std::string_view changes{};  // the field that a notice of type `updated` names
+    // Whether it can change a key's scopes, settings, tokens or status. The access index and
+    // explanations must then say what it means to them.
+    bool changes_terms = true;
 };
 
 }}  // namespace keyledger::ledger

@@ -62,7 +62,7 @@ Origins origins_of(const History& history, const KeyId& key, std::uint64_t as_of
                        [&](const KeySuspended&) { origins.suspension = seq; },
                        [&](const KeyResumed&) { origins.suspension = seq; },
                        [&](const KeyRevoked&) { origins.revocation = seq; },
-                       [](const auto&) {},
+                       [](const KeepsKeyTerms auto&) {},
                    },
                    past->event.body);
     }

@@ -120,7 +120,9 @@ void append_access_rows(std::vector<Row>& rows, const Event& event, const KeySta
                 const RowMaker maker(rows, envelope, e.key, before->settings.resource);
                 maker.add(held(before->scopes), {}, "-");
             },
-            [](const auto&) {},  // changes no hold on a scope
+            // The others change no hold on a scope.
+            [](const OneOf<KeyRotated, KeySuspended, KeyResumed> auto&) {},
+            [](const KeepsKeyTerms auto&) {},
         },
         event.body);
 }

@@ -3,12 +3,12 @@
 
 #include "http/admin/key_patch.hpp"
 #include "http/admin/workspace_body.hpp"
+#include "http/json/json_document.hpp"
 #include "http/leaks/github_keys.hpp"
 #include "http/leaks/leak_bodies.hpp"
 #include "http/notices/webhook_body.hpp"
 #include "http/notices/webhook_url.hpp"
 #include "http/requests/bodies.hpp"
-#include "http/requests/json_document.hpp"
 #include "http/requests/limit_bodies.hpp"
 #include "http/requests/query.hpp"
 #include "http/responses/documents.hpp"

@@ -1,7 +1,7 @@
 #include "http/responses/documents.hpp"
 
 #include "http/admin/workspace_body.hpp"
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 
 #include <catch2/catch.hpp>
 

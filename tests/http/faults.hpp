@@ -1,7 +1,7 @@
 #pragma once
 // Says in one word what is wrong with a body: "/scopes/0" and why.
 
-#include "http/requests/field_fault.hpp"
+#include "http/json/field_fault.hpp"
 
 #include <catch2/catch.hpp>
 

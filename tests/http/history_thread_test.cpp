@@ -1,6 +1,6 @@
 // Turns on the history thread, beside a thread that answers requests.
 
-#include "http/admin/history_thread.hpp"
+#include "http/door/history_thread.hpp"
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/bind_cancellation_slot.hpp>

@@ -1,6 +1,6 @@
 #include "http/responses/problem.hpp"
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "http/server/service.hpp"
 
 #include <catch2/catch.hpp>

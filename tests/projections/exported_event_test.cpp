@@ -2,7 +2,7 @@
 
 #include "projections/export/exported_event.hpp"
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "projections/export/event_json.hpp"
 #include "tests/ledger/proof/vector_files.hpp"
 #include "tests/support/golden_events.hpp"

@@ -1,6 +1,6 @@
 #include "tools/keyledger/api/api_failure.hpp"
 
-#include "http/requests/field_fault.hpp"
+#include "http/json/field_fault.hpp"
 #include "tools/keyledger/api/request_body.hpp"
 #include "tools/keyledger/doctor/doctor_certificates.hpp"
 #include "tools/keyledger/doctor/doctor_checks.hpp"

@@ -1,6 +1,6 @@
 #include "tools/keyledger/input/json_problem.hpp"
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -2,8 +2,8 @@
 // Whole nodes in one process, with all that answers HTTP: one that decides, and others that get its
 // events.
 
-#include "http/admin/history_thread.hpp"
 #include "http/application.hpp"
+#include "http/door/history_thread.hpp"
 #include "http/forward/follower_requests.hpp"
 #include "http/server/server.hpp"
 #include "ledger/rocksdb/rocksdb_log.hpp"

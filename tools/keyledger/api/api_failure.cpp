@@ -1,6 +1,6 @@
 #include "tools/keyledger/api/api_failure.hpp"
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "ledger/base/log_value.hpp"
 #include "tools/keyledger/api/key_members.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"

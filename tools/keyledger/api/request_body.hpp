@@ -2,7 +2,7 @@
 // The body of a request, put together from a command's flags. A flag that is not given adds
 // nothing; one that is given empty adds null.
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"
 

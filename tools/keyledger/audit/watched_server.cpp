@@ -1,6 +1,6 @@
 #include "tools/keyledger/audit/watched_server.hpp"
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "ledger/base/bytes.hpp"
 #include "tools/keyledger/report/consistency.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // What the document of GET /v1/cluster says to people, and to a command that waits. Pure.
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "tools/keyledger/terminal/exit_codes.hpp"
 
 #include <chrono>

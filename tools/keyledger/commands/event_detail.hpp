@@ -1,7 +1,7 @@
 #pragma once
 // What an event says beyond who, when and why: one cell for every type.
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 
 #include <string>
 

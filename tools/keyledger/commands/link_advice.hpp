@@ -1,7 +1,7 @@
 #pragma once
 // What an operator does about a node that another one has no link to. Pure.
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 
 #include <string>
 

@@ -3,7 +3,7 @@
 // does.
 
 #include "http/client/http_call.hpp"
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "tools/keyledger/doctor/doctor_checks.hpp"
 
 #include <optional>

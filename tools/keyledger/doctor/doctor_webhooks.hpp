@@ -1,7 +1,7 @@
 #pragma once
 // Finds webhooks that lack their secret, are blocked or far behind, or whose secret expires.
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "tools/keyledger/doctor/doctor_checks.hpp"
 
 namespace keyledger { inline namespace tools {

@@ -1,7 +1,7 @@
 #pragma once
 // Writes one row of a table as a key of the import API, without building a tree of it.
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "ledger/base/json_writer.hpp"
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 #include "tools/keyledger/import/import_state.hpp"
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/sha256.hpp"

@@ -2,7 +2,7 @@
 
 #include "tools/keyledger/import/keys_import.hpp"
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/log_value.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // What is wrong with a JSON document that a person wrote.
 
-#include "http/requests/field_fault.hpp"
+#include "http/json/field_fault.hpp"
 
 #include <cstdint>
 #include <string>

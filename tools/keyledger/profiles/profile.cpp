@@ -1,7 +1,7 @@
 #include "tools/keyledger/profiles/profile.hpp"
 
 #include "http/admin/workspace_body.hpp"
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "http/responses/messages.hpp"
 #include "tools/keyledger/input/json_problem.hpp"
 #include "tools/keyledger/input/read_file.hpp"

@@ -1,6 +1,6 @@
 #include "tools/keyledger/report/audit_bundle.hpp"
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/proof/saved_note.hpp"
 #include "ledger/stored/personal.hpp"

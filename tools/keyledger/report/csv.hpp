@@ -1,7 +1,7 @@
 #pragma once
 // CSV (RFC 4180) that a spreadsheet may open: no cell is a formula.
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 
 #include <string>
 #include <string_view>

@@ -2,7 +2,7 @@
 // What an auditor asks about what happened: pure folds of events, as the API answers them, into
 // items of reports.
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "ledger/base/time.hpp"
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 // What an auditor asks about keys as they stood at one time: pure folds of a key, as the API
 // answers it, into an item of a report, or into none.
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "ledger/base/time.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"
 

@@ -2,7 +2,7 @@
 // The API of a cluster, as a node sees it that wants to join.
 
 #include "http/client/http_client.hpp"
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "replication/net/peer_network.hpp"
 #include "tools/keyledger/settings/settings.hpp"
 

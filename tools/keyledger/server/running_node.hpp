@@ -1,9 +1,9 @@
 #pragma once
 // All parts of a running node, from the ledger to its listeners.
 
-#include "http/admin/admin_door.hpp"
-#include "http/admin/history_thread.hpp"
 #include "http/application.hpp"
+#include "http/door/admin_door.hpp"
+#include "http/door/history_thread.hpp"
 #include "http/forward/follower_requests.hpp"
 #include "http/notices/webhook_sender.hpp"
 #include "http/server/server.hpp"

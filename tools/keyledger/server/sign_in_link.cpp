@@ -2,7 +2,7 @@
 
 #include "http/client/http_client.hpp"
 #include "http/console/page.hpp"
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "tools/keyledger/server/serve_settings.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #pragma once
 // JSON that is put together, and members of it that are read.
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "ledger/base/time.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 #pragma once
 // JSON as people read it: in lines, in cells of a table.
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 #include "tools/keyledger/terminal/table.hpp"
 
 #include <span>

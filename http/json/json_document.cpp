@@ -1,4 +1,4 @@
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"

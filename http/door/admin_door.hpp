@@ -2,9 +2,9 @@
 // What all administrative routes share: who asks, what may be repeated, and how a command becomes
 // an answer.
 
-#include "http/admin/history_thread.hpp"
-#include "http/admin/past_reader.hpp"
-#include "http/admin/reads.hpp"
+#include "http/door/history_thread.hpp"
+#include "http/door/past_reader.hpp"
+#include "http/door/reads.hpp"
 #include "http/requests/bodies.hpp"
 #include "http/requests/query.hpp"
 #include "http/responses/documents.hpp"

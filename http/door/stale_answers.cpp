@@ -1,4 +1,4 @@
-#include "http/admin/stale_answers.hpp"
+#include "http/door/stale_answers.hpp"
 
 #include "ledger/rules/overloaded.hpp"
 

@@ -2,7 +2,7 @@
 // A JSON text (RFC 8259) as a tree that says what was sent: members in their order, numbers as they
 // were written. The one user of Boost.JSON.
 
-#include "http/requests/field_fault.hpp"
+#include "http/json/field_fault.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,4 +1,4 @@
-#include "http/admin/paging.hpp"
+#include "http/door/paging.hpp"
 
 #include "ledger/base/bytes.hpp"
 

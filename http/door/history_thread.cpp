@@ -1,4 +1,4 @@
-#include "http/admin/history_thread.hpp"
+#include "http/door/history_thread.hpp"
 
 #include "ledger/base/thread_pace.hpp"
 

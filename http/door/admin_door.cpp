@@ -1,6 +1,6 @@
-#include "http/admin/admin_door.hpp"
+#include "http/door/admin_door.hpp"
 
-#include "http/admin/stale_answers.hpp"
+#include "http/door/stale_answers.hpp"
 #include "http/requests/if_match.hpp"
 #include "http/wire/idempotency_key.hpp"
 #include "http/wire/media_type.hpp"

@@ -1,4 +1,4 @@
-#include "http/admin/reads.hpp"
+#include "http/door/reads.hpp"
 
 #include <algorithm>
 #include <array>

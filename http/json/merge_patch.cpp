@@ -1,6 +1,6 @@
 // JSON Merge Patch, RFC 7396 (declared in json_document.hpp).
 
-#include "http/requests/json_document.hpp"
+#include "http/json/json_document.hpp"
 
 #include <unordered_map>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "http/admin/past_reader.hpp"
+#include "http/door/past_reader.hpp"
 
 #include "ledger/decide/shared_limits.hpp"
 #include "projections/indexes/index_rows.hpp"
