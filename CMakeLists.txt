@@ -3,6 +3,7 @@ project(keyledger VERSION 0.2.0 LANGUAGES C CXX)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
+option(CMAKE_UNITY_BUILD "Compile the files of a target in batches" ON)
 option(KEYLEDGER_TESTS "Build the tests" ON)
 option(KEYLEDGER_FUZZERS "Build the fuzzers (Clang)" OFF)
 option(KEYLEDGER_FUZZ_COMPARISONS "Let the fuzzers see the operands of comparisons" OFF)
@@ -63,7 +64,7 @@ if(KEYLEDGER_FUZZERS)
     set(unfuzzed -fno-sanitize-coverage=${coverage})  # for folders that no fuzzer reaches
 endif()
 
-# All presets but dev compile the files of a target in batches (CMAKE_UNITY_BUILD). Most of a file's time goes
+# The files of a target are compiled in batches (CMAKE_UNITY_BUILD). Most of a file's time goes
 # into headers and templates, which a batch pays for once. Larger batches would need more than 2 GB of memory.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
 
