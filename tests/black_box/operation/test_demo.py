@@ -110,7 +110,7 @@ class Demo(unittest.TestCase):
                 ]
                 for keys in (self.keys(workspace), self.keys(workspace, root))
             )
-            self.assertEqual(first, second)
+            self.assertCountEqual(first, second)  # their order depends on the time of day
 
     def test_the_link_to_the_console_signs_in_once(self):
         found = self.server.child.wait_for_line(LINK, START_SECONDS)

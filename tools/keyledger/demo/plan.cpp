@@ -63,8 +63,11 @@ void DemoPlanner::change(Timestamp time, const DemoActor& by, const KeyId& key, 
 
 Timestamp DemoPlanner::moment(Timestamp from, Timestamp until) {
     const Timestamp least = from + least_between_changes;
+    // Whether the range is empty depends on the time of day. Skipping the draw would change all
+    // later ones.
+    const Duration offset = dice.below(std::max(until - least, Duration(1)));
     if (until <= least) return least;
-    return std::max(least, in_working_hours(least + dice.below(until - least), now));
+    return std::max(least, in_working_hours(least + offset, now));
 }
 
 DemoPlan DemoPlanner::finish() {
