@@ -13,6 +13,7 @@
 #include <array>
 #include <filesystem>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 namespace keyledger { inline namespace tools {
@@ -22,9 +23,18 @@ constexpr std::size_t read_bytes_at_once = std::size_t{1024} * 1024;
 constexpr std::array<std::string_view, 6> telling_types{"KeyRevoked", "KeySuspended", "KeyResumed",
                                                         "KeyRotated", "KeyScoped",    "KeyChanged"};
 
-bool tells(std::string_view type) {
+constexpr bool tells(std::string_view type) {
     return std::ranges::find(telling_types, type) != telling_types.end();
 }
+
+template <class... Facts>
+constexpr bool tells_every_change(std::type_identity<std::variant<Facts...>>) {
+    return ((KeepsKeyTerms<Facts> || std::is_same_v<Facts, KeyCreated> ||
+             tells(Facts::event_kind.name)) &&
+            ...);
+}
+static_assert(tells_every_change(std::type_identity<AnyFact>{}),
+              "add the new event to telling_types and take_event");
 
 // Those that a KeyChanged speaks of.
 void take_settings(KeyElsewhere& key, const JsonValue& after) {
