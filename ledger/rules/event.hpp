@@ -66,13 +66,15 @@ struct Envelope {
 };
 
 struct WorkspaceCreated {
-    static constexpr EventKind event_kind{.name = "WorkspaceCreated", .format = 1};
+    static constexpr EventKind event_kind{
+        .name = "WorkspaceCreated", .format = 1, .confined = true};
     WorkspaceDocument document;
     friend bool operator==(const WorkspaceCreated&, const WorkspaceCreated&) = default;
 };
 
 struct WorkspaceChanged {
-    static constexpr EventKind event_kind{.name = "WorkspaceChanged", .format = 1};
+    static constexpr EventKind event_kind{
+        .name = "WorkspaceChanged", .format = 1, .confined = true};
     WorkspaceDocument before, after;
     friend bool operator==(const WorkspaceChanged&, const WorkspaceChanged&) = default;
 };
@@ -192,21 +194,21 @@ struct KeysUsed {
 
 // Uses that a node had answered, and that may be missing, between two moments.
 struct UsageGap {
-    static constexpr EventKind event_kind{.name = "UsageGap", .format = 1};
+    static constexpr EventKind event_kind{.name = "UsageGap", .format = 1, .confined = true};
     std::uint64_t node = 0, boot = 0;
     Timestamp from{}, until{};
     friend bool operator==(const UsageGap&, const UsageGap&) = default;
 };
 
 struct LedgerStarted {
-    static constexpr EventKind event_kind{.name = "LedgerStarted", .format = 1};
+    static constexpr EventKind event_kind{.name = "LedgerStarted", .format = 1, .confined = true};
     std::uint64_t node = 0, boot = 0;
     std::string version;
     friend bool operator==(const LedgerStarted&, const LedgerStarted&) = default;
 };
 
 struct LedgerStopped {
-    static constexpr EventKind event_kind{.name = "LedgerStopped", .format = 1};
+    static constexpr EventKind event_kind{.name = "LedgerStopped", .format = 1, .confined = true};
     std::uint64_t node = 0, boot = 0;
     friend bool operator==(const LedgerStopped&, const LedgerStopped&) = default;
 };
@@ -229,7 +231,8 @@ struct HistoryRead {
 // The heads of all keys' streams as of `at_seq`: the root of an RFC 9162 tree over (key id,
 // revision, seq of its newest event of any kind), sorted.
 struct StreamHeadsSealed {
-    static constexpr EventKind event_kind{.name = "StreamHeadsSealed", .format = 1};
+    static constexpr EventKind event_kind{
+        .name = "StreamHeadsSealed", .format = 1, .confined = true};
     Digest root{};
     std::uint64_t keys = 0;
     std::uint64_t at_seq = 0;
@@ -238,14 +241,14 @@ struct StreamHeadsSealed {
 
 // From here on checkpoints are signed with another key. Both as verifier keys (signed_note.hpp).
 struct LogKeyRotated {
-    static constexpr EventKind event_kind{.name = "LogKeyRotated", .format = 1};
+    static constexpr EventKind event_kind{.name = "LogKeyRotated", .format = 1, .confined = true};
     std::string before, after;
     friend bool operator==(const LogKeyRotated&, const LogKeyRotated&) = default;
 };
 
 // What the tables come to after `at_seq` (Tables::digest): every replay must come to the same.
 struct TablesDigest {
-    static constexpr EventKind event_kind{.name = "TablesDigest", .format = 1};
+    static constexpr EventKind event_kind{.name = "TablesDigest", .format = 1, .confined = true};
     std::uint64_t at_seq = 0;
     std::array<std::uint8_t, 16> digest{};
     friend bool operator==(const TablesDigest&, const TablesDigest&) = default;
@@ -253,7 +256,7 @@ struct TablesDigest {
 
 // From here on the node is a member of the cluster, or has other addresses. `edge`: it never votes.
 struct NodeAdded {
-    static constexpr EventKind event_kind{.name = "NodeAdded", .format = 1};
+    static constexpr EventKind event_kind{.name = "NodeAdded", .format = 1, .confined = true};
     std::uint64_t node = 0;
     std::string peer, api;  // "host:port", "http://host:port"
     bool edge = false;
@@ -264,14 +267,14 @@ struct NodeAdded {
 
 // From here on it is none, and never again: its id is not used twice.
 struct NodeRemoved {
-    static constexpr EventKind event_kind{.name = "NodeRemoved", .format = 1};
+    static constexpr EventKind event_kind{.name = "NodeRemoved", .format = 1, .confined = true};
     std::uint64_t node = 0;
     friend bool operator==(const NodeRemoved&, const NodeRemoved&) = default;
 };
 
 // A node may spend so many units of a key's quota without asking. They count as spent from here on.
 struct QuotaLeased {
-    static constexpr EventKind event_kind{.name = "QuotaLeased", .format = 2};
+    static constexpr EventKind event_kind{.name = "QuotaLeased", .format = 2, .confined = true};
     KeyId of_key;
     LeaseTag holder;
     std::uint64_t units = 0;         // beside those that it holds already
@@ -284,7 +287,7 @@ struct QuotaLeased {
 // It holds none any more: so many come back, and so many were spent, in uses that are counted as
 // all others are.
 struct QuotaReturned {
-    static constexpr EventKind event_kind{.name = "QuotaReturned", .format = 2};
+    static constexpr EventKind event_kind{.name = "QuotaReturned", .format = 2, .confined = true};
     KeyId of_key;
     LeaseTag holder;
     std::uint64_t units = 0, spent = 0;

@@ -32,6 +32,9 @@ struct EventKind {
     // Whether it can change a key's scopes, settings, tokens or status. The access index and
     // explanations must then say what it means to them.
     bool changes_terms = true;
+    // Whether it names no keys outside the workspace that it is filed under. Other events are
+    // withheld from callers that are bound to `system`.
+    bool confined = notice.has_value();
 };
 
 }}  // namespace keyledger::ledger

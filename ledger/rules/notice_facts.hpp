@@ -30,7 +30,7 @@ constexpr NoticeTypes bit_of(NoticeType type) {
 
 // All settings of a webhook from here on. One without types is removed.
 struct WebhookSet {
-    static constexpr EventKind event_kind{.name = "WebhookSet", .format = 3};
+    static constexpr EventKind event_kind{.name = "WebhookSet", .format = 3, .confined = true};
     WebhookId webhook;
     std::string of_workspace;  // empty: all workspaces
     Erasable url;              // often contains a secret of the receiver
@@ -58,7 +58,7 @@ struct NoticeSubject {
 };
 
 struct NoticeRaised {
-    static constexpr EventKind event_kind{.name = "NoticeRaised", .format = 3};
+    static constexpr EventKind event_kind{.name = "NoticeRaised", .format = 3, .confined = true};
     NoticeType type = NoticeType::expiring;
     KeyId of_key;
     NoticeSubject subject;
@@ -67,7 +67,8 @@ struct NoticeRaised {
 
 // How far a webhook has come: the next leader continues from here.
 struct DeliveriesStated {
-    static constexpr EventKind event_kind{.name = "DeliveriesStated", .format = 3};
+    static constexpr EventKind event_kind{
+        .name = "DeliveriesStated", .format = 3, .confined = true};
     WebhookId webhook;
     // The WebhookSet that last set `after`. A statement about an earlier one is outdated.
     std::uint64_t start_seq = 0;

@@ -26,7 +26,7 @@ enum class Details : std::uint8_t {
 
 // From here on details are kept for so long. 0: for ever.
 struct RetentionSet {
-    static constexpr EventKind event_kind{.name = "RetentionSet", .format = 3};
+    static constexpr EventKind event_kind{.name = "RetentionSet", .format = 3, .confined = true};
     Duration uses{}, reads{};
     bool needs_archive = false;  // only events that an archive holds are removed
     friend bool operator==(const RetentionSet&, const RetentionSet&) = default;
@@ -83,7 +83,7 @@ struct UsageSummarized {
 
 // Nodes delete these details among the events before `until` from here on.
 struct DetailsRemoved {
-    static constexpr EventKind event_kind{.name = "DetailsRemoved", .format = 3};
+    static constexpr EventKind event_kind{.name = "DetailsRemoved", .format = 3, .confined = true};
     Details details = Details::uses;
     std::uint64_t until = 0;  // a multiple of 256, so that no entry bundle has gaps
     Timestamp before{};       // midnight; all of them are older
@@ -92,7 +92,7 @@ struct DetailsRemoved {
 
 // Somebody has confirmed that an archive holds all events before `until`.
 struct EventsArchived {
-    static constexpr EventKind event_kind{.name = "EventsArchived", .format = 3};
+    static constexpr EventKind event_kind{.name = "EventsArchived", .format = 3, .confined = true};
     std::uint64_t until = 0;
     std::string label;
     friend bool operator==(const EventsArchived&, const EventsArchived&) = default;
@@ -117,14 +117,14 @@ struct ValuesErased {
 
 // No file of the node holds a value any more that an event before `until` has erased.
 struct ErasureFinished {
-    static constexpr EventKind event_kind{.name = "ErasureFinished", .format = 3};
+    static constexpr EventKind event_kind{.name = "ErasureFinished", .format = 3, .confined = true};
     std::uint64_t node = 0, until = 0;
     friend bool operator==(const ErasureFinished&, const ErasureFinished&) = default;
 };
 
 // A removed event, as it is read. Never written.
 struct EventRemoved {
-    static constexpr EventKind event_kind{.name = "EventRemoved", .format = 3};
+    static constexpr EventKind event_kind{.name = "EventRemoved", .format = 3, .confined = true};
     Digest leaf{};  // its leaf hash
     friend bool operator==(const EventRemoved&, const EventRemoved&) = default;
 };
