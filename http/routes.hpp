@@ -39,6 +39,7 @@ struct Dispatch {
 };
 
 // AccessRule and Handler have no defaults, so a row that lacks either doesn't compile.
+// NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): in the order that rows are read
 struct Route {
     Method method;
     std::string_view pattern;  // "{}" is a variable segment without ':', "{*}" all that follows

@@ -188,7 +188,7 @@ inline const std::string& plain_value(const Erasable& text) {
 }
 template <class Value>
 const Value& plain_value(const Value& value) {
-    return value;
+    return value;  // NOLINT(bugprone-return-const-ref-from-parameter): always a member
 }
 
 // Whether a member is set. An erased text counts, since its event still holds a commitment.

@@ -32,7 +32,7 @@ void append_newer_facts(std::string& out, const KeySettings& settings) {
     }
     for_each_field<first_extension>([&]<class Field>(const Field& field) {
         if (Field::is_personal || !has_value(field.of(settings))) return;
-        // Ledgers hold digests in which these two fields have letters as their tags.
+        // Stored digests tag origins with 'o' and the account with 'a', not with their numbers.
         if (field.setting == Setting::allowed_origins) {
             for (const auto& origin : settings.allowed_origins) append_text(out += 'o', origin);
             return;

@@ -107,7 +107,7 @@ void PeerDirectory::know_peers() {
     for (const auto& [node, met] : met_)
         if (!seen_nodes_->contains(static_cast<std::uint64_t>(node)))
             peers.push_back({node, met.address});
-    network_->know(std::move(peers));
+    network_->know(peers);
 }
 
 }}  // namespace keyledger::replication

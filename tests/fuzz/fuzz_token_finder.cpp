@@ -9,8 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 // tests/ledger/values/secret_test.cpp says where they are from.
 constexpr std::string_view tokens[] = {"hr_live_AbCd1234_0123456789ABCDEFGHIJKLMNOPQRSTUV4AGEPJ",
@@ -40,8 +39,7 @@ void check(std::string_view input) {
     require(bytes <= 1000 * text.size());
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     keyledger::check({reinterpret_cast<const char*>(data), size});

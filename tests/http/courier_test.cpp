@@ -11,8 +11,7 @@
 
 #include <map>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 using AddressTexts = std::vector<std::string>;
 
@@ -143,5 +142,4 @@ TEST_CASE("the cluster's own listeners are never called, but other ports of thei
     CHECK(network.called == AddressTexts{"10.0.0.3", "10.0.0.1"});
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -7,8 +7,7 @@
 #include <functional>
 #include <set>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 using namespace std::chrono_literals;
 using MessageSeqs = std::vector<std::uint64_t>;
@@ -202,5 +201,4 @@ TEST_CASE("every message arrives, whenever leaders change and whichever statemen
     CHECK(webhook.is_done());
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

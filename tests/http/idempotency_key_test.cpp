@@ -2,8 +2,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 TEST_CASE("a quoted idempotency key is the same as the bare one") {
     CHECK(parse_idempotency_key("order-7") == "order-7");
@@ -31,5 +30,4 @@ TEST_CASE("an idempotency key that is empty, too long or not visible is none") {
     }
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

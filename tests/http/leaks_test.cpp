@@ -9,8 +9,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 // The test key and report of GitHub's documentation of its secret scanning partner programme.
 const std::string github_test_keys =
@@ -126,5 +125,4 @@ TEST_CASE("GitHub is told which tokens are real, but nothing of those of other l
     CHECK_FALSE(parse_github_report("{}", has_leaked_digest));
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

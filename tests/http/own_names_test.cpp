@@ -4,8 +4,7 @@
 #include "http/requests/bodies.hpp"
 #include "tests/http/faults.hpp"
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 using Problem = FieldProblem;
 
@@ -74,5 +73,4 @@ TEST_CASE("a name that a member of a key has already can't be another's") {
           std::vector<Blame>{{"/errors/names/resource.", Problem::not_a_code_or_status}});
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

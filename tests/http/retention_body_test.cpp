@@ -5,8 +5,7 @@
 #include <chrono>
 #include <string>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 using Problem = FieldProblem;
 using std::chrono::days;
@@ -99,5 +98,4 @@ TEST_CASE("an archive has no events that are still to come") {
         std::vector<Blame>{{"/label", Problem::missing_field}, {"/until", Problem::missing_field}});
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -10,8 +10,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger::retention_test {
-namespace {
+namespace keyledger::retention_test { namespace {
 
 const std::string acme_key = R"("name": "first", "environment": "live", "scopes": ["leads:read"])";
 
@@ -179,5 +178,4 @@ TEST_CASE("a key's past and its usage say how far they can tell") {
     CHECK(says(pruned.node.ask(path + "/usage?since=-1h"), R"("detailsFrom":null)"));
 }
 
-}  // namespace
-}  // namespace keyledger::retention_test
+}}  // namespace keyledger::retention_test

@@ -9,8 +9,7 @@
 #include <future>
 #include <string>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 using namespace std::chrono_literals;
 
@@ -94,5 +93,4 @@ TEST_CASE("whoever ends a key is told which nodes may go on letting it in") {
     CHECK(late.body.find(R"("until":"20)") != std::string::npos);
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

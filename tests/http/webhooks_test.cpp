@@ -9,8 +9,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 TEST_CASE("signatures are those of the Standard Webhooks libraries") {
     const std::string secret = from_base64("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw").value();
@@ -129,5 +128,4 @@ TEST_CASE("an answer whose body has no end is cut off, and keeps its status") {
     CHECK_FALSE(AnswerReader({}, 100).put("220 mail.example ESMTP\r\n\r\n"));
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

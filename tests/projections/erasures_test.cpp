@@ -12,8 +12,7 @@
 #include <string>
 #include <utility>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 class LedgerOfOwners {
 public:
@@ -83,5 +82,4 @@ TEST_CASE("an erasure does not explain the missing values of a key's earlier own
     CHECK(damage->what.starts_with("lacks personal data"));
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -10,8 +10,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 using NoticeNames = std::vector<std::string>;
 
@@ -192,5 +191,4 @@ TEST_CASE("the feed passes over removed events, but not over damaged ones") {
     CHECK(step.read == newest - 1);
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

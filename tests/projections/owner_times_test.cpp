@@ -10,8 +10,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 constexpr std::uint32_t name_bit = 1, owner_bit = 2, metadata_bit = 4;
 
@@ -102,5 +101,4 @@ TEST_CASE("an owner's metadata is found in the next owner's change that replaces
     CHECK(key.times_of("ada") == Times{time_of(1, 3, name_bit), time_of(4, 4)});
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -9,8 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 // SHA-256 of "abc", by FIPS 180-4; and the same in Base64, by python3.
 const std::string hex = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
@@ -158,5 +157,4 @@ TEST_CASE("the state stands elsewhere where nothing can be written beside the fi
     ::unsetenv("XDG_STATE_HOME");
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

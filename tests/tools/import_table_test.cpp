@@ -9,8 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 const std::string abc_digest = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
 
@@ -250,5 +249,4 @@ TEST_CASE("a key without scopes is told from one whose list is empty by its own 
     CHECK(read_table(key + "}", none).part.lacks_scopes == 1);
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -8,8 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 std::string problem_of(std::string_view text) {
     FaultList faults;
@@ -43,5 +42,4 @@ TEST_CASE("what is wrong with a JSON document is said with its line") {
     CHECK(json_problem("[1,]", faults, 7) == "has an extra comma in line 7");
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -10,8 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 std::string minted(std::uint64_t seed) {
     SeededRandom random(seed);
@@ -100,5 +99,4 @@ TEST_CASE("no token is cut in two where a line is very long") {
     CHECK(std::ranges::includes(found, wanted));
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

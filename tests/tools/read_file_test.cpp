@@ -7,8 +7,7 @@
 
 #include <string>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 TEST_CASE("a token is the same one however its file was saved") {
     const TemporaryDirectory directory;
@@ -30,5 +29,4 @@ TEST_CASE("a file's text is UTF-8 without a mark, and no longer than was asked f
     CHECK(read_file(file, 5).is_too_long);
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -20,8 +20,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger { inline namespace tools {
-namespace {
+namespace keyledger { inline namespace tools { namespace {
 
 void check(const rocksdb::Status& status) {
     if (status.ok()) return;
@@ -60,8 +59,7 @@ void compact(const std::string& data) {
     check(database->Close());
 }
 
-}  // namespace
-}}  // namespace keyledger::tools
+}}}  // namespace keyledger::tools
 
 int main(int argc, char** argv) {
     if (argc != 2) {

@@ -2,8 +2,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 const Timestamp now = *parse_rfc3339("2026-12-22T11:30:00Z");
 
@@ -50,5 +49,4 @@ TEST_CASE("digits alone are a seq") {
     CHECK_FALSE(parse_moment("18446744073709551616", now, TimeRole::past));
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -4,8 +4,7 @@
 
 #include <string>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 using namespace std::string_literals;
 
@@ -53,5 +52,4 @@ TEST_CASE("half a character of UTF-16 is replaced") {
     CHECK(decoded_text(utf16(lonely, false)) == "a\ufffdb\ufffd\ufffd");
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -4,8 +4,7 @@
 
 #include <string>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 TEST_CASE("texts that look the same, but for spaces around them, are tidied to the same") {
     for (const char* ada :
@@ -60,5 +59,4 @@ TEST_CASE("what can't be seen is written out") {
     CHECK(with_visible_marks("jos\u00e9") == "jos\u00e9");
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

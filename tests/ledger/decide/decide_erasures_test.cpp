@@ -8,8 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 constexpr std::uint32_t name_and_owner = 0b11;
 
@@ -115,5 +114,4 @@ TEST_CASE("an owner's time with a key takes no value of those before and after")
     CHECK_FALSE(takes(repeated, 29, StatedValue::before));
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -6,8 +6,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 using namespace std::chrono_literals;
 using Kind = DigestResult::Kind;
@@ -170,5 +169,4 @@ TEST_CASE("the last administrator loses an older token, and is kept by its curre
            std::vector<DigestResult>{{Kind::revoked, key_id(1)}, {Kind::refused, key_id(1)}}));
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -3,8 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 // Webhook 1 is for all workspaces, and 2 for `acme`; their events are 3 and 4.
 Given ledger_with_webhooks() {
@@ -95,5 +94,4 @@ TEST_CASE("ids of webhooks and types of notices are read as they are written") {
     CHECK_FALSE(parse_notice_type("ping"));
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -13,8 +13,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 constexpr std::string_view address = "ada@example.com";
 constexpr std::array purged{Family::raft, Family::snapshots};
@@ -99,5 +98,4 @@ TEST_CASE("the next event with values is found") {
     CHECK_FALSE(log->next_personal(2));
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -11,8 +11,7 @@
 #include <utility>
 #include <vector>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 // Each once.
 std::vector<std::string> found_in(std::string_view text, TokenForm wanted) {
@@ -180,5 +179,4 @@ TEST_CASE("the candidates of a text grow no faster than the text") {
     CHECK(bytes_in(8000) <= 9 * bytes_in(1000) + 100'000);
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

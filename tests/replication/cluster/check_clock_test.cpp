@@ -6,8 +6,7 @@
 #include <cstdint>
 #include <random>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 using namespace std::chrono_literals;
 
@@ -80,5 +79,4 @@ TEST_CASE("the check clock follows a source that was set, but only at the next r
     REQUIRE(clocks.copy() == earlier + change);
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -4,8 +4,7 @@
 
 #include <string>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 constexpr NodeId frozen{1}, other{2};
 
@@ -27,5 +26,4 @@ TEST_CASE("a question to a node that is gone ends without its answer, and once")
     CHECK(to_other == std::vector<PeerAnswer>{std::string("done")});
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -2,8 +2,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 // A follower of three, in a cluster that does well.
 constexpr Standing well{
@@ -44,5 +43,4 @@ TEST_CASE("a node that does not vote is cut off where it reaches none that does"
           }) == StaleReason::no_majority);
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -16,8 +16,7 @@
 #include <thread>
 #include <vector>
 
-namespace keyledger::disk_guard_test {
-namespace {
+namespace keyledger::disk_guard_test { namespace {
 
 using Reserve = DiskGuard::Reserve;
 
@@ -201,5 +200,4 @@ TEST_CASE("a report survives its way, and what a later version adds is ignored")
     CHECK(decode_report(encode_report({})) == NodeReport{});
 }
 
-}  // namespace
-}  // namespace keyledger::disk_guard_test
+}}  // namespace keyledger::disk_guard_test

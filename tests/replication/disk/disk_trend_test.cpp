@@ -2,8 +2,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 using std::chrono::hours;
 using std::chrono::minutes;
@@ -43,5 +42,4 @@ TEST_CASE("the rate of a disk is that of the last day") {
     CHECK(*trend.full_in() > hours(700));
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -10,8 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 using std::chrono::days;
 using std::chrono::sys_days;
@@ -99,5 +98,4 @@ TEST_CASE("a certificate is described as people know it") {
     CHECK(found.ends - found.begins == std::chrono::hours(2));
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -6,8 +6,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger::notice_finder_test {
-namespace {
+namespace keyledger::notice_finder_test { namespace {
 
 constexpr Duration a_day = std::chrono::days(1), an_hour = std::chrono::hours(1);
 
@@ -201,5 +200,4 @@ TEST_CASE("a finder looks back across events that were removed") {
     CHECK_FALSE(finder.fault());
 }
 
-}  // namespace
-}  // namespace keyledger::notice_finder_test
+}}  // namespace keyledger::notice_finder_test

@@ -1,7 +1,6 @@
 #include "tests/support/engines.hpp"
 
-namespace keyledger::raft_standing_back_test {
-namespace {
+namespace keyledger::raft_standing_back_test { namespace {
 
 constexpr NodeId one{1}, two{2}, three{3};
 
@@ -40,5 +39,4 @@ TEST_CASE("a node that stands back leaves elections to others, for a while") {
     }
 }
 
-}  // namespace
-}  // namespace keyledger::raft_standing_back_test
+}}  // namespace keyledger::raft_standing_back_test

@@ -11,8 +11,7 @@
 #include <variant>
 #include <vector>
 
-namespace keyledger {
-namespace {
+namespace keyledger { namespace {
 
 CreateKey key_owned_by(std::uint32_t number, std::string owner) {
     CreateKey command = new_key(number);
@@ -162,5 +161,4 @@ TEST_CASE("addresses are erased from checks that a rule has removed, and this no
         CHECK(is_lost(row.address) == (row.key == key_id(2)));
 }
 
-}  // namespace
-}  // namespace keyledger
+}}  // namespace keyledger

@@ -8,8 +8,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace keyledger::sequencer_disk_test {
-namespace {
+namespace keyledger::sequencer_disk_test { namespace {
 
 using namespace std::chrono_literals;
 
@@ -107,5 +106,4 @@ TEST_CASE("uses of other nodes, and checks that must be committed, are to be sen
     CHECK(running.receipt_of(flush).events == 1);
 }
 
-}  // namespace
-}  // namespace keyledger::sequencer_disk_test
+}}  // namespace keyledger::sequencer_disk_test
