@@ -26,6 +26,17 @@ constexpr std::chrono::milliseconds at_least_wait{1000};
 // For this node to show what it says that another one did. The answer is given all the same.
 constexpr std::chrono::milliseconds shown_wait{1000};
 
+// Whether the leader's response says that it lacks a route which this node has. A 404 for a missing
+// record names a rule, except for a missing session.
+bool is_unknown_to_leader(const Route& row, const Exchange& exchange, const Tables& tables) {
+    const Response& response = exchange.response;
+    const bool is_unrouted =
+        response.status == 405 ||
+        (response.status == 404 && response.body.find("\"rule\":") == std::string::npos &&
+         row.access.who != AccessRule::Who::session);
+    return is_unrouted && read_by_all(*tables.formats(), *tables.nodes()) < ledger_format_newest;
+}
+
 }  // namespace
 
 Application::Application(const Tables& tables, AppliedSignal& signal, DataPlane& data,
@@ -203,6 +214,14 @@ asio::awaitable<void> Application::answer_later(Waiting waiting) {
 // Hands the request to the leader. Returns false if this node has to answer after all.
 asio::awaitable<bool> Application::forward(const Route& row, Exchange& exchange) {
     const auto why = co_await answer_by_leader(exchange, row.dispatch.deadline);
+    if (!why && is_unknown_to_leader(row, exchange, tables_)) {
+        exchange.response = Response{};
+        exchange.seq = tables_.applied();
+        if (!row.changes()) co_return false;
+        answer_problem(exchange, Rejection{Refusal::upgrade_unfinished});
+        finish(exchange);
+        co_return true;
+    }
     if (!why) {
         // The leader's answer has all its headers. A change is answered once this node shows it
         // too.

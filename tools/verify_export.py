@@ -10,7 +10,8 @@
         Verify proofs of key histories: they must be of this key, and not older than that.
 
 The formats: RFC 6962 (tree), C2SP signed-note, tlog-checkpoint and tlog-tiles; an entry is 8 bytes and a
-canonical Cap'n Proto message. Exit codes: 0 verified, 6 verification failed, 2 usage error.
+canonical Cap'n Proto message. Exit codes: 0 verified, 6 verification failed, 2 usage error,
+1 the ledger has a newer format than this script reads.
 """
 
 import argparse
@@ -37,6 +38,16 @@ class Wrong(ValueError):
 
 class Misuse(Wrong):
     """The arguments make no sense together."""
+
+
+class Newer(Wrong):
+    """An event has a type or field that this script doesn't know. That is no sign of tampering."""
+
+    def __init__(self, event="an event"):
+        super().__init__(
+            f"{event} has a newer format than this script reads, so it can't be verified: "
+            "it needs a newer version"
+        )
 
 
 def require(holds, what):
@@ -225,11 +236,77 @@ FRAME = b"KL\0\1\0\0\0\1"
 ZEROS = (0,) * 8  # a struct has them behind its last number
 KEY_STREAM, KEYS_USED, HEADS_SEALED, QUOTA_LEASES = 1, 9, 14, (19, 20)
 
+# Each struct of event.capnp: its name, its words of numbers, and the struct that each pointer leads to.
+# The types of events come first, in the order of their numbers.
+LAYOUT = """
+WorkspaceCreated 0 WorkspaceDocument
+WorkspaceChanged 0 WorkspaceDocument WorkspaceDocument
+KeyCreated 1 Settings - - - - Resource Moment
+KeyScoped 0 - -
+KeyChanged 2 Settings Settings
+KeyRotated 2 - -
+KeySuspended 0
+KeyResumed 0
+KeyRevoked 0
+KeysUsed 3 [UseRow]
+UsageGap 4
+LedgerStarted 2 -
+LedgerStopped 2
+HistoryRead 8 - - -
+StreamHeadsSealed 2 -
+LogKeyRotated 0 - -
+TablesDigest 3
+NodeAdded 2 - - -
+NodeRemoved 1
+QuotaLeased 9
+QuotaReturned 7
+RetentionSet 3
+UsageSummarized 2 [StatedUse] [StatedRun]
+DetailsRemoved 3
+EventsArchived 1 -
+ValuesErased 0 [ErasedKey]
+ErasureFinished 2
+WebhookSet 3 - - EventSeq
+NoticeRaised 6
+DeliveriesStated 4 [EventSeq] [EventSeq]
+KeyCredited 1
+Event 10 - - - - - Idempotency -
+Idempotency 0 - -
+UseRow 12 - - -
+StatedUse 7 Moment [StatedLease] [StatedSecret] [DayOfUse]
+StatedLease 7
+StatedSecret 3
+DayOfUse 3
+StatedRun 4
+ErasedKey 5
+Settings 0 - - - Moment RateLimit QuotaLimit [AddressRange] Resource Moment KeyRef -
+KeyRef 2
+EventSeq 1
+Moment 1
+RateLimit 2
+QuotaLimit 4 -
+AddressRange 3
+Resource 0 - -
+WorkspaceDocument 2 - - - [Environment] [ScopeEntry] ErrorDialect Portal
+Portal 0 - [NamedText]
+Environment 0 - - RateLimit
+ScopeEntry 0 - -
+ErrorDialect 0 - - [NamedText] [NamedText]
+NamedText 0 - -
+"""
+SHAPES = {
+    name: (int(words), len(targets), [(i, to) for i, to in enumerate(targets) if to != "-"])
+    for name, words, *targets in map(str.split, LAYOUT.strip().splitlines())
+}
+BODIES = list(SHAPES)[: list(SHAPES).index("Event")]
+
 
 class Message:
     """The words of an entry; what a struct in it lacks is zero, and no pointer leads out of it."""
 
     def __init__(self, entry):
+        if len(entry) > 8 and entry[:4] == FRAME[:4] and entry[:8] > FRAME:
+            raise Newer
         good = entry[:8] == FRAME and len(entry) > 8 and len(entry) % 8 == 0
         require(good, "is not a valid event")
         self.entry, self.words = entry, struct.unpack(f"<{len(entry) // 8}Q", entry)
@@ -274,6 +351,21 @@ class Message:
         for i in range(count >> 2):
             yield self.inside(begin + 1 + i * (words + pointers), words, pointers)
 
+    def is_known(self, name, pointers, number):
+        """Whether a struct, or a list of them, has only the fields of LAYOUT."""
+        if number >= len(pointers) or not self.words[pointers[number]]:
+            return True
+        words, count, children = SHAPES[name.strip("[]")]
+        found = self.rows(pointers, number) if name[0] == "[" else [self.struct(pointers, number)]
+        for numbers, inner in found:
+            if len(numbers) - len(ZEROS) > words or len(inner) > count:
+                return False
+            if not children:  # all rows of a list have the same size
+                break
+            if not all(self.is_known(child, inner, i) for i, child in children):
+                return False
+        return True
+
 
 class Event:
     """What an entry says of its place, its stream and the uses of keys, or of the heads it seals."""
@@ -283,7 +375,9 @@ class Event:
         numbers, pointers = message.struct((1,), 0)
         self.seq, self.time, self.revision, kinds = numbers[0], *numbers[3:6]
         stream, self.kind = kinds >> 32 & 0xFF, kinds >> 48
-        require(stream < 4, "is of an unknown stream")
+        is_known = stream < 4 and self.kind < len(BODIES) and message.is_known("Event", (1,), 0)
+        if not (is_known and message.is_known(BODIES[self.kind], pointers, 6)):
+            raise Newer(f"event {self.seq}")
         self.stream = numbers[6:8] if stream == KEY_STREAM else stream
         self.previous = message.digest(pointers, 1)
         self.uses = ()  # of each row: key, uses in it, uses so far, the key's event before
@@ -440,12 +534,16 @@ def verify_export(directory, vkeys=(), kept=()):
 
     tree, chains, begin = Tree(compare), Chains(), 0
     entries = entries_of(directory, max(roots))
+    newer = None  # from there on only the tree is checked, which tells whether that event was signed
     for size, root in roots.items():
         for _ in range(begin, size):
             entry = next(entries)
             leaf = leaf_hash(entry)
             try:
-                chains.add(entry, leaf)
+                if not newer:
+                    chains.add(entry, leaf)
+            except Newer:
+                newer = Newer(f"event {tree.size}")
             except Exception as wrong:
                 raise Wrong(f"event {tree.size} {said(wrong)}") from wrong
             tree.add(leaf)
@@ -454,6 +552,8 @@ def verify_export(directory, vkeys=(), kept=()):
     next(entries, None)  # what is behind the last one
     for tile in tree.last_tiles():
         compare(*tile)
+    if newer:
+        raise newer
     lacks = f"; {len(missing)} tiles of hashes are missing, {missing[0]} first" if missing else ""
     held = f", {len(kept)} earlier checkpoints match" if kept else ""
     return (
@@ -912,4 +1012,4 @@ if __name__ == "__main__":
         sys.exit(main(sys.argv[1:]))
     except Exception as wrong:
         print(f"failed: {said(wrong)}", file=sys.stderr)
-        sys.exit(6)
+        sys.exit(1 if isinstance(wrong.__cause__ or wrong, Newer) else 6)

@@ -51,10 +51,11 @@ Result<Decision> decide_command(const Circumstances& given) {
     Result<Decision> decision = std::visit(
         [&](const auto& command) { return decision_on(given, command); }, given.submission.command);
     if (!decision) return decision;
-    // A new type of a key's event waits for the upgrade, even if its rule forgets to ask.
+    // A new event or field waits for the upgrade, even if its rule forgets to ask. Up to format 3
+    // the rules decide, since some of them make exceptions.
     for (const Draft& event : decision->events) {
-        if (event.stream.kind != StreamKind::key) continue;
-        const std::uint32_t format = event_kind_of(event.body).format;
+        const std::uint32_t format = format_of(event.body);
+        if (format <= limits_format) continue;
         if (format > given.state.formats().agreed) TRY(require_format(given, format));
     }
     return decision;

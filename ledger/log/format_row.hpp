@@ -17,7 +17,17 @@ inline constexpr std::string_view log_format_row = "log.format";
 
 Row stated_format(std::uint32_t ledger_format);
 
+// The value of that row; 0 if it is missing or invalid.
+std::uint32_t format_stated_in(const EventLog& log);
+
 // Why this program can't read a ledger that states `value`; nothing where it can.
 std::optional<std::string> unreadable_format(std::string_view value);
+
+// What a verifier says of a signed event that it can't read (is_of_newer_format).
+inline constexpr const char* has_newer_format =
+    "has a newer format than this program reads, so it can't be verified: it needs a newer version";
+
+// Whether `problem` is one of these two, neither of which is a sign of damage or tampering.
+bool needs_newer_version(std::string_view problem);
 
 }}  // namespace keyledger::ledger

@@ -21,7 +21,7 @@
 namespace keyledger { inline namespace ledger {
 
 // What this program reads and writes; and the oldest that it can still hold itself to.
-inline constexpr std::uint32_t ledger_format_newest = 3, ledger_format_oldest = 1;
+inline constexpr std::uint32_t ledger_format_newest = 4, ledger_format_oldest = 1;
 
 // Event types and a key's fields state their own formats (event_kind.hpp, key_fields.hpp). These
 // are the formats of other features.

@@ -28,6 +28,9 @@ public:
         return read(type, root_of(message_), out) && next_ == words();
     }
 
+    // Whether the refusal was for a type, field or enumerator that a later schema may have added.
+    bool met_unknown() const { return met_unknown_; }
+
 private:
     // Empty list elements take no bytes, so these limits bound what a short message can allocate.
     static constexpr std::size_t empty_elements_per_word_max = 3,
@@ -46,6 +49,11 @@ private:
         }
     };
 
+    bool require_known(bool is_known) {
+        if (!is_known) met_unknown_ = true;
+        return is_known;
+    }
+
     template <class Mapped>
     bool read_field(const StructView& in, Mapped field) {
         using Type = typename Mapped::Type;
@@ -58,10 +66,10 @@ private:
     }
 
     template <class Stored, class Value>
-    static bool convert(Stored stored, Value& out) {
+    bool convert(Stored stored, Value& out) {
         if constexpr (std::is_enum_v<Value>) {
             static_assert(std::is_enum_v<decltype(last_value<Value>)>, "specialize last_value");
-            return number(stored, last_value<Value>, out);
+            return require_known(number(stored, last_value<Value>, out));
         } else if constexpr (std::is_same_v<Value, std::optional<Duration>>) {
             out = stored == 0 ? Value() : Duration(stored);
             return true;
@@ -82,7 +90,7 @@ private:
             auto* held = std::get_if<index>(&out);
             return read(schema, from, held ? *held : out.template emplace<index>());
         };
-        return (read_as(Cases{}) || ...);
+        return require_known(tag < sizeof...(Cases)) && (read_as(Cases{}) || ...);
     }
 
     // The attributes give each struct one function with its mapping inlined, which replay needs.
@@ -90,8 +98,9 @@ private:
     [[gnu::flatten, gnu::noinline]] bool read(Schema type, Pointer from, Value& out) {
         const StructView in{message_, next_, from.shape()};
         return from.value == struct_pointer(from.position, next_, in.shape) &&
-               in.shape.fits(Schema::shape) && advance(in.shape.words()) && needs_numbers(in) &&
-               needs_pointers(in) && map(ReadFields<Schema>{*this, in}, type, out);
+               advance(in.shape.words()) && require_known(in.shape.fits(Schema::shape)) &&
+               needs_numbers(in) && needs_pointers(in) &&
+               map(ReadFields<Schema>{*this, in}, type, out);
     }
 
     template <Struct Schema, class Value>
@@ -176,8 +185,9 @@ private:
             if (count > empty_elements_per_list_max) return 0;
             if (empty_elements_ >= empty_elements_per_word_max * words()) return 0;
         }
-        const bool is_valid = tag.kind() == PointerKind::to_struct && first.shape.fits(known) &&
-                              count * first.shape.words() == length;
+        const bool is_valid = tag.kind() == PointerKind::to_struct &&
+                              count * first.shape.words() == length &&
+                              require_known(first.shape.fits(known));
         return is_valid ? count : 0;
     }
 
@@ -207,6 +217,7 @@ private:
     std::string_view message_;
     std::size_t next_ = 1;  // the first word that has not been read
     std::size_t empty_elements_ = 0;
+    bool met_unknown_ = false;
 };
 
 }}}  // namespace keyledger::ledger::wire

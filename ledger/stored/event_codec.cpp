@@ -55,4 +55,13 @@ void decode_into(std::string_view leaf, std::string_view personal, std::optional
     if (!reader.read_root(schema::Event{}, *event) || !restore(*event, personal)) event.reset();
 }
 
+bool is_of_newer_format(std::string_view leaf) {
+    if (!has_leaf_frame(leaf))
+        return leaf.size() > frame.size() && leaf.starts_with(frame.substr(0, 4)) &&
+               leaf.substr(0, frame.size()) > frame;
+    thread_local Event event;  // keeps its memory, since verifiers ask this of every leaf
+    wire::CanonicalReader reader(leaf.substr(frame.size()));
+    return !reader.read_root(schema::Event{}, event) && reader.met_unknown();
+}
+
 }}  // namespace keyledger::ledger

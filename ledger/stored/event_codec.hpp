@@ -49,4 +49,8 @@ std::optional<Event> decode(std::string_view leaf, std::string_view personal);
 // The same, but reuses the memory that `event` holds.
 void decode_into(std::string_view leaf, std::string_view personal, std::optional<Event>& event);
 
+// Whether `leaf` has a schema number, type, field or enumerator that this program doesn't know.
+// Damage can look the same, so a verifier says so only of a leaf that was signed. Any thread.
+bool is_of_newer_format(std::string_view leaf);
+
 }}  // namespace keyledger::ledger

@@ -8,6 +8,8 @@
 #include "projections/indexes/access_rows.hpp"
 #include "projections/indexes/notice_rows.hpp"
 
+#include <algorithm>
+
 namespace keyledger { inline namespace projections {
 namespace {
 
@@ -103,7 +105,8 @@ std::optional<RetentionSet> stated_retention(const EventLog& log) {
                         .needs_archive = number(2) == 1};
 }
 
-void append_index_rows(std::vector<Row>& rows, const Event& event, const KeyState* before) {
+void append_index_rows(std::vector<Row>& rows, const Event& event, const KeyState* before,
+                       std::uint32_t ledger_format) {
     const Envelope& envelope = event.envelope;
     if (const KeyId* key = key_of(event.body)) {
         std::string seq;
@@ -126,7 +129,7 @@ void append_index_rows(std::vector<Row>& rows, const Event& event, const KeyStat
     if (const auto* removed = std::get_if<DetailsRemoved>(&event.body))
         if (removed->details == Details::uses) rows.push_back(removal_row(*removed));
     if (const std::uint32_t format = format_of(event.body); format > quota_leases_format)
-        rows.push_back(stated_format(format));
+        rows.push_back(stated_format(std::max(format, ledger_format)));
     append_access_rows(rows, event, before);
     append_notice_rows(rows, event);
     if (envelope.idempotency) {

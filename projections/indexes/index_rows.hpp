@@ -34,7 +34,9 @@ namespace keyledger { inline namespace projections {
 //
 // All rows of the event but those of the uses that it tells of. `before` is the key whose stream
 // the event belongs to, as it stood; null if the event makes it, or is of no key's stream.
-void append_index_rows(std::vector<Row>& rows, const Event& event, const KeyState* before);
+// `ledger_format` is the format before the event, which an event of an older one must not lower.
+void append_index_rows(std::vector<Row>& rows, const Event& event, const KeyState* before,
+                       std::uint32_t ledger_format);
 
 inline constexpr std::string_view log_key_row = "log_key";
 

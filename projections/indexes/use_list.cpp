@@ -26,8 +26,7 @@ std::string lists_end(const KeyId& key) {
 }  // namespace
 
 bool may_have_use_lists(const EventLog& log) {
-    const auto format = log.row(Family::meta, log_format_row);
-    return format && format->size() == 4 && load_u32(*format) >= use_lists_format;
+    return format_stated_in(log) >= use_lists_format;
 }
 
 void write_use_lists(const EventLog::RowSink& sink, const KeyId& key,

@@ -1,5 +1,6 @@
 #include "projections/integrity/key_proof.hpp"
 
+#include "ledger/log/format_row.hpp"
 #include "ledger/stored/event_codec.hpp"
 
 #include <algorithm>
@@ -17,8 +18,10 @@ std::string of_event(std::uint64_t seq, const char* what) {
 Problem check_included(const ProvedEntry& entry, const TreeHead& tree) {
     const InclusionClaim claim{
         .index = entry.seq, .size = tree.size, .leaf = leaf_hash(entry.leaf), .root = tree.root};
-    if (verify_inclusion(claim, entry.hashes)) return {};
-    return of_event(entry.seq, "is not in the signed tree");
+    if (!verify_inclusion(claim, entry.hashes))
+        return of_event(entry.seq, "is not in the signed tree");
+    if (is_of_newer_format(entry.leaf)) return of_event(entry.seq, has_newer_format);
+    return {};
 }
 
 Problem not_valid(const ProvedEntry& entry) {

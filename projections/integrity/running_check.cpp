@@ -1,6 +1,8 @@
 #include "projections/integrity/running_check.hpp"
 
 #include "ledger/base/varint.hpp"
+#include "ledger/log/format_row.hpp"
+#include "ledger/stored/event_codec.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -180,6 +182,7 @@ std::optional<Flaw> RunningCheck::add(std::string_view entry) {
     const std::uint64_t seq = state_.tree.size();
     const Digest hash = leaf_hash(entry);
     state_.tree.append(hash);
+    if (is_of_newer_format(entry)) return Flaw{seq, has_newer_format};
     if (!read_links(entry, links_) || links_.is_removed) return Flaw{seq, "is damaged"};
     if (const char* wrong = state_.chains.add(links_, hash)) return Flaw{seq, wrong};
     if (const char* wrong = state_.seals.add(links_)) return Flaw{seq, wrong};

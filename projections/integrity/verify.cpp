@@ -1,6 +1,8 @@
 #include "projections/integrity/verify.hpp"
 
+#include "ledger/log/format_row.hpp"
 #include "ledger/proof/tiles.hpp"
+#include "ledger/stored/event_codec.hpp"
 #include "ledger/stored/removed_event.hpp"
 
 #include <algorithm>
@@ -67,6 +69,12 @@ std::optional<Flaw> LedgerCheck::add(std::string_view leaf,
                                      std::vector<Row>& tiles) {
     const std::uint64_t seq = tree_.size();
     if (auto wrong = compare_published()) return wrong;
+    // A stored ledger states its format; an export doesn't.
+    if (!log_ && !first_newer_ && is_of_newer_format(leaf)) first_newer_ = seq;
+    if (first_newer_) {
+        tree_.append(leaf_hash(leaf), tiles);
+        return {};
+    }
     if (!read_links(leaf, links_)) return at(seq, "is damaged");
     if (personal) {
         const std::optional<std::size_t> values = committed_values(leaf, *personal);
@@ -112,7 +120,8 @@ std::optional<Flaw> LedgerCheck::finish() {
     if (auto wrong = compare_published()) return wrong;
     if (const auto seq = erasures_.first_unexplained())
         return at(*seq, "lacks personal data that its hashes cover, and no event erased it");
-    if (compared_ == published_.size()) return wrong_with_removals();
+    if (compared_ == published_.size())
+        return first_newer_ ? at(*first_newer_, has_newer_format) : wrong_with_removals();
     return at(size(), "is missing: " + std::to_string(published_.back().size) +
                           " events were signed, but the ledger has only " + std::to_string(size()));
 }

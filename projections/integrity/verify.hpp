@@ -68,6 +68,9 @@ private:
     Removals removals_;
     Erasures erasures_;
     std::optional<LostTotals> lost_;  // once uses were removed
+    // From an event of a newer format on, only the tree is checked: it tells whether that event
+    // was signed, or is damaged.
+    std::optional<std::uint64_t> first_newer_;
     LeafLinks links_;
 };
 

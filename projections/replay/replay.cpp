@@ -1,5 +1,6 @@
 #include "projections/replay/replay.hpp"
 
+#include "ledger/log/format_row.hpp"
 #include "ledger/log/tree_reader.hpp"
 #include "ledger/log/tree_rows.hpp"
 #include "ledger/stored/event_codec.hpp"
@@ -233,9 +234,10 @@ RestoreResult restore(EventLog& log, Tables& tables, Rebuild rebuild, const Prog
     result.restored.rebuilt = rebuilds;
     if (rebuilds) {
         if ((result.fault = clear_derived(log))) return result;
-        before = [&](const Event& event, const Digest& leaf) {
+        before = [&, stated = format_stated_in(log)](const Event& event, const Digest& leaf) {
             const std::optional<KeyState> state = state_before(tables, event);
-            append_index_rows(rows, event, state ? &*state : nullptr);
+            append_index_rows(rows, event, state ? &*state : nullptr,
+                              std::max(stated, tables.formats()->agreed));
             tree.append(leaf, rows);
             auto fault = flush(log, rows, rows_per_put);
             if (fault || tables.use_tail().size() < use_rows_worth_writing) return fault;

@@ -44,7 +44,8 @@ void GrowingBatch::append(Event&& event, StoredEvent&& stored) {
     bytes_ += stored.leaf.size() + stored.personal.size();
     const bool creates = std::holds_alternative<KeyCreated>(event.body);
     const KeyId* changed = creates ? nullptr : key_of(event.body);
-    append_index_rows(batch_.rows, event, changed ? view_.key(*changed) : nullptr);
+    append_index_rows(batch_.rows, event, changed ? view_.key(*changed) : nullptr,
+                      view_.formats().agreed);
     batch_.events.push_back(std::move(stored));
     tree_->append(leaf, batch_.rows);
     events_.emplace_back(std::move(event), leaf);

@@ -22,6 +22,7 @@ FULL = (
     "pages",
     "verify_export",
     "saved_files",
+    "newer_format",
     "terminal_hostile",
 )
 

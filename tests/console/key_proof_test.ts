@@ -100,7 +100,7 @@ async function ledgerWithHistory(): Promise<{ ledger: TestLedger; proof: ProofDo
     { key: other, revision: 1, lastSeq: 2, total: 9 },
     { key: last, revision: 1, lastSeq: 0, total: 0 },
   ]);
-  await ledger.add(8, 2, key, [ledger.leaves[1], ...NOTHING], { words: [0n] });
+  await ledger.add(8, 2, key, [ledger.leaves[1], ...NOTHING], { words: [] });
   const items = await Promise.all([1, 2, 4].map((seq) => ledger.prove(seq)));
   const disclosed = [{ name: 'owner', value: 'José', salt: toBase64(salt) }];
   const proof = {
@@ -136,6 +136,24 @@ export default run({
     const { owner, environment, scopes } = created?.data ?? {};
     isEqual([owner, environment, scopes], ['initech', 'live', ['leads:read']]);
     isEqual([revoked?.type, revoked?.reason], ['KeyRevoked', 'contract ended']);
+  },
+
+  'a signed event with an unknown type or field is newer, not forged': async () => {
+    const settings = { words: [1n] };
+    for (const [type, body] of [
+      [999, { words: [] }],
+      [7, { words: [1n] }],
+      [4, { words: [1n], pointers: [settings] }],
+    ] as [number, Parameters<TestLedger['add']>[4]][]) {
+      const { ledger, proof } = await ledgerWithHistory();
+      const seq = await ledger.add(type, 3, parseKeyId(KEY), [ledger.leaves[4], ...NOTHING], body);
+      const items = await Promise.all([1, 2, 4, seq].map((one) => ledger.prove(one)));
+      const seal = { ...proof.seal, ...(await ledger.prove(proof.seal.seq)) };
+      const signed = { ...proof, checkpoint: await ledger.checkpoint(), items, seal };
+      isEqual(await faultOf(signed, ledger.verifierKey), 'newer');
+      const unsigned = { ...proof, items: [...proof.items, items[3]] };
+      isEqual(await faultOf(unsigned, ledger.verifierKey), 'notInLog');
+    }
   },
 
   'no item can be changed, removed, repeated or moved': async () => {

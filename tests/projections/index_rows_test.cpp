@@ -23,7 +23,7 @@ Event event_of(EventBody body, std::uint64_t seq, std::uint64_t revision = 1) {
 
 std::vector<Row> rows_for(const Event& event, const KeyState* before = nullptr) {
     std::vector<Row> rows;
-    append_index_rows(rows, event, before);
+    append_index_rows(rows, event, before, ledger_format_oldest);
     return rows;
 }
 
@@ -101,7 +101,7 @@ TEST_CASE("rows go only where they can be made again from the log") {
     std::vector<Row> rows = rows_for(event);
     KeyState before;
     before.scopes = {"leads:read"};
-    append_index_rows(rows, event_of(KeyRevoked{key_id(1)}, 41, 3), &before);
+    append_index_rows(rows, event_of(KeyRevoked{key_id(1)}, 41, 3), &before, ledger_format_oldest);
     for (const Row& row : rows) {
         CHECK(std::ranges::count(derived_families, row.family) == 1);
     }

@@ -425,8 +425,10 @@ class ReleasedLedger:
 
         self.assert_says_the_same(exported(self.release), exported(TODAY))
 
-    def test_the_released_program_goes_on_after_todays_with_format_max(self):
-        ledger = self.ledger(self.old.data, TODAY.held_to(self.format)).start()
+    def test_the_released_program_goes_on_after_todays_without_newer_features(self):
+        # Only format 2 comes without a feature that needs it.
+        program = TODAY.held_to(1) if self.format == 1 else TODAY
+        ledger = self.ledger(self.old.data, program).start()
         later = History(ledger, self.format, "later")
         later.write()
         later.check_all()
@@ -543,14 +545,31 @@ class NoWayBack(unittest.TestCase):
         ledger = Ledger(TODAY, 0)
         self.addCleanup(ledger.close)
         ledger.init()
-        History(ledger.start(), 3, "acme").write()
+        ledger.arguments += ALLOW_LOOPBACK
+        history = History(ledger.start(), 3, "acme")
+        history.write()
+        self.assert_refused_below(3, ledger)
+
+        receiver = self.enterContext(Receiver())
+        webhook = ledger.start().ask("POST", "/v1/webhooks", {"url": receiver.url})
+        self.assertEqual(ledger.ask("GET", "/v1/cluster")["format"], 3)
+        ledger.ask("POST", f"/v1/webhooks/{webhook['id']}:rotate", {})
+        # Neither a later event of format 3 nor a rebuild may lower the format again.
+        ledger.ask("PUT", RETENTION, {"details": "90d"})
+        self.assert_refused_below(4, ledger)
+        ledger.arguments.append("--rebuild")
+        self.assert_refused_below(4, ledger.start())
+
+    def assert_refused_below(self, number, ledger):
         ledger.stop()
-        for older in (release for release in RELEASES if release.format < 3):
+        arguments, ledger.arguments = ledger.arguments, []
+        for older in (release for release in RELEASES if release.format < number):
             ledger.program = older
             since = ledger.log_size()
             self.assertEqual(ledger.spawn().wait(START_SECONDS), INTEGRITY)
-            self.assertIn("format", ledger.log_tail(since))
-        ledger.program = TODAY
+            said = f"it has format {number}" if older.format >= 3 else "format"
+            self.assertIn(said, ledger.log_tail(since))
+        ledger.program, ledger.arguments = TODAY, arguments
         ledger.run("audit", "verify", "--data", ledger.data, "--derived")
 
 

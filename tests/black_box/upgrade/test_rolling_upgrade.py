@@ -174,6 +174,23 @@ class FromRelease:
         if answer.status == 409:
             self.assertEqual(answer.json["rule"], "upgrade_unfinished")
 
+    def try_new_routes(self, key, leader, follower):
+        """The leader runs the released program, and the follower today's."""
+        rules = {
+            f"/v1/webhooks/wh_{'0' * 26}:rotate": (409, "upgrade_unfinished"),
+            f"/v1/keys/key_{'1' * 26}:suspend": (404, "key_not_found"),
+        }
+        if self.release.format < 3:
+            for path in (f"/v1/keys/{key.id}:charge", "/v1/erasures"):
+                rules[path] = 409, "upgrade_unfinished"
+
+        def ask(path):
+            answer = self.asker.ask("POST", path, {}, (400, 404, 409), node=follower)
+            return answer.status, answer.json.get("rule")
+
+        self.assertEqual(self.led_by(leader, lambda: {path: ask(path) for path in rules}), rules)
+        self.assertEqual(self.asker.ask("GET", "/v1/webhooks", node=follower).json["items"], [])
+
     def test_a_cluster_is_upgraded_node_by_node_with_either_program_as_the_leader(self):
         self.begin(self.release, voters=3, edges=1)
         first, second, last, edge = self.cluster.nodes
@@ -192,6 +209,7 @@ class FromRelease:
 
             self.restart(first, TODAY, traffic)
             self.try_format_3(widget, last, refusal=400)
+            self.try_new_routes(widget, last, first)
             lead(first)  # of released followers and a released edge
             self.try_format_3(widget, first, refusal=409)
 

@@ -13,6 +13,7 @@
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/datadir/directory_in_use.hpp"
 #include "tools/keyledger/datadir/last_events.hpp"
+#include "tools/keyledger/report/verdict_code.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -144,7 +145,7 @@ Audited open_audited(const CommandLine& line) {
     }
     OpenedLedger opened = open_ledger_to_read(
         *data, [fault = audited.fault](const LogFault& what) { *fault = what; });
-    if (!opened.log) return refuse(opened.exit_code, opened.problem);
+    if (!opened.log) return refuse(verdict_code(opened.problem, opened.exit_code), opened.problem);
     if (const auto wrong = wrong_with_checkpoint(line, *data, *opened.log)) {
         return refuse(ExitCode::integrity, *wrong);
     }

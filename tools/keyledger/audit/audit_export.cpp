@@ -4,6 +4,7 @@
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/datadir/last_events.hpp"
+#include "tools/keyledger/report/verdict_code.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 
 namespace keyledger { inline namespace tools {
@@ -25,7 +26,8 @@ ExitCode run_audit_export_tiles(const CommandLine& line) {
                    ExitCode::integrity);
     }
     const OpenedLedger ledger = open_ledger_to_read(*data, {});
-    if (!ledger.log) return say(line, ledger.problem, ledger.exit_code);
+    if (!ledger.log)
+        return say(line, ledger.problem, verdict_code(ledger.problem, ledger.exit_code));
     if (const auto first = wants_a_start(*data, *ledger.log, file.checkpoint->checkpoint.tree))
         return say(line, *first, ExitCode::conflict);
     ProgressLine progress;

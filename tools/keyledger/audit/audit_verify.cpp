@@ -11,6 +11,7 @@
 #include "tools/keyledger/datadir/directory_in_use.hpp"
 #include "tools/keyledger/datadir/last_events.hpp"
 #include "tools/keyledger/datadir/regular_files.hpp"
+#include "tools/keyledger/report/verdict_code.hpp"
 
 #include <array>
 #include <cstddef>
@@ -66,7 +67,7 @@ Look look_at(const CommandLine& line, const std::string& data, const std::vector
     const Published signed_before = published(line, data, keys);
     if (!signed_before.problem.empty()) return {ExitCode::integrity, signed_before.problem, {}};
     const OpenedLedger ledger = open_ledger_to_read(data, {});
-    if (!ledger.log) return {ledger.exit_code, ledger.problem, {}};
+    if (!ledger.log) return {verdict_code(ledger.problem, ledger.exit_code), ledger.problem, {}};
     if (const auto fault = ledger.log->check_files()) return {ExitCode::integrity, fault->what, {}};
     // What a checkpoint covers with events of the Raft log is held to it here, and is good then.
     std::vector<TreeHead> trees = signed_before.trees;
@@ -155,7 +156,7 @@ std::string audit_date(Timestamp time) {
 }
 
 ExitCode conclude(const CommandLine& line, const Verification& found, const std::string& more) {
-    if (found.wrong) return say(line, to_text(*found.wrong), ExitCode::integrity);
+    if (found.wrong) return say(line, to_text(*found.wrong), verdict_code(found.wrong->what));
     return show("verified: " + grouped(found.head.size) + " events, " + grouped(found.keys) +
                 " keys, root " + to_base64(view_of(found.head.root)) + "\n" +
                 told_of_removals(found.removals) + told_of_erasures(found.erased_events) + more);

@@ -1,4 +1,5 @@
 #include "http/requests/field_reader.hpp"
+#include "ledger/log/format_row.hpp"
 #include "ledger/proof/receipt.hpp"
 #include "ledger/proof/saved_note.hpp"
 #include "ledger/stored/event_codec.hpp"
@@ -90,6 +91,10 @@ ExitCode verify_receipt(const CommandLine& line, const std::string& file, std::s
     const ReceiptCheck check = check_receipt(*receipt, keys);
     switch (check.verdict) {
         case ReceiptVerdict::good:
+            if (receipt->extra && is_of_newer_format(*receipt->extra)) {
+                return say(line, file + ": the event is in the ledger, but " + has_newer_format,
+                           ExitCode::error);
+            }
             return show_good(line, file, *receipt,
                              "verified: event " + std::to_string(receipt->index) +
                                  " is in the ledger " + keys.front().name + ", which has " +

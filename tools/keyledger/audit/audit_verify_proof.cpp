@@ -6,6 +6,7 @@
 #include "tools/keyledger/audit/audit_verify.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/report/audit_bundle.hpp"
+#include "tools/keyledger/report/verdict_code.hpp"
 
 #include <optional>
 #include <utility>
@@ -89,7 +90,7 @@ Demands demands_of(const CommandLine& line) {
 ExitCode verify_key_proof(const CommandLine& line, const std::string& file, std::string_view json,
                           const std::vector<VerifierKey>& keys) {
     const auto wrong = [&](const std::string& what) {
-        return say(line, file + ": " + what, ExitCode::integrity);
+        return say(line, file + ": " + what, verdict_code(what));
     };
     const Demands demands = demands_of(line);
     if (!demands.problem.empty()) return say(line, demands.problem, ExitCode::usage);

@@ -5,6 +5,7 @@
 #include "ledger/log/checkpoint_file.hpp"
 #include "ledger/log/descriptor.hpp"
 #include "ledger/log/export_directory.hpp"
+#include "ledger/log/format_row.hpp"
 #include "ledger/proof/receipt.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
@@ -249,7 +250,9 @@ ExitCode EventWatch::prove(const SignedCheckpoint& seen) {
 // An event that does not fit may be another one than what was signed, or follow such a one.
 ExitCode EventWatch::judge(const SignedCheckpoint& seen, const Flaw& flaw) {
     const bool is_altered = is_signed(check_->tree(), seen.checkpoint.tree) == Extends::no;
-    return is_altered ? altered(seen) : mismatch(seen, *flaw.seq, to_text(flaw));
+    if (is_altered) return altered(seen);
+    if (needs_newer_version(flaw.what)) return say(line_, to_text(flaw), ExitCode::error);
+    return mismatch(seen, *flaw.seq, to_text(flaw));
 }
 
 ExitCode EventWatch::altered(const SignedCheckpoint& seen) {

@@ -3,6 +3,7 @@
 #include "http/json/json_document.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/proof/saved_note.hpp"
+#include "ledger/stored/event_codec.hpp"
 #include "ledger/stored/personal.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"
 
@@ -67,6 +68,8 @@ bool read(const JsonValue& from, ProvedEntry& entry) {
     const auto leaf = bytes ? from_base64(bytes->text) : std::nullopt;
     if (!leaf || !read(from, "seq", entry.seq) || !read(from, entry.hashes)) return false;
     entry.leaf = *leaf;
+    // Its values may have names that are unknown here. check_key_proof refuses the event.
+    if (is_of_newer_format(entry.leaf)) return true;
     // Version 0.1 did not disclose anything.
     const JsonValue* disclosed = from.find("disclosed");
     return !disclosed || read_disclosed(*disclosed, entry.personal);

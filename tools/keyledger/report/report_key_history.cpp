@@ -7,6 +7,7 @@
 #include "tools/keyledger/report/consistency.hpp"
 #include "tools/keyledger/report/event_reports.hpp"
 #include "tools/keyledger/report/report_runs.hpp"
+#include "tools/keyledger/report/verdict_code.hpp"
 
 #include <map>
 #include <string>
@@ -62,7 +63,7 @@ public:
     }
 
 private:
-    ExitCode bad(const std::string& what) { return run_.api.fail(what, ExitCode::integrity); }
+    ExitCode bad(const std::string& what) { return run_.api.fail(what, verdict_code(what)); }
 
     // The proof must be of the same history as the report's checkpoint, and cover all events that
     // the report is about: an older one could hide a revocation.

@@ -16,9 +16,10 @@ function faultOf(error: ProofError): string {
   return where + text.historyFault[error.fault];
 }
 
-// A verifier key that somebody has entered wrongly says nothing about the history.
-function isMistyped(verdict: Verdict): boolean {
-  return verdict.state === 'failed' && verdict.error.fault === 'verifierKey' && !!trustedKey();
+// A verifier key that was entered wrongly, or a newer format, says nothing about the history.
+function isInconclusive(verdict: Verdict): boolean {
+  const fault = verdict.state === 'failed' && verdict.error.fault;
+  return fault === 'newer' || (fault === 'verifierKey' && !!trustedKey());
 }
 
 function Summary({ verdict }: { verdict: Verdict }): ReactElement {
@@ -27,7 +28,7 @@ function Summary({ verdict }: { verdict: Verdict }): ReactElement {
       case 'checking':
         return [text.historyChecking, '', text.historyCheckingHelp];
       case 'failed':
-        if (isMistyped(verdict)) return [text.historyUnavailable, '', faultOf(verdict.error)];
+        if (isInconclusive(verdict)) return [text.historyUnavailable, '', faultOf(verdict.error)];
         return [text.historyFailed, '', `${faultOf(verdict.error)} ${text.historyFailedHelp}`];
       case 'unavailable': {
         const { why } = verdict;
@@ -147,7 +148,7 @@ export function ProofBadge({
   const isKnown = verdict.state === 'verified' || verdict.state === 'failed';
   const look = {
     verified: 'proof',
-    failed: isMistyped(verdict) ? 'banner warn' : 'proof failed',
+    failed: isInconclusive(verdict) ? 'banner warn' : 'proof failed',
     checking: 'banner',
     unavailable: 'banner',
   };

@@ -1,9 +1,11 @@
 // Reads an event from the bytes that the ledger has hashed: a Cap'n Proto message of one segment.
 // docs/key-proofs.md explains the format; ledger/stored/event.capnp names all fields.
 
+import { BODIES, shapeOf } from './layout';
 import { Bytes, isSame, ensure } from './tree';
 
-const FRAME = Uint8Array.of(0x4b, 0x4c, 0, 1, 0, 0, 0, 1);
+const FRAME = Uint8Array.of(0x4b, 0x4c, 0, 1);
+const SCHEMA = 1;
 const [STRUCT, LIST] = [0, 1];
 const [OF_BYTES, OF_POINTERS, OF_STRUCTS] = [2, 6, 7];
 
@@ -80,6 +82,17 @@ export class Struct {
     return Array.from({ length: count }, (_, i) => list.text(i));
   }
 
+  /** Whether it has only the fields that this verifier knows of the struct `name`. */
+  isKnown(name: string): boolean {
+    const { words, targets } = shapeOf(name);
+    if (this.words > words || this.pointers > targets.length) return false;
+    return targets.every((target, i) => {
+      if (target === '-') return true;
+      if (!target.startsWith('[')) return this.struct(i).isKnown(target);
+      return this.structs(i).every((row) => row.isKnown(target.slice(1, -1)));
+    });
+  }
+
   /** Where a pointer leads, and its upper half. Nothing if it is null. */
   private follow(index: number, kind: number): { begin: number; upper: number } | undefined {
     if (index >= this.pointers) return undefined;
@@ -123,22 +136,27 @@ export interface Entry {
   body: Struct;
 }
 
-const KEY_STREAM = 1;
+const [KEY_STREAM, STREAMS] = [1, 4];
 
 export function readEntry(bytes: Bytes): Entry {
   ensure(bytes.length >= 16 && bytes.length % 8 === 0, 'format');
-  ensure(isSame(bytes.slice(0, 8), FRAME), 'format');
+  ensure(isSame(bytes.slice(0, 4), FRAME), 'format');
   const message = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const schema = message.getUint32(4);
+  ensure(schema === SCHEMA, schema > SCHEMA ? 'newer' : 'format');
   // The frame takes the place of word 0, so the pointer to the event is word 1.
   const event = new Struct(message, 1, 0, 1).struct(0);
-  const type = TYPES[event.bits(5, 48, 16) as keyof typeof TYPES];
+  const [stream, kind] = [event.bits(5, 32, 8), event.bits(5, 48, 16)];
+  ensure(stream < STREAMS && kind < BODIES.length, 'newer');
+  ensure(event.isKnown('Event') && event.struct(6).isKnown(BODIES[kind]), 'newer');
+  const type = TYPES[kind as keyof typeof TYPES];
   ensure(type, 'format');
   return {
     seq: event.number(0),
     time: event.number(3),
     revision: event.number(4),
     type,
-    key: event.bits(5, 32, 8) === KEY_STREAM ? event.key(6) : undefined,
+    key: stream === KEY_STREAM ? event.key(6) : undefined,
     actor: event.key(8) || undefined,
     previous: event.bytes(1),
     event,

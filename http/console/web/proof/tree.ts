@@ -5,6 +5,7 @@ export type Bytes = Uint8Array;
 /** What is wrong with a proof, and in which event. The texts have a sentence for each fault. */
 export type Fault =
   | 'format'
+  | 'newer'
   | 'signature'
   | 'otherLog'
   | 'notInLog'

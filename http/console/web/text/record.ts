@@ -185,6 +185,7 @@ export const historyFailed = say('This history can’t be trusted', 'Este histor
 export const historyFault = say(
   {
     format: 'The proof from the server is damaged.',
+    newer: 'This history has a newer format than this page reads. Reload the page.',
     signature: 'The signature of the ledger is invalid.',
     otherLog: 'The ledger is not signed by the verifier key that you entered.',
     notInLog: 'This event is not in the signed ledger.',
@@ -198,6 +199,7 @@ export const historyFault = say(
   },
   {
     format: 'La prueba que envió el servidor está dañada.',
+    newer: 'Este historial tiene un formato más reciente que esta página. Hay que recargarla.',
     signature: 'La firma del registro no es válida.',
     otherLog: 'El registro no está firmado por la clave de verificación introducida.',
     notInLog: 'Este evento no está en el registro firmado.',

@@ -1,0 +1,72 @@
+// The events and fields that this verifier knows. Anything more is of a newer format.
+
+// Each struct of ledger/stored/event.capnp: its name, its words of numbers, and the struct that
+// each pointer leads to. The types of events come first, in the order of their numbers.
+const LAYOUT = `
+WorkspaceCreated 0 WorkspaceDocument
+WorkspaceChanged 0 WorkspaceDocument WorkspaceDocument
+KeyCreated 1 Settings - - - - Resource Moment
+KeyScoped 0 - -
+KeyChanged 2 Settings Settings
+KeyRotated 2 - -
+KeySuspended 0
+KeyResumed 0
+KeyRevoked 0
+KeysUsed 3 [UseRow]
+UsageGap 4
+LedgerStarted 2 -
+LedgerStopped 2
+HistoryRead 8 - - -
+StreamHeadsSealed 2 -
+LogKeyRotated 0 - -
+TablesDigest 3
+NodeAdded 2 - - -
+NodeRemoved 1
+QuotaLeased 9
+QuotaReturned 7
+RetentionSet 3
+UsageSummarized 2 [StatedUse] [StatedRun]
+DetailsRemoved 3
+EventsArchived 1 -
+ValuesErased 0 [ErasedKey]
+ErasureFinished 2
+WebhookSet 3 - - EventSeq
+NoticeRaised 6
+DeliveriesStated 4 [EventSeq] [EventSeq]
+KeyCredited 1
+Event 10 - - - - - Idempotency -
+Idempotency 0 - -
+UseRow 12 - - -
+StatedUse 7 Moment [StatedLease] [StatedSecret] [DayOfUse]
+StatedLease 7
+StatedSecret 3
+DayOfUse 3
+StatedRun 4
+ErasedKey 5
+Settings 0 - - - Moment RateLimit QuotaLimit [AddressRange] Resource Moment KeyRef -
+KeyRef 2
+EventSeq 1
+Moment 1
+RateLimit 2
+QuotaLimit 4 -
+AddressRange 3
+Resource 0 - -
+WorkspaceDocument 2 - - - [Environment] [ScopeEntry] ErrorDialect Portal
+Portal 0 - [NamedText]
+Environment 0 - - RateLimit
+ScopeEntry 0 - -
+ErrorDialect 0 - - [NamedText] [NamedText]
+NamedText 0 - -
+`;
+
+const rows = LAYOUT.trim()
+  .split('\n')
+  .map((line) => line.split(' '));
+const names = rows.map(([name]) => name);
+
+export const BODIES = names.slice(0, names.indexOf('Event'));
+
+export function shapeOf(name: string): { words: number; targets: string[] } {
+  const [, words, ...targets] = rows[names.indexOf(name)];
+  return { words: Number(words), targets };
+}
