@@ -2972,6 +2972,9 @@ paths:
         address that is not a trusted proxy is used, with or without a port. Without it, the caller's own
         address is used. For keys with `allowedOrigins`, the origin is read from `Origin`, or else from `Referer`.
 
+        A check costs one unit. For another cost, from 0 to 1000000000, put the segment `cost=N` before the
+        workspace in any path of `/v1/authorize` or `/v1/ext-authz`: `/v1/authorize/cost=5/acme/leads:read`.
+
         A CORS preflight request (`OPTIONS` with `Access-Control-Request-Method`) without a token returns 200
         without `X-Key-*` headers, and does not count as a check. Answer it in the gateway, as the recipes do: if the
         gateway forwards it, a request without a key reaches the application.
@@ -4247,7 +4250,7 @@ components:
         type: string
         pattern: '^([0-9]+|unknown)$'
     RetryAfter:
-      description: Seconds to wait. Omitted with 429 if waiting does not help.
+      description: Seconds to wait; with 429, until all limits have room. Omitted if waiting does not help.
       schema:
         type: integer
     Allow:
@@ -5243,7 +5246,9 @@ components:
       type: [array, 'null']
       description: |
         Origins of the web pages in which the key can be used; if empty, it needs no origin. `*.` at the start
-        of a host stands for one or more labels. Stored in lower case, without a default port or trailing slash.
+        of a host stands for one or more labels, and `:*` for any port. An app can have its own scheme, as in
+        `capacitor://localhost`, and then `*` as its host; such schemes and `:*` need ledger format 4.
+        Stored in lower case, without a default port or trailing slash.
         Clients other than browsers can send any origin, so give such a key a rate limit. Not for keys of
         `system`.
       maxItems: 100
@@ -6097,7 +6102,7 @@ components:
           x-omitempty: true
         cost:
           type: [integer, 'null']
-          description: 'Quota units to consume. Default: 1.'
+          description: 'Units to add to the usage, and to take from a quota. Default: 1.'
           minimum: 0
           maximum: 1000000000
         durable:
@@ -6440,6 +6445,14 @@ components:
                 properties:
                   digest:
                     $ref: '#/components/schemas/Digest'
+                  remaining:
+                    type: [integer, 'null']
+                    format: int64
+                    minimum: 0
+                    maximum: 1000000000000000
+                    description: >-
+                      The units that are left of `quota` in its current window. The difference from the limit is
+                      recorded as a charge or a credit, together with the key. Not allowed in the workspace `system`.
               - $ref: '#/components/schemas/NewKey'
         reason:
           $ref: '#/components/schemas/Reason'
@@ -7213,7 +7226,7 @@ components:
           properties:
             percent:
               type: integer
-              description: 80 or 100.
+              description: 80, or 100 when nothing remains of the limit and the credits.
             limit:
               type: integer
               format: int64

@@ -102,6 +102,7 @@ add_library(ledger STATIC
     decide/decide_uses.cpp
     decide/decide_webhooks.cpp
     decide/decide_workspaces.cpp
+    decide/opening_balance.cpp
     decide/owner_bounds.cpp
     rules/erasure.cpp
     rules/event.cpp
@@ -134,7 +135,7 @@ compile_alone(base/openssl_random.cpp base/sha256.cpp)  # want OpenSSL without i
 target_link_libraries(ledger
     PUBLIC project_options Boost::headers
     PRIVATE event_schema RocksDB::rocksdb-shared OpenSSL::Crypto ZLIB::ZLIB
-        PkgConfig::sodium PkgConfig::utf8proc simdjson::simdjson ${cctz_library})
+        PkgConfig::sodium PkgConfig::utf8proc simdjson::simdjson absl::time)
 
 # Runs in every build, and changes the header only where there is another commit.
 set(version_header ${PROJECT_BINARY_DIR}/generated/ledger/base/version_stamp.hpp)

@@ -108,8 +108,9 @@ std::string_view english(FieldProblem problem) {
         case FieldProblem::not_a_quota_window:
             return "This must be day, week, month, or a duration such as 24h or 30d.";
         case FieldProblem::not_a_page_origin:
-            return "This must be an origin such as https://shop.example.com or "
-                   "https://*.example.com: a scheme, an ASCII host, an optional port, and no path.";
+            return "This must be an origin such as https://shop.example.com, "
+                   "https://*.example.com, http://localhost:* or capacitor://localhost: a scheme, "
+                   "an ASCII host, an optional port, and no path.";
         case FieldProblem::not_a_webhook_url:
             return "Must be a URL such as https://example.com/hooks, in ASCII, without spaces, a "
                    "user name or a fragment.";

@@ -109,7 +109,8 @@ std::string_view spanish(FieldProblem problem) {
         case FieldProblem::not_a_quota_window:
             return "Debe ser day, week, month o una duración como 24h o 30d.";
         case FieldProblem::not_a_page_origin:
-            return "Debe ser un origen como https://shop.example.com o https://*.example.com: "
+            return "Debe ser un origen como https://shop.example.com, https://*.example.com, "
+                   "http://localhost:* o capacitor://localhost: "
                    "esquema, host en ASCII y puerto opcional, sin ruta.";
         case FieldProblem::not_a_webhook_url:
             return "Debe ser una URL como https://example.com/hooks, en ASCII, sin espacios, "

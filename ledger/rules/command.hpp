@@ -36,6 +36,7 @@ struct CreateKey {
     Origin origin = Origin::minted;
     Digest digest{};
     std::string hint;
+    std::optional<std::uint64_t> remaining{};  // in an import: the units left of its quota
 };
 
 // All of them or none.

@@ -166,7 +166,7 @@ struct UseRow {
     Erasable address;      // only with usage.detail = each
     std::uint32_t count = 0;
     std::uint32_t spent = 0;  // how many of them the rate window counted
-    std::uint64_t cost = 0;   // units taken from the quota; in a flush, from a lease of it
+    std::uint64_t cost = 0;   // in units; taken from the quota, unless the row is in a flush
     Timestamp first{}, last{};
     std::uint64_t total = 0;     // the key's running total after this row
     std::uint64_t prev_seq = 0;  // the key's event before it, of any kind

@@ -28,6 +28,7 @@ inline constexpr std::uint32_t ledger_format_newest = 4, ledger_format_oldest = 
 inline constexpr std::uint32_t quota_leases_format = 2, portals_format = 3, use_lists_format = 3,
                                retention_format = 3, packed_uses_format = 3, webhooks_format = 3,
                                limits_format = 3;
+inline constexpr std::uint32_t app_origins_format = 4;
 
 // Each node says up to which format it reads whenever it starts, behind its version in
 // LedgerStarted: "0.1.0" alone for the oldest, "0.1.0+format.2", "0.1.0+reads.3+format.2". It

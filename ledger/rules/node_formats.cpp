@@ -1,5 +1,7 @@
 #include "ledger/rules/node_formats.hpp"
 
+#include "ledger/values/web_origin.hpp"
+
 #include <algorithm>
 #include <vector>
 
@@ -22,6 +24,8 @@ void raise_need(FormatNeed& need, const StatedSettings& settings) {
     });
     if (settings.quota && settings.quota->is_calendar())
         raise_need(need, limits_format, "quota/window");
+    if (std::ranges::any_of(settings.allowed_origins, is_app_origin_pattern))
+        raise_need(need, app_origins_format, "allowedOrigins");
 }
 
 std::uint32_t format_of_document(const WorkspaceDocument& document) {

@@ -243,6 +243,10 @@ ExitCode export_events(const Events& events, ExportFormat format, std::uint64_t 
         const std::optional<Event> event = decode(item->leaf, item->personal);
         if (!event) {
             lines.flush();
+            if (is_of_newer_format(item->leaf)) {
+                return tell(ExitCode::error,
+                            "event " + std::to_string(item->seq) + " " + has_newer_format);
+            }
             return tell(
                 ExitCode::integrity,
                 "event " + std::to_string(item->seq) +
