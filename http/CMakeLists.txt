@@ -60,6 +60,7 @@ add_library(http_documents STATIC
     verify/verify_body.cpp
     requests/if_match.cpp
     json/json_document.cpp
+    json/loose_json.cpp
     json/merge_patch.cpp
     requests/query.cpp
     responses/error_dialect.cpp
@@ -72,6 +73,10 @@ target_link_libraries(http_documents
     PUBLIC projections http_messages
     PRIVATE Boost::json simdjson::simdjson)
 
+# The hashes of other systems.
+add_library(http_hashes STATIC hashes/peppers.cpp hashes/token_hashing.cpp)
+target_link_libraries(http_hashes PUBLIC ledger PRIVATE OpenSSL::Crypto PkgConfig::password_hashes)
+
 # Reports of leaked tokens: their bodies and signatures.
 add_library(http_leaks STATIC leaks/github_keys.cpp leaks/leak_bodies.cpp)
 target_link_libraries(http_leaks PUBLIC http_documents PRIVATE OpenSSL::Crypto)
@@ -81,10 +86,14 @@ add_library(http_notices STATIC
     notices/address_rules.cpp
     notices/courier.cpp
     notices/deliveries.cpp
+    notices/own_address.cpp
+    notices/proxy_rules.cpp
+    notices/reply_reader.cpp
+    notices/sealed_headers.cpp
     notices/signature.cpp
     notices/webhook_body.cpp
     notices/webhook_url.cpp)
-target_link_libraries(http_notices PUBLIC http_client http_documents)
+target_link_libraries(http_notices PUBLIC http_client http_documents PRIVATE PkgConfig::sodium)
 target_compile_options(http_notices PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 
 # What nodes ask each other for their clients.
@@ -130,12 +139,17 @@ add_library(http STATIC
     admin/find_tokens_handler.cpp
     admin/key_counts.cpp
     admin/key_handlers.cpp
+    admin/shown_tokens.cpp
+    hashes/hash_pool.cpp
+    hashes/hash_search.cpp
+    hashes/rehasher.cpp
     admin/session_handlers.cpp
     admin/limit_handlers.cpp
     door/past_reader.cpp
     admin/key_list_handler.cpp
     audit/key_proof_handler.cpp
     audit/ledger_handlers.cpp
+    admin/masked_texts.cpp
     admin/owned_keys.cpp
     door/paging.cpp
     admin/portal_handlers.cpp
@@ -157,13 +171,13 @@ add_library(http STATIC
     verify/data_plane.cpp
     verify/portal_sessions.cpp
     verify/check_reader.cpp
-    verify/recent_erasures.cpp
     responses/exchange.cpp
     front_door.cpp
     forward/leader.cpp
     metrics_page.cpp
     forward/follower_requests.cpp
     leaks/leak_handlers.cpp
+    notices/receiver_link.cpp
     notices/system_connector.cpp
     notices/system_resolver.cpp
     notices/webhook_channel.cpp
@@ -173,7 +187,7 @@ add_library(http STATIC
     ${openapi_source})
 target_link_libraries(http
     PUBLIC replication http_console http_documents http_leaks http_notices http_passed
-        http_transport
+        http_hashes http_transport
     PRIVATE prometheus-cpp::core spdlog::spdlog)
 # GCC 12 at -O2 inlines Asio's operator new for coroutines, not its operator delete, and takes them for a
 # pair that does not match.

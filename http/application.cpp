@@ -1,6 +1,7 @@
 #include "http/application.hpp"
 
 #include "http/forward/leader.hpp"
+#include "http/requests/field_reader.hpp"
 #include "http/server/server.hpp"
 #include "http/wire/media_type.hpp"
 #include "ledger/base/json_writer.hpp"
@@ -25,6 +26,7 @@ constexpr std::string_view latest = "latest";
 constexpr std::chrono::milliseconds at_least_wait{1000};
 // For this node to show what it says that another one did. The answer is given all the same.
 constexpr std::chrono::milliseconds shown_wait{1000};
+constexpr std::chrono::seconds unknown_sender_time_max{10};
 
 // Whether the leader's response says that it lacks a route which this node has. A 404 for a missing
 // record names a rule, except for a missing session.
@@ -66,13 +68,26 @@ std::size_t Application::body_bytes_max(const Request& request) const {
 BodyAllowance Application::allow_body(const Request& request) {
     const Routed routed = route(request.method, request.path);
     if (routed.body == BodyRead::signed_report) return handlers_.leaks.allow_github_body(request);
-    return {.bytes_max = body_bytes_max(routed, request)};
+    const std::size_t allowed = body_bytes_max(routed, request);
+    if (allowed > 0 || routed.body == BodyRead::nothing) return {.bytes_max = allowed};
+    // The sender's key may be so new that only the leader knows it, or this node once it has caught
+    // up. Such bodies are kept as long as a small budget lasts.
+    const bool may_be_behind = cluster_ && (!cluster_->leads() || header(request, at_least_header));
+    const std::size_t limit = limit_of(routed.body);
+    const std::uint64_t length =
+        parse_whole_number(header(request, "Content-Length").value_or("")).value_or(limit);
+    auto slot = may_be_behind && length <= limit ? unknown_senders_.reserve(length) : nullptr;
+    if (!slot) return {};
+    return {limit, std::move(slot), unknown_sender_time_max};
 }
 
 std::size_t Application::body_bytes_max(const Routed& routed, const Request& request) const {
-    if (!may_send_body(routed, request)) return 0;
-    if (routed.body == BodyRead::token_form) return revocation_form_bytes_max;
-    return routed.body == BodyRead::import ? limits_.import_bytes_max : limits_.body_bytes_max;
+    return may_send_body(routed, request) ? limit_of(routed.body) : 0;
+}
+
+std::size_t Application::limit_of(BodyRead body) const {
+    if (body == BodyRead::token_form) return revocation_form_bytes_max;
+    return body == BodyRead::import ? limits_.import_bytes_max : limits_.body_bytes_max;
 }
 
 bool Application::may_send_body(const Routed& routed, const Request& request) const {

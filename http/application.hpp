@@ -3,6 +3,7 @@
 
 #include "http/handlers.hpp"
 #include "http/router.hpp"
+#include "http/server/body_budget.hpp"
 #include "http/server/service.hpp"
 #include "http/verify/data_plane.hpp"
 #include "replication/commit/applied_signal.hpp"
@@ -82,6 +83,7 @@ private:
     boost::asio::awaitable<void> run(const AccessRule& rule, Handler handler, Exchange& exchange);
     boost::asio::awaitable<bool> reach(Exchange& exchange);
     std::size_t body_bytes_max(const Routed& routed, const Request& request) const;
+    std::size_t limit_of(BodyRead body) const;
     bool may_send_body(const Routed& routed, const Request& request) const;
     boost::asio::awaitable<void> answer_here(Waiting& waiting);
     void finish(const Exchange& exchange) const;
@@ -92,6 +94,7 @@ private:
     const Authenticator& authenticator_;
     Handlers handlers_;
     ApplicationLimits limits_;
+    BodyBudget unknown_senders_{std::size_t{32} * 1024 * 1024};
     bool self_revocation_ = true;
     Cluster* cluster_ = nullptr;
 };

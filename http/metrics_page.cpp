@@ -203,6 +203,19 @@ void add_disk(MetricsPage& page, const MetricsSources& sources) {
             static_cast<double>(sources.disk_full_in->count()));
 }
 
+// Every node reports the newest of all, so the value stays while the node that sent it is down.
+void add_backup(MetricsPage& page, const MetricsSources& sources) {
+    std::optional<Timestamp> newest = sources.newest_backup;
+    const ClusterStatus cluster = sources.cluster ? sources.cluster->status() : ClusterStatus();
+    for (const ClusterNode& node : cluster.nodes) {
+        if (node.report) newest = std::max(newest, node.report->newest_backup);
+    }
+    const std::chrono::duration<double> time = newest.value_or(Timestamp{}).time_since_epoch();
+    page.gauge("keyledger_backup_last_success_timestamp_seconds",
+               "When any node last sent a complete backup, in seconds since 1970. 0 if none has.",
+               time.count());
+}
+
 void add_retention(MetricsPage& page, const MetricsSources& sources) {
     if (sources.oldest_details) {
         const auto age = system_clock().now() - *sources.oldest_details;
@@ -257,6 +270,12 @@ void add_webhooks(MetricsPage& page, const WebhookStatuses& webhooks) {
         "keyledger_notices_aside",
         "Number of the webhook's notices that failed and are being retried. Leader only.",
         [](const WebhookStatus& status) { return static_cast<double>(status.failed.size()); });
+    add_gauge("keyledger_notices_paused",
+              "1 while the webhook's receiver has asked for a pause. Leader only.",
+              [](const WebhookStatus& status) { return status.paused_until ? 1.0 : 0.0; });
+    add_gauge("keyledger_notices_gone",
+              "1 if the webhook's receiver has answered 410, so nothing is sent. Leader only.",
+              [](const WebhookStatus& status) { return status.is_gone ? 1.0 : 0.0; });
     add_gauge("keyledger_notices_secret_missing",
               "1 if the leader can't sign for the webhook, and sends nothing. Leader only.",
               [](const WebhookStatus& status) { return status.lacks_secret ? 1.0 : 0.0; });
@@ -282,6 +301,11 @@ std::string metrics_page(const MetricsSources& sources) {
     add_checks(page, sources.checker);
     page.gauge("keyledger_keys", "Number of keys, including revoked ones.",
                number(sources.tables.keys_count()));
+    page.gauge("keyledger_old_hash_keys", "Number of keys that still have another system's hash.",
+               number(sources.tables.old_hashes().keys({}, sources.checker.now())));
+    page.counter("keyledger_slow_hashes_total",
+                 "Number of bcrypt, PBKDF2, scrypt and Argon2 hashes that this node has computed.",
+                 number(sources.old_hashes.pool.hashes_computed()));
     page.gauge("keyledger_applied_seq",
                "Sequence number (seq) of the newest event that this node has applied.",
                number(sources.tables.applied()));
@@ -294,6 +318,7 @@ std::string metrics_page(const MetricsSources& sources) {
     if (sources.cluster) add_cluster(page, *sources.cluster);
     if (sources.syncs) add_syncs(page, *sources.syncs);
     add_disk(page, sources);
+    add_backup(page, sources);
     add_retention(page, sources);
     add_erasures(page, sources.tables);
     add_certificates(page, sources.certificates);

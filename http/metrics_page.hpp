@@ -1,6 +1,7 @@
 #pragma once
 // /metrics: the parts' counts as Prometheus text. The one place that knows that format.
 
+#include "http/hashes/hash_search.hpp"
 #include "http/notices/webhook_status.hpp"
 #include "http/server/transport_counts.hpp"
 #include "http/verify/checker.hpp"
@@ -33,6 +34,7 @@ struct WitnessState {
 struct MetricsSources {
     const Tables& tables;
     const Checker& checker;
+    const OldHashes& old_hashes;
     const SequencerCounts& sequencer;
     TransportCounts transport;
     std::uint64_t checkpoint_size = 0;  // events that the newest signed checkpoint covers
@@ -45,6 +47,7 @@ struct MetricsSources {
     std::optional<std::chrono::seconds> disk_full_in = {};
     std::optional<Timestamp> oldest_details = {};  // of checks that are still here
     WebhookStatuses webhooks = {};
+    std::optional<Timestamp> newest_backup = {};  // that this node has sent
 };
 
 // Text format 0.0.4. Never a key id as a label. Any thread.

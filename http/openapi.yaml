@@ -902,7 +902,8 @@ paths:
         Without that setting, the response is always 401. Tokens are handled as by `/v1/leaks`, except that keys
         with `allowedOrigins` are public by design: they are not revoked, and get the label `false_positive`.
 
-        Bodies over 64 KiB are read four at a time, each for at most 10 seconds and up to 8 MiB; more get 429.
+        Bodies over 64 KiB are read two to four at a time, each for at most 20 seconds and up to 48 MiB; more get
+        429. A bad item is skipped. A body that is cut off gets 400, after the tokens in it are revoked.
       security:
         - gitHubKey: []
           gitHubSignature: []
@@ -2675,7 +2676,11 @@ paths:
         Scope `cluster:write`; not available to a key that is bound to a workspace. Irreversible. Erases, for all
         keys that the owner has or had in any workspace, and for the time that they had them: owner, name,
         metadata, the reasons of changes, and the client addresses of checks. The events remain, with hashes in
-        place of these values, so all proofs stay valid. `notErased` lists what remains.
+        place of these values, so all proofs stay valid.
+
+        It also erases accounts that only this owner's keys have used, the owner's console sessions and addresses as
+        an administrator, and values of other records that name the owner. `remaining` and `notErased` list what
+        remains. The request needs at least one of `owner`, `mentions`, `account` and `webhook`.
 
         Every node then deletes the values from all its files. The response is 202 until all nodes have done so:
         `GET /v1/erasures/{seq}` shows the progress.
@@ -5700,7 +5705,8 @@ components:
         - `DetailsRemoved`: which details (`uses` of keys or `reads` of the history) are removed from events
           before the event `until`
         - `EventsArchived`: an archive (`label`) has all events before the event `until`
-        - `ValuesErased`: in which events of which keys personal data was erased
+        - `ValuesErased`: in which events of which `keys` personal data was erased, and which single `values`. One
+          that names nothing ends an erasure, and its reason has the marks that end portal sessions
         - `ErasureFinished`: no file of the `node` has values any more that were erased before the event `until`
         - `WebhookSet`: all settings of the webhook `webhookId`, or that it is `removed`. `url` has only scheme,
           host and port; `after` is set if delivery starts anew behind that event
@@ -6608,6 +6614,16 @@ components:
             properties:
               digest:
                 $ref: '#/components/schemas/Digest'
+              masked:
+                type: boolean
+                description: Present if the text has a masked or incomplete token, which may still work.
+              candidates:
+                type: array
+                description: |
+                  Present if that token begins like those of a workspace: up to 20 working keys whose hints match.
+                  They are not revoked. Without `keys:read`, only a whole hint matches.
+                items:
+                  $ref: '#/components/schemas/KeyId'
               keyId:
                 oneOf:
                   - $ref: '#/components/schemas/KeyId'
@@ -6679,6 +6695,16 @@ components:
             properties:
               digest:
                 $ref: '#/components/schemas/Digest'
+              masked:
+                type: boolean
+                description: Present if the text has a masked or incomplete token, which may still work.
+              candidates:
+                type: array
+                description: |
+                  Present if that token begins like those of a workspace: up to 20 working keys whose hints match.
+                  They are not revoked. Without `keys:read`, only a whole hint matches.
+                items:
+                  $ref: '#/components/schemas/KeyId'
               key:
                 description: Null if no key that the caller can see has this token.
                 oneOf:
@@ -6743,6 +6769,16 @@ components:
       properties:
         digest:
           $ref: '#/components/schemas/Digest'
+        masked:
+          type: boolean
+          description: Present if the text has a masked or incomplete token, which may still work.
+        candidates:
+          type: array
+          description: |
+            Present if that token begins like those of a workspace: up to 20 working keys whose hints match.
+            They are not revoked. Without `keys:read`, only a whole hint matches.
+          items:
+            $ref: '#/components/schemas/KeyId'
         keyId:
           oneOf:
             - $ref: '#/components/schemas/KeyId'
@@ -7370,20 +7406,36 @@ components:
     EraseOwnerRequest:
       type: object
       additionalProperties: false
-      required: [owner]
       properties:
         owner:
-          type: string
+          type: [string, 'null']
           description: As in the keys. Spaces around it and invisible characters make no difference.
           minLength: 1
           maxLength: 200
+        mentions:
+          type: [array, 'null']
+          description: |
+            Other names or IP addresses of the person. Every name, reason, address, earlier metadata and earlier
+            webhook URL is erased that contains one of them as whole words, in any case.
+          minItems: 1
+          maxItems: 10
+          items:
+            type: string
+            minLength: 1
+            maxLength: 200
+        account:
+          type: [string, 'null']
+          description: The ID of an account that loses its name, metadata and reasons, even if others share it.
+        webhook:
+          type: [string, 'null']
+          description: The ID of a webhook, also of a removed one. It loses its reasons, and all URLs and headers that it no longer uses.
         keys:
           type: [string, 'null']
           description: What happens to keys of the owner that still work.
           enum: [revoke, keep, null]
         reason:
           type: [string, 'null']
-          description: Recorded in the event, and never erased. Name a ticket, not the person.
+          description: Recorded in the event, with `[erased]` in place of the names that are searched for. Name a ticket.
           minLength: 1
           maxLength: 1000
         force:
@@ -7400,6 +7452,20 @@ components:
         keys:
           type: integer
           description: Number of keys with data of the owner.
+        accounts:
+          type: integer
+          description: Number of accounts that lose all their personal data.
+        values:
+          type: integer
+          description: Number of single values in other records.
+        remainingCount:
+          type: integer
+          description: Only in the response to a POST. How many findings were not erased.
+        remaining:
+          type: array
+          description: Only in the response to a POST. The first 100 of them, the most urgent first.
+          items:
+            $ref: '#/components/schemas/RemainingValue'
         workingKeys:
           type: [integer, 'null']
           description: In a preview, how many of them belong to the owner now and still work; otherwise null.
@@ -7425,15 +7491,38 @@ components:
           description: |
             What may still name a person:
 
-            - `administrator_addresses`: the addresses from which administrators made changes
-            - `administrator_names`: the names of people who signed in to the web console
-            - `allowed_ips`, `resources`, `request_ids`, `workspaces`: these are part of the signed events
-            - `later_uses`: client addresses of checks that are recorded after the erasure
-            - `request_hashes`: hashes of request bodies that an older version recorded with an
-              `Idempotency-Key`
+            - `administrator_addresses`: addresses from which they used somebody else's admin key
+            - `administrator_names`: other names under which they signed in to the web console
+            - `allowed_ips`, `allowed_origins`, `resources`, `request_ids`, `workspaces`, `read_filters`,
+              `operator_labels`: these are part of the signed events
+            - `later_uses`: whatever is recorded after the erasure
+            - `request_hashes`: hashes of requests that had an `Idempotency-Key`
+            - `shared_accounts`, `values_in_use`: what others depend on; see `remaining`
+            - `other_spellings`: texts in other records that name the person in another way; see `mentions`
+            - `session_marks`: hashes of the erased names, keyed with the signing key, that end portal sessions
             - `log_files`, `backups`, `exports`: copies outside of the ledger
           items:
             type: string
+    RemainingValue:
+      type: object
+      required: [why, seq]
+      properties:
+        why:
+          type: string
+          description: |
+            - `in_use`: current metadata or a current webhook URL names the person. Change it, and erase again
+            - `other_owner`: the name of another owner contains the person's. If it is theirs, erase it too
+            - `shared_account`: other keys have used this account too. `account` erases it anyway
+            - `permanent`: the key's resource names the person, and can't be erased
+            - `uncertain`: the text may mean something else. `mentions` erases it
+        seq:
+          type: integer
+          description: The event with the value, or the record's newest event.
+        id:
+          type: string
+          description: The key, account or webhook, if the event has one.
+        field:
+          type: string
     ErasureNode:
       type: object
       required: [id, api, finished, outstandingSince]

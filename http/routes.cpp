@@ -69,7 +69,7 @@ awaitable<void> key_history(Handlers& all, Exchange& exchange, const Caller& cal
 }
 
 awaitable<void> begin_erasure(Handlers& all, Exchange& exchange, const Caller& caller) {
-    return erase_owner(all.door, all.portals.sessions().erasures(), exchange, caller);
+    return erase_owner(all.door, all.portals.sessions(), exchange, caller);
 }
 
 // The Allow header lists the methods of a path in the order of these rows.
@@ -146,6 +146,8 @@ constexpr Route rows[] = {
     {Method::patch, "/v1/webhooks/{}", write_webhooks, run<&WebhookHandlers::change>,
      BodyRead::usual},
     {Method::delete_, "/v1/webhooks/{}", write_webhooks, run<&WebhookHandlers::remove>,
+     BodyRead::usual},
+    {Method::post, "/v1/webhooks/{}:rotate", write_webhooks, run<&WebhookHandlers::rotate>,
      BodyRead::usual},
     {Method::post, "/v1/webhooks/{}:test", write_webhooks, run<&WebhookHandlers::test>,
      BodyRead::nothing, webhook_test},

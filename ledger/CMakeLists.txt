@@ -120,6 +120,8 @@ add_library(ledger STATIC
     rules/quota_lease.cpp
     values/web_origin.cpp
     rules/retention.cpp
+    values/old_hash.cpp
+    values/old_hash_text.cpp
     values/scope.cpp
     values/secret.cpp
     values/token_finder.cpp

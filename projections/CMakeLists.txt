@@ -22,6 +22,8 @@ add_library(projections STATIC
     history/pinned_uses.cpp
     history/owner_times.cpp
     history/past_erasures.cpp
+    history/erasure_search.cpp
+    history/mentions.cpp
     indexes/index_rows.cpp
     indexes/notice_rows.cpp
     notices/notice.cpp
@@ -29,6 +31,7 @@ add_library(projections STATIC
     integrity/key_proof.cpp
     integrity/lost_totals.cpp
     tables/key_record.cpp
+    tables/old_hash_index.cpp
     tables/origin_index.cpp
     tables/owner_index.cpp
     replay/plausible.cpp

@@ -241,7 +241,7 @@ KEY_STREAM, KEYS_USED, HEADS_SEALED, QUOTA_LEASES = 1, 9, 14, (19, 20)
 LAYOUT = """
 WorkspaceCreated 0 WorkspaceDocument
 WorkspaceChanged 0 WorkspaceDocument WorkspaceDocument
-KeyCreated 1 Settings - - - - Resource Moment
+KeyCreated 1 Settings - - - - Resource Moment -
 KeyScoped 0 - -
 KeyChanged 2 Settings Settings
 KeyRotated 2 - -
@@ -264,14 +264,16 @@ RetentionSet 3
 UsageSummarized 2 [StatedUse] [StatedRun]
 DetailsRemoved 3
 EventsArchived 1 -
-ValuesErased 0 [ErasedKey]
+ValuesErased 0 [ErasedKey] [ErasedValue]
 ErasureFinished 2
-WebhookSet 3 - - EventSeq
+WebhookSet 5 - - EventSeq OlderWebhookSecret
 NoticeRaised 6
 DeliveriesStated 4 [EventSeq] [EventSeq]
 KeyCredited 1
+KeyRehashed 0 - -
 Event 10 - - - - - Idempotency -
 Idempotency 0 - -
+OlderWebhookSecret 3
 UseRow 12 - - -
 StatedUse 7 Moment [StatedLease] [StatedSecret] [DayOfUse]
 StatedLease 7
@@ -279,6 +281,7 @@ StatedSecret 3
 DayOfUse 3
 StatedRun 4
 ErasedKey 5
+ErasedValue 3
 Settings 0 - - - Moment RateLimit QuotaLimit [AddressRange] Resource Moment KeyRef -
 KeyRef 2
 EventSeq 1
@@ -750,7 +753,7 @@ BODY, ROW_ADDRESS = 6, 2
 KEY_CREATED, KEY_CHANGED, DETAILS_REMOVED = 2, 4, 23
 TYPES = dict(enumerate(
     ["KeyCreated", "KeyScoped", "KeyChanged", "KeyRotated", "KeySuspended", "KeyResumed", "KeyRevoked"], 2
-)) | {30: "KeyCredited"}
+)) | {30: "KeyCredited", 31: "KeyRehashed"}
 
 
 def commitment_to(entry: bytes, kind: int, name: str, row: int | None) -> bytes:

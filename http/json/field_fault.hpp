@@ -60,7 +60,13 @@ enum class FieldProblem : std::uint8_t {
     not_whole_seconds,
     not_an_address_range,
     not_a_key_id,
+    not_a_webhook_id,
     not_a_digest,
+    not_a_hash,
+    hash_too_costly,
+    hash_needs_pepper,
+    not_a_token_prefix,
+    prefix_too_common,
     not_a_node_id,
     not_a_host_and_port,
     not_an_api_url,
@@ -73,6 +79,9 @@ enum class FieldProblem : std::uint8_t {
     not_a_webhook_url,
     webhook_needs_https,
     webhook_port_refused,
+    not_a_webhook_header,
+    webhook_needs_headers,
+    colon_in_user_name,
     not_a_code_or_status,
     not_one_of,  // {what is allowed}
     // Query parameters and headers.

@@ -88,8 +88,21 @@ std::string_view english(FieldProblem problem) {
                    "bits set after the prefix.";
         case FieldProblem::not_a_key_id:
             return "Must be a key ID, such as key_01J00000000000000000000000.";
+        case FieldProblem::not_a_webhook_id:
+            return "Must be a webhook ID, such as wh_01J00000000000000000000000.";
         case FieldProblem::not_a_digest:
             return "Must be sha256: followed by 64 hexadecimal digits.";
+        case FieldProblem::not_a_hash:
+            return "Must be sha512: or hmac-sha256: followed by the hash, or a whole bcrypt, "
+                   "PBKDF2, scrypt or Argon2 hash. docs/migrating.md lists the encodings.";
+        case FieldProblem::hash_too_costly:
+            return "This hash takes too much time or memory. docs/migrating.md lists the limits.";
+        case FieldProblem::hash_needs_pepper:
+            return "Needs the old system's pepper: set import.pepper_file on every node.";
+        case FieldProblem::not_a_token_prefix:
+            return "Must be the first 1 to 48 characters of the token, in ASCII without spaces.";
+        case FieldProblem::prefix_too_common:
+            return "At most 16 unused keys of a workspace can share a prefix. Use a longer one.";
         case FieldProblem::not_a_node_id:
             return "Must be a node ID: a positive whole number, as a string.";
         case FieldProblem::not_a_host_and_port:
@@ -117,6 +130,14 @@ std::string_view english(FieldProblem problem) {
         case FieldProblem::webhook_needs_https:
             return "Must begin with https://. Plain http is only for the networks in the server's "
                    "setting notices.allowed_networks.";
+        case FieldProblem::not_a_webhook_header:
+            return "Must be the name of an HTTP header, and not one that the server controls, "
+                   "such as Host, Content-Type or webhook-id.";
+        case FieldProblem::webhook_needs_headers:
+            return "The webhook's headers and credentials are not sent to a new URL. Give them "
+                   "again, or remove them.";
+        case FieldProblem::colon_in_user_name:
+            return "A user name can't contain a colon.";
         case FieldProblem::webhook_port_refused:
             return "The port must be 443, 80 with http, or at least 1024.";
         case FieldProblem::not_an_origin:

@@ -88,8 +88,24 @@ std::string_view spanish(FieldProblem problem) {
                    "bits activos después del prefijo.";
         case FieldProblem::not_a_key_id:
             return "Debe ser el identificador de una clave, como key_01J00000000000000000000000.";
+        case FieldProblem::not_a_webhook_id:
+            return "Debe ser el identificador de un webhook, como wh_01J00000000000000000000000.";
         case FieldProblem::not_a_digest:
             return "Debe ser sha256: seguido de 64 dígitos hexadecimales.";
+        case FieldProblem::not_a_hash:
+            return "Debe ser sha512: o hmac-sha256: seguido del hash, o un hash completo de "
+                   "bcrypt, PBKDF2, scrypt o Argon2. Los formatos están en docs/migrating.md.";
+        case FieldProblem::hash_too_costly:
+            return "Este hash requiere demasiado tiempo o memoria. Los límites están en "
+                   "docs/migrating.md.";
+        case FieldProblem::hash_needs_pepper:
+            return "Requiere el pepper del sistema anterior: configure import.pepper_file en "
+                   "todos los nodos.";
+        case FieldProblem::not_a_token_prefix:
+            return "Debe ser el comienzo del token: de 1 a 48 caracteres ASCII, sin espacios.";
+        case FieldProblem::prefix_too_common:
+            return "Como máximo 16 claves sin usar de un espacio de trabajo pueden compartir un "
+                   "prefijo. Use uno más largo.";
         case FieldProblem::not_a_node_id:
             return "Debe ser el identificador de un nodo: un número entero positivo, como cadena "
                    "de texto.";
@@ -118,6 +134,14 @@ std::string_view spanish(FieldProblem problem) {
         case FieldProblem::webhook_needs_https:
             return "Debe empezar por https://. Solo se admite http en las redes del ajuste "
                    "notices.allowed_networks del servidor.";
+        case FieldProblem::not_a_webhook_header:
+            return "Debe ser el nombre de una cabecera HTTP que no controle el servidor, a "
+                   "diferencia de Host, Content-Type o webhook-id.";
+        case FieldProblem::webhook_needs_headers:
+            return "Las cabeceras y credenciales del webhook no se envían a una URL nueva. "
+                   "Indíquelas de nuevo o elimínelas.";
+        case FieldProblem::colon_in_user_name:
+            return "Un nombre de usuario no puede contener dos puntos.";
         case FieldProblem::webhook_port_refused:
             return "El puerto debe ser 443, 80 con http, o al menos 1024.";
         case FieldProblem::not_an_origin:

@@ -172,6 +172,12 @@ std::string_view english(ApiError error) {
             return "The only supported Expect value is 100-continue.";
         case ApiError::idempotency_mismatch:
             return "This Idempotency-Key was already used with a different request body.";
+        case ApiError::hashing_busy:
+            return "A token may belong to an imported key with a slow hash, and couldn't be "
+                   "checked yet. Try again.";
+        case ApiError::pepper_missing:
+            return "A token may belong to an imported key whose pepper this node doesn't have. "
+                   "Add the pepper to the file in the server's setting import.pepper_file.";
         case ApiError::too_many_requests:
             return "Too many requests. Try again later.";
         case ApiError::headers_too_large:

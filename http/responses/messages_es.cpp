@@ -177,6 +177,12 @@ std::string_view spanish(ApiError error) {
             return "El único valor admitido de Expect es 100-continue.";
         case ApiError::idempotency_mismatch:
             return "Este Idempotency-Key ya se usó con otro cuerpo de solicitud.";
+        case ApiError::hashing_busy:
+            return "Un token podría ser de una clave importada con un hash lento y aún no se ha "
+                   "podido comprobar. Inténtelo de nuevo.";
+        case ApiError::pepper_missing:
+            return "Un token podría ser de una clave importada cuyo pepper falta en este nodo. "
+                   "Añádalo al archivo del ajuste import.pepper_file del servidor.";
         case ApiError::too_many_requests:
             return "Demasiadas solicitudes. Inténtelo de nuevo más tarde.";
         case ApiError::headers_too_large:

@@ -37,6 +37,9 @@ enum class ApiError : std::uint8_t {
     expectation_failed,
     idempotency_mismatch,
     too_many_requests,
+    // Neither of these is a 503: any token can cause them, and clients may fail open on an outage.
+    hashing_busy,
+    pepper_missing,
     headers_too_large,
     internal,
     not_implemented,

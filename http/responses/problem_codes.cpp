@@ -40,7 +40,10 @@ int status_of(ApiError error) {
             return 417;
         case ApiError::idempotency_mismatch:
             return 422;
+        case ApiError::pepper_missing:
+            return 500;
         case ApiError::too_many_requests:
+        case ApiError::hashing_busy:
             return 429;
         case ApiError::headers_too_large:
             return 431;
@@ -98,6 +101,10 @@ std::string_view to_text(ApiError error) {
             return "expectation_failed";
         case ApiError::idempotency_mismatch:
             return "idempotency_mismatch";
+        case ApiError::hashing_busy:
+            return "hashing_busy";
+        case ApiError::pepper_missing:
+            return "pepper_missing";
         case ApiError::too_many_requests:
             return "too_many_requests";
         case ApiError::headers_too_large:

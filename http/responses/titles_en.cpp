@@ -35,6 +35,10 @@ std::string_view english_title(ApiError error) {
             return "Expectation failed";
         case ApiError::idempotency_mismatch:
             return "Idempotency mismatch";
+        case ApiError::hashing_busy:
+            return "Busy hashing";
+        case ApiError::pepper_missing:
+            return "Pepper missing";
         case ApiError::too_many_requests:
             return "Too many requests";
         case ApiError::headers_too_large:

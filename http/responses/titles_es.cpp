@@ -35,6 +35,10 @@ std::string_view spanish_title(ApiError error) {
             return "Expectativa fallida";
         case ApiError::idempotency_mismatch:
             return "Conflicto de idempotencia";
+        case ApiError::hashing_busy:
+            return "Cálculo de hashes saturado";
+        case ApiError::pepper_missing:
+            return "Falta el pepper";
         case ApiError::too_many_requests:
             return "Demasiadas solicitudes";
         case ApiError::headers_too_large:

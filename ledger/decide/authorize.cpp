@@ -23,7 +23,8 @@ struct Demand {
 // A new command fails to compile until it is listed here or in demand_of().
 template <OneOf<OpenSession, UseKey, RecordUses, RecordStart, RecordStop, RecordHistoryReads,
                 SealStreamHeads, RotateLogKey, RecordTablesDigest, LeaseQuota, ReturnQuota,
-                SummarizeUsage, RemoveDetails, FinishErasure, RaiseNotices, StateDeliveries>
+                SummarizeUsage, RemoveDetails, FinishErasure, RaiseNotices, StateDeliveries,
+                RehashKeys>
               C>
 Demand no_scope_allows(const C&) {
     return {};
@@ -91,6 +92,7 @@ bool widens(const KeyState& key, const EventBody& body) {
     return std::visit(
         Overloaded{
             [](const KeyRevoked&) { return false; },
+            [](const KeyRehashed&) { return false; },
             [](const KeySuspended&) { return false; },
             // A token that the key has already is stated again to end older ones.
             [&](const KeyRotated& rotated) { return !find_secret(key, rotated.digest); },

@@ -51,6 +51,9 @@ Result<Decision> decide_command(const Circumstances& given) {
     Result<Decision> decision = std::visit(
         [&](const auto& command) { return decision_on(given, command); }, given.submission.command);
     if (!decision) return decision;
+    // A restore repeats erasures on a backup, whose nodes may have run an older program.
+    if (!given.authority && std::holds_alternative<EraseValues>(given.submission.command))
+        return decision;
     // A new event or field waits for the upgrade, even if its rule forgets to ask. Up to format 3
     // the rules decide, since some of them make exceptions.
     for (const Draft& event : decision->events) {

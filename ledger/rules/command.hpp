@@ -37,6 +37,7 @@ struct CreateKey {
     Digest digest{};
     std::string hint;
     std::optional<std::uint64_t> remaining{};  // in an import: the units left of its quota
+    std::string old_hash{};                    // in an import: as in KeyCreated
 };
 
 // All of them or none.
@@ -68,6 +69,11 @@ struct RotateKey {
 // All tokens but the current one end now.
 struct RetireSecrets {
     KeyId key;
+};
+
+// Keys that no longer need it, or whose proof is wrong, are skipped.
+struct RehashKeys {
+    std::vector<KeyRehashed> keys;
 };
 
 struct SuspendKey {
@@ -229,6 +235,8 @@ struct EraseValues {
     std::vector<std::string> workspaces;  // where the owner may have keys
     std::vector<OwnedKey> keys;
     ErasedKeys living = ErasedKeys::refused;
+    std::vector<ErasedValue> values{};  // beyond those of `keys`
+    std::string session_marks{};        // erasure.hpp; without them, all portal sessions end
 };
 struct FinishErasure {
     ErasureFinished finished;
@@ -244,6 +252,15 @@ struct ChangeWebhook {
     std::optional<std::string> url;
     std::optional<NoticeTypes> types;
     std::optional<std::uint64_t> after;
+    // The stored URL that `url` was made from. The command is refused if that has changed since.
+    std::optional<std::string> url_before{};
+    struct NewSecret {
+        std::uint32_t log_key = 0;
+        std::uint64_t secret_id = 0;
+        Duration grace{};
+    };
+    std::optional<NewSecret> secret{};
+    std::optional<bool> is_gone{};
 };
 struct RemoveWebhook {
     WebhookId webhook;
@@ -263,7 +280,7 @@ using AnyCommand =
                  SealStreamHeads, RotateLogKey, RecordTablesDigest, AddNode, RemoveNode, LeaseQuota,
                  ReturnQuota, SetRetention, SummarizeUsage, RemoveDetails, ConfirmArchive,
                  EraseValues, FinishErasure, CreateWebhook, ChangeWebhook, RemoveWebhook,
-                 RaiseNotices, StateDeliveries, ChargeKey, CreditKey, OpenSession>;
+                 RaiseNotices, StateDeliveries, ChargeKey, CreditKey, OpenSession, RehashKeys>;
 
 // Copied and destroyed in command.cpp, for the reason that EventBody has.
 struct Command : AnyCommand {

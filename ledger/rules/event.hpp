@@ -89,6 +89,7 @@ struct KeyCreated {
     Origin origin = Origin::minted;
     Digest digest{};
     std::string hint;
+    std::string old_hash{};  // a recipe (ledger/values/old_hash.hpp); `digest` is then a stand-in
     friend bool operator==(const KeyCreated&, const KeyCreated&) = default;
 };
 
@@ -122,6 +123,17 @@ struct KeyRotated {
     // Older secrets end then at the latest; the event's time for "at once".
     Timestamp older_valid_until{};
     friend bool operator==(const KeyRotated&, const KeyRotated&) = default;
+};
+
+// A token that was imported with another system's hash was used, and now has its SHA-256.
+struct KeyRehashed {
+    static constexpr EventKind event_kind{
+        .name = "KeyRehashed", .format = 4, .notice = NoticeType::updated, .changes = "oldHash",
+        .changes_terms = false};
+    KeyId key;
+    Digest digest{};
+    Digest proof{};  // hashes to the stand-in that `digest` replaces
+    friend bool operator==(const KeyRehashed&, const KeyRehashed&) = default;
 };
 
 struct KeySuspended {
@@ -300,7 +312,7 @@ using AnyFact =
                  LedgerStopped, HistoryRead, StreamHeadsSealed, LogKeyRotated, TablesDigest,
                  NodeAdded, NodeRemoved, QuotaLeased, QuotaReturned, RetentionSet, UsageSummarized,
                  DetailsRemoved, EventsArchived, ValuesErased, ErasureFinished, WebhookSet,
-                 NoticeRaised, DeliveriesStated, KeyCredited, EventRemoved>;
+                 NoticeRaised, DeliveriesStated, KeyCredited, KeyRehashed, EventRemoved>;
 // All but EventRemoved, the last one.
 inline constexpr std::size_t stored_kinds = std::variant_size_v<AnyFact> - 1;
 

@@ -8,6 +8,8 @@
 //           retention_facts.hpp and notice_facts.hpp; beside the events, rows that list uses
 //           (projections/indexes/use_list.hpp); on the disk, packed uses (stored/packed_uses.hpp);
 //           calendar windows, accounts, charges, KeyCredited, allowed origins, `maxKeyLifetime`
+//   4       `oldHash` of KeyCreated, and KeyRehashed; allowed origins of apps, or with any port;
+//           `values` of ValuesErased; a webhook's headers, replaced secret and state `gone`
 //
 // A program that meets an event that it does not know can't go on. So while the nodes of a cluster
 // are upgraded one after the other, nothing of a newer format is written until all of them read it
@@ -28,7 +30,8 @@ inline constexpr std::uint32_t ledger_format_newest = 4, ledger_format_oldest = 
 inline constexpr std::uint32_t quota_leases_format = 2, portals_format = 3, use_lists_format = 3,
                                retention_format = 3, packed_uses_format = 3, webhooks_format = 3,
                                limits_format = 3;
-inline constexpr std::uint32_t app_origins_format = 4;
+inline constexpr std::uint32_t app_origins_format = 4, erased_values_format = 4,
+                               webhook_options_format = 4;
 
 // Each node says up to which format it reads whenever it starts, behind its version in
 // LedgerStarted: "0.1.0" alone for the oldest, "0.1.0+format.2", "0.1.0+reads.3+format.2". It

@@ -60,6 +60,7 @@ std::uint32_t read_by_all(const NodeFormats& formats, const MemberNodes& members
 FormatNeed format_need(const KeyCreated& created) {
     FormatNeed need;
     raise_need(need, created.settings);
+    if (!created.old_hash.empty()) raise_need(need, KeyRehashed::event_kind.format, "hash");
     if (created.origin == Origin::account) raise_need(need, limits_format, "");
     return need;
 }
@@ -86,8 +87,18 @@ std::uint32_t format_of(const KeysUsed& used) {
     return used.is_charge() ? limits_format : ledger_format_oldest;
 }
 
+std::uint32_t format_of(const ValuesErased& erased) {
+    return erased.values.empty() ? retention_format : erased_values_format;
+}
+
 std::uint32_t format_of(const KeyChanged& changed) {
     return format_need(changed).format;
+}
+
+std::uint32_t format_of(const WebhookSet& set) {
+    const bool has_options =
+        set.secret_id != 0 || set.older_secret || set.has_headers || set.is_gone;
+    return has_options ? webhook_options_format : webhooks_format;
 }
 
 std::uint32_t format_of(const WorkspaceCreated& created) {

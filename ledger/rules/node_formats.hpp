@@ -53,7 +53,9 @@ std::uint32_t format_of(const Fact&) {
 // For these it depends on the content.
 std::uint32_t format_of(const KeyCreated& created);
 std::uint32_t format_of(const KeysUsed& used);
+std::uint32_t format_of(const ValuesErased& erased);
 std::uint32_t format_of(const KeyChanged& changed);
+std::uint32_t format_of(const WebhookSet& set);
 std::uint32_t format_of(const WorkspaceCreated& created);
 std::uint32_t format_of(const WorkspaceChanged& changed);
 

@@ -73,6 +73,8 @@ struct Event {
     noticeRaised @46 :NoticeRaised;
     deliveriesStated @47 :DeliveriesStated;
     keyCredited @48 :KeyCredited;
+    # Since format 4.
+    keyRehashed @49 :KeyRehashed;
   }
 }
 
@@ -101,6 +103,7 @@ struct KeyCreated {
   scopes @5 :List(Text);
   resource @6 :Resource;
   notBefore @7 :Moment;
+  oldHash @8 :Text;  # since format 4; a recipe, ledger/values/old_hash.hpp
 }
 
 struct KeyScoped {
@@ -120,6 +123,11 @@ struct KeyRotated {
   olderValidUntil @1 :Int64;
   digest @2 :Data;
   hint @3 :Text;
+}
+
+struct KeyRehashed {
+  digest @0 :Data;
+  proof @1 :Data;
 }
 
 struct KeySuspended {}
@@ -248,6 +256,7 @@ struct EventsArchived {
 
 struct ValuesErased {
   keys @0 :List(ErasedKey);
+  values @1 :List(ErasedValue);  # since format 4
 }
 
 struct ErasureFinished {
@@ -263,6 +272,16 @@ struct WebhookSet {
   url @4 :Data;       # erasable 10
   ofWorkspace @5 :Text;
   after @6 :EventSeq;
+  secretId @7 :UInt64;
+  olderSecret @8 :OlderWebhookSecret;
+  hasHeaders @9 :UInt32;  # 0 or 1; they are part of `url`
+  isGone @10 :UInt32;     # 0 or 1
+}
+
+struct OlderWebhookSecret {
+  logKey @0 :UInt64;
+  secretId @1 :UInt64;
+  validUntil @2 :Int64;
 }
 
 struct NoticeRaised {
@@ -359,6 +378,13 @@ struct ErasedKey {
   from @2 :UInt64;
   until @3 :UInt64;
   lost @4 :UInt64;  # bit 1 << Setting, ledger/rules/key_fields.hpp
+}
+
+struct ErasedValue {
+  seq @0 :UInt64;
+  time @1 :Int64;  # of that event
+  ordinal @2 :UInt32;  # never 0
+  row @3 :UInt32;
 }
 
 struct Settings {

@@ -165,11 +165,12 @@ bool map(auto io, schema::Resource field, Of<Resource> auto& resource) {
 // A key's events. map_stream() handles their member `key`.
 
 bool map(auto io, schema::KeyCreated field, Of<KeyCreated> auto& fact) {
-    auto& [key, environment, settings, scopes, origin, digest, hint] = fact;
+    auto& [key, environment, settings, scopes, origin, digest, hint, old_hash] = fact;
     const AtCreation<std::remove_reference_t<decltype((fact.settings))>> created{settings};
     return io(field.origin(origin), field.settings(created), field.environment(environment),
               field.digest(digest), field.hint(hint), field.scopes(scopes),
-              field.resource(settings.resource), field.not_before(settings.not_before));
+              field.resource(settings.resource), field.not_before(settings.not_before),
+              field.old_hash(old_hash));
 }
 
 bool map(auto io, schema::KeyScoped field, Of<KeyScoped> auto& fact) {
@@ -188,6 +189,11 @@ bool map(auto io, schema::KeyRotated field, Of<KeyRotated> auto& fact) {
     auto& [key, version, digest, hint, older_valid_until] = fact;
     return io(field.version(version), field.older_valid_until(older_valid_until),
               field.digest(digest), field.hint(hint));
+}
+
+bool map(auto io, schema::KeyRehashed field, Of<KeyRehashed> auto& fact) {
+    auto& [key, digest, proof] = fact;
+    return io(field.digest(digest), field.proof(proof));
 }
 
 bool map(auto io, schema::KeySuspended, Of<KeySuspended> auto& fact) {
@@ -398,8 +404,14 @@ bool map(auto io, schema::EventsArchived field, Of<EventsArchived> auto& fact) {
 }
 
 bool map(auto io, schema::ValuesErased field, Of<ValuesErased> auto& fact) {
-    auto& [keys] = fact;
-    return io(field.keys(keys));
+    auto& [keys, values] = fact;
+    return io(field.keys(keys), field.values(values));
+}
+
+bool map(auto io, schema::ErasedValue field, Of<ErasedValue> auto& erased) {
+    auto& [seq, time, ordinal, row] = erased;
+    return io(field.seq(seq), field.time(time), field.ordinal(ordinal), field.row(row)) &&
+           ordinal != 0;
 }
 
 bool map(auto io, schema::ErasedKey field, Of<ErasedKey> auto& erased) {
@@ -415,10 +427,18 @@ bool map(auto io, schema::ErasureFinished field, Of<ErasureFinished> auto& fact)
 
 // Webhooks.
 
+bool map(auto io, schema::OlderWebhookSecret field, Of<OlderWebhookSecret> auto& secret) {
+    auto& [log_key, secret_id, valid_until] = secret;
+    return io(field.log_key(log_key), field.secret_id(secret_id), field.valid_until(valid_until));
+}
+
 bool map(auto io, schema::WebhookSet field, Of<WebhookSet> auto& fact) {
-    auto& [webhook, of_workspace, url, types, log_key, after] = fact;
+    auto& [webhook, of_workspace, url, types, log_key, after, secret_id, older_secret, has_headers,
+           is_gone] = fact;
     return io(field.id(webhook.uuid), field.types(types), field.log_key(log_key), field.url(url),
-              field.of_workspace(of_workspace), field.after(after)) &&
+              field.of_workspace(of_workspace), field.after(after), field.secret_id(secret_id),
+              field.older_secret(older_secret), field.has_headers(has_headers),
+              field.is_gone(is_gone)) &&
            types <= all_notice_types;
 }
 

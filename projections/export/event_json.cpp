@@ -1,6 +1,8 @@
 #include "projections/export/event_json.hpp"
 
 #include "ledger/rules/overloaded.hpp"
+#include "ledger/stored/personal.hpp"
+#include "ledger/values/old_hash.hpp"
 #include "projections/export/notice_json.hpp"
 #include "projections/export/value_json.hpp"
 
@@ -73,6 +75,7 @@ private:
         stated_settings(created.settings, after_scopes, "/data/");
         writer_.field("origin", origin_text(created.origin)).field("secretVersion", 1);
         write_text_or_null(writer_.key("hint"), created.hint);
+        if (!created.old_hash.empty()) writer_.field("oldHash", scheme_in_recipe(created.old_hash));
     }
 
     void members(const KeyScoped& scoped) {
@@ -102,6 +105,7 @@ private:
         writer_.field("olderValidUntil", rotated.older_valid_until);
     }
 
+    void members(const KeyRehashed& rehashed) { writer_.field("keyId", to_text(rehashed.key)); }
     void members(const KeySuspended& suspended) { writer_.field("keyId", to_text(suspended.key)); }
     void members(const KeyResumed& resumed) { writer_.field("keyId", to_text(resumed.key)); }
     void members(const KeyRevoked& revoked) { writer_.field("keyId", to_text(revoked.key)); }
@@ -231,6 +235,17 @@ private:
                 .field("keyId", to_text(key.key))
                 .field("from", key.from)
                 .field("until", key.until)
+                .end_object();
+        }
+        writer_.end_array();
+        if (erased.values.empty()) return;
+        writer_.key("values").begin_array();
+        for (const ErasedValue& value : erased.values) {
+            writer_.begin_object()
+                .field("seq", value.seq)
+                .field("time", value.time)
+                .field("name", personal_name(value.ordinal))
+                .field("row", value.row)
                 .end_object();
         }
         writer_.end_array();

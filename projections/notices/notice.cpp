@@ -83,12 +83,27 @@ bool causes_notices(const KeyState& key) {
     return !is_sign_in(key);
 }
 
+NoticeOutline notice_outline_of(const Event& event) {
+    const EventBody& body = event.body;
+    const auto* const raised = std::get_if<NoticeRaised>(&body);
+    const auto* const created = std::get_if<KeyCreated>(&body);
+    const auto type = raised ? std::optional(raised->type) : event_kind_of(body).notice;
+    // Imported keys aren't new to the application, and there can be millions.
+    if (!type || (created && created->origin == Origin::imported)) return {};
+    if (std::holds_alternative<KeyRehashed>(body)) return {};
+    const NoticeTypes types = bit_of(*type);
+    if (type == NoticeType::revoked || type == NoticeType::suspended || type == NoticeType::resumed)
+        return {event.envelope.command_events != 0 ? NoticeLane::status : NoticeLane::access, types};
+    if (std::holds_alternative<KeyRotated>(body))
+        return {NoticeLane::access, bit_of(NoticeType::rotated) | bit_of(NoticeType::updated)};
+    if (std::holds_alternative<KeyScoped>(body)) return {NoticeLane::access, types};
+    return {type == NoticeType::expiring ? NoticeLane::expiry : NoticeLane::routine, types};
+}
+
 std::optional<Notice> notice_of(const Event& event, const Tables& tables, const History& history) {
     const auto* const raised = std::get_if<NoticeRaised>(&event.body);
     const KeyId* const id = raised ? &raised->of_key : key_of(event.body);
-    const auto* const created = std::get_if<KeyCreated>(&event.body);
-    // A million imported keys would delay the next revocation's notice by hours.
-    if (!id || (created && created->origin == Origin::imported)) return {};
+    if (!id || notice_outline_of(event).types == 0) return {};
     const Envelope& envelope = event.envelope;
     const std::optional<KeyState> key = key_after(*id, envelope.seq, tables, history);
     if (!key || !causes_notices(*key)) return {};

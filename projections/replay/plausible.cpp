@@ -4,6 +4,7 @@
 #include "ledger/rules/quota.hpp"
 #include "ledger/values/calendar.hpp"
 #include "ledger/values/limits.hpp"
+#include "ledger/values/old_hash.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -80,7 +81,10 @@ bool is_plausible(const Event& event) {
             [](const WorkspaceChanged& e) {
                 return is_sound(e.before) && is_sound(e.after) && e.before.slug == e.after.slug;
             },
-            [](const KeyCreated& e) { return is_sound(e.settings); },
+            [](const KeyCreated& e) {
+                return is_sound(e.settings) && (e.old_hash.empty() || parse_recipe(e.old_hash));
+            },
+            [](const KeyRehashed&) { return true; },
             [](const KeyChanged& e) {
                 return is_sound(e.before) && is_sound(e.after) && is_window_end(e.window);
             },

@@ -6,6 +6,7 @@ from harness.budget import budget
 FULL = (
     "crash_test",
     "cluster_faults",
+    "soak",
     "client_typescript",
     "description",
     "client_python",

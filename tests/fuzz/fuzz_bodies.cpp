@@ -219,19 +219,21 @@ void check_webhook_bodies(std::string_view text) {
 }
 
 void check_leaks(std::string_view text) {
-    const KnownDigest is_known = [](const Digest& digest) { return digest[0] % 2 == 0; };
+    const TokenLookup lookup = [](std::string_view token) {
+        const Digest digest = digest_of_token(token);
+        return digest[0] % 2 == 0 ? std::optional(digest) : std::nullopt;
+    };
     const auto check_reason = [](const std::string& reason) {
         require(reason.size() <= reason_bytes_max && is_utf8(reason));
     };
-    if (const auto report = parse_leak_report(text, is_known); is_read(report)) {
+    if (const auto report = parse_leak_report(text, lookup); is_read(report)) {
         require(!report->command.digests.empty());
         require(report->command.digests.size() == report->command.reasons.size());
         std::ranges::for_each(report->command.reasons, check_reason);
     }
-    if (const auto matches = parse_github_report(text, is_known); is_read(matches)) {
-        for (const GithubMatch& match : *matches) check_reason(match.reason);
-        parsed(github_feedback(*matches));
-    }
+    const std::vector<GithubMatch> matches = parse_github_report(text, lookup).matches;
+    for (const GithubMatch& match : matches) check_reason(match.reason);
+    parsed(github_feedback(matches));
     std::string problem;
     const bool has_keys = GithubKeys::parse(text, problem).has_value();
     require(has_keys == problem.empty());

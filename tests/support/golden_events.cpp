@@ -228,6 +228,8 @@ KeysUsed charged() {
 }  // namespace
 
 std::vector<Event> golden_events() {
+    KeyCreated with_old_hash = created();
+    with_old_hash.old_hash = "sha512$0$0$0$0$64$0$$0$";
     WorkspaceDocument renamed = document();
     renamed.name = "Acme";
     renamed.errors.reset();
@@ -312,6 +314,21 @@ std::vector<Event> golden_events() {
         full(KeyCredited{key, 5'000}),
         full(WorkspaceCreated{bounded}),
         full(in_debt),
+        full(WebhookSet{.webhook = {uuid(0x55)},
+                        .of_workspace = "acme",
+                        .url = "https://hooks.example/T0/secret#c2VhbGVk",
+                        .types = bit_of(NoticeType::revoked),
+                        .log_key = 0x0a1b2c3d,
+                        .after = {},
+                        .secret_id = 0x1122334455667788,
+                        .older_secret = OlderWebhookSecret{7, 9, at("2026-12-01T00:00:00Z")},
+                        .has_headers = true,
+                        .is_gone = true}),
+        full(ValuesErased{
+            .keys = {},
+            .values = {{.seq = 100, .time = at("2026-11-21T20:00:00Z"), .ordinal = 9, .row = 3}}}),
+        full(with_old_hash),
+        full(KeyRehashed{key, digest(0x10), digest(0x40)}),
     };
 }
 

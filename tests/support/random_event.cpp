@@ -157,6 +157,7 @@ public:
         fact.origin = one_of(Origin::account);
         fact.digest = bytes<32>();
         fact.hint = text();
+        fact.old_hash = text();
     }
     void fill(KeyScoped& fact) { fact = {.key = key(), .before = texts(), .after = texts()}; }
     void fill(KeyChanged& fact) {
@@ -180,6 +181,7 @@ public:
     void fill(KeySuspended& fact) { fact.key = key(); }
     void fill(KeyResumed& fact) { fact.key = key(); }
     void fill(KeyRevoked& fact) { fact.key = key(); }
+    void fill(KeyRehashed& fact) { fact = {key(), bytes<32>(), bytes<32>()}; }
     void fill(KeyCredited& fact) { fact = {key(), u64()}; }
     void fill(KeysUsed& fact) {
         fact.flush = {.node = u64(), .boot = u64(), .number = u64()};
@@ -281,6 +283,12 @@ public:
                              .until = u64() | 1,  // a list of empty structs is never written
                              .lost = number<std::uint32_t>() % (1U << settings_count)};
         });
+        fact.values = several([&] {
+            return ErasedValue{.seq = u64(),
+                               .time = Timestamp(Duration(number<std::uint32_t>())),
+                               .ordinal = 1 + number<std::uint32_t>() % 10,
+                               .row = number<std::uint32_t>()};
+        });
     }
 
     void fill(ErasureFinished& fact) { fact = {.node = u64(), .until = u64()}; }
@@ -289,6 +297,11 @@ public:
         const NoticeTypes types = number<NoticeTypes>() & all_notice_types;
         fact = {{bytes<16>()}, text(), text(), types, number<std::uint32_t>(), {}};
         fact.after = maybe([&] { return seq(); });
+        fact.secret_id = u64();
+        fact.older_secret =
+            maybe([&] { return OlderWebhookSecret{number<std::uint32_t>(), u64(), time()}; });
+        fact.has_headers = u64() % 2 == 1;
+        fact.is_gone = u64() % 2 == 1;
     }
     void fill(NoticeRaised& fact) {
         const NoticeType type = std::max(one_of(NoticeType::used_after_end), NoticeType::expiring);

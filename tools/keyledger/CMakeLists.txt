@@ -20,6 +20,7 @@ add_library(tools_base STATIC
     input/read_file.cpp
     input/single_byte_text.cpp
     logging/log_line.cpp
+    leaks/scanner_report.cpp
     logging/logging.cpp
     settings/endpoint.cpp
     settings/setting_names.cpp
@@ -124,16 +125,22 @@ add_library(tools_commands STATIC
     audit/watch_state.cpp
     audit/watched_server.cpp
     backup/backup.cpp
+    backup/differences.cpp
     backup/kept_backup.cpp
+    backup/key_difference.cpp
     backup/keys_compare.cpp
-    backup/keys_elsewhere.cpp
+    backup/lost_changes.cpp
+    backup/lost_events.cpp
     backup/missing_erasures.cpp
+    backup/narrowing.cpp
+    backup/other_copy.cpp
     backup/other_log_key.cpp
     backup/recover.cpp
     backup/recover_lost_file.cpp
     backup/recovered_ledger.cpp
     backup/recovery_steps.cpp
     backup/removed_details.cpp
+    backup/repairs.cpp
     backup/restore.cpp
     backup/restore_target.cpp
     backup/restored_ledger.cpp
@@ -168,18 +175,29 @@ add_library(tools_commands STATIC
     import/import_batches.cpp
     import/import_cells.cpp
     import/import_columns.cpp
+    import/import_credential.cpp
     import/import_cutter.cpp
     import/import_digest.cpp
+    import/import_dry_run.cpp
     import/import_existing.cpp
     import/import_first_reading.cpp
+    import/import_flags.cpp
     import/import_format.cpp
+    import/import_harmless.cpp
     import/import_item.cpp
+    import/import_json.cpp
+    import/import_limits.cpp
+    import/import_lists.cpp
+    import/import_plan.cpp
+    import/import_row.cpp
+    import/import_sources.cpp
     import/import_state.cpp
     import/import_time.cpp
     import/keys_import.cpp
     leaks/leak_report.cpp
     leaks/leaked_text.cpp
     leaks/leaked_tokens.cpp
+    leaks/masked_tokens.cpp
     program/audit_commands.cpp
     program/backup_commands.cpp
     program/client_commands.cpp

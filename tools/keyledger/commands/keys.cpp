@@ -148,6 +148,7 @@ ExitCode list_keys(Api& api) {
                                                {"unused-since", "unusedSince"},
                                                {"expires-before", "expiresBefore"},
                                                {"rotated-before", "rotatedBefore"},
+                                               {"old-hash", "oldHash"},
                                                {"search", "q"},
                                                {"as-of", "asOf"},
                                                {"order", "order"}}),

@@ -85,6 +85,7 @@ constexpr CommandFlag list_flags[] = {
     {"unused-since", "TIME", "Only keys not used since this time, such as -90d"},
     {"expires-before", "TIME", "Only keys that expire by this time, such as +14d"},
     {"rotated-before", "TIME", "Only keys not rotated since this time, such as -365d"},
+    {"old-hash", "", "Only imported keys that still have another system's hash"},
     {"search", "TEXT", "Only keys with this text in their name, owner, ID or hint"},
     {"as-of", "SEQ|TIME", "As of this event or time, instead of now"},
     {"order", "oldest|newest", "Sort order: which come first [oldest]"},
@@ -127,6 +128,14 @@ constexpr CommandFlag import_flags[] = {
     all_scopes,
     {"encoding", "NAME",
      "Encoding of a table that is not in Unicode, such as windows-1252 [detected]"},
+    {"column", "FIELD=NAME", "Read the column NAME as this field; repeatable"},
+    {"ignore-column", "NAME", "Import the keys without this column; repeatable"},
+    {"dry-run", "", "Show what each column becomes, and import nothing"},
+    {"tokens", "", "The file has tokens in the clear; only their digests are sent"},
+    {"hash", "NAME", "Algorithm of plain hashes: sha256, sha512, sha512-unhex or hmac-sha256"},
+    {"hash-skips-prefix", "", "Only the part of each token after its prefix was hashed"},
+    {"units-per-dollar", "N", "Units of a quota for each dollar of a budget [100]"},
+    {"exported-at", "TIME", "Time of the export, from which a ttl counts [the file's time]"},
     {"skip-existing", "", "Skip and count keys whose digest already exists"},
     {"resume", "", "Continue where the last import of this file stopped"},
     {"state", "FILE", "File that records the progress [FILE.import-state, or in ~/.local/state]"},
@@ -134,8 +143,8 @@ constexpr CommandFlag import_flags[] = {
 constexpr CommandFlag compare_flags[] = {
     {"with", "DIR|FILE", "Other copy of the ledger: a data directory, a backup, or exported events",
      true},
-    {"workspace", "SLUG", "Only keys of this workspace"},
-    {"revoke", "", "Revoke the keys that are revoked in the other copy"},
+    {"workspace", "SLUG", "Only changes in this workspace"},
+    {"revoke", "", "Repeat the other copy's revocations and other restrictions"},
     {"reason", "TEXT", "With --revoke: reason, recorded in the events"},
     {"yes", "", "Skip the confirmation; required without a terminal"},
     {.name = "output",
@@ -286,17 +295,24 @@ constexpr CommandRow rows[] = {
      .client = ClientUse::commands},
     {.run = via_api<import_keys>,
      .words = "keys import",
-     .summary = "Import existing keys by their SHA-256 hashes",
+     .summary = "Import existing keys from another system",
      .about =
          "Each line of FILE (- reads standard input) is one key, in the format of the API's "
          "import:\n"
          "  {\"digest\": \"sha256:HEX\", \"name\": \"...\", \"environment\": \"live\", \"scopes\": "
          "[]}\n"
-         "FILE can also be a table from a database or spreadsheet, with column names in the first "
-         "line,\n"
-         "or a list of digests. Digests are SHA-256 in hexadecimal or Base64; tokens of Laravel "
-         "Sanctum\n"
-         "(id|secret) are hashed locally.\n\n"
+         "FILE can also be a table with column names in the first line, other JSON, or a list of\n"
+         "digests. The exports of Unkey, better-auth, LiteLLM, Kong, Laravel Sanctum,\n"
+         "djangorestframework-api-key and django-rest-knox are recognized. Hashes can be SHA-256,\n"
+         "SHA-512, HMAC-SHA-256, bcrypt, PBKDF2, scrypt or Argon2.\n"
+         "\n"
+         "A value in a column that is neither understood nor known to be harmless stops the\n"
+         "import. Start with --dry-run, then use --column or --ignore-column. FIELD is one of:\n"
+         "  a field of a key as the API names it, such as owner, scopes, expiresAt or allowedIps\n"
+         "  digest, token, prefix, revoked, enabled, status, ttl, ownerType, metadata.MEMBER\n"
+         "  rateLimit[/WINDOW], rateLimit.window, quota[/WINDOW], quota.window, remaining, used\n"
+         "  budget[/WINDOW], spend, scopes/RESOURCE\n"
+         "\n"
          "Keys that a table marks as revoked, disabled, suspended or deleted, in a column such as\n"
          "status, revoked_at or enabled, are left out. The whole table is read before the first "
          "key is\n"
@@ -324,18 +340,13 @@ constexpr CommandRow rows[] = {
      .client = ClientUse::commands},
     {.run = via_api<compare_keys>,
      .words = "keys compare",
-     .summary = "Find keys that another copy of the ledger has revoked, but this one accepts",
-     .about = "A ledger that was restored, or recovered on one node, lacks all changes made later. "
-              "This\n"
-              "command lists the keys that the other copy has revoked, suspended, rotated, or "
-              "limited to\n"
-              "fewer scopes, a shorter validity, a lower rate limit or quota, other addresses or "
-              "origins,\n"
-              "or an account, if that is not so here. The other copy is an old data directory, "
-              "which is\n"
-              "only read, or the output of `audit export`. --revoke repeats the revocations, in "
-              "batches;\n"
-              "running it again is safe, and lists what is left.\n",
+     .summary = "List what only another copy of the ledger has, and repeat its restrictions",
+     .about = "A ledger that was restored, or recovered on one node, lacks all later changes.\n"
+              "This command lists them, from an old data directory, which is only read, or from\n"
+              "the output of `audit export`. --revoke repeats those that restricted access:\n"
+              "revocations, suspensions, ended tokens, narrower scopes and lower limits. It\n"
+              "never widens access, and running it again changes nothing. It exits with 5 if\n"
+              "a restriction is left for you to repeat.\n",
      .example = "keyledger keys compare --with /mnt/old/keyledger\n"
                 "keyledger keys compare --with history.ndjson --revoke --yes\n",
      .flags = compare_flags,
@@ -363,7 +374,8 @@ constexpr CommandRow rows[] = {
               "command\n"
               "changes nothing and does not count as a check. Exit code 1 if a token, or a line "
               "that is a\n"
-              "single word, matches no key.\n",
+              "single word, matches no key.\n"
+              "Exit code 1 also if the file has masked findings, is cut off, or is not text.\n",
      .example = "keyledger tokens find --file leaked.txt\n",
      .flags = find_flags,
      .client = ClientUse::reads,
@@ -377,7 +389,8 @@ constexpr CommandRow rows[] = {
               "Shows the\n"
               "result for each token, by digest. Exit code 1 if a token, or a line that is a "
               "single word,\n"
-              "matches no key, 5 if the last administrator key was kept.\n",
+              "matches no key, 5 if the last administrator key was kept.\n"
+              "Exit code 1 also if the file has masked findings, is cut off, or is not text.\n",
      .example = "keyledger tokens revoke --file leaked.txt --reason 'found on a forum'\n"
                 "keyledger tokens revoke --yes < leaked.txt\n",
      .flags = tokens_flags,

@@ -142,10 +142,11 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
       trust_({settings.trusted_networks, settings.trusted_proxies}),
       portals_(checker_, keys_),
       authenticator_(checker_, trust_, sequencer_, portals_),
-      data_(checker_, trust_, authenticator_, sequencer_, threads_),
+      old_hashes_(tables, sequencer_),
+      data_(checker_, trust_, authenticator_, sequencer_, old_hashes_, threads_),
       newest_backup_(settings.data),
       door_(tables, history_, sequencer_, authenticator_, checker_, system_random(),
-            history_thread_),
+            history_thread_, old_hashes_),
       application_(tables, signal_, data_, door_,
                    {.log = *ledger.opened.log, .signer = signer_, .sealer = sealer_, .keys = keys_},
                    backups(ledger), portals_,
@@ -157,13 +158,14 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
     application_.set_profiles(shipped_workspaces());
     application_.set_portal_url(settings.portal_url);
     application_.set_metrics([this] {
-        return metrics_page({tables_, checker_, sequencer_.counts(), server_->counts(),
+        return metrics_page({tables_, checker_, old_hashes_, sequencer_.counts(),
+                             server_->counts(),
                              signer_.published()->head.size, member_ == nullptr, member_.get(),
                              member_ ? &member_->commit_log().sync_times() : nullptr,
                              certificates(),
                              witnesses_ ? witnesses_->states() : std::vector<WitnessState>(),
                              disk_.space(), disk_.full_in(), oldest_details(),
-                             webhook_statuses()});
+                             webhook_statuses(), newest_backup_.time()});
     });
     application_.set_disk([this] { return disk_.space(); });
 }
@@ -173,7 +175,20 @@ RunningNode::~RunningNode() {
     disk_.stop();
 }
 
+std::string RunningNode::read_peppers() {
+    if (const std::string& path = settings_.import_pepper_file; !path.empty()) {
+        FileText file = read_file(path, token_file_bytes_max);
+        auto parsed = file.problem.empty() ? parse_peppers(file.text) : file.problem;
+        wipe(file.text);
+        if (const auto* problem = std::get_if<std::string>(&parsed))
+            return "can't use import.pepper_file " + path + ": " + *problem;
+        old_hashes_.peppers = std::get<std::vector<Pepper>>(std::move(parsed));
+    }
+    return {};
+}
+
 std::string RunningNode::begin(const std::vector<std::uint16_t>& ports) {
+    if (std::string problem = read_peppers(); !problem.empty()) return problem;
     watch_disk();
     if (!member_) {
         application_.set_quarantine(ledger_.quarantine);
@@ -451,6 +466,16 @@ std::string RunningNode::prepare_notices(const std::vector<std::uint16_t>& ports
         }
         return listeners;
     };
+    sending.rules.proxy = {.server = parse_server_url(settings_.notices.proxy),
+                           .direct = settings_.notices.no_proxy,
+                           .by_name = settings_.notices.proxy_by_name};
+    if (!settings_.notices.proxy_credentials.empty()) {
+        const FileText read = read_token_file(settings_.notices.proxy_credentials);
+        if (!read.problem.empty()) return "notices.proxy_credentials: " + read.problem;
+        if (read.text.find(':') == std::string::npos || read.text.find('\n') != std::string::npos)
+            return "notices.proxy_credentials: the file must have one line, USER:PASSWORD";
+        sending.rules.proxy.credentials = read.text;
+    }
     sending.authority = settings_.notices.ca;
     sending.leads = [this] { return member_->leads(); };
     sending.is_current = [this] { return static_cast<const Cluster&>(*member_).is_current(); };

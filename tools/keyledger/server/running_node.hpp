@@ -5,6 +5,7 @@
 #include "http/door/admin_door.hpp"
 #include "http/door/history_thread.hpp"
 #include "http/forward/follower_requests.hpp"
+#include "http/hashes/hash_search.hpp"
 #include "http/notices/webhook_sender.hpp"
 #include "http/server/server.hpp"
 #include "replication/cluster/cluster_member.hpp"
@@ -82,6 +83,7 @@ private:
     std::optional<Timestamp> oldest_details() const;
     BackupSources backups(ServedLedger& ledger);
     std::string open_cosigner();
+    std::string read_peppers();
     void say_who_this_is();
     void ask_for_root_key(const WantedRootKey& wanted);
     std::string log_key_for(const MemberNode& node) const;
@@ -111,6 +113,7 @@ private:
     const CallerTrust trust_;
     const PortalSessions portals_;
     const Authenticator authenticator_;
+    OldHashes old_hashes_;
     DataPlane data_;
     HistoryThread history_thread_;
     HistoryThread backup_thread_{"backup"};

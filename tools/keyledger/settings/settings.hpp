@@ -71,6 +71,8 @@ struct WitnessSettings {
 struct NoticeSettings {
     std::vector<AddressRange> allowed_networks;
     std::string ca;
+    std::string proxy, proxy_credentials;
+    std::vector<std::string> no_proxy, proxy_by_name;
 };
 
 // Who may report leaked tokens without a key.
@@ -90,6 +92,7 @@ struct Settings {
     WitnessSettings witness;
     NoticeSettings notices;
     LeakSettings leaks;
+    std::string import_pepper_file;
     std::vector<Endpoint> listen = {*parse_endpoint("127.0.0.1:8470")};
     std::string tls_cert;
     std::string tls_key;

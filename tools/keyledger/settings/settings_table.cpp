@@ -1,5 +1,6 @@
 #include "tools/keyledger/settings/settings_table.hpp"
 
+#include "http/notices/proxy_rules.hpp"
 #include "tools/keyledger/settings/witness_setting.hpp"
 
 #include <algorithm>
@@ -301,6 +302,25 @@ const SettingRow settings[] = {
     {"notices.ca", serve, anywhere, "FILE",
      "Certificate authorities (PEM) that webhooks trust in addition to the system's",
      [](Settings& s) { return path(s.notices.ca); }},
+    {"notices.proxy", serve, anywhere, "URL", "Send webhooks through this HTTP proxy, with CONNECT",
+     [](Settings& s) -> Field {
+         return TextField{s.notices.proxy, "http://HOST:PORT", proxy_url_problem};
+     }},
+    {"notices.proxy_credentials", serve, anywhere, "FILE", "File with USER:PASSWORD for the proxy",
+     [](Settings& s) { return path(s.notices.proxy_credentials); }},
+    {"notices.no_proxy", serve, anywhere, "HOST",
+     "Domains, addresses and networks that webhooks call without the proxy",
+     [](Settings& s) -> Field {
+         return TextsField{s.notices.no_proxy, "a domain or a network", proxy_exception_problem};
+     }},
+    {"notices.proxy_by_name", serve, anywhere, "DOMAIN",
+     "Trusted domains that the proxy resolves itself; for others it is given a checked address",
+     [](Settings& s) -> Field {
+         return TextsField{s.notices.proxy_by_name, "a domain", proxy_domain_problem};
+     }},
+    {"import.pepper_file", serve, anywhere, "FILE",
+     "The peppers of keys that were imported as HMAC-SHA-256, one a line (docs/migrating.md)",
+     [](Settings& s) { return path(s.import_pepper_file); }},
     {"leaks.github_keys", serve, anywhere, "FILE",
      "GitHub's secret scanning keys (docs/leaks.md); without them, its leak reports are refused",
      [](Settings& s) { return path(s.leaks.github_keys); }},

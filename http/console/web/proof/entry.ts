@@ -119,6 +119,7 @@ export const TYPES = {
   20: 'QuotaReturned',
   23: 'DetailsRemoved',
   30: 'KeyCredited',
+  31: 'KeyRehashed',
 } as const;
 export type EventType = (typeof TYPES)[keyof typeof TYPES];
 

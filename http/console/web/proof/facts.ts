@@ -52,6 +52,7 @@ function dataOf(event: ProvedEvent): Record<string, unknown> {
         hint: body.text(3),
         scopes: body.texts(4),
         resource: resourceIn(body.struct(5)),
+        ...(body.text(7) ? { oldHash: body.text(7).split('$')[0] } : {}),
       };
     case 'KeyScoped':
       return { before: { scopes: body.texts(0) }, after: { scopes: body.texts(1) } };

@@ -5,7 +5,7 @@
 const LAYOUT = `
 WorkspaceCreated 0 WorkspaceDocument
 WorkspaceChanged 0 WorkspaceDocument WorkspaceDocument
-KeyCreated 1 Settings - - - - Resource Moment
+KeyCreated 1 Settings - - - - Resource Moment -
 KeyScoped 0 - -
 KeyChanged 2 Settings Settings
 KeyRotated 2 - -
@@ -28,14 +28,16 @@ RetentionSet 3
 UsageSummarized 2 [StatedUse] [StatedRun]
 DetailsRemoved 3
 EventsArchived 1 -
-ValuesErased 0 [ErasedKey]
+ValuesErased 0 [ErasedKey] [ErasedValue]
 ErasureFinished 2
-WebhookSet 3 - - EventSeq
+WebhookSet 5 - - EventSeq OlderWebhookSecret
 NoticeRaised 6
 DeliveriesStated 4 [EventSeq] [EventSeq]
 KeyCredited 1
+KeyRehashed 0 - -
 Event 10 - - - - - Idempotency -
 Idempotency 0 - -
+OlderWebhookSecret 3
 UseRow 12 - - -
 StatedUse 7 Moment [StatedLease] [StatedSecret] [DayOfUse]
 StatedLease 7
@@ -43,6 +45,7 @@ StatedSecret 3
 DayOfUse 3
 StatedRun 4
 ErasedKey 5
+ErasedValue 3
 Settings 0 - - - Moment RateLimit QuotaLimit [AddressRange] Resource Moment KeyRef -
 KeyRef 2
 EventSeq 1
