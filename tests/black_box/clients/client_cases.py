@@ -38,6 +38,7 @@ JSON, or `{"error": {"unavailable": bool, "status": int, "code": str, "rule": st
 """
 
 import concurrent.futures
+import http.client
 
 from gateways.preflights import PERMISSION, PREFLIGHT, cors_headers
 from harness.lossy_proxy import LossyProxy
@@ -291,6 +292,22 @@ class ClientCases(GuardCases):
             with self.subTest(source):
                 printed = self.run_example(source, code, environment)
                 self.assertEqual(printed, code_blocks(self.readme, "text")[0])
+
+    def streaming_command(self, endpoint):
+        """Serves the README's endpoint. Its `generate` gives three words, and waits to be ended."""
+        raise NotImplementedError
+
+    def test_the_readmes_stream_charges_a_client_that_hangs_up(self):
+        (endpoint,) = (one for one in code_blocks(self.readme, self.language) if "/stream" in one)
+        driver = Driver(self.streaming_command(endpoint), {}, self.server.directory / "stream.log")
+        self.addCleanup(driver.close)
+        key = self.customer(quota={"limit": 100})
+        client = http.client.HTTPConnection("127.0.0.1", driver.http.port, timeout=ATTEMPT_SECONDS)
+        client.request("GET", "/stream", headers={"X-Api-Key": key.token})
+        self.assertEqual(client.getresponse().read(3), b"abc")
+        self.assertEqual(self.remaining(key.id), 99)
+        client.close()
+        eventually(lambda: self.remaining(key.id) == 96, ATTEMPT_SECONDS, "the charge")
 
     def test_the_life_of_a_key(self):
         do = self.shared.do

@@ -34,6 +34,25 @@ func main() {
     panic(http.Serve(listener, mux))
 }
 """
+STREAMING_PROGRAM = """package main
+
+import ("context"; "fmt"; "log"; "net"; "net/http"; "time"; "keyledger.example/keyledger")
+
+func generate(ctx context.Context) <-chan string {
+    words := make(chan string)
+    go func() { words <- "a"; words <- "b"; words <- "c"; <-ctx.Done(); close(words) }()
+    return words
+}
+
+func main() {
+    kl, mux := keyledger.New("%s", "%s"), http.NewServeMux()
+    kl.Timeout = 30 * time.Second
+    %s
+    listener, _ := net.Listen("tcp", "127.0.0.1:0")
+    fmt.Println("listening", listener.Addr().(*net.TCPAddr).Port)
+    panic(http.Serve(listener, mux))
+}
+"""
 scratch = None
 
 
@@ -98,6 +117,10 @@ class Go(client_cases.ClientCases, client_cases.EarlierMiddlewareCases, Transpor
 
     def run_example(self, source, code, environment):
         return run(build(source, "example", code), environment=environment)
+
+    def streaming_command(self, endpoint):
+        code = STREAMING_PROGRAM % (self.proxy.url, self.server.root_token, endpoint)
+        return [build("package", "streaming", code)]
 
     def test_vet_and_gofmt_find_nothing(self):
         go("package", "vet", MODULE)

@@ -19,6 +19,32 @@ FOLDER = "tools/clients/python"
 TOOLS = ROOT / "build" / "client-python" / "bin"
 DRIVERS = ROOT / "tests" / "black_box" / "clients" / "drivers"
 PIP = (TOOLS / "pip", "--quiet", "--disable-pip-version-check")
+STREAMING_PROGRAM = """
+import asyncio, socket, keyledger, uvicorn
+kl = keyledger.Keyledger("%s", "%s", timeout=30)
+
+async def generate():
+    for word in "abc":
+        yield word
+    await asyncio.Event().wait()
+%s
+listener = socket.create_server(("127.0.0.1", 0))
+print("listening", listener.getsockname()[1], flush=True)
+uvicorn.Server(uvicorn.Config(app, log_level="error")).run([listener])
+"""
+# More charges than threads, so that some still wait when they are cancelled and the program ends.
+CANCELLING_PROGRAM = """
+import asyncio, sys, keyledger
+url, token, key_id = sys.argv[1:]
+kl = keyledger.Keyledger(url, token, timeout=30)
+
+async def main():
+    print((await kl.charge_async(key_id, 10))["quota"]["remaining"])
+    for _ in range(50):
+        kl.charge_async(key_id, 1).cancel()
+
+asyncio.run(main())
+"""
 scratch = None
 
 
@@ -64,6 +90,16 @@ class Python(client_cases.ClientCases, TransportCases, LedgerCase):
 
     def run_example(self, source, code, environment):
         return run(installed(source) / "bin" / "python", "-I", "-c", code, environment=environment)
+
+    def streaming_command(self, endpoint):
+        code = STREAMING_PROGRAM % (self.proxy.url, self.server.root_token, endpoint)
+        return [*python_with_frameworks(), "-c", code]
+
+    def test_cancelled_charges_are_made(self):
+        key = self.customer(quota={"limit": 100})
+        arguments = (self.proxy.url, self.server.root_token, key.id)
+        printed = run(*python_with_frameworks(), "-c", CANCELLING_PROGRAM, *arguments)
+        self.assertEqual((printed, self.remaining(key.id)), ("90\n", 40))
 
     def test_websockets_options_per_request_and_bad_settings(self):
         python = installed("package") / "bin" / "python"

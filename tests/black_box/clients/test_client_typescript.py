@@ -20,6 +20,19 @@ README = LIBRARY / "README.md"
 PROGRAMS = ROOT / "tests" / "black_box" / "clients" / "drivers" / "typescript"
 MODULES = ROOT / "build" / "client-typescript" / "node_modules"
 PACKED_BYTES_MAX = 20_000
+STREAMING_PROGRAM = """
+import { once } from "node:events";
+import express from "express";
+import { Keyledger, expressGuard, keyOf } from "keyledger";
+const app = express(), client = new Keyledger({ url: "%s", token: "%s", timeout: 30000 });
+
+async function* generate(signal) {
+  yield* "abc";
+  await once(signal, "abort");
+}
+%s
+const server = app.listen(0, "127.0.0.1", () => console.log(`listening ${server.address().port}`));
+"""
 
 
 def scratch():
@@ -107,6 +120,11 @@ class Fetch(Framework, ClientCases, LedgerCase):
         project = new_project(scratch(), *(arguments or [git_url()]))
         (project / "example.mjs").write_text(code)
         return run("node", "example.mjs", cwd=project, environment=environment)
+
+    def streaming_command(self, endpoint):
+        program = compiled_project() / "streaming.mjs"
+        program.write_text(STREAMING_PROGRAM % (self.proxy.url, self.server.root_token, endpoint))
+        return ["node", program]
 
     def test_call_returns_text_as_text(self):
         checkpoint = self.shared.do("call", method="GET", path="/v1/ledger/checkpoint")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/url"
+	"time"
 )
 
 // Patch is a JSON merge patch: it changes the fields that it names, and nil clears one.
@@ -119,11 +120,20 @@ func (c *Client) ListAccounts(
 	return Pages(ctx, c, workspacePath(workspace)+"/accounts", query, visit)
 }
 
-// Charge takes a cost from the quota for work already done, even below zero.
+// uncancelled keeps only the values of a context, as context.WithoutCancel does since Go 1.21.
+type uncancelled struct{ context.Context }
+
+func (uncancelled) Deadline() (time.Time, bool) { return time.Time{}, false }
+func (uncancelled) Done() <-chan struct{}       { return nil }
+func (uncancelled) Err() error                  { return nil }
+
+// Charge takes a cost from the quota for work already done, even below zero. It ignores the
+// cancellation and deadline of ctx, so a client that hangs up still pays. Timeout and Retries
+// limit how long it takes.
 func (c *Client) Charge(
 	ctx context.Context, id string, charge ChargeKey, options ...Option,
 ) (ChargeResult, error) {
-	return call[ChargeResult](ctx, c, "POST", keyPath(id)+":charge", charge, options)
+	return call[ChargeResult](uncancelled{ctx}, c, "POST", keyPath(id)+":charge", charge, options)
 }
 
 // Credit tops up the quota without changing its limit.

@@ -3,12 +3,17 @@
 # Any stands for JSON.
 # ruff: noqa: ANN401
 
+import asyncio
+import contextvars
+import functools
 import json
+import logging
 import random
 import ssl
 import time
 import uuid
 from collections.abc import Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Unpack, cast
 from urllib.parse import quote, urlencode
 
@@ -212,6 +217,32 @@ class Keyledger:
         return cast(
             schema.ChargeResult, self.call("POST", path, body, idempotency_key=idempotency_key)
         )
+
+    def charge_async(
+        self,
+        key_id: str,
+        cost: int,
+        *,
+        reason: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> asyncio.Future[schema.ChargeResult]:
+        """`charge` for asyncio. It starts at once, and goes on if the caller is cancelled."""
+
+        def send() -> schema.ChargeResult:
+            try:
+                return self.charge(key_id, cost, reason=reason, idempotency_key=idempotency_key)
+            except KeyledgerError:
+                # A cancelled caller never sees the error.
+                logging.getLogger("keyledger").exception("could not charge %s to %s", cost, key_id)
+                raise
+
+        sending = self._charge_threads.submit(contextvars.copy_context().run, send)
+        return asyncio.shield(asyncio.wrap_future(sending))
+
+    @functools.cached_property
+    def _charge_threads(self) -> ThreadPoolExecutor:
+        # Not the loop's default executor: a slow keyledger must not block the application's DNS.
+        return ThreadPoolExecutor(thread_name_prefix="keyledger-charge")
 
     def credit(
         self,

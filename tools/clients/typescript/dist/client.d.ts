@@ -16,7 +16,10 @@ export declare class Keyledger {
     paginate<T = unknown>(path: string, query?: Query, options?: RequestOptions): AsyncGenerator<T, void, undefined>;
     /** Checks a token. A denial is a result with `valid: false`, not an error. */
     verify(token: string, check?: VerifyOptions, options?: RequestOptions): Promise<Verdict>;
-    /** Takes units from the quota of a key or account after the work is done, even below zero. */
+    /**
+     * Takes units from the quota of a key or account after the work is done, even below zero.
+     * It ignores `signal`, so a client that hangs up still pays.
+     */
     charge(id: string, charge: api.ChargeKey, options?: RequestOptions): Promise<api.ChargeResult>;
     /** Adds units to the quota of a key or account, without changing its limit. */
     credit(id: string, credit: api.CreditKey, options?: RequestOptions): Promise<api.Key>;

@@ -29,9 +29,13 @@ export class Keyledger {
             return verdict;
         throw new KeyledgerError(200, { detail: "the response is not a verdict; check the url" });
     }
-    /** Takes units from the quota of a key or account after the work is done, even below zero. */
+    /**
+     * Takes units from the quota of a key or account after the work is done, even below zero.
+     * It ignores `signal`, so a client that hangs up still pays.
+     */
     charge(id, charge, options) {
-        return this.#post(keyPath(id, ":charge"), charge, options);
+        const uncancelled = { ...options, signal: undefined };
+        return this.#post(keyPath(id, ":charge"), charge, uncancelled);
     }
     /** Adds units to the quota of a key or account, without changing its limit. */
     credit(id, credit, options) {

@@ -48,9 +48,13 @@ export class Keyledger {
     throw new KeyledgerError(200, { detail: "the response is not a verdict; check the url" });
   }
 
-  /** Takes units from the quota of a key or account after the work is done, even below zero. */
+  /**
+   * Takes units from the quota of a key or account after the work is done, even below zero.
+   * It ignores `signal`, so a client that hangs up still pays.
+   */
   charge(id: string, charge: api.ChargeKey, options?: RequestOptions) {
-    return this.#post<api.ChargeResult>(keyPath(id, ":charge"), charge, options);
+    const uncancelled = { ...options, signal: undefined };
+    return this.#post<api.ChargeResult>(keyPath(id, ":charge"), charge, uncancelled);
   }
 
   /** Adds units to the quota of a key or account, without changing its limit. */

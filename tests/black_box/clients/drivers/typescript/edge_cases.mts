@@ -94,6 +94,12 @@ test("aborting ends a call with the caller's reason", async () => {
   }
 });
 
+test("a charge is sent and retried although its signal is aborted", async () => {
+  const { client, sent } = scripted([json({}, 503), json({ cost: 3 })]);
+  const charged = await client.charge("id", { cost: 3 }, { signal: AbortSignal.abort() });
+  assert.deepEqual([charged.cost, sent.length], [3, 2]);
+});
+
 test("replacing a lost token is conditional, and gives up", async () => {
   const lost = json({ key: { id: "id", revision: 7 }, token: null });
   for (const replies of [[lost], [lost, json({}, 412)]]) {
