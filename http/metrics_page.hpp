@@ -1,7 +1,6 @@
 #pragma once
 // /metrics: the parts' counts as Prometheus text. The one place that knows that format.
 
-#include "http/hashes/hash_search.hpp"
 #include "http/notices/webhook_status.hpp"
 #include "http/server/transport_counts.hpp"
 #include "http/verify/checker.hpp"
@@ -34,7 +33,7 @@ struct WitnessState {
 struct MetricsSources {
     const Tables& tables;
     const Checker& checker;
-    const OldHashes& old_hashes;
+    std::uint64_t slow_hashes = 0;
     const SequencerCounts& sequencer;
     TransportCounts transport;
     std::uint64_t checkpoint_size = 0;  // events that the newest signed checkpoint covers

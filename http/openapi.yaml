@@ -413,6 +413,11 @@ paths:
           in: query
           schema:
             $ref: '#/components/schemas/TimeParameter'
+        - name: oldHash
+          in: query
+          description: Only keys that have, or don't have, the field `oldHash`.
+          schema:
+            type: boolean
         - name: rotatedBefore
           in: query
           description: Only keys whose newest token is older than this.
@@ -2099,8 +2104,8 @@ paths:
       operationId: changeWebhook
       summary: Update a webhook, or send its notices again
       description: |
-        Scopes `workspaces:write` and `events:read`. A JSON merge patch (RFC 7396). The workspace and the secret
-        can't be changed.
+        Scopes `workspaces:write` and `events:read`. A JSON merge patch (RFC 7396). The workspace can't be
+        changed, and `:rotate` replaces the secret.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -2139,6 +2144,8 @@ paths:
           $ref: '#/components/responses/Forbidden'
         '404':
           $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/Conflict'
         '412':
           $ref: '#/components/responses/PreconditionFailed'
         '413':
@@ -2192,6 +2199,64 @@ paths:
           $ref: '#/components/responses/TooManyRequests'
         '503':
           $ref: '#/components/responses/Unavailable'
+  /v1/webhooks/{id}:rotate:
+    parameters:
+      - $ref: '#/components/parameters/webhookIdParam'
+    post:
+      tags: [Webhooks]
+      operationId: rotateWebhook
+      summary: Replace a webhook's secret
+      description: |
+        Scopes `workspaces:write` and `events:read`. During the grace period each request is signed with the new
+        and the replaced secret. Any earlier secret ends at once. Needs ledger format 4.
+      parameters:
+        - $ref: '#/components/parameters/idempotencyKeyParam'
+        - $ref: '#/components/parameters/ifMatchParam'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/RotateWebhookRequest'
+      responses:
+        '200':
+          description: The webhook, with its new secret.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            Cache-Control:
+              $ref: '#/components/headers/CacheControl'
+            ETag:
+              $ref: '#/components/headers/ETag'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/WebhookAndSecret'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '412':
+          $ref: '#/components/responses/PreconditionFailed'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
   /v1/webhooks/{id}:test:
     parameters:
       - $ref: '#/components/parameters/webhookIdParam'
@@ -2201,8 +2266,8 @@ paths:
       summary: Send a ping to a webhook
       description: |
         Scopes `workspaces:write` and `events:read`. Waits up to 15 seconds for the receiver. If the ping is
-        delivered, the notices that were set aside are retried at once. At most 10 tests a minute for each
-        caller.
+        delivered, the notices that were set aside are retried at once, and a pause or the state `gone` ends.
+        At most 10 tests a minute for each caller.
       responses:
         '200':
           description: The result of the attempt, also if it failed.
@@ -4124,7 +4189,7 @@ components:
       required: true
       description: |
         `v1,` and the Base64 of HMAC-SHA256 over `ID.TIMESTAMP.BODY`. The key is the webhook's secret after
-        `whsec_`, decoded from Base64.
+        `whsec_`, decoded from Base64. During the grace period of a rotation, a space and a second signature follow.
       schema:
         type: string
     scopesParam:
@@ -4487,7 +4552,7 @@ components:
           schema:
             $ref: '#/components/schemas/Problem'
     TooManyRequests:
-      description: The caller's own limit is exceeded.
+      description: The caller's own limit is exceeded, or a token's slow hash couldn't be computed yet (`hashing_busy`).
       headers:
         X-Request-Id:
           $ref: '#/components/headers/RequestId'
@@ -5471,6 +5536,9 @@ components:
         hint:
           type: [string, 'null']
           description: Of the newest token.
+        oldHash:
+          type: string
+          description: The imported token's hash, such as `bcrypt`, until its first check replaces it.
         scopes:
           $ref: '#/components/schemas/Scopes'
         resource:
@@ -5685,6 +5753,7 @@ components:
           that sets a calendar window also has its end (`windowEnd`)
         - `KeyRotated`: version and hint of the new secret; digests are never shown. If only old tokens were
           ended, the current one gets a new version, and keeps its hint
+        - `KeyRehashed`: the token's SHA-256 has replaced the `oldHash` of `KeyCreated`
         - `KeyCredited`: the `units` that were added to the quota
         - `KeysUsed`: `rows` of checks. A row with `count` 0 is a charge, with what was `remaining` after it, or
           the units that a check took from an account. Rows of calendar quotas have `windowEnd`
@@ -5709,7 +5778,8 @@ components:
           that names nothing ends an erasure, and its reason has the marks that end portal sessions
         - `ErasureFinished`: no file of the `node` has values any more that were erased before the event `until`
         - `WebhookSet`: all settings of the webhook `webhookId`, or that it is `removed`. `url` has only scheme,
-          host and port; `after` is set if delivery starts anew behind that event
+          host and port; `after` is set if delivery starts anew behind that event; `secretId`,
+          `olderSecretValidUntil`, `hasHeaders` and `gone` are there only if they are set
         - `NoticeRaised`: the type of a `notice` about `keyId` that no other event causes, and its values
         - `DeliveriesStated`: the `cursor` of a webhook, the notices that are set `aside`, and those that were
           given up since the last such event (`givenUp`)
@@ -5718,7 +5788,7 @@ components:
              HistoryRead, StreamHeadsSealed, LogKeyRotated, TablesDigest,
              NodeAdded, NodeRemoved, QuotaLeased, QuotaReturned,
              RetentionSet, UsageSummarized, DetailsRemoved, EventsArchived, ValuesErased, ErasureFinished,
-             WebhookSet, NoticeRaised, DeliveriesStated, KeyCredited]
+             WebhookSet, NoticeRaised, DeliveriesStated, KeyCredited, KeyRehashed]
     Event:
       type: object
       required: [seq, id, type, version, time, workspace, stream, revision, actor, requestId, reason, data,
@@ -6447,8 +6517,19 @@ components:
             unevaluatedProperties: false
             allOf:
               - type: object
-                required: [digest]
+                description: Needs either `digest` or `hash`.
                 properties:
+                  hash:
+                    type: [string, 'null']
+                    description: >-
+                      A SHA-512, HMAC-SHA-256, bcrypt, PBKDF2, scrypt or Argon2 hash of the token, in an encoding that
+                      docs/migrating.md lists. The `digest` in the response is then a stand-in. Not allowed in `system`.
+                  prefix:
+                    type: [string, 'null']
+                    description: With `hash`, the first 1 to 48 characters of the token. A salted hash needs it.
+                  hashSkipsPrefix:
+                    type: [boolean, 'null']
+                    description: Whether `hash` covers only what follows `prefix`.
                   digest:
                     $ref: '#/components/schemas/Digest'
                   remaining:
@@ -6603,6 +6684,9 @@ components:
       type: object
       required: [items]
       properties:
+        needsTokens:
+          type: boolean
+          description: True if digests were sent, and keys with an `oldHash` exist, which only their tokens find.
         items:
           type: array
           description: |
@@ -6684,6 +6768,9 @@ components:
       type: object
       required: [items]
       properties:
+        needsTokens:
+          type: boolean
+          description: True if digests were sent, and keys with an `oldHash` exist, which only their tokens find.
         items:
           type: array
           description: |
@@ -6876,6 +6963,36 @@ components:
       maxItems: 100
       items:
         $ref: '#/components/schemas/NoticeType'
+    WebhookHeaders:
+      type: [object, 'null']
+      description: |
+        Headers for each request, 8,192 bytes in all. Their values are never shown. Headers that the server
+        controls, such as `Host`, `Content-Type` and `webhook-id`, are refused. Needs ledger format 4.
+      maxProperties: 20
+      additionalProperties:
+        type: string
+        minLength: 1
+    WebhookBasicAuth:
+      type: [object, 'null']
+      description: Becomes the header `Authorization`. The user name can't contain a colon.
+      required: [username, password]
+      additionalProperties: false
+      properties:
+        username:
+          type: string
+        password:
+          type: string
+    RotateWebhookRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        grace:
+          description: 'How long the replaced secret signs too, at most 30 days. Default: `24h`.'
+          $ref: '#/components/schemas/Duration'
+        reason:
+          $ref: '#/components/schemas/Reason'
+        force:
+          $ref: '#/components/schemas/Force'
     CreateWebhookRequest:
       type: object
       required: [url]
@@ -6888,6 +7005,12 @@ components:
           oneOf:
             - $ref: '#/components/schemas/Slug'
             - type: 'null'
+        headers:
+          $ref: '#/components/schemas/WebhookHeaders'
+          x-omitempty: true
+        basicAuth:
+          $ref: '#/components/schemas/WebhookBasicAuth'
+          x-omitempty: true
         types:
           description: 'Default: all types that exist now.'
           $ref: '#/components/schemas/NoticeTypes'
@@ -6901,9 +7024,18 @@ components:
         Omitted fields stay as they are. You can send back what you read: the shortened `url` leaves the URL as
         it is, `workspace` must have its current value, and the other fields of `Webhook` are ignored. To move to
         the root path of the same host, end the URL with `/`.
+
+        `headers` and `basicAuth` are not merged: giving either replaces both. If the webhook has any, a new `url`
+        needs one of them, which may be null.
       properties:
         url:
           $ref: '#/components/schemas/WebhookUrl'
+        headers:
+          $ref: '#/components/schemas/WebhookHeaders'
+          x-omitempty: true
+        basicAuth:
+          $ref: '#/components/schemas/WebhookBasicAuth'
+          x-omitempty: true
         types:
           $ref: '#/components/schemas/NoticeTypes'
           x-omitempty: true
@@ -6950,15 +7082,29 @@ components:
         changedAt:
           $ref: '#/components/schemas/Time'
         secretExpiresAt:
-          description: Set after the ledger's signing key was rotated. Replace the webhook before this time.
+          description: Set after the ledger's signing key was rotated. Rotate the secret before this time.
+          $ref: '#/components/schemas/TimeOrNull'
+        secretId:
+          type: string
+          description: Changes with each rotation; absent before the first. It is not secret.
+        olderSecretValidUntil:
+          description: Until when the replaced secret signs too.
+          $ref: '#/components/schemas/TimeOrNull'
+        headerNames:
+          type: [array, 'null']
+          description: The names of your headers. Null if this node lacks the signing key that decrypts them.
+          items:
+            type: string
+        pausedUntil:
+          description: Set while nothing is sent because the receiver has asked for a pause.
           $ref: '#/components/schemas/TimeOrNull'
         state:
           type: string
           description: |
             `retrying`: some notices have failed, and new ones are still sent. `blocked`: 250 are set aside, and
             new ones wait. `secret_missing`: nothing is sent, because the signing key that the secret was derived
-            from is gone.
-          enum: [ok, retrying, blocked, secret_missing]
+            from is gone. `gone`: the receiver has answered 410; notices wait for a successful test or a new URL.
+          enum: [ok, retrying, blocked, secret_missing, gone]
         cursor:
           description: Every notice up to this event was delivered, set aside or given up.
           $ref: '#/components/schemas/Seq'
@@ -6991,7 +7137,7 @@ components:
               type: [string, 'null']
               description: |
                 `whsec_` and 32 bytes in Base64, for a Standard Webhooks library. Null only in a repeat, if the
-                signing key has been replaced since.
+                secret or the signing key has been replaced since.
     WebhookList:
       type: object
       required: [items]
@@ -7043,7 +7189,10 @@ components:
         error:
           type: [string, 'null']
           enum: [bad_status, address_not_allowed, name_not_resolved, connection_failed, tls_failed, timeout,
-                 invalid_response, secret_missing, null]
+                 invalid_response, secret_missing, proxy_failed, null]
+        cause:
+          type: [string, 'null']
+          description: More about `tls_failed` and `proxy_failed`, in English, such as `certificate has expired`.
         ms:
           type: integer
           description: How long the attempt took.
@@ -7750,7 +7899,8 @@ components:
             method_not_allowed, not_acceptable, timeout, conflict, precondition_failed, too_large,
             target_too_long, unsupported_media_type, expectation_failed, idempotency_mismatch,
             too_many_requests, headers_too_large, internal, not_implemented, unavailable, stale,
-            outcome_unknown, version_not_supported, details_removed, disk_low. For denials, the denial code.
+            outcome_unknown, version_not_supported, details_removed, disk_low, hashing_busy, pepper_missing.
+            For denials, the denial code.
         rule:
           type: string
           description: The rule that rejected a change; distinguishes conflicts.

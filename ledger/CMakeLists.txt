@@ -122,6 +122,7 @@ add_library(ledger STATIC
     rules/retention.cpp
     values/old_hash.cpp
     values/old_hash_text.cpp
+    values/mentions.cpp
     values/scope.cpp
     values/secret.cpp
     values/token_finder.cpp

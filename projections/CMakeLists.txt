@@ -23,7 +23,6 @@ add_library(projections STATIC
     history/owner_times.cpp
     history/past_erasures.cpp
     history/erasure_search.cpp
-    history/mentions.cpp
     indexes/index_rows.cpp
     indexes/notice_rows.cpp
     notices/notice.cpp

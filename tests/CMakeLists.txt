@@ -106,6 +106,7 @@ if(KEYLEDGER_TESTS)
         ledger/values/calendar_test.cpp
         ledger/decide/key_lifetime_test.cpp
         ledger/decide/limit_model_test.cpp
+        ledger/decide/rehash_test.cpp
         ledger/decide/limit_rules_test.cpp
         ledger/values/web_origin_test.cpp
         projections/limit_replay_test.cpp

@@ -54,7 +54,8 @@ std::uint32_t read_by_all(const NodeFormats& formats, const MemberNodes& members
     std::vector<std::uint32_t> all;
     for (const std::uint64_t node : nodes_with_ledger(formats, members))
         all.push_back(formats.of(node));
-    return all.empty() ? ledger_format_oldest : std::ranges::min(all);
+    // A node that is still joining has said nothing, but can't start below the ledger's format.
+    return std::max(formats.agreed, all.empty() ? ledger_format_oldest : std::ranges::min(all));
 }
 
 FormatNeed format_need(const KeyCreated& created) {

@@ -72,6 +72,14 @@ void append_webhooks(std::string& out, const Webhooks& webhooks) {
         append_time(out, webhook.changed_at);
         append_number(out, webhook.start_seq);
         append_number(out, webhook.after);
+        append_number(out, webhook.is_gone ? 1 : 0);
+        append_number(out, webhook.secret_id);
+        append_number(out, webhook.older_secret ? 1 : 0);
+        if (const auto& older = webhook.older_secret) {
+            append_number(out, older->log_key);
+            append_number(out, older->secret_id);
+            append_time(out, older->valid_until);
+        }
     }
 }
 
@@ -92,6 +100,12 @@ void append_retention(std::string& out, const RetentionState& retention) {
     }
     append_number(out, retention.archived_until);
     append_number(out, retention.erased_until);
+    append_number(out, retention.recent_erasures.size());
+    for (const RecentErasure& erasure : retention.recent_erasures) {
+        append_number(out, erasure.seq);
+        append_time(out, erasure.time);
+        append_text(out, erasure.marks);
+    }
     append_number(out, retention.erasure_finished.size());
     for (const auto& [node, until] : retention.erasure_finished) {
         append_number(out, node);
@@ -156,6 +170,10 @@ bool load_webhooks(RecordReader& reader, Webhooks& webhooks) {
         webhook.changed_at = reader.time();
         webhook.start_seq = reader.number();
         webhook.after = reader.number();
+        webhook.is_gone = reader.number(1) != 0;
+        webhook.secret_id = reader.number();
+        if (reader.number(1) != 0)
+            webhook.older_secret = {reader.number_u32(), reader.number(), reader.time()};
     }
     return true;
 }
@@ -177,6 +195,8 @@ void load_retention(RecordReader& reader, RetentionState& retention) {
     }
     retention.archived_until = reader.number();
     retention.erased_until = reader.number();
+    for (std::size_t left = reader.count(); left > 0; --left)
+        retention.recent_erasures.push_back({reader.number(), reader.time(), reader.text()});
     for (std::size_t left = reader.count(); left > 0; --left) {
         const std::uint64_t node = reader.number();
         retention.erasure_finished[node] = reader.number();

@@ -7,6 +7,8 @@
 #include "ledger/base/moment.hpp"
 #include "ledger/values/address.hpp"
 #include "ledger/values/identifiers.hpp"
+#include "ledger/values/mentions.hpp"
+#include "ledger/values/old_hash.hpp"
 #include "ledger/values/scope.hpp"
 #include "ledger/values/secret.hpp"
 
@@ -93,6 +95,14 @@ void check_token(std::string_view text) {
     require(!inspect_token(damaged));
 }
 
+// What an import accepts, a replay must read.
+void check_old_hash(std::string_view text) {
+    if (const auto recipe = parse_recipe(text)) require(!fault_of(*recipe));
+    const auto parsed = parse_old_hash(text, text.substr(0, 5), text.size() % 2 == 0);
+    if (const auto* hash = std::get_if<OldHash>(&parsed))
+        require(parse_recipe(to_text(hash->recipe)) == hash->recipe);
+}
+
 // Any bytes are written as text that reads as them; text that is read is the one way to write them.
 void check_bytes(std::string_view text) {
     require(from_hex(to_hex(text)) == text);
@@ -101,6 +111,15 @@ void check_bytes(std::string_view text) {
     check_round_trip(text, from_hex, to_hex);
     if (const auto bytes = from_base64(text)) require(to_base64(*bytes) == text);
     if (const auto bytes = from_base64url(text)) require(to_base64url(*bytes) == text);
+}
+
+// Nothing that stands before a name hides it, and no redacted text has it.
+void check_mentions(std::string_view text) {
+    const Mentions ada("ada@x.org", {});
+    const std::string named = std::string(text) + " ada@x.org";
+    require(ada.in(named) == Mention::certain);
+    require(ada.in(ada.redacted(named)) != Mention::certain);
+    Mentions("", {std::string(text.substr(0, 3))}).redacted(std::string(text));
 }
 
 // A text is UTF-8 just if both sides of any cut between characters are.
@@ -129,7 +148,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     check_token(text);
     // Chance does not find a checksum.
     check_token(std::string(text) + base62_of_u32(crc32(text)));
+    check_old_hash(text);
     check_bytes(text);
     check_utf8(text);
+    check_mentions(text);
     return 0;
 }

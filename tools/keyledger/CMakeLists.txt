@@ -40,7 +40,7 @@ add_library(tools_base STATIC
     terminal/terminal.cpp
     terminal/text_width.cpp)
 target_link_libraries(tools_base
-    PUBLIC ledger http_client http_documents
+    PUBLIC ledger http_client http_documents http_notices
     PRIVATE CLI11::CLI11 PkgConfig::utf8proc spdlog::spdlog tomlplusplus::tomlplusplus)
 
 # The data directory, which the benchmarks use too.
@@ -159,6 +159,7 @@ add_library(tools_commands STATIC
     commands/questions.cpp
     commands/retention.cpp
     commands/revocation.cpp
+    commands/webhook_headers.cpp
     commands/webhook_text.cpp
     commands/webhooks.cpp
     commands/workspaces.cpp

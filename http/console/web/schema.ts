@@ -54,7 +54,8 @@ export type DeliveryAttempt = {
   delivered: boolean;
   status: number | null;
   error: "bad_status" | "address_not_allowed" | "name_not_resolved" | "connection_failed"
-    | "tls_failed" | "timeout" | "invalid_response" | "secret_missing" | null;
+    | "tls_failed" | "timeout" | "invalid_response" | "secret_missing" | "proxy_failed" | null;
+  cause?: string | null;
   ms: number;
   time: Time;
 };
@@ -101,7 +102,8 @@ export type EventType = "WorkspaceCreated" | "WorkspaceChanged" | "KeyCreated" |
   | "UsageGap" | "LedgerStarted" | "LedgerStopped" | "HistoryRead" | "StreamHeadsSealed"
   | "LogKeyRotated" | "TablesDigest" | "NodeAdded" | "NodeRemoved" | "QuotaLeased" | "QuotaReturned"
   | "RetentionSet" | "UsageSummarized" | "DetailsRemoved" | "EventsArchived" | "ValuesErased"
-  | "ErasureFinished" | "WebhookSet" | "NoticeRaised" | "DeliveriesStated" | "KeyCredited";
+  | "ErasureFinished" | "WebhookSet" | "NoticeRaised" | "DeliveriesStated" | "KeyCredited"
+  | "KeyRehashed";
 export type Explanation = {
   keyId: KeyId;
   at: Time;
@@ -128,8 +130,11 @@ export type FailedNotice = UndeliveredNotice & {
   lastAttempt: DeliveryAttempt | null;
 };
 export type FoundTokens = {
+  needsTokens?: boolean;
   items: {
     digest: Digest;
+    masked?: boolean;
+    candidates?: KeyId[];
     key: Key | null;
     secretVersion?: number | null;
     tokenStatus?: KeyStatus;
@@ -143,6 +148,7 @@ export type Key = {
   name: string | null;
   environment: Name;
   hint: string | null;
+  oldHash?: string;
   scopes: Scopes;
   resource: Resource | null;
   owner: string | null;
@@ -348,7 +354,11 @@ export type Webhook = {
   createdAt: Time;
   changedAt: Time;
   secretExpiresAt: TimeOrNull;
-  state: "ok" | "retrying" | "blocked" | "secret_missing";
+  secretId?: string;
+  olderSecretValidUntil?: TimeOrNull;
+  headerNames?: string[] | null;
+  pausedUntil?: TimeOrNull;
+  state: "ok" | "retrying" | "blocked" | "secret_missing" | "gone";
   cursor: Seq;
   behindSeconds: number;
   lastAttempt: DeliveryAttempt | null;

@@ -19,6 +19,7 @@ from harness.cases import rfc3339
 from harness.moved_clock import HOUR, MovedServer
 from harness.program import START_SECONDS, eventually
 from harness.receiver import ALLOW_LOOPBACK, Receiver
+from retention.erased_data import Traces, files_with, finished
 
 from upgrade.released import RELEASES, TODAY, RunsProgram, add_case
 
@@ -282,6 +283,9 @@ def differences(old, new, place=""):
                 yield from differences(value, new[name], f"{place}.{name}")
             else:
                 yield f"{place}.{name} is missing"
+    elif place.endswith(".notErased"):  # a later program declares more
+        shared = min(len(old), len(new))
+        yield from differences(old[:shared], new[:shared], place + "[:]")
     elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
         for index, pair in enumerate(zip(old, new, strict=True)):
             yield from differences(*pair, f"{place}[{index}]")
@@ -516,6 +520,24 @@ class ReleasedLedgerOfFormat3(ReleasedLedger):
         key = self.history.ids["plain"]
         ledger.ask("POST", f"/v1/keys/{key}:suspend", {})
         self.assertTrue(self.notice_about(key).is_signed_with(self.webhook["secret"]))
+
+    def test_a_person_is_erased_from_all_its_records_and_from_its_backup(self):
+        ledger = self.ledger(self.old.data, self.release).start()
+        traces = Traces(ledger, ledger.root, "acme", self.receiver.url)
+        backup, erasures = ledger.directory / "backup.tar", ledger.directory / "erasures"
+        backup.write_bytes(ledger.root.post("/v1/backups", {}).body)
+        ledger.stop()
+        ledger.program = TODAY
+        finished(ledger.start().root, ledger.ask("POST", "/v1/erasures", traces.erasure)["seq"])
+        erasures.write_bytes(ledger.root.get("/v1/erasures?format=list").body)
+        restored = self.ledger()
+        source = ("--from", backup, "--log-key", ledger.data / "log.key", "--erasures", erasures)
+        restored.run("restore", *source, "--data", restored.data)
+        finished(restored.start().root, restored.ask("GET", "/v1/erasures")["items"][-1]["seq"])
+        for one in (ledger, restored):
+            one.stop()
+            self.assertEqual(files_with(one.data, traces.words), [])
+            self.assert_verifies(one, self.old.data / "checkpoint")
 
     def test_its_sessions_go_on(self):
         def shown(program):

@@ -50,6 +50,7 @@ type Key struct {
 	Name           string         `json:"name,omitempty"`
 	Environment    string         `json:"environment"`
 	Hint           string         `json:"hint,omitempty"`
+	OldHash        string         `json:"oldHash,omitempty"`
 	Scopes         []string       `json:"scopes"`
 	Resource       *Resource      `json:"resource,omitempty"`
 	Owner          string         `json:"owner,omitempty"`

@@ -16,7 +16,7 @@ std::string webhooks_reminder(Duration overlap, Timestamp until) {
                                 ? "stop sending now"
                                 : "stop sending when the overlap ends, at " + to_rfc3339(until);
     return "existing webhooks, if any, " + end +
-           "; replace each: create a new one, give the receiver its secret, and remove the old one";
+           "; replace each secret with `keyledger webhooks rotate`, and give it to the receiver";
 }
 
 }  // namespace

@@ -158,7 +158,8 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
     application_.set_profiles(shipped_workspaces());
     application_.set_portal_url(settings.portal_url);
     application_.set_metrics([this] {
-        return metrics_page({tables_, checker_, old_hashes_, sequencer_.counts(),
+        return metrics_page({tables_, checker_, old_hashes_.pool.hashes_computed(),
+                             sequencer_.counts(),
                              server_->counts(),
                              signer_.published()->head.size, member_ == nullptr, member_.get(),
                              member_ ? &member_->commit_log().sync_times() : nullptr,

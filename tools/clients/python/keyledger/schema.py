@@ -49,6 +49,7 @@ class Key(TypedDict):
     name: str | None
     environment: str
     hint: str | None
+    oldHash: NotRequired[str]
     scopes: list[str]
     resource: Resource | None
     owner: str | None

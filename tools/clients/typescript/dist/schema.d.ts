@@ -47,6 +47,7 @@ export type Key = {
     name: string | null;
     environment: Name;
     hint: string | null;
+    oldHash?: string;
     scopes: Scopes;
     resource: Resource | null;
     owner: string | null;
@@ -104,6 +105,7 @@ export type KeyQuery = {
     scope?: Scope;
     unusedSince?: TimeParameter;
     expiresBefore?: TimeParameter;
+    oldHash?: boolean;
     rotatedBefore?: TimeParameter;
     sessions?: boolean;
     forged?: boolean;

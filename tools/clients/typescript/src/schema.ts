@@ -51,6 +51,7 @@ export type Key = {
   name: string | null;
   environment: Name;
   hint: string | null;
+  oldHash?: string;
   scopes: Scopes;
   resource: Resource | null;
   owner: string | null;
@@ -108,6 +109,7 @@ export type KeyQuery = {
   scope?: Scope;
   unusedSince?: TimeParameter;
   expiresBefore?: TimeParameter;
+  oldHash?: boolean;
   rotatedBefore?: TimeParameter;
   sessions?: boolean;
   forged?: boolean;
