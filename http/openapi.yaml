@@ -5779,10 +5779,10 @@ components:
         - `ErasureFinished`: no file of the `node` has values any more that were erased before the event `until`
         - `WebhookSet`: all settings of the webhook `webhookId`, or that it is `removed`. `url` has only scheme,
           host and port; `after` is set if delivery starts anew behind that event; `secretId`,
-          `olderSecretValidUntil`, `hasHeaders` and `gone` are there only if they are set
+          `olderSecretValidUntil` and `hasHeaders` are there only if they are set
         - `NoticeRaised`: the type of a `notice` about `keyId` that no other event causes, and its values
         - `DeliveriesStated`: the `cursor` of a webhook, the notices that are set `aside`, and those that were
-          given up since the last such event (`givenUp`)
+          given up since the last such event (`givenUp`); `gone` is there if the receiver has answered 410
       enum: [WorkspaceCreated, WorkspaceChanged, KeyCreated, KeyScoped, KeyChanged, KeyRotated,
              KeySuspended, KeyResumed, KeyRevoked, KeysUsed, UsageGap, LedgerStarted, LedgerStopped,
              HistoryRead, StreamHeadsSealed, LogKeyRotated, TablesDigest,

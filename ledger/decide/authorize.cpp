@@ -21,11 +21,11 @@ struct Demand {
 };
 
 // A new command fails to compile until it is listed here or in demand_of().
-template <OneOf<OpenSession, UseKey, RecordUses, RecordStart, RecordStop, RecordHistoryReads,
-                SealStreamHeads, RotateLogKey, RecordTablesDigest, LeaseQuota, ReturnQuota,
-                SummarizeUsage, RemoveDetails, FinishErasure, RaiseNotices, StateDeliveries,
-                RehashKeys>
-              C>
+template <
+    OneOf<OpenSession, UseKey, RecordUses, RecordStart, RecordStop, RecordHistoryReads,
+          SealStreamHeads, RotateLogKey, RecordTablesDigest, LeaseQuota, ReturnQuota,
+          SummarizeUsage, RemoveDetails, FinishErasure, RaiseNotices, StateDeliveries, RehashKeys>
+        C>
 Demand no_scope_allows(const C&) {
     return {};
 }

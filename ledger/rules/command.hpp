@@ -260,7 +260,6 @@ struct ChangeWebhook {
         Duration grace{};
     };
     std::optional<NewSecret> secret{};
-    std::optional<bool> is_gone{};
 };
 struct RemoveWebhook {
     WebhookId webhook;

@@ -81,10 +81,9 @@ enum class CustomerAccess : std::uint8_t { none, read, set };
 // The columns of the table.
 struct FieldFacts {
     Setting setting{};
-    std::string_view name{};    // in JSON
-    std::string_view flag{};    // on the command line
-    std::string_view column{};  // in an imported table, in lower case; empty: it isn't imported
-    std::uint32_t format = 0;   // the ledger format that introduced it
+    std::string_view name{};          // in JSON
+    std::string_view flag{};          // on the command line
+    std::uint32_t format = 0;         // the ledger format that introduced it
     std::uint32_t change_format = 0;  // the format that first allowed changing it, if that is later
     bool is_json = false;             // its text is a JSON object
     bool restricts = false;           // a check can fail because of it
@@ -110,17 +109,17 @@ struct KeyField : FieldFacts {
 // clang-format off
 inline constexpr std::tuple key_fields{
     KeyField<&KeySettings::name, &StatedSettings::name>{{
-        .setting = Setting::name, .name = "name", .flag = "name", .column = "name",
+        .setting = Setting::name, .name = "name", .flag = "name",
         .format = 1, .for_accounts = true, .customer = CustomerAccess::set}},
     KeyField<&KeySettings::owner, &StatedSettings::owner>{{
-        .setting = Setting::owner, .name = "owner", .flag = "owner", .column = "owner",
+        .setting = Setting::owner, .name = "owner", .flag = "owner",
         .format = 1, .customer = CustomerAccess::set}},
     KeyField<&KeySettings::metadata, &StatedSettings::metadata>{{
-        .setting = Setting::metadata, .name = "metadata", .flag = "metadata", .column = "metadata",
+        .setting = Setting::metadata, .name = "metadata", .flag = "metadata",
         .format = 1, .is_json = true, .for_accounts = true}},
     KeyField<&KeySettings::expires_at, &StatedSettings::expires_at>{{
         .setting = Setting::expires_at, .name = "expiresAt", .flag = "expires-at",
-        .column = "expiresat", .format = 1, .restricts = true, .customer = CustomerAccess::set}},
+        .format = 1, .restricts = true, .customer = CustomerAccess::set}},
     KeyField<&KeySettings::rate_limit, &StatedSettings::rate_limit>{{
         .setting = Setting::rate_limit, .name = "rateLimit", .flag = "rate-limit",
         .format = 1, .restricts = true, .for_accounts = true, .customer = CustomerAccess::read}},
@@ -135,14 +134,14 @@ inline constexpr std::tuple key_fields{
         .format = 1, .change_format = 3, .restricts = true, .customer = CustomerAccess::set}},
     KeyField<&KeySettings::not_before, &StatedSettings::not_before>{{
         .setting = Setting::not_before, .name = "notBefore", .flag = "not-before",
-        .column = "notbefore", .format = 1, .change_format = 3, .restricts = true,
+        .format = 1, .change_format = 3, .restricts = true,
         .customer = CustomerAccess::set}},
     KeyField<&KeySettings::account, &StatedSettings::account>{{
         .setting = Setting::account, .name = "account", .flag = "account",
         .format = 3, .restricts = true}},
     KeyField<&KeySettings::allowed_origins, &StatedSettings::allowed_origins>{{
         .setting = Setting::allowed_origins, .name = "allowedOrigins", .flag = "allowed-origin",
-        .column = "allowedorigins", .format = 3, .restricts = true,
+        .format = 3, .restricts = true,
         .customer = CustomerAccess::read}},
 };
 // clang-format on

@@ -28,16 +28,30 @@ constexpr NoticeTypes bit_of(NoticeType type) {
     return 1U << static_cast<unsigned>(type);
 }
 
+// A webhook's replaced secret, which still signs messages until its grace period ends.
+struct OlderWebhookSecret {
+    std::uint32_t log_key = 0;
+    std::uint64_t secret_id = 0;
+    Timestamp valid_until{};
+    friend bool operator==(const OlderWebhookSecret&, const OlderWebhookSecret&) = default;
+};
+
 // All settings of a webhook from here on. One without types is removed.
 struct WebhookSet {
     static constexpr EventKind event_kind{.name = "WebhookSet", .format = 3, .confined = true};
     WebhookId webhook;
     std::string of_workspace;  // empty: all workspaces
-    Erasable url;              // often contains a secret of the receiver
+    // Often contains a secret of the receiver. The user's headers follow, encrypted, behind a '#':
+    // they are only ever set, sent and erased together with their URL.
+    Erasable url;
     NoticeTypes types = 0;
     std::uint32_t log_key = 0;  // id of the signing key that its secret is derived from
     // Delivery restarts behind this event, and what was set aside is forgotten.
     std::optional<std::uint64_t> after;
+    // 0 for its first secret. Later ones are random, since a restored ledger would repeat a count.
+    std::uint64_t secret_id = 0;
+    std::optional<OlderWebhookSecret> older_secret{};
+    bool has_headers = false;  // still known once `url` is erased
     friend bool operator==(const WebhookSet&, const WebhookSet&) = default;
 };
 
@@ -64,6 +78,11 @@ struct NoticeRaised {
     NoticeSubject subject;
     friend bool operator==(const NoticeRaised&, const NoticeRaised&) = default;
 };
+
+// The last entry of DeliveriesStated::aside if the receiver has answered 410. A field of its own
+// would need format 4, and a receiver must not be able to prevent a downgrade. Older programs skip
+// the entry, since no event has this number.
+inline constexpr std::uint64_t receiver_gone_mark = (std::uint64_t{1} << 53) - 1;
 
 // How far a webhook has come: the next leader continues from here.
 struct DeliveriesStated {

@@ -30,6 +30,10 @@ std::string_view to_text(KeyEnd end);
 // Scheme, host and port: all of a webhook's URL that is ever shown.
 std::string_view origin_of_url(std::string_view url);
 
+// The two parts of WebhookSet::url. The second is empty if there are no headers.
+std::string_view without_headers(std::string_view url);
+std::string_view sealed_headers_in(std::string_view url);
+
 // The workspace that a webhook's events belong to. One for all workspaces gets the notices of
 // `system` too.
 inline std::string_view workspace_of_webhook(std::string_view workspace) {
@@ -39,7 +43,7 @@ inline std::string_view workspace_of_webhook(std::string_view workspace) {
 struct Webhook {
     WebhookId id;
     std::string workspace;  // empty: all
-    std::string url;
+    std::string url;        // as in WebhookSet
     NoticeTypes types = 0;
     std::uint32_t log_key = 0;
     std::uint64_t revision = 0;
@@ -47,6 +51,8 @@ struct Webhook {
     Timestamp created_at{}, changed_at{};
     // The event that last said where delivery begins, and the event that it begins behind.
     std::uint64_t start_seq = 0, after = 0;
+    std::uint64_t secret_id = 0;
+    std::optional<OlderWebhookSecret> older_secret{};
 
     bool wants(NoticeType type, std::string_view of_workspace) const {
         return (types & bit_of(type)) != 0 && (workspace.empty() || workspace == of_workspace);

@@ -274,8 +274,7 @@ struct WebhookSet {
   after @6 :EventSeq;
   secretId @7 :UInt64;
   olderSecret @8 :OlderWebhookSecret;
-  hasHeaders @9 :UInt32;  # 0 or 1; they are part of `url`
-  isGone @10 :UInt32;     # 0 or 1
+  hasHeaders @9 :UInt64;  # 0 or 1; they are part of `url`
 }
 
 struct OlderWebhookSecret {
@@ -298,7 +297,7 @@ struct DeliveriesStated {
   idLow @1 :UInt64;
   startSeq @2 :UInt64;
   cursor @3 :UInt64;
-  aside @4 :List(EventSeq);
+  aside @4 :List(EventSeq);  # may end with receiver_gone_mark, ledger/rules/notice_facts.hpp
   givenUp @5 :List(EventSeq);
 }
 

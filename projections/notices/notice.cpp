@@ -93,7 +93,8 @@ NoticeOutline notice_outline_of(const Event& event) {
     if (std::holds_alternative<KeyRehashed>(body)) return {};
     const NoticeTypes types = bit_of(*type);
     if (type == NoticeType::revoked || type == NoticeType::suspended || type == NoticeType::resumed)
-        return {event.envelope.command_events != 0 ? NoticeLane::status : NoticeLane::access, types};
+        return {event.envelope.command_events != 0 ? NoticeLane::status : NoticeLane::access,
+                types};
     if (std::holds_alternative<KeyRotated>(body))
         return {NoticeLane::access, bit_of(NoticeType::rotated) | bit_of(NoticeType::updated)};
     if (std::holds_alternative<KeyScoped>(body)) return {NoticeLane::access, types};

@@ -72,7 +72,6 @@ void append_webhooks(std::string& out, const Webhooks& webhooks) {
         append_time(out, webhook.changed_at);
         append_number(out, webhook.start_seq);
         append_number(out, webhook.after);
-        append_number(out, webhook.is_gone ? 1 : 0);
         append_number(out, webhook.secret_id);
         append_number(out, webhook.older_secret ? 1 : 0);
         if (const auto& older = webhook.older_secret) {
@@ -170,7 +169,6 @@ bool load_webhooks(RecordReader& reader, Webhooks& webhooks) {
         webhook.changed_at = reader.time();
         webhook.start_seq = reader.number();
         webhook.after = reader.number();
-        webhook.is_gone = reader.number(1) != 0;
         webhook.secret_id = reader.number();
         if (reader.number(1) != 0)
             webhook.older_secret = {reader.number_u32(), reader.number(), reader.time()};

@@ -6,6 +6,7 @@
 #include "http/json/json_document.hpp"
 #include "http/leaks/github_keys.hpp"
 #include "http/leaks/leak_bodies.hpp"
+#include "http/notices/reply_reader.hpp"
 #include "http/notices/webhook_body.hpp"
 #include "http/notices/webhook_url.hpp"
 #include "http/requests/bodies.hpp"
@@ -204,7 +205,22 @@ void check_webhook_url(std::string_view text) {
     require(shown->target == "/");
 }
 
+// A receiver's status doesn't depend on how its bytes are cut.
+void check_webhook_reply(std::string_view text) {
+    ReplyReader whole, halves;
+    whole.put(text);
+    halves.put(text.substr(0, text.size() / 2));
+    halves.put(text.substr(text.size() / 2));
+    whole.put_end();
+    halves.put_end();
+    require(whole.head().status == halves.head().status);
+    require(retry_after_of(whole.head(), {}).value_or(Duration::zero()) >= Duration::zero());
+}
+
 void check_webhook_bodies(std::string_view text) {
+    check_webhook_reply(text);
+    check_webhook_reply("HTTP/1.1 429\nRetry-After:" + std::string(text));
+    is_read(parse_webhook_rotation(text));
     check_webhook_url(text);
     check_webhook_url("https://" + std::string(text));
     Webhook current;
@@ -214,6 +230,8 @@ void check_webhook_bodies(std::string_view text) {
         if (!is_read(body)) continue;
         const auto url = parse_webhook_url(body->url.value_or(current.url));
         require(url && url->has_tls() && has_allowed_port(*url));
+        for (const HttpHeader& header : body->headers.value_or(std::vector<HttpHeader>()))
+            require((header.name + header.value).find_first_of("\r\n") == std::string::npos);
         require(body->types != 0U && body->after.value_or(0) <= 9);
     }
 }

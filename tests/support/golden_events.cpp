@@ -322,8 +322,7 @@ std::vector<Event> golden_events() {
                         .after = {},
                         .secret_id = 0x1122334455667788,
                         .older_secret = OlderWebhookSecret{7, 9, at("2026-12-01T00:00:00Z")},
-                        .has_headers = true,
-                        .is_gone = true}),
+                        .has_headers = true}),
         full(ValuesErased{
             .keys = {},
             .values = {{.seq = 100, .time = at("2026-11-21T20:00:00Z"), .ordinal = 9, .row = 3}}}),

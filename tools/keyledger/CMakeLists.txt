@@ -43,6 +43,30 @@ target_link_libraries(tools_base
     PUBLIC ledger http_client http_documents http_notices
     PRIVATE CLI11::CLI11 PkgConfig::utf8proc spdlog::spdlog tomlplusplus::tomlplusplus)
 
+# Reads the files of `keys import`. A fuzzer reaches it.
+add_library(tools_import STATIC
+    import/import_cells.cpp
+    import/import_columns.cpp
+    import/import_credential.cpp
+    import/import_cutter.cpp
+    import/import_digest.cpp
+    import/import_format.cpp
+    import/import_harmless.cpp
+    import/import_item.cpp
+    import/import_json.cpp
+    import/import_limits.cpp
+    import/import_lists.cpp
+    import/import_plan.cpp
+    import/import_row.cpp
+    import/import_sources.cpp
+    import/import_time.cpp)
+target_link_libraries(tools_import PUBLIC tools_base)
+if(KEYLEDGER_FUZZERS)
+    get_target_property(options tools_import COMPILE_OPTIONS)
+    list(REMOVE_ITEM options ${unfuzzed})
+    set_target_properties(tools_import PROPERTIES COMPILE_OPTIONS "${options}")
+endif()
+
 # The data directory, which the benchmarks use too.
 add_library(tools_datadir STATIC
     datadir/checkpoint_age.cpp
@@ -174,26 +198,11 @@ add_library(tools_commands STATIC
     doctor/doctor_zones.cpp
     doctor/health.cpp
     import/import_batches.cpp
-    import/import_cells.cpp
-    import/import_columns.cpp
-    import/import_credential.cpp
-    import/import_cutter.cpp
-    import/import_digest.cpp
     import/import_dry_run.cpp
     import/import_existing.cpp
     import/import_first_reading.cpp
     import/import_flags.cpp
-    import/import_format.cpp
-    import/import_harmless.cpp
-    import/import_item.cpp
-    import/import_json.cpp
-    import/import_limits.cpp
-    import/import_lists.cpp
-    import/import_plan.cpp
-    import/import_row.cpp
-    import/import_sources.cpp
     import/import_state.cpp
-    import/import_time.cpp
     import/keys_import.cpp
     leaks/leak_report.cpp
     leaks/leaked_text.cpp
@@ -222,7 +231,7 @@ add_library(tools_commands STATIC
     report/report_output.cpp
     report/report_source.cpp
     report/report_writer.cpp)
-target_link_libraries(tools_commands PUBLIC tools_server PRIVATE http_transport spdlog::spdlog)
+target_link_libraries(tools_commands PUBLIC tools_import tools_server PRIVATE http_transport spdlog::spdlog)
 
 add_executable(keyledger main.cpp)
 target_link_libraries(keyledger PRIVATE tools_commands)
