@@ -305,7 +305,7 @@ std::string metrics_page(const MetricsSources& sources) {
                number(sources.tables.old_hashes().keys({}, sources.checker.now())));
     page.counter("keyledger_slow_hashes_total",
                  "Number of bcrypt, PBKDF2, scrypt and Argon2 hashes that this node has computed.",
-                 number(sources.old_hashes.pool.hashes_computed()));
+                 number(sources.slow_hashes));
     page.gauge("keyledger_applied_seq",
                "Sequence number (seq) of the newest event that this node has applied.",
                number(sources.tables.applied()));
