@@ -3,6 +3,7 @@
 #include "ledger/base/sha256.hpp"
 #include "tests/support/temporary_directory.hpp"
 #include "tools/keyledger/import/import_cells.hpp"
+#include "tools/keyledger/import/import_item.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"
 
 #include <catch2/catch.hpp>
@@ -60,10 +61,10 @@ TEST_CASE("an import that fails does not wait for a pipe that stays open") {
 TEST_CASE("the values of a row are counted as a parser would count them") {
     JsonValue defaults = json_object();
     add_member(defaults, "scopes", json_array({"x", "y"}));
-    ImportFormat format(defaults);
+    ImportFormat format({.defaults = defaults});
     format.read("digest,name,scopes,metadata,expires", 1);
-    for (const char* cells : {",,,,", ",n,{},text,never", R"(,n,"{a,b; c}",,2030-01-01)",
-                              R"(,,"[""a"",[1]]","{""a"":[1,2]}",)", ",,[a,,"}) {
+    for (const char* cells : {",,,,", ",n,{},{},never", R"(,n,"{a,b; c}",,2030-01-01)",
+                              R"(,,"[""a"",""b""]","{""a"":[1,2]}",)", ",,[a,,"}) {
         INFO(cells);
         const ImportRow row = format.read(std::string(64, 'a') + cells, 2);
         CHECK(row.values == values_in(parse_answer(row.item).value()));

@@ -22,7 +22,7 @@ std::string item_of(const std::string& members) {
 }
 
 ImportPart part_of(const std::string& text, JsonValue defaults = json_object()) {
-    ImportFormat format(std::move(defaults));
+    ImportFormat format({.defaults = std::move(defaults)});
     const auto source = [&](std::string& out) {
         out += text;
         return false;
@@ -49,17 +49,15 @@ TEST_CASE("a digest is read in each form in which others keep it") {
 }
 
 TEST_CASE("a digest by which no token is found is named") {
-    const auto [text, name] = GENERATE(table<std::string, std::string>(
-        {{"$2y$10$N9qo8uLOickgx2ZMRZoMyeIjZAgcfl7p92ldGxad68LJZdL17lhWy", "bcrypt"},
-         {"$argon2id$v=19$m=65536,t=3,p=4$c2FsdA$aGFzaA", "Argon2"},
-         {"pbkdf2_sha256$600000$salt$aGFzaA=", "PBKDF2"},
-         {"900150983cd24fb0d6963f7d28e17f72", "MD5"},
-         {"a9993e364706816aba3e25717850c26c9cd0d89d", "SHA-1"}}));
+    const auto [text, name] = GENERATE(
+        table<std::string, std::string>({{"$6$salt$aGFzaA", "crypt"},
+                                         {"900150983cd24fb0d6963f7d28e17f72", "MD5"},
+                                         {"a9993e364706816aba3e25717850c26c9cd0d89d", "SHA-1"}}));
     CHECK(read_foreign_digest(text).digest.empty());
-    CHECK(read_foreign_digest(text).problem.find(name + ", which can't be used") !=
+    CHECK(read_foreign_digest(text).problem.find(name + ", which can't be imported") !=
           std::string::npos);
     const std::string row = "digest\n" + hex + "\n" + text + "\n";
-    CHECK(part_of(row).problem.starts_with("3: its digest is made with " + name));
+    CHECK(part_of(row).problem.starts_with("3: its digest looks like " + name));
 }
 
 TEST_CASE("a table is read with any separator, and names of columns in any case") {
@@ -137,7 +135,8 @@ TEST_CASE("JSON is read as one array, or indented, as well as by lines") {
 
 TEST_CASE("a table without digests, or a row that is too short, is named") {
     CHECK(part_of("id,name\n1,a\n").problem ==
-          "1: names no column for the digests, such as digest or token_hash");
+          "1: names no column for the digests, such as digest or token_hash; use --column "
+          "digest=NAME");
     CHECK(part_of("digest,name\n" + hex + "\n").problem == "2: has 1 cells, but the first line 2");
 }
 

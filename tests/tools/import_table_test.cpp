@@ -28,7 +28,7 @@ ReadTable read_table(const std::string& bytes, JsonValue defaults = json_object(
     const TemporaryDirectory directory;
     InputFile file(directory.write("keys.csv", bytes));
     TextFile text(file);
-    ImportFormat format(std::move(defaults));
+    ImportFormat format({.defaults = std::move(defaults)});
     ReadTable table;
     table.first = read_first(file, text, format, encoding);
     if (!table.first.problem.empty()) return table;
@@ -191,7 +191,7 @@ TEST_CASE("titles may stand above the names of the columns, and CR alone may end
     // Behind a key nothing is a title.
     const std::string bare = abc_digest + ",first\n" + abc_digest + ",second\n3,key\n";
     CHECK(read_table(bare).first.problem.starts_with(names_none));
-    CHECK(read_table("secret\n" + abc_digest + "\n")
+    CHECK(read_table("heading\n" + abc_digest + "\n")
               .first.problem.starts_with("1: its digest is not SHA-256"));
 }
 

@@ -29,17 +29,9 @@ TEST_CASE("the flag of each field sets its member, and errors in the member name
     }
 }
 
-TEST_CASE("a field is imported if its row names a column") {
-    for (const KeyMember& member : key_members) {
-        INFO(member.name);
-        const ColumnUse use = use_of_column(member.column);
-        if (member.column.empty()) {
-            CHECK(use.kind == ColumnKind::ignored);
-        } else {
-            CHECK(use.member == member.name);
-            CHECK(use.form == member.form);
-        }
-    }
+TEST_CASE("each field is imported from a column of its own name") {
+    for (const KeyMember& member : key_members)
+        CHECK(field_text(use_of_column(member.name)) == member.name);
 }
 
 TEST_CASE("the inventory has every field but the metadata") {

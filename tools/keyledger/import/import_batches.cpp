@@ -1,6 +1,7 @@
 #include "tools/keyledger/import/import_batches.hpp"
 
 #include "ledger/base/sha256.hpp"
+#include "tools/keyledger/import/import_credential.hpp"
 #include "tools/keyledger/import/import_existing.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"
 
@@ -40,8 +41,7 @@ std::vector<std::string> digests_left(const ImportBatch& batch) {
     for (const std::size_t item : batch.left) {
         FaultList faults;
         const std::optional<JsonValue> value = parse_json(batch.part.item(item), faults);
-        const JsonValue* const digest = value ? value->find("digest") : nullptr;
-        found.push_back(digest ? digest->text : std::string());
+        found.push_back(value ? digest_of_item(*value) : std::string());
     }
     return found;
 }

@@ -85,15 +85,37 @@ char separator_of(std::string_view record) {
         separators, {}, [&](char separator) { return cells_of(record, separator).size(); });
 }
 
-std::size_t end_of_table_row(std::string_view text) {
-    std::size_t quotes = 0;
-    for (std::size_t begin = 0;;) {
-        const std::size_t end = text.find('\n', begin);
-        if (end == text.npos) return end;
-        quotes += occurrences(text.substr(begin, end - begin), '"');
-        if (quotes % 2 == 0) return end;
-        begin = end + 1;
+std::size_t end_of_table_row(std::string_view text, char separator) {
+    for (std::size_t at = 0, end = text.find('\n');;) {
+        if (end < at) end = text.find('\n', at);
+        const std::size_t quote = text.substr(0, end).find('"', at);
+        if (quote == text.npos) return end;
+        at = quote + 1;
+        // mysql doesn't quote its cells, so a quote inside of one is an ordinary character.
+        const std::size_t before = text.substr(0, quote).find_last_not_of(' ');
+        if (before != text.npos && text[before] != separator && text[before] != '\t') continue;
+        for (;; ++at) {
+            at = text.find('"', at);
+            if (at == text.npos) return at;
+            if (!text.substr(++at).starts_with('"')) break;
+        }
     }
+}
+
+void unescape_cell(std::string& cell) {
+    constexpr std::string_view written = "\\tnr", meant = "\\\t\n\r";
+    if (cell.find('\\') == cell.npos) return;
+    std::string text;
+    for (std::size_t i = 0; i < cell.size(); ++i) {
+        if (cell[i] != '\\') {
+            text += cell[i];
+            continue;
+        }
+        const std::size_t escape = written.find(cell[++i]);
+        if (escape == written.npos) return;
+        text += meant[escape];
+    }
+    cell = std::move(text);
 }
 
 std::size_t newlines_in(std::string_view text) {

@@ -17,7 +17,11 @@ void split_cells(std::string_view record, char separator, std::vector<std::strin
 char separator_of(std::string_view record);
 
 // Where the first newline outside of quotes is; npos if there is none.
-std::size_t end_of_table_row(std::string_view text);
+std::size_t end_of_table_row(std::string_view text, char separator);
+
+// Undoes the backslashes of mysql's and PostgreSQL's tab-separated output. A cell with a backslash
+// that they would not have written stays as it is.
+void unescape_cell(std::string& cell);
 
 std::size_t newlines_in(std::string_view text);
 

@@ -2,9 +2,9 @@
 
 #include "ledger/base/characters.hpp"
 #include "ledger/base/unicode.hpp"
+#include "tools/keyledger/import/import_harmless.hpp"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <string>
 #include <utility>
@@ -13,13 +13,57 @@ namespace keyledger { inline namespace tools {
 
 namespace {
 
-using WordList = std::string_view;  // with a space on both sides of each
+// The fields that aren't simply a member of a key.
+constexpr std::pair<std::string_view, ColumnKind> other_fields[] = {
+    {"digest", ColumnKind::digest},
+    {"token", ColumnKind::token},
+    {"prefix", ColumnKind::prefix},
+    {"hashSkipsPrefix", ColumnKind::skips_prefix},
+    {"ownerType", ColumnKind::owner_type},
+    {"fallbackOwner", ColumnKind::other_owner},
+    {"ttl", ColumnKind::ttl},
+    {"rateLimit", ColumnKind::rate},
+    {"rateLimit.window", ColumnKind::rate_window},
+    {"rateLimit.enabled", ColumnKind::rate_enabled},
+    {"quota", ColumnKind::quota},
+    {"quota.window", ColumnKind::quota_window},
+    {"quota.timeZone", ColumnKind::time_zone},
+    {"remaining", ColumnKind::remaining},
+    {"used", ColumnKind::used},
+    {"budget", ColumnKind::budget},
+    {"spend", ColumnKind::spend},
+    {"refillDay", ColumnKind::refill_day},
+    {"refilledAt", ColumnKind::refilled_at},
+    {"revoked", ColumnKind::ended},
+    {"expired", ColumnKind::expired},
+    {"revokedBy", ColumnKind::trace},
+    {"enabled", ColumnKind::working},
+    {"status", ColumnKind::standing},
+};
 
-// The column names that are accepted besides a field's own. All words are as `plain` makes them.
-constexpr std::array<std::pair<std::string_view, WordList>, 8> member_columns{{
+constexpr WordList secret_columns = " token key apikey apitoken accesstoken secret ";
+
+// The column names that are accepted besides a member's own, as `plain_word` makes them.
+constexpr std::pair<std::string_view, WordList> field_columns[] = {
     {"digest",
-     " digest sha256 hash tokenhash tokendigest hashedtoken keyhash keydigest hashedkey apikeyhash "
-     "secrethash hashedsecret token key apikey "},
+     " digest sha256 sha512 hash tokenhash tokendigest hashedtoken keyhash keydigest hashedkey "
+     "apikeyhash secrethash hashedsecret "},
+    {"prefix", " prefix keyprefix tokenprefix "},
+    {"hashSkipsPrefix", " hashskipsprefix "},
+    {"ownerType", " tokenabletype ownertype "},
+    {"fallbackOwner", " referenceid consumerid identityid "},
+    {"rateLimit", " ratelimit ratelimitlimit ratelimitmax "},
+    {"rateLimit/1m", " rpmlimit "},
+    {"rateLimit.window", " ratelimitwindow ratelimitduration ratelimittimewindow "},
+    {"rateLimit.enabled", " ratelimitenabled "},
+    {"quota", " quota quotalimit refillamount "},
+    {"quota.window", " quotawindow refillinterval budgetduration "},
+    {"quota.timeZone", " quotatimezone "},
+    {"remaining", " remaining remainingrequests remaininguses quotaremaining "},
+    {"budget", " maxbudget "},
+    {"spend", " spend "},
+    {"used", " quotaused "},
+    {"enabled", " isvalid "},
     {"name",
      " title label keyname description bezeichnung beschreibung nombre descripcion nom nome "
      "descrizione descricao naam omschrijving "},
@@ -30,7 +74,7 @@ constexpr std::array<std::pair<std::string_view, WordList>, 8> member_columns{{
     {"environment", " environment env umgebung entorno environnement ambiente omgeving "},
     {"scopes", " scopes scope abilities permissions "},
     {"expiresAt",
-     " expireson expires expire expiry expiryat expirydate expirytime expiration "
+     " expirets expireat expireson expires expire expiry expiryat expirydate expirytime expiration "
      "expirationat "
      "expirationdate expirationtime expiredat expiredate validuntil validto validtill "
      "notafter gultigbis ablauf ablaufdatum lauftab lauftabam ablaufam expira "
@@ -42,12 +86,13 @@ constexpr std::array<std::pair<std::string_view, WordList>, 8> member_columns{{
      " validfrom gultigab gultigvon validodesde "
      "valableapartirdu validodal geldigvanaf "},
     {"allowedOrigins", " allowedorigin "},
-}};
+    {"allowedIps", " allowedip ipwhitelist ipallowlist "},
+};
 
 // Column names and values alike.
 constexpr WordList ended_words =
     " revoked disabled inactive suspended blocked locked deleted removed deactivated cancelled "
-    "canceled terminated banned archived compromised withdrawn retired "
+    "canceled terminated banned archived compromised withdrawn retired discarded "
     "widerrufen gesperrt deaktiviert inaktiv geloscht geloescht entfernt ausgesetzt "
     "gekundigt gekuendigt blockiert archiviert zuruckgezogen stillgelegt entzogen "
     "revocado revocada suspendido suspendida bloqueado bloqueada deshabilitado deshabilitada "
@@ -105,23 +150,11 @@ constexpr WordList words_before =
     " is was has ist es esta est key apikey token apitoken date time datum fecha fechade data "
     "datade datadi datedela datede ";
 constexpr WordList words_behind =
-    " at on date time timestamp flag since am seit datum el fecha desde le depuis il dal data em "
+    " at atm ts on date time timestamp flag since am seit datum el fecha desde le depuis il dal "
+    "data em "
     "desde op sinds ";
 constexpr WordList words_of_traces =
     " by reason von durch grund por motivo par raison da causa door reden ";
-
-// In lower case, without accents, blanks and punctuation.
-std::string plain(std::string_view text) {
-    std::string word = folded_without_marks(text);
-    constexpr CharacterSet letters = letters_digits_and("");
-    std::erase_if(
-        word, [&](char c) { return static_cast<unsigned char>(c) < 0x80U && !is_in(letters, c); });
-    return word;
-}
-
-bool is_one_of(WordList words, std::string_view word) {
-    return !word.empty() && words.find(" " + std::string(word) + " ") != words.npos;
-}
 
 std::optional<ColumnKind> kind_of(std::string_view word) {
     if (is_one_of(ended_words, word) || is_one_of(end_nouns, word)) return ColumnKind::ended;
@@ -174,32 +207,77 @@ Standing standing_in_word(std::string_view word) {
     return is_in({working_words, working_values}) ? Standing::works : Standing::unclear;
 }
 
-}  // namespace
-
-ColumnUse use_of_column(std::string_view name) {
-    const std::string word = plain(name);
-    for (const KeyMember& field : key_members) {
-        if (!word.empty() && field.column == word)
-            return {ColumnKind::member, field.name, field.form};
+std::optional<ColumnUse> member_named(std::string_view word) {
+    if (word == "scopes") return ColumnUse{ColumnKind::member, "scopes", MemberForm::list};
+    if (word == "environment") return ColumnUse{ColumnKind::member, "environment"};
+    for (const KeyMember& member : key_members) {
+        if (plain_word(member.name) == word)
+            return ColumnUse{ColumnKind::member, member.name, member.form};
     }
-    for (const auto& [member, words] : member_columns) {
-        if (!is_one_of(words, word)) continue;
-        if (const KeyMember* const field = find_key_member(member))
-            return {ColumnKind::member, member, field->form};
-        return {ColumnKind::member, member,
-                member == "scopes" ? MemberForm::list : MemberForm::text};
-    }
-    return {kind_within(word).value_or(ColumnKind::ignored), {}};
+    return std::nullopt;
 }
 
+}  // namespace
+
+std::string plain_word(std::string_view text) {
+    std::string word = folded_without_marks(text);
+    constexpr CharacterSet letters = letters_digits_and("");
+    std::erase_if(
+        word, [&](char c) { return static_cast<unsigned char>(c) < 0x80U && !is_in(letters, c); });
+    return word;
+}
+
+bool is_one_of(WordList words, std::string_view word) {
+    return !word.empty() && words.find(" " + std::string(word) + " ") != words.npos;
+}
+
+std::optional<ColumnUse> parse_import_field(std::string_view field) {
+    constexpr std::string_view metadata = "metadata.";
+    if (field.starts_with(metadata) && field != metadata) {
+        return ColumnUse{.kind = ColumnKind::metadata_member,
+                         .detail = std::string(field.substr(metadata.size()))};
+    }
+    const std::size_t slash = field.find('/');
+    const std::string word = plain_word(field.substr(0, slash));
+    std::optional<ColumnUse> use = member_named(word);
+    for (const auto& [name, kind] : other_fields) {
+        if (plain_word(name) == word) use = ColumnUse{kind};
+    }
+    if (slash == field.npos) return use;
+    if (!is_one_of(" ratelimit quota budget scopes ", word)) return std::nullopt;
+    use->detail = field.substr(slash + 1);
+    return use;
+}
+
+std::string field_text(const ColumnUse& use) {
+    if (use.kind == ColumnKind::metadata_member) return "metadata." + use.detail;
+    std::string text(use.member);
+    for (const auto& [name, kind] : other_fields) {
+        if (kind == use.kind) text = name;
+    }
+    return use.detail.empty() ? text : text + "/" + use.detail;
+}
+
+ColumnUse use_of_column(std::string_view name) {
+    const std::string word = plain_word(name);
+    if (is_one_of(secret_columns, word)) return {ColumnKind::secret};
+    for (const auto& [field, words] : field_columns) {
+        if (is_one_of(words, word)) return *parse_import_field(field);
+    }
+    if (const auto member = member_named(word)) return *member;
+    if (const auto kind = kind_within(word)) return {*kind};
+    return {is_harmless_column(name) ? ColumnKind::harmless : ColumnKind::unknown};
+}
+
+// Other marks say something: Excel writes ##### for a date that doesn't fit its column.
 bool is_no_time(std::string_view cell) {
-    const std::string word = plain(cell);
-    return word.empty() || is_one_of(nothing_words, word) || is_zero_date(cell);
+    return cell.find_first_not_of("- ") == cell.npos || is_zero_date(cell) ||
+           is_one_of(nothing_words, plain_word(cell));
 }
 
 Standing standing_of(ColumnKind kind, std::string_view cell) {
     if (without_blanks(cell).empty()) return Standing::works;
-    const std::string word = plain(cell);
+    const std::string word = plain_word(cell);
     if (kind == ColumnKind::trace) return is_no_time(cell) ? Standing::works : Standing::unclear;
     // Nobody knows which state a number is.
     if (kind == ColumnKind::standing) return standing_in_word(word);

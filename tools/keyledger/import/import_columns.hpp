@@ -4,13 +4,42 @@
 #include "tools/keyledger/api/key_members.hpp"
 
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <string_view>
 
 namespace keyledger { inline namespace tools {
 
 enum class ColumnKind : std::uint8_t {
-    ignored,
+    unknown,   // a value in it stops the import
+    feature,   // the same, but false is no value
+    harmless,  // it can neither end nor restrict a key
+    ignored,   // the user has set it aside
+    group,     // the API or tenant of the keys, which must be the same for all
     member,    // of a key, as the API's import has it
+    metadata_member,
+    // The kinds from here on are combined with each other. A row has one value of each.
+    digest,
+    token,
+    secret,  // its name doesn't say whether it holds digests or tokens
+    prefix,  // the first characters of the token
+    skips_prefix,
+    owner_type,
+    other_owner,  // the owner of keys that have none otherwise
+    ttl,
+    rate,
+    rate_window,
+    rate_enabled,
+    quota,
+    quota_window,
+    time_zone,
+    remaining,
+    used,
+    budget,  // a quota in dollars
+    spend,
+    refill_day,
+    refilled_at,
+    // The kinds from here on say whether the key works.
     ended,     // true, a time or a word, if the key was revoked or suspended: "revoked_at"
     expired,   // the same, but a time there may be one that is to come
     trace,     // has a text if the key ended, or once had: "revoked_by", "revocation_reason"
@@ -19,10 +48,23 @@ enum class ColumnKind : std::uint8_t {
 };
 
 struct ColumnUse {
-    ColumnKind kind = ColumnKind::ignored;
-    std::string_view member;
+    ColumnKind kind = ColumnKind::unknown;
+    std::string_view member = {};
     MemberForm form = MemberForm::text;
+    // The window of a limit, the resource of scopes, or the name of a member of the metadata.
+    std::string detail = {};
 };
+
+// Reads the FIELD of --column FIELD=NAME, such as "owner" or "rateLimit/1m".
+std::optional<ColumnUse> parse_import_field(std::string_view field);
+std::string field_text(const ColumnUse& use);
+
+// A list of words, with a space on both sides of each.
+using WordList = std::string_view;
+bool is_one_of(WordList words, std::string_view word);
+
+// In lower case, without accents, blanks and punctuation.
+std::string plain_word(std::string_view text);
 
 // Letter case, accents, blanks and punctuation of the name make no difference.
 ColumnUse use_of_column(std::string_view name);
@@ -31,7 +73,7 @@ enum class Standing : std::uint8_t { works, ended, unclear };
 
 // Whether the column is of a kind that `standing_of` reads.
 constexpr bool says_standing(ColumnKind kind) {
-    return kind != ColumnKind::ignored && kind != ColumnKind::member;
+    return kind >= ColumnKind::ended;
 }
 
 // What a cell of such a column says.

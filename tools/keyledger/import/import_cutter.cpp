@@ -3,6 +3,7 @@
 #include "tools/keyledger/import/import_cells.hpp"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 namespace keyledger { inline namespace tools {
@@ -48,18 +49,33 @@ bool ImportCutter::take_record(ImportPart& part) {
         part.problem = std::to_string(line) + ": " + row.problem;
         return false;
     }
-    if (!row.item.empty()) {
-        const bool fits = part.items.size() + row.item.size() + 1 <= import_bytes_max &&
-                          values_ + row.values <= import_values_max;
-        if (!fits && !part.lines.empty()) return false;
+    const auto keys = row.page.empty() ? std::span(&row, 1) : std::span(row.page);
+    std::size_t items = part.lines.size(), bytes = part.items.size(), values = values_;
+    for (const ImportRow& key : keys) {
+        if (key.item.empty()) continue;
+        ++items;
+        bytes += key.item.size() + 1;
+        values += key.values;
+    }
+    const bool fits =
+        items <= import_items_max && bytes <= import_bytes_max && values <= import_values_max;
+    if (!fits && !part.lines.empty()) return false;
+    if (!fits && keys.size() > 1) {
+        part.problem = std::to_string(line) +
+                       ": has too many keys for one request: write one key in each line, for "
+                       "example with jq -c '.data[]'";
+        return false;
+    }
+    values_ = values;
+    for (const ImportRow& key : keys) {
+        part.ended += key.is_ended ? 1 : 0;
+        if (key.item.empty()) continue;
         if (!part.items.empty()) part.items += ',';
         part.begins.push_back(part.items.size());
-        part.items += row.item;
-        values_ += row.values;
+        part.items += key.item;
         part.lines.push_back(line);
-        if (row.lacks_scopes && part.lacks_scopes == 0) part.lacks_scopes = line;
+        if (key.lacks_scopes && part.lacks_scopes == 0) part.lacks_scopes = line;
     }
-    part.ended += row.is_ended ? 1 : 0;
     part.read += all;
     begin_ += all.size();
     offset_ += all.size();

@@ -3,6 +3,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/characters.hpp"
 #include "ledger/base/text.hpp"
+#include "ledger/values/old_hash.hpp"
 #include "ledger/values/secret.hpp"
 
 #include <algorithm>
@@ -17,26 +18,9 @@ namespace {
 constexpr std::string_view written_prefix = "sha256:";
 constexpr std::size_t base64_characters = 44;  // of 32 bytes, the last of them a '='
 
-// Made slow or salted on purpose: a token can't be looked up by these.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 13> password_hashes{{
-    {"$2a$", "bcrypt"},
-    {"$2b$", "bcrypt"},
-    {"$2x$", "bcrypt"},
-    {"$2y$", "bcrypt"},
-    {"$argon2", "Argon2"},
-    {"argon2", "Argon2"},
-    {"$scrypt", "scrypt"},
-    {"scrypt", "scrypt"},
-    {"$pbkdf2", "PBKDF2"},
-    {"pbkdf2", "PBKDF2"},
-    {"$5$", "crypt, with salt"},
-    {"$6$", "crypt, with salt"},
-    {"$1$", "crypt, with salt"},
-}};
-
-// Other digests without a salt, by their length in hexadecimal.
-constexpr std::array<std::pair<std::size_t, std::string_view>, 5> other_digests{
-    {{32, "MD5"}, {40, "SHA-1"}, {56, "SHA-224"}, {96, "SHA-384"}, {128, "SHA-512"}}};
+// Digests that can't be imported, by their length in hexadecimal.
+constexpr std::array<std::pair<std::size_t, std::string_view>, 4> other_digests{
+    {{32, "MD5"}, {40, "SHA-1"}, {56, "SHA-224"}, {96, "SHA-384"}}};
 
 bool starts_with_any_case(std::string_view text, std::string_view lower) {
     return text.size() >= lower.size() &&
@@ -61,10 +45,6 @@ std::string prefixed(std::string_view hex) {
     return text;
 }
 
-std::string written(const Digest& digest) {
-    return prefixed(to_hex(view_of(digest)));
-}
-
 std::optional<Digest> decoded(std::string_view text) {
     std::optional<std::string> bytes = from_hex(text);
     if (!bytes && text.size() == base64_characters) bytes = from_base64(text);
@@ -73,9 +53,8 @@ std::optional<Digest> decoded(std::string_view text) {
 }
 
 std::string what_else(std::string_view text) {
-    for (const auto& [prefix, name] : password_hashes) {
-        if (starts_with_any_case(text, prefix)) return std::string(name);
-    }
+    if (text.starts_with("$1$") || text.starts_with("$5$") || text.starts_with("$6$"))
+        return "crypt";
     const std::optional<std::string> bytes = from_hex(text);
     for (const auto& [digits, name] : other_digests) {
         if (bytes && text.size() == digits) return std::string(name);
@@ -84,6 +63,26 @@ std::string what_else(std::string_view text) {
 }
 
 }  // namespace
+
+std::string api_digest(const Digest& digest) {
+    return prefixed(to_hex(view_of(digest)));
+}
+
+bool is_other_hash(std::string_view text) {
+    if (text.find('$') == text.npos && text.find(':') == text.npos) return false;
+    const auto read = parse_old_hash(text, "", false);
+    const auto* fault = std::get_if<HashFault>(&read);
+    return !fault || *fault != HashFault::unreadable;
+}
+
+bool is_bare_sha512(std::string_view text) {
+    return text.size() > 2 * sizeof(Digest) && is_other_hash("sha512:" + std::string(text));
+}
+
+std::string_view without_binary_mark(std::string_view text) {
+    const bool is_marked = text.starts_with("\\x") || text.starts_with("0x");
+    return is_marked && from_hex(text.substr(2)) ? text.substr(2) : text;
+}
 
 bool is_api_digest(std::string_view text) {
     return text.starts_with(written_prefix) &&
@@ -96,16 +95,17 @@ ForeignDigest read_foreign_digest(std::string_view text) {
     for (const std::string_view mark :
          {"sha256:", "sha-256:", "sha256=", "sha256-", "{sha256}", "\\x", "0x"}) {
         if (!starts_with_any_case(text, mark)) continue;
-        if (const auto digest = decoded(text.substr(mark.size()))) return {written(*digest), {}};
+        if (const auto digest = decoded(text.substr(mark.size()))) return {api_digest(*digest), {}};
     }
-    if (const auto digest = decoded(text)) return {written(*digest), {}};
+    if (const auto digest = decoded(text)) return {api_digest(*digest), {}};
     if (const std::string_view secret = sanctum_secret(text); !secret.empty())
-        return {written(digest_of_token(secret)), {}};
+        return {api_digest(digest_of_token(secret)), {}};
     const std::string other = what_else(text);
-    if (other.empty()) return {{}, "its digest is not SHA-256 in hexadecimal or Base64"};
-    return {{},
-            "its digest is made with " + other +
-                ", which can't be used to look up a token: only SHA-256 can be imported"};
+    const std::string what =
+        other.empty()
+            ? "is not SHA-256 in hexadecimal or Base64, nor another hash that can be imported"
+            : "looks like " + other + ", which can't be imported";
+    return {{}, "its digest " + what + "; tokens in the clear need --tokens"};
 }
 
 }}  // namespace keyledger::tools

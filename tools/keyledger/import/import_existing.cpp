@@ -15,7 +15,8 @@ constexpr int conflict = 409;
 
 // 17 of "/items/17/digest".
 std::optional<std::size_t> item_of(std::string_view pointer) {
-    constexpr std::string_view before = "/items/", behind = "/digest";
+    constexpr std::string_view before = "/items/";
+    const std::string_view behind = pointer.ends_with("/hash") ? "/hash" : "/digest";
     if (!pointer.starts_with(before) || !pointer.ends_with(behind)) return std::nullopt;
     if (pointer.size() < before.size() + behind.size()) return std::nullopt;
     pointer.remove_prefix(before.size());

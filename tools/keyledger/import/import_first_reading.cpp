@@ -74,11 +74,13 @@ FirstReading read_first(InputFile& file, TextFile& text, ImportFormat& format,
                         std::optional<SingleByteEncoding> encoding) {
     FirstReading found;
     const std::string beginning = decoded_text(file.peek());
-    if (is_json(beginning) && !encoding) return found;
+    if (!encoding && !format.plan().choices().is_dry_run && format.is_api_json(beginning))
+        return found;
     if (!file.keep()) return found;
     const bool ends_with_returns = has_returns_alone(beginning);
     text.rewind(encoding, ends_with_returns);
-    const OtherEncoding other = encoding ? OtherEncoding() : find_other_encoding(text);
+    const OtherEncoding other =
+        encoding || is_json(beginning) ? OtherEncoding() : find_other_encoding(text);
     if (other.line > 0) {
         const std::string line = std::to_string(other.line);
         if (!other.is_mixed) encoding = other.guess.encoding();

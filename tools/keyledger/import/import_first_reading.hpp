@@ -16,9 +16,9 @@ struct FirstReading {
     std::string notice;              // what was assumed, for people
 };
 
-// Reads a table, or digests alone, to the end, and begins again: its encoding, the order of day and
-// month, and rows that can't be read show then. JSON says all that in each line, and is left as it
-// is, so that it can come through a pipe for hours. `encoding` is what the user says.
+// Reads the file to the end, and begins again: its encoding, the order of day and
+// month, and rows that can't be read show then. The API's JSON says all that in each line, and is
+// left as it is, so that it can come through a pipe for hours. `encoding` is what the user says.
 FirstReading read_first(InputFile& file, TextFile& text, ImportFormat& format,
                         std::optional<SingleByteEncoding> encoding);
 

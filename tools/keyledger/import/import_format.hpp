@@ -1,41 +1,25 @@
 #pragma once
 // What a file of keys says: JSON objects, a table that a database exported, or digests alone.
 
-#include "tools/keyledger/api/request_body.hpp"
-#include "tools/keyledger/import/import_columns.hpp"
-#include "tools/keyledger/import/import_item.hpp"
-#include "tools/keyledger/import/import_time.hpp"
+#include "tools/keyledger/import/import_row.hpp"
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
 
-struct ImportRow {
-    std::string item = {};     // a key as the API's import takes it; empty if the line is of none
-    std::string problem = {};  // why it can't be read
-    bool is_ended = false;     // a key that was revoked or suspended where it was made
-    // Its list of scopes is empty, and the file does not say so in the API's own words.
-    bool lacks_scopes = false;
-    std::size_t values = 0;  // JSON values in `item`
-};
-
-struct ImportColumn {
-    std::string name;
-    ColumnUse use;
-    DayOrders dates = {};
-};
-
 // Recognised by the first record of a file, which must be read first. A table may be read twice:
 // rows further down can tell what "03/04/2027" means.
 class ImportFormat {
 public:
-    // Members for keys of which the file does not say them: `environment`, `scopes`.
-    explicit ImportFormat(JsonValue defaults = json_object()) : defaults_(std::move(defaults)) {}
+    explicit ImportFormat(ImportChoices choices = {}) : plan_(std::move(choices)) {}
+
+    // Whether a file that begins like this has the API's own objects. Each of those says all that
+    // there is to know, and the server refuses what it doesn't understand.
+    bool is_api_json(std::string_view beginning) const;
 
     // Where the record at the beginning of `text` ends; npos if it goes on behind `text`. Most are
     // a line, whose newline is not of the record. A cell of a table may have newlines, and so may
@@ -49,11 +33,10 @@ public:
     // What follows is read to learn from it; then `settle` is called, and all is read again.
     // Until then, a table's rows are only validated, and their items are empty objects.
     void begin_first_reading() { is_first_reading_ = true; }
-    // "LINE: problem" of the first date that no row settles; empty if there is none.
+    // "LINE: problem" of what only the whole file shows; empty if there is none.
     std::string settle();
 
-    // Columns of the table of which nothing was taken.
-    std::vector<std::string> ignored() const;
+    const ImportPlan& plan() const { return plan_; }
 
 private:
     enum class Kind : std::uint8_t { unknown, json_lines, json_values, table, digests };
@@ -61,17 +44,16 @@ private:
     void recognise_values(std::string_view text, bool is_all);
     std::string recognise(std::string_view record);
     bool is_title(std::string_view record, std::uint64_t line);
-    ImportRow read_json(std::string_view record, std::uint64_t line) const;
+    ImportRow read_json(std::string_view record, std::uint64_t line);
+    ImportRow read_page(const JsonValue& page, const JsonValue& keys, std::uint64_t line);
+    ImportRow read_object(const JsonValue& key, const RowPlace& place);
     ImportRow read_cells(std::uint64_t line);
-    ImportRow item_of_cells(std::uint64_t line);
-    std::string add_cell(ImportItem& key, ImportColumn& column, std::string_view cell,
-                         std::uint64_t line) const;
 
-    JsonValue defaults_;
+    ImportPlan plan_;
     Kind kind_ = Kind::unknown;
     char separator_ = ',';
-    std::vector<ImportColumn> columns_;
-    std::vector<std::string> cells_;  // of the current row
+    RowCells row_;
+    std::uint64_t unfinished_page_ = 0;  // the line of the newest page, if it announces another
     bool is_first_reading_ = false;
     std::uint64_t header_ = 0;  // its line, once a first reading has found it
     std::string no_header_;     // "LINE: problem" of the first row, which may be a title above it

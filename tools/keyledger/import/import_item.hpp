@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace keyledger { inline namespace tools {
 
@@ -15,7 +16,7 @@ std::size_t values_in(const JsonValue& value);
 
 class ImportItem {
 public:
-    // A dry run only finds out `has_empty_scopes`, and its JSON is an empty object.
+    // The JSON of a dry run is an empty object.
     explicit ImportItem(bool is_dry_run);
     ~ImportItem() = default;
     ImportItem(const ImportItem&) = delete;
@@ -24,12 +25,8 @@ public:
     // Each member may be added once.
     void add_text(std::string_view member, std::string_view text);
     void add_value(std::string_view member, const JsonValue& value);
-    // A list as JSON has it, as PostgreSQL does ({a,b}), or with commas, semicolons or blanks.
-    void add_list(std::string_view member, std::string_view cell);
-    // As a text if the cell is not JSON.
-    void add_json(std::string_view member, std::string_view cell);
+    void add_list(std::string_view member, const std::vector<std::string>& texts);
 
-    bool has_empty_scopes() const { return has_empty_scopes_; }
     std::size_t values() const { return values_; }
     // The JSON object. Nothing can be added afterwards.
     std::string finish();
@@ -39,7 +36,6 @@ private:
     std::string json_;
     JsonWriter writer_{json_};
     std::size_t values_ = 1;
-    bool has_empty_scopes_ = false;
 };
 
 }}  // namespace keyledger::tools

@@ -106,6 +106,7 @@ std::string since_1970(std::string_view digits) {
 
 ForeignTime read_foreign_time(std::string_view text, DayOrder order) {
     text = without_blanks(text);
+    if (text.ends_with(" UTC")) text.remove_suffix(4);
     const std::optional<WrittenDate> date = read_numbers(text);
     const std::optional<std::string> time = date ? in_24_hours(date->rest) : std::nullopt;
     if (!time) return {.text = date ? rfc3339_of(std::string(text)) : since_1970(text)};

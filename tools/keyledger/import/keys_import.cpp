@@ -10,8 +10,10 @@
 #include "tools/keyledger/api/curl.hpp"
 #include "tools/keyledger/commands/new_keys.hpp"
 #include "tools/keyledger/import/import_batches.hpp"
+#include "tools/keyledger/import/import_dry_run.hpp"
 #include "tools/keyledger/import/import_existing.hpp"
 #include "tools/keyledger/import/import_first_reading.hpp"
+#include "tools/keyledger/import/import_flags.hpp"
 #include "tools/keyledger/import/import_state.hpp"
 #include "tools/keyledger/input/input_file.hpp"
 #include "tools/keyledger/input/read_file.hpp"
@@ -31,13 +33,13 @@ constexpr std::size_t state_bytes_max = 64 * 1024;
 // One import from beginning to end. Its state is written after each call that was answered.
 class Import {
 public:
-    explicit Import(Api& api)
+    Import(Api& api, ImportChoices choices)
         : api_(api),
           options_(options_of(api.line())),
           name_(api.line().arguments.front()),
           file_(name_),
           text_(file_),
-          format_(defaults_of(api.line())),
+          format_(std::move(choices)),
           state_file_(
               api.line().value("state").value_or(name_ == "-" ? "" : import_state_file(name_))) {
         state_.workspace = *api.line().value("workspace");
@@ -45,6 +47,7 @@ public:
 
     ExitCode run() {
         if (const auto failed = check()) return *failed;
+        if (api_.line().has("dry-run")) return rehearse_import(api_, text_, format_);
         if (api_.line().has("resume")) {
             const std::string problem = resume();
             if (!problem.empty()) return api_.fail(problem, ExitCode::error);
@@ -72,17 +75,6 @@ private:
                 .idempotency_prefix = line.value("idempotency-key").value_or("import")};
     }
 
-    // What keys are to be of which the file does not say it.
-    static JsonValue defaults_of(const CommandLine& line) {
-        JsonValue defaults = json_object();
-        if (const auto environment = line.value("environment"))
-            add_member(defaults, "environment", json_text(*environment));
-        const auto scopes = line.value("scopes");
-        if (scopes || line.has("all"))
-            add_member(defaults, "scopes", json_array(listed(scopes.value_or(""))));
-        return defaults;
-    }
-
     // What can be refused before the first key is made.
     std::optional<ExitCode> check() {
         const auto encoding = api_.line().value("encoding");
@@ -93,6 +85,10 @@ private:
         const FirstReading first = read_first(file_, text_, format_, known);
         if (!file_.problem().empty()) return fail("can't be read: " + file_.problem());
         if (!first.notice.empty()) print_error(name_ + ": " + first.notice);
+        for (const std::string& notice : format_.plan().notices())
+            print_error(name_ + ": " + notice);
+        if (!first.problem.empty() && api_.line().has("dry-run"))
+            show_import_plan(api_, format_.plan(), json_object());
         if (!first.problem.empty())
             return api_.fail(name_ + ":" + first.problem + " (nothing was imported)",
                              ExitCode::error);
@@ -261,7 +257,7 @@ private:
             .field("thereBefore", there_before_)
             .end_object();
         std::string columns;
-        for (const std::string& name : format_.ignored())
+        for (const std::string& name : format_.plan().ignored())
             columns += (columns.empty() ? "" : ", ") + log_value(name);
         if (!columns.empty()) print_error("ignored columns: " + columns);
         if (ended_ > 0) {
@@ -297,7 +293,15 @@ ExitCode import_keys(Api& api) {
     if (api.line().value("reason") && !is_utf8(*api.line().value("reason"))) {
         return api.fail("--reason: is not UTF-8", ExitCode::usage);
     }
-    if (!api.prints_curl()) return Import(api).run();
+    ImportChoices choices;
+    const std::string problem = read_import_flags(api.line(), choices);
+    if (!problem.empty()) return api.fail(problem, ExitCode::usage);
+    if (!api.prints_curl()) return Import(api, std::move(choices)).run();
+    if (choices.changes_columns() || choices.is_dry_run) {
+        return api.fail("--curl sends the file as it is, so it can't be combined with --column, "
+                        "--ignore-column, --tokens, --hash or --dry-run",
+                        ExitCode::usage);
+    }
     // One call: the file's first ten thousand lines.
     HttpCall call = api.call(
         "POST", "/v1/workspaces/" + url_encoded(*api.line().value("workspace")) + "/keys:import");

@@ -1,0 +1,54 @@
+#include "ledger/decide/opening_balance.hpp"
+
+#include "ledger/decide/spending.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+namespace keyledger { inline namespace ledger {
+
+void open_balance(const Circumstances& given, std::size_t created, const QuotaBalance& balance,
+                  std::int64_t last_window, std::vector<Draft>& events) {
+    const QuotaLimit quota = *std::get<KeyCreated>(events[created].body).settings.quota;
+    const Stream stream = events[created].stream;
+    const std::int64_t credits = std::max<std::int64_t>(balance.credits, 0);
+    UseRow row;
+    row.prev_seq = given.state.next_seq() + (credits > 0 ? events.size() : created);
+    if (credits > 0) {
+        const KeyCredited credited{stream.key, static_cast<std::uint64_t>(credits)};
+        events.push_back({events[created].workspace, stream, credited});
+    }
+    row.key = stream.key;
+    row.secret_version = 1;
+    row.cost = quota.limit + static_cast<std::uint64_t>(credits - balance.remaining);
+    if (row.cost == 0) return;
+    row.first = row.last = given.now;
+    row.total = 1;
+    if (quota.is_calendar()) row.window = current_window(given, quota, last_window);
+    row.balance = balance;
+    events.push_back({.workspace = std::string(system_slug),
+                      .stream = {.kind = StreamKind::uses, .key = {}},
+                      .body = KeysUsed{.flush = {}, .rows = {std::move(row)}}});
+}
+
+Result<void> open_balances(const Circumstances& given, const ImportKeys& command,
+                           std::vector<Draft>& events) {
+    for (std::size_t i = 0; i < command.keys.size(); ++i) {
+        const CreateKey& key = command.keys[i];
+        if (!key.remaining) continue;
+        const std::string pointer = "/items/" + std::to_string(i) + "/remaining";
+        // Credits would let an admin key exceed the quota of the key that imports it.
+        if (command.workspace == system_slug)
+            return Rejection{Refusal::workspace_reserved, pointer};
+        if (!key.settings.quota) return Rejection{Refusal::no_quota, pointer};
+        TRY(require_format(given, limits_format, pointer));
+        const auto remaining = static_cast<std::int64_t>(*key.remaining);
+        const auto limit = static_cast<std::int64_t>(key.settings.quota->limit);
+        open_balance(given, i, {remaining, std::max<std::int64_t>(remaining - limit, 0)}, 0,
+                     events);
+    }
+    return {};
+}
+
+}}  // namespace keyledger::ledger

@@ -1,0 +1,311 @@
+"""`keys import` keeps what ends or restricts a key, or stops.
+
+The columns of other products are those of their public schemas. All rows are made up.
+"""
+
+import base64
+import csv
+import hashlib
+import io
+import json
+import secrets
+
+from harness.terminal import CONFLICT, ERROR, USAGE, TerminalCase
+
+UNKEY = """pk id key_auth_id hash start workspace_id for_workspace_id name owner_id identity_id meta
+    expires created_at_m updated_at_m deleted_at_m refill_day refill_amount last_refill_at enabled
+    remaining_requests ratelimit_async ratelimit_limit ratelimit_duration environment last_used_at
+    pending_migration_id"""
+BETTER_AUTH = """id configId name start referenceId prefix key refillInterval refillAmount
+    lastRefillAt enabled rateLimitEnabled rateLimitTimeWindow rateLimitMax requestCount remaining
+    lastRequest expiresAt createdAt updatedAt permissions metadata"""
+LITELLM = """token key_name key_alias soft_budget_cooldown spend expires models aliases config
+    user_id team_id permissions max_parallel_requests metadata blocked tpm_limit rpm_limit
+    max_budget budget_duration budget_reset_at allowed_routes model_spend model_max_budget budget_id
+    organization_id created_at created_by updated_at last_active rotation_count auto_rotate"""
+SANCTUM = "id tokenable_type tokenable_id name token abilities last_used_at expires_at created_at"
+SCOPES = ("--scopes", "a:b")
+PAST = "2020-01-01 00:00:00+00"
+
+
+def sha256(token):
+    return hashlib.sha256(token.encode()).hexdigest()
+
+
+def sha256_base64(token):
+    return base64.b64encode(bytes.fromhex(sha256(token))).decode()
+
+
+def table(columns, *rows):
+    return [dict.fromkeys(columns.split()) | row for row in rows]
+
+
+def cell(value):
+    return json.dumps(value) if isinstance(value, (dict, list)) else value
+
+
+def as_csv(rows):
+    out = io.StringIO()
+    csv.writer(out).writerows([rows[0], *(map(cell, row.values()) for row in rows)])
+    return out.getvalue()
+
+
+def as_mysql(rows):
+    def escaped(value):
+        return "NULL" if value is None else str(cell(value)).replace("\\", "\\\\")
+
+    lines = [rows[0], *(map(escaped, row.values()) for row in rows)]
+    return "".join("\t".join(line) + "\n" for line in lines)
+
+
+FORMS = (as_csv, as_mysql, json.dumps)
+
+
+class Migrating(TerminalCase):
+    def setUp(self):
+        super().setUp()
+        self.begin()
+
+    def begin(self):
+        self.slug = self.workspace()
+        self.a, self.b, self.c = (secrets.token_hex(32) for _ in range(3))
+
+    def move(self, text, *flags, **named):
+        where = ("--workspace", self.slug, "--environment", "live")
+        return self.cli("keys", "import", "-", *where, *flags, text_in=text, **named)
+
+    def keys(self):
+        listed = self.expect(self.root.get(f"/v1/workspaces/{self.slug}/keys"))["items"]
+        return sorted(listed, key=lambda key: key["id"])
+
+    def stops(self, text, message, *flags):
+        before = len(self.keys())
+        errors = self.move(text, *SCOPES, *flags, status=ERROR).stderr
+        self.assertIn(message, errors)
+        self.assertNotIn(self.a, errors)
+        self.assertEqual(len(self.keys()), before)
+
+    def one_key(self, **columns):
+        return as_csv([{"hash": sha256(self.a)} | columns])
+
+    def has(self, key, **fields):
+        self.assertEqual({name: key[name] for name in fields}, fields)
+
+    def quota(self, token):
+        quota = self.verify(token, cost=0)["quota"]
+        return quota["limit"], quota.get("window"), quota["remaining"]
+
+    def test_an_unknown_column_stops_the_import_unless_it_is_empty_or_harmless(self):
+        unknown = {"killed_on": PAST, "usable": False, "calls_left": 0, "ttl": 5, "last_day": PAST}
+        unknown |= {"client_ip": "::1", "used": 1, "salt": "x", "role_id": 2, "create": 0}
+        harmless = ["id", "createdAt", "last_used_ip", "Notes", "team", "updated_by_user_id"]
+        rows = table(
+            " ".join([*unknown, *harmless]),
+            {"hash": sha256(self.a)} | dict.fromkeys(harmless, "x"),
+            {"hash": sha256(self.b)} | unknown,
+        )
+        for form in FORMS:
+            self.stops(form(rows), "column calls_left is not understood")
+        plan = json.loads(self.move(as_csv(rows), "--dry-run", status=ERROR).stdout)
+        stopping = [one["name"] for one in plan["columns"] if one["becomes"] == "stops the import"]
+        self.assertEqual(stopping, list(unknown))
+        plan = json.loads(self.move(as_csv(rows[:1]), *SCOPES, "--dry-run").stdout)
+        self.assertEqual((plan["keys"], self.keys()), (1, []))
+        self.move(as_csv(rows[:1]), *SCOPES)
+        self.assertEqual(self.code(self.a), "valid")
+
+    def test_ended_keys_stay_ended(self):
+        marks = {"deleted_at_m": 1760000000000, "revoked_ts": 1760000000, "discarded_at": PAST}
+        marks |= {"is_valid": False, "gone": 1, "expire_ts": 1760000000}
+        rows = table(" ".join(marks), *({"hash": sha256(self.a), n: v} for n, v in marks.items()))
+        result = self.move(as_csv(rows), *SCOPES, "--column", "revoked=gone")
+        self.assertIn("5 keys were left out", result.stderr)
+        self.assertEqual(self.code(self.a), "expired")
+
+    def test_unclear_values_stop_the_import(self):
+        self.stops(self.one_key(expires="#####"), "is not a date")
+        self.stops(self.one_key(deleted="\x01"), "is not understood")
+        self.stops(self.one_key(expires="2099-01-01", valid_until=PAST), "are both expiresAt")
+        self.stops(self.one_key(rate_limit=5), "has no window")
+        self.stops(self.one_key(remaining=-1), "is not a whole number")
+        self.stops(self.one_key(permissions={"admin": False}), "is not a list")
+        self.stops(self.one_key(allowedIps="nowhere"), ":2: /allowedIps/0", "--dry-run")
+        self.stops(self.one_key(name="n"), "has no column gone", "--column", "revoked=gone")
+        self.move("", "--column", "colour=x", status=USAGE)
+        self.move("", "--tokens", "--curl", status=USAGE)
+
+    def test_nested_members_are_columns(self):
+        key = {"hash": sha256(self.a), "user": {"id": 7, "plan": "pro"}, "limits": {"daily": 9}}
+        self.stops(json.dumps(key), "column user.plan is not understood")
+        flags = ("--column", "quota/day=limits.daily", "--column", "metadata.plan=user.plan")
+        self.move(json.dumps(key), *SCOPES, *flags)
+        self.has(self.keys()[0], owner="7", metadata={"plan": "pro"})
+        self.assertEqual(self.quota(self.a), (9, "day", 9))
+
+    def test_each_field_is_imported_from_its_own_name(self):
+        where = ("--workspace", self.slug, "--environment", "live")
+        fields = {
+            "account": self.one("accounts", "create", *where, "--name", "n")["id"],
+            "rateLimit": {"limit": 5, "window": "1m"},
+            "allowedIps": ["192.0.2.0/24"],
+            "allowedOrigins": ["https://example.com"],
+            "notBefore": "2020-01-01T00:00:00.000Z",
+            "scopes": [],
+        }
+        self.move(self.one_key(**fields, quota="10/month", resource="agent/a1"), *SCOPES)
+        (key,) = self.keys()
+        self.has(key, **fields, resource={"kind": "agent", "id": "a1"})
+        self.has(key["quota"], limit=10, window="month")
+
+    def test_tokens_are_never_taken_for_digests_nor_headings_for_tokens(self):
+        self.stops(f"token\n{self.a}\n", "--tokens")
+        self.stops(f"api_key\n{secrets.token_urlsafe(32)}\n", "--tokens")
+        self.stops(f"credential\n{self.a}\n", "names no column", "--tokens")
+        self.stops("token\nsk-...abcd\n", "masked", "--tokens")
+        self.stops(f"token\nsha256:{self.a}\n", "holds a hash", "--tokens")
+        self.move(f"token\n{self.a}\ntoken\n", *SCOPES, "--tokens")
+        self.move(f"{self.b}\n", *SCOPES, "--tokens")
+        self.move(f"token\n{sha256(self.c)}\n", *SCOPES, "--hash", "sha256")
+        codes = [self.code(token) for token in (self.a, self.b, self.c, "token")]
+        self.assertEqual(codes, ["valid", "valid", "valid", "malformed"])
+
+    def test_balances_are_made_once_and_survive_a_crash(self):
+        left = {self.a: 0, self.b: 3, self.c: 10**12 + 5}
+        rows = [{"hash": sha256(t), "quota": 10**12, "remaining": n} for t, n in left.items()]
+        for _ in range(2):
+            self.move(as_csv(rows), *SCOPES)
+        self.server.crash()
+        self.connect()
+        self.assertEqual({token: self.quota(token)[2] for token in left}, left)
+        self.assertEqual(self.code(self.a), "quota_exceeded")
+
+    def test_a_balance_needs_a_quota_and_is_not_for_admin_keys(self):
+        item = {"digest": "sha256:" + self.a, "name": "n", "scopes": [], "remaining": 5}
+        admin = self.expect(self.root.get("/v1/workspaces/system"))["environments"][0]["name"]
+        for slug, more in (
+            (self.slug, {"environment": "live"}),
+            ("system", {"environment": admin, "quota": {"limit": 1}}),
+        ):
+            answer = self.root.post(f"/v1/workspaces/{slug}/keys:import", {"items": [item | more]})
+            self.assertEqual(self.expect(answer, 409)["errors"][0]["pointer"], "/items/0/remaining")
+
+    def test_unkey(self):
+        usual = {"pk": 1, "key_auth_id": "ks_1", "start": "uk_1", "enabled": 1, "created_at_m": 1}
+        first = {"name": '5" disk', "identity_id": "id_1", "meta": {"a": 'b"'}, "last_used_at": 0}
+        first |= {"refill_amount": 100, "refill_day": 1, "remaining_requests": 100}
+        first |= {"ratelimit_limit": 10, "ratelimit_duration": 60000}
+        for form in FORMS:
+            self.begin()
+            rows = table(
+                UNKEY,
+                usual | {"hash": sha256_base64(self.a)} | first,
+                usual | {"hash": sha256_base64(self.b), "remaining_requests": 0},
+                usual | {"hash": sha256_base64(self.c), "deleted_at_m": 1760000000000},
+            )
+            self.move(form(rows), *SCOPES)
+            key, _ = self.keys()
+            self.has(key, name='5" disk', owner="id_1", metadata={"a": 'b"'})
+            self.has(key["rateLimit"], limit=10, window="1m")
+            self.assertEqual(self.quota(self.a), (100, "month", 100))
+            self.assertEqual(self.code(self.b), "quota_exceeded")
+        self.stops(as_csv([rows[0], rows[1] | {"key_auth_id": "ks_2"}]), "several values")
+        self.stops(as_csv([rows[0] | {"for_workspace_id": "ws_1"}]), "root keys")
+
+    def test_better_auth(self):
+        usual = {"configId": "default", "referenceId": "u1", "enabled": True, "metadata": "null"}
+        usual |= {"rateLimitTimeWindow": 86400000, "rateLimitMax": 10, "requestCount": 0}
+        usual |= {"refillInterval": 366 * 86400000, "refillAmount": 50, "remaining": 2}
+        for form in FORMS:
+            self.begin()
+            a, b = (
+                sha256_base64(t).translate({43: "-", 47: "_", 61: ""}) for t in (self.a, self.b)
+            )
+            rows = table(
+                BETTER_AUTH,
+                usual | {"key": a, "rateLimitEnabled": 1, "permissions": {"files": ["read"]}},
+                usual | {"key": b, "rateLimitEnabled": 0, "lastRefillAt": PAST, "permissions": {}},
+            )
+            self.move(form(rows), *SCOPES)
+            one, two = self.keys()
+            self.has(one, owner="u1", scopes=["files:read"])
+            self.has(one["rateLimit"], limit=10, window="1d")
+            self.has(two, scopes=["a:b"], rateLimit=None)
+            self.assertEqual(self.quota(self.a), (50, "366d", 2))
+            self.assertEqual(self.quota(self.b), (50, "366d", 50))
+        self.stops(as_csv([rows[0] | {"key": self.a, "start": self.a[:6]}]), "--tokens")
+
+    def test_litellm(self):
+        usual = dict.fromkeys(["models", "aliases", "permissions", "allowed_routes"], "{}")
+        usual |= {"key_name": "sk-...abcd", "key_alias": "Lab", "auto_rotate": "f", "spend": 0}
+        usual |= {"soft_budget_cooldown": "f", "rotation_count": 0, "user_id": "ada"}
+        first = {"models": "{gpt-4o,x/y}", "max_budget": 0.29, "spend": 1e-05, "rpm_limit": 60}
+        for form in FORMS:
+            self.begin()
+            rows = table(
+                LITELLM,
+                usual | {"token": sha256(self.a)} | first,
+                usual | {"token": sha256(self.b), "max_budget": 5, "budget_duration": "30d"},
+                usual | {"token": sha256(self.c), "blocked": "t", "tpm_limit": 5},
+            )
+            self.move(form(rows), *SCOPES)
+            one, two = self.keys()
+            self.has(one, name="Lab", owner="ada", scopes=["model:gpt-4o", "model:x_y"])
+            self.has(one["rateLimit"], limit=60, window="1m")
+            self.has(two, scopes=["a:b"])
+            self.assertEqual(self.quota(self.a), (29, None, 28))
+            self.assertEqual(self.quota(self.b), (500, "month", 500))
+        self.stops(as_csv([rows[0] | {"team_id": "t1"}]), "create accounts")
+        self.stops(as_csv([rows[0] | {"models": "{openai/*}"}]), "no scope with the same meaning")
+        settings = {"token": sha256(self.c), "metadata": {"model_rpm_limit": {"x": 1}, "a": 1}}
+        self.stops(as_csv([rows[0] | settings]), "column metadata.model_rpm_limit")
+        self.move(as_csv([rows[0] | settings]), "--ignore-column", "metadata.model_rpm_limit")
+        self.has(self.keys()[2], metadata={"a": 1})
+
+    def test_kong(self):
+        a, b, c = self.a[:32], self.b[:32], self.c[:32]
+        self.move(f"id,consumer_id,key,tags,ttl,ws_id\n1,c0,{c},{{x}},{PAST},w\n", *SCOPES)
+        usual = {"id": "1", "consumer": {"id": "c1"}, "created_at": 1, "tags": None}
+        first = json.dumps({"next": "/key-auths?offset=x", "data": [usual | {"key": a, "ttl": 60}]})
+        last = json.dumps({"data": [usual | {"key": b, "ttl": None}], "next": None})
+        self.stops(first, "append the other pages")
+        self.move(f"{first}\n{last}", *SCOPES, "--exported-at", "2020-01-01")
+        self.assertEqual([self.code(token) for token in (a, b, c)], ["expired", "valid", "expired"])
+        self.assertEqual([key["owner"] for key in self.keys()], ["c0", "c1", "c1"])
+        self.has(self.keys()[1], expiresAt="2020-01-01T00:01:00.000Z")
+
+    def test_sanctum(self):
+        user = {"tokenable_type": r"App\Models\User", "tokenable_id": 7, "abilities": ["edit"]}
+        admin = {"tokenable_type": r"App\Models\Admin", "tokenable_id": 7, "abilities": []}
+        for form in FORMS:
+            self.begin()
+            rows = table(
+                SANCTUM, user | {"token": sha256(self.a)}, admin | {"token": sha256(self.b)}
+            )
+            self.move(form(rows), *SCOPES)
+            one, two = self.keys()
+            self.has(one, owner="7", scopes=["ability:edit"])
+            self.has(two, owner=r"App\Models\Admin:7", scopes=[])
+            self.assertEqual(self.code(f"7|{self.a}"), "valid")
+
+    def test_hashes_of_django_are_recognized_and_not_imported_twice(self):
+        slow = base64.b64encode(
+            hashlib.pbkdf2_hmac("sha256", self.b.encode(), b"salt", 10)
+        ).decode()
+        fast = hashlib.sha512(self.a.encode()).hexdigest()
+        rows = [
+            {"prefix": self.a[:8], "hashed_key": f"sha512$${fast}"},
+            {"prefix": self.b[:8], "hashed_key": f"pbkdf2_sha256$10$salt${slow}"},
+        ]
+        self.stops(as_csv([rows[1] | {"prefix": ""}]), "--column prefix=NAME")
+        self.move(as_csv(rows), *SCOPES)
+        self.assertEqual([self.code(self.a), self.code(self.b)], ["valid", "valid"])
+        self.move(as_csv(rows[::-1]), *SCOPES, status=CONFLICT)
+        again = self.move(as_csv(rows[::-1] * 2), *SCOPES, "--skip-existing")
+        self.has(json.loads(again.stdout), keys=0, skipped=4)
+
+    def test_knox_4_needs_its_own_algorithm(self):
+        digest = hashlib.sha512(bytes.fromhex(self.a)).hexdigest()
+        text = as_csv([{"digest": digest, "token_key": self.a[:8]}])
+        self.stops(text, "--hash sha512-unhex")
+        self.move(text, *SCOPES, "--hash", "sha512-unhex")
+        self.assertEqual(self.code(self.a), "valid")

@@ -1,0 +1,89 @@
+#include "tools/keyledger/import/import_dry_run.hpp"
+
+#include "http/requests/bodies.hpp"
+#include "http/responses/messages.hpp"
+#include "ledger/base/clock.hpp"
+#include "tools/keyledger/import/import_cutter.hpp"
+#include "tools/keyledger/terminal/terminal.hpp"
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+std::string fate_of_column(const ImportColumn& column) {
+    if (column.stops_at > 0) return "stops the import";
+    switch (column.use.kind) {
+        case ColumnKind::unknown:
+        case ColumnKind::feature:
+            return "ignored: empty";
+        case ColumnKind::harmless:
+            return "ignored: harmless";
+        case ColumnKind::ignored:
+            return "ignored: --ignore-column";
+        case ColumnKind::group:
+            return "ignored: the same for all keys";
+        case ColumnKind::secret:
+            return "digest or token";
+        default:
+            return field_text(column.use);
+    }
+}
+
+// Returns "LINE: problem" of the first key that the server would not parse.
+std::string first_invalid_key(const ImportPart& part) {
+    constexpr std::string_view first_item = "/items/0";
+    for (std::size_t i = 0; i < part.lines.size(); ++i) {
+        const std::string body = "{\"items\":[" + std::string(part.item(i)) + "]}";
+        const Parsed<ImportBody> parsed = parse_import(body, system_clock().now());
+        if (parsed) continue;
+        const FieldFault& fault = parsed.faults().front();
+        std::string pointer =
+            fault.pointer.substr(std::min(first_item.size(), fault.pointer.size()));
+        if (pointer == "/scopes" || pointer == "/environment")
+            pointer += " (or --" + pointer.substr(1) + ")";
+        return std::to_string(part.lines[i]) + ": " + pointer + ": " +
+               text_of(Locale::en, fault.problem, fault.arguments);
+    }
+    return part.problem;
+}
+
+}  // namespace
+
+ExitCode show_import_plan(Api& api, const ImportPlan& plan, JsonValue summary) {
+    if (!plan.source().name.empty())
+        add_member(summary, "source", json_text(std::string(plan.source().name)));
+    const std::string counts = table_text(details_of(summary), terminal_columns());
+    Table table{.titles = {"COLUMN", "BECOMES"}, .rows = {}};
+    JsonValue columns = json_array({});
+    for (const ImportColumn& column : plan.columns()) {
+        table.rows.push_back({column.name, fate_of_column(column)});
+        JsonValue& item = columns.items.emplace_back(json_object());
+        add_member(item, "name", json_text(column.name));
+        add_member(item, "becomes", json_text(fate_of_column(column)));
+    }
+    add_member(summary, "columns", std::move(columns));
+    return api.show(summary, [&](const JsonValue&) {
+        return table_text(table, terminal_columns()) + (counts.empty() ? "" : "\n") + counts;
+    });
+}
+
+ExitCode rehearse_import(Api& api, TextFile& text, ImportFormat& format) {
+    ImportCutter cutter([&](std::string& out) { return text.read(out, SIZE_MAX); }, format);
+    std::uint64_t keys = 0, ended = 0;
+    for (bool more = true; more;) {
+        const ImportPart part = cutter.next();
+        if (const std::string problem = first_invalid_key(part); !problem.empty()) {
+            show_import_plan(api, format.plan(), json_object());
+            return api.fail(api.line().arguments.front() + ":" + problem, ExitCode::error);
+        }
+        keys += part.lines.size();
+        ended += part.ended;
+        more = !part.is_last;
+    }
+    JsonValue summary = json_object();
+    add_member(summary, "keys", json_number(keys));
+    add_member(summary, "leftOut", json_number(ended));
+    return show_import_plan(api, format.plan(), std::move(summary));
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,12 @@
+#pragma once
+// The columns that an import may drop without asking, because they only describe a key.
+
+#include <string_view>
+
+namespace keyledger { inline namespace tools {
+
+// Every word of the name must be known: "created_by" is harmless, but "created_for_ip" is not. A
+// word that is missing here costs the user a flag, and never gives a key more access.
+bool is_harmless_column(std::string_view name);
+
+}}  // namespace keyledger::tools

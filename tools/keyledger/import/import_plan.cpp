@@ -1,0 +1,154 @@
+#include "tools/keyledger/import/import_plan.hpp"
+
+#include "ledger/base/log_value.hpp"
+
+#include <algorithm>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+bool holds_credential(const ColumnUse& use) {
+    return use.kind == ColumnKind::digest || use.kind == ColumnKind::token ||
+           use.kind == ColumnKind::secret;
+}
+
+// Of two such columns, one can be dropped without giving a key more access.
+bool is_same_label(const ColumnUse& one, const ColumnUse& other) {
+    return one.kind == other.kind && one.member == other.member &&
+           (one.member == "name" || one.member == "owner" || one.kind == ColumnKind::prefix);
+}
+
+}  // namespace
+
+std::string shown_cell(const ImportColumn& column, std::string_view cell) {
+    const std::string value = log_value(cell);
+    const std::string quote = value.starts_with('"') ? "" : "\"";
+    return "column " + log_value(column.name) + ": " + quote + value + quote + " ";
+}
+
+std::string unsettled_date(const ImportColumn& column, std::string_view cell,
+                           const ForeignTime& time) {
+    return shown_cell(column, cell) + "could be " + time.text + " or " + time.or_else +
+           ", and no other row of the column shows which: write the date in one of these forms";
+}
+
+ImportColumn ImportPlan::named(std::string_view name) const {
+    const std::string word = plain_word(name);
+    ImportColumn column{std::string(name), source_->use_of(word).value_or(use_of_column(name))};
+    for (const auto& [chosen, use] : choices_.columns) {
+        if (plain_word(chosen) == word) {
+            column.use = use;
+            column.is_chosen = true;
+            break;
+        }
+        if (is_same_label(use, column.use) ||
+            (holds_credential(use) && holds_credential(column.use)))
+            column.use = {ColumnKind::harmless};
+    }
+    if (holds_credential(column.use) && (choices_.has_tokens || !choices_.hash.empty())) {
+        column.use.kind = choices_.has_tokens ? ColumnKind::token : ColumnKind::digest;
+        column.is_chosen = true;
+    }
+    return column;
+}
+
+bool ImportPlan::is_credential(std::string_view name) const {
+    return holds_credential(named(name).use);
+}
+
+const ColumnUse& ImportPlan::use_of(const std::string& name) {
+    const auto [use, is_new] = uses_.try_emplace(name);
+    if (is_new) use->second = named(name).use;
+    return use->second;
+}
+
+void ImportPlan::begin(const std::vector<std::string>& names) {
+    has_begun_ = true;
+    source_ = &source_of_columns(names);
+    if (!source_->notice.empty())
+        add_notice("is read as keys of " + std::string(source_->name) + "; " +
+                   std::string(source_->notice));
+}
+
+std::vector<ImportColumn*> ImportPlan::begin_table(const std::vector<std::string>& names) {
+    if (!has_begun_) begin(names);
+    std::vector<ImportColumn*> columns;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        const bool has_name = !plain_word(names[i]).empty();
+        if (i == columns_.size()) add(has_name ? names[i] : "#" + std::to_string(i + 1));
+        // Spreadsheets and data frames number their rows in a first column without a name.
+        if (i == 0 && !has_name && !columns_[0].is_chosen) columns_[0].use = {ColumnKind::harmless};
+        columns.push_back(&columns_[i]);
+    }
+    return columns;
+}
+
+std::vector<ImportColumn*> ImportPlan::begin_list() {
+    if (!choices_.changes_columns())
+        add_notice("is read as a list of digests; tokens in the clear need --tokens");
+    return begin_table({choices_.has_tokens ? "token" : "digest"});
+}
+
+ImportColumn& ImportPlan::column(const std::string& name) {
+    const auto found = by_name_.find(name);
+    return found == by_name_.end() ? add(name) : *found->second;
+}
+
+ImportColumn& ImportPlan::add(const std::string& name) {
+    ImportColumn column = named(name);
+    const auto is_same = [&](const ImportColumn& other) {
+        return is_same_label(column.use, other.use);
+    };
+    if (!column.is_chosen && is_same(column) && std::ranges::any_of(columns_, is_same))
+        column.use = {ColumnKind::harmless};
+    return *(by_name_[name] = &columns_.emplace_back(std::move(column)));
+}
+
+std::vector<std::string> ImportPlan::ignored() const {
+    std::vector<std::string> names;
+    for (const ImportColumn& column : columns_) {
+        const ColumnKind kind = column.use.kind;
+        if (kind == ColumnKind::harmless || kind == ColumnKind::ignored ||
+            kind == ColumnKind::group)
+            names.push_back(column.name);
+    }
+    return names;
+}
+
+// The values stay out of the message, since an unknown column may hold secrets.
+std::string ImportPlan::stopping_columns() const {
+    std::string text;
+    for (const ImportColumn& column : columns_) {
+        if (column.stops_at == 0) continue;
+        text += "column " + log_value(column.name);
+        if (column.use.kind == ColumnKind::group) {
+            text +=
+                " has several values, so one API would accept the keys of another (import "
+                "each into its own workspace); ";
+        } else if (const auto advice = advice_on_column(column.name); !advice.empty()) {
+            text += " can't be imported as it is (" + std::string(advice) + "); ";
+        } else {
+            text += " is not understood, and could end or restrict a key; ";
+        }
+    }
+    return text +
+           "map a column with --column FIELD=NAME, or set it aside with --ignore-column NAME";
+}
+
+std::string ImportPlan::problem() const {
+    for (const auto& [name, use] : choices_.columns) {
+        const auto word_of = [](const ImportColumn& column) { return plain_word(column.name); };
+        if (use.kind != ColumnKind::ignored &&
+            std::ranges::count(columns_, plain_word(name), word_of) == 0)
+            return "1: has no column " + log_value(name) + ", which --column names";
+    }
+    for (const ImportColumn& column : columns_) {
+        if (column.stops_at > 0) return std::to_string(column.stops_at) + ": " + stopping_columns();
+        if (const DayOrders::Unsettled date = column.dates.unsettled(); date.line > 0)
+            return std::to_string(date.line) + ": " + unsettled_date(column, date.text, date.time);
+    }
+    return {};
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,98 @@
+#pragma once
+// Decides what each column of a file becomes. A column is understood, known to be harmless, or set
+// aside by the user; a value in any other stops the import.
+
+#include "tools/keyledger/import/import_columns.hpp"
+#include "tools/keyledger/import/import_sources.hpp"
+#include "tools/keyledger/import/import_time.hpp"
+#include "tools/keyledger/terminal/json_build.hpp"
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace keyledger { inline namespace tools {
+
+// What the flags say about the file.
+struct ImportChoices {
+    JsonValue defaults = json_object();  // for keys that have no `environment` or `scopes`
+    std::vector<std::pair<std::string, ColumnUse>> columns = {};  // mapped or ignored, by name
+    bool has_tokens = false;
+    std::string hash = {};  // the algorithm of digests that don't name theirs
+    bool hash_skips_prefix = false;
+    std::uint64_t units_per_dollar = 100;
+    Timestamp exported_at = {};
+    bool is_dry_run = false;
+
+    bool changes_columns() const {
+        return !columns.empty() || has_tokens || !hash.empty() || hash_skips_prefix;
+    }
+};
+
+struct ImportColumn {
+    std::string name;
+    ColumnUse use;
+    bool is_chosen = false;  // by a flag, so that its values aren't doubted
+    DayOrders dates = {};
+    std::string group = {};      // the first value of a ColumnKind::group
+    std::uint64_t stops_at = 0;  // the first line in which it stops the import
+};
+
+// `column expires: "03/04/2027" `, the beginning of a message.
+std::string shown_cell(const ImportColumn& column, std::string_view cell);
+std::string unsettled_date(const ImportColumn& column, std::string_view cell,
+                           const ForeignTime& time);
+
+// Columns keep their addresses, and what the first reading has learnt about them.
+class ImportPlan {
+public:
+    explicit ImportPlan(ImportChoices choices) : choices_(std::move(choices)) {}
+    ~ImportPlan() = default;
+    ImportPlan(const ImportPlan&) = delete;
+    ImportPlan& operator=(const ImportPlan&) = delete;
+
+    const ImportChoices& choices() const { return choices_; }
+    const ImportSource& source() const { return *source_; }
+    const std::deque<ImportColumn>& columns() const { return columns_; }
+
+    // Whether a column of this name would hold digests or tokens.
+    bool is_credential(std::string_view name) const;
+    // What a column of this name would become.
+    const ColumnUse& use_of(const std::string& name);
+    // Recognizes the source by the names in the first record.
+    void begin(const std::vector<std::string>& names);
+    bool has_begun() const { return has_begun_; }
+    std::vector<ImportColumn*> begin_table(const std::vector<std::string>& names);
+    std::vector<ImportColumn*> begin_list();  // of values without a header
+    // Adds the column if it is new, as a member of JSON may be in any record.
+    ImportColumn& column(const std::string& name);
+
+    // What was assumed, for people.
+    void add_notice(std::string notice) { notices_.insert(std::move(notice)); }
+    const std::set<std::string>& notices() const { return notices_; }
+    // The names of the columns of which nothing is taken.
+    std::vector<std::string> ignored() const;
+    // Explains all columns that stop the import.
+    std::string stopping_columns() const;
+    // "LINE: problem" after the whole file was read; empty if there is none.
+    std::string problem() const;
+
+private:
+    ImportColumn named(std::string_view name) const;
+    ImportColumn& add(const std::string& name);
+
+    ImportChoices choices_;
+    const ImportSource* source_ = &source_of_columns({});
+    bool has_begun_ = false;
+    std::deque<ImportColumn> columns_;
+    std::map<std::string, ImportColumn*> by_name_;
+    std::map<std::string, ColumnUse> uses_;  // so that a name is not analyzed for each record
+    std::set<std::string> notices_;
+};
+
+}}  // namespace keyledger::tools

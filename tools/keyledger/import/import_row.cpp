@@ -1,0 +1,268 @@
+#include "tools/keyledger/import/import_row.hpp"
+
+#include "ledger/base/log_value.hpp"
+#include "ledger/base/moment.hpp"
+#include "tools/keyledger/import/import_credential.hpp"
+#include "tools/keyledger/import/import_limits.hpp"
+#include "tools/keyledger/import/import_lists.hpp"
+
+#include <boost/container/static_vector.hpp>
+
+#include <algorithm>
+#include <charconv>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+bool is_empty_value(std::string_view cell) {
+    return cell.empty() || cell == "{}" || cell == "[]" || cell == "null";
+}
+
+std::string unclear_state(const ImportColumn& column, std::string_view cell) {
+    const ColumnKind kind = column.use.kind;
+    const std::string_view remedy = kind == ColumnKind::trace      ? "empty the cell"
+                                    : kind == ColumnKind::standing ? "write active or revoked"
+                                                                   : "write true or false";
+    return shown_cell(column, cell) +
+           "is not understood, and a revoked key must not be imported as valid: " +
+           std::string(remedy) +
+           ", or use --ignore-column if it does not show whether the key is revoked";
+}
+
+class KeyRowReader {
+public:
+    KeyRowReader(ImportPlan& plan, const RowPlace& place)
+        : plan_(plan), place_(place), key_(place.is_first_reading) {}
+
+    ImportRow read(const RowCells& row) {
+        for (std::size_t i = 0; i < row.texts.size(); ++i) collect({row.columns[i], row.texts[i]});
+        const RowCell credential = credential_in(parts_);
+        if (!credential) return {.problem = "has no digest"};
+        // Members keep the order of their columns, so that a repeated import has the same requests.
+        for (std::size_t i = 0; i < row.texts.size(); ++i) {
+            const RowCell cell{row.columns[i], row.texts[i]};
+            if (cell.column == credential.column) add_credential(parts_, plan_, key_);
+            if (cell && cell.column->use.kind == ColumnKind::member) add_member_of(cell);
+        }
+        add_imported_limits(parts_, plan_, key_);
+        add_the_rest();
+        if (!parts_.problem.empty()) return {.problem = std::move(parts_.problem)};
+        return {.item = key_.finish(), .lacks_scopes = lacks_scopes_, .values = key_.values()};
+    }
+
+private:
+    void collect(const RowCell& cell) {
+        ImportColumn& column = *cell.column;
+        const ColumnKind kind = column.use.kind;
+        const bool is_known_source = !plan_.source().name.empty();
+        if (kind == ColumnKind::unknown) {
+            // In an unknown column, false may be what ends the key.
+            if (!is_empty_value(cell.text)) stop_at(column);
+        } else if (kind == ColumnKind::feature) {
+            if (cell && standing_of(ColumnKind::working, cell.text) != Standing::ended)
+                stop_at(column);
+        } else if (kind == ColumnKind::group) {
+            if (column.group.empty()) column.group = cell.text;
+            if (cell && column.group != cell.text) stop_at(column);
+        } else if (kind == ColumnKind::metadata_member) {
+            if (cell)
+                add_member(more_metadata_, column.use.detail, json_text(std::string(cell.text)));
+        } else if (kind == ColumnKind::member) {
+            if (column.use.member == "scopes" && (cell || is_known_source)) may_lack_scopes_ = true;
+        } else if (kind >= ColumnKind::digest && !says_standing(kind)) {
+            const RowCell value{&column,
+                                is_empty_value(cell.text) ? std::string_view() : cell.text};
+            if (!parts_[kind])
+                parts_[kind] = value;
+            else if (value && kind != ColumnKind::other_owner && kind != ColumnKind::secret)
+                require_same(parts_[kind], value);
+        }
+    }
+
+    // A first reading goes on, so that its message can name all such columns at once.
+    void stop_at(ImportColumn& column) {
+        if (column.stops_at == 0) column.stops_at = place_.line;
+        if (!place_.is_first_reading) parts_.refuse(plan_.stopping_columns());
+    }
+
+    void require_same(const RowCell& first, const RowCell& second) {
+        if (first.text == second.text && first.column->use.detail == second.column->use.detail)
+            return;
+        parts_.refuse("columns " + log_value(first.column->name) + " and " +
+                      log_value(second.column->name) + " are both " +
+                      field_text(first.column->use) +
+                      ", and they differ: set one aside with --ignore-column");
+    }
+
+    const RowCell* added(std::string_view member) const {
+        for (const RowCell& cell : added_) {
+            if (cell.column->use.member == member) return &cell;
+        }
+        return nullptr;
+    }
+
+    // Elsewhere an empty list is only a column's default, and --scopes applies.
+    bool means_no_scopes(const RowCell& cell) const {
+        return plan_.source().empty_scopes_are_meant ||
+               (cell.column->name == "scopes" && cell.text == "[]");
+    }
+
+    void add_member_of(const RowCell& cell) {
+        const ColumnUse& use = cell.column->use;
+        if (use.form == MemberForm::time && is_no_time(cell.text)) return;
+        if (use.form != MemberForm::text && cell.text == "null") return;
+        if (use.member == "scopes" && is_empty_value(cell.text) && !means_no_scopes(cell)) return;
+        if (const RowCell* first = added(use.member)) return require_same(*first, cell);
+        added_.push_back(cell);
+        if (use.member == "owner") return add_owner(cell.text);
+        if (use.form == MemberForm::time) return add_time(use.member, cell);
+        if (use.form == MemberForm::list) return add_list(cell);
+        if (use.form == MemberForm::json) return add_metadata(cell);
+        if (use.form == MemberForm::resource) return add_resource(cell);
+        key_.add_text(use.member, cell.text);
+    }
+
+    // User 7 and admin 7 are two owners. Laravel's users keep the ID that released imports gave
+    // them.
+    void add_owner(std::string_view id) {
+        const RowCell type = parts_[ColumnKind::owner_type];
+        if (!type || type.text == "App\\Models\\User") return key_.add_text("owner", id);
+        key_.add_text("owner", std::string(type.text) + ":" + std::string(id));
+    }
+
+    void add_time(std::string_view member, const RowCell& cell) {
+        DayOrders& dates = cell.column->dates;
+        const DayOrder order = place_.is_first_reading ? DayOrder::unknown : dates.order();
+        const ForeignTime time = read_foreign_time(cell.text, order);
+        if (!parse_time(time.text, {}, TimeRole::future))
+            return parts_.refuse(cell, "is not a date: write it like 2027-12-31");
+        if (place_.is_first_reading)
+            dates.add(time, cell.text, place_.line);
+        else if (!time.or_else.empty())
+            parts_.refuse(unsettled_date(*cell.column, cell.text, time));
+        key_.add_text(member, time.text);
+    }
+
+    // Kong's table has the time of expiry, and its Admin API the seconds that are left.
+    void add_ttl(const RowCell& cell) {
+        if (const RowCell* expiry = added("expiresAt")) return require_same(*expiry, cell);
+        constexpr std::size_t seconds_digits_max = 9;
+        std::int64_t seconds = 0;
+        const char* const end = cell.text.data() + cell.text.size();
+        if (cell.text.size() > seconds_digits_max ||
+            std::from_chars(cell.text.data(), end, seconds).ptr != end)
+            return add_time("expiresAt", cell);
+        const Timestamp exported = plan_.choices().exported_at;
+        plan_.add_notice("each ttl counts from " + to_rfc3339(exported) + " (--exported-at)");
+        key_.add_text("expiresAt", to_rfc3339(exported + std::chrono::seconds(seconds)));
+    }
+
+    void add_list(const RowCell& cell) {
+        const ColumnUse& use = cell.column->use;
+        std::optional<std::vector<std::string>> list = list_in_cell(cell.text);
+        if (!list) return parts_.refuse(cell, "is not a list of texts");
+        for (std::string& name : *list) {
+            if (use.detail.empty()) break;
+            std::optional<std::string> scope = scope_of_permission(name, use.detail);
+            if (!scope) {
+                return parts_.refuse(
+                    {cell.column, name},
+                    "has no scope with the same meaning: replace it, or use --column scopes=" +
+                        log_value(cell.column->name) + " if the column holds scopes");
+            }
+            name = std::move(*scope);
+        }
+        if (use.member == "scopes") lacks_scopes_ = list->empty();
+        key_.add_list(use.member, *list);
+    }
+
+    void add_metadata(const RowCell& cell) {
+        FaultList faults;
+        std::optional<JsonValue> value = parse_json(cell.text, faults);
+        // Some versions of better-auth encode it twice, and PHP writes an empty object as [].
+        if (value && value->kind == JsonKind::string) value = parse_json(value->text, faults);
+        if (value && (value->kind == JsonKind::null || cell.text == "[]")) value = json_object();
+        if (!value || !faults.empty() || value->kind != JsonKind::object)
+            return parts_.refuse("column " + log_value(cell.column->name) +
+                                 " is not a JSON object");
+        if (plan_.source().has_settings_in_metadata) {
+            std::erase_if(value->items, [&](const JsonValue& member) {
+                if (!is_setting_in_metadata(member.name)) return false;
+                ImportColumn& column = plan_.column(cell.column->name + "." + member.name);
+                if (column.use.kind != ColumnKind::ignored && !is_empty_value(to_json(member)))
+                    stop_at(column);
+                return true;
+            });
+        }
+        merge_patch(*value, more_metadata_);
+        key_.add_value(cell.column->use.member, *value);
+    }
+
+    void add_resource(const RowCell& cell) {
+        FaultList faults;
+        if (cell.text.starts_with('{')) {
+            if (const auto object = parse_json(cell.text, faults))
+                return key_.add_value(cell.column->use.member, *object);
+        }
+        const std::size_t slash = cell.text.find('/');
+        if (slash == cell.text.npos) return parts_.refuse(cell, "is not KIND/ID, such as agent/a1");
+        JsonValue resource = json_object();
+        add_member(resource, "kind", json_text(std::string(cell.text.substr(0, slash))));
+        add_member(resource, "id", json_text(std::string(cell.text.substr(slash + 1))));
+        key_.add_value(cell.column->use.member, resource);
+    }
+
+    void add_the_rest() {
+        if (const RowCell ttl = parts_[ColumnKind::ttl]) add_ttl(ttl);
+        if (const RowCell owner = parts_[ColumnKind::other_owner]; owner && !added("owner"))
+            add_owner(owner.text);
+        if (!more_metadata_.items.empty() && !added("metadata"))
+            key_.add_value("metadata", more_metadata_);
+        if (!added("name")) {
+            const std::string number = place_.number > 0 ? "." + std::to_string(place_.number) : "";
+            key_.add_text("name", "imported " + std::to_string(place_.line) + number);
+        }
+        const JsonValue& defaults = plan_.choices().defaults;
+        for (const JsonValue& member : defaults.items) {
+            if (added(member.name)) continue;
+            key_.add_value(member.name, member);
+            if (member.name == "scopes") lacks_scopes_ = member.items.empty();
+        }
+        if (may_lack_scopes_ && !added("scopes") && !defaults.find("scopes")) {
+            key_.add_list("scopes", {});
+            lacks_scopes_ = true;
+        }
+    }
+
+    ImportPlan& plan_;
+    RowPlace place_;
+    ImportItem key_;
+    RowParts parts_;
+    // At most one for each setting, for the scopes and for the environment.
+    boost::container::static_vector<RowCell, settings_count + 2> added_;
+    JsonValue more_metadata_ = json_object();
+    bool may_lack_scopes_ = false;  // an empty list is what the row says, not an oversight
+    bool lacks_scopes_ = false;
+};
+
+}  // namespace
+
+ImportRow read_import_row(ImportPlan& plan, const RowCells& row, const RowPlace& place) {
+    bool is_ended = false;
+    std::string doubt;
+    for (std::size_t i = 0; i < row.texts.size(); ++i) {
+        const ColumnKind kind = row.columns[i]->use.kind;
+        if (!says_standing(kind)) continue;
+        const Standing standing = standing_of(kind, row.texts[i]);
+        if (standing == Standing::ended) is_ended = true;
+        if (standing != Standing::unclear) continue;
+        doubt = unclear_state(*row.columns[i], row.texts[i]);
+        if (kind != ColumnKind::trace) return {.problem = doubt};
+    }
+    if (is_ended) return {.is_ended = true};
+    if (!doubt.empty()) return {.problem = doubt};
+    return KeyRowReader(plan, place).read(row);
+}
+
+}}  // namespace keyledger::tools
