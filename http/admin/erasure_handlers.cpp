@@ -6,19 +6,19 @@
 #include "http/requests/query.hpp"
 #include "http/wire/idempotency_key.hpp"
 #include "ledger/base/json_writer.hpp"
-#include "ledger/base/unicode.hpp"
 #include "ledger/rules/node_formats.hpp"
-#include "projections/history/owner_times.hpp"
+#include "projections/history/erasure_search.hpp"
 #include "projections/history/past_erasures.hpp"
+#include "replication/retention/values_eraser.hpp"
 
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <chrono>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -32,24 +32,11 @@ namespace asio = boost::asio;
 
 namespace {
 
-// Some of them are read from the history.
-constexpr std::size_t keys_looked_at_per_turn = 256;
+// Keeps a command smaller than the revocation of as many keys as one can revoke.
+constexpr std::size_t values_per_erasure_max = 50'000;
 // Keys that change while they are looked at are looked at again.
 constexpr int looks_max = 8;
 constexpr std::chrono::milliseconds look_delay{100};
-
-// What may name a person, and stays: http/openapi.yaml describes each.
-constexpr std::array<std::string_view, 11> not_erased{"administrator_addresses",
-                                                      "administrator_names",
-                                                      "allowed_ips",
-                                                      "resources",
-                                                      "request_ids",
-                                                      "workspaces",
-                                                      "later_uses",
-                                                      "request_hashes",
-                                                      "log_files",
-                                                      "backups",
-                                                      "exports"};
 
 std::vector<std::string> all_workspaces(const Tables& tables) {
     const ReadGuard reading = tables.read();
@@ -60,39 +47,83 @@ std::vector<std::string> all_workspaces(const Tables& tables) {
     return slugs;
 }
 
-// Looks at all keys of all workspaces: any may have had the owner once.
-asio::awaitable<std::vector<OwnedKey>> find_keys_of(const AdminDoor& door,
-                                                    const std::string& owner) {
-    std::vector<OwnedKey> found;
-    std::size_t place = 0;
-    const auto look_on = [&] {
-        const Tables& tables = door.tables();
-        const std::size_t end = std::min(place + keys_looked_at_per_turn, tables.keys().size());
-        KeyState key;
-        for (; place < end; ++place) {
-            {
-                const ReadGuard reading = tables.read();
-                tables.keys()[place].read(key);
-            }
-            if (auto owned = times_of_owner(door.history(), key, owner))
-                found.push_back(std::move(*owned));
-        }
-        return place < tables.keys().size();
-    };
-    co_await door.history_thread().run(look_on);
-    co_return found;
+// The owner comes first even if it is empty: an erasure without any mark would end all sessions.
+std::string marks_of_subject(const PortalSessions& portals, const ErasureSubject& subject) {
+    std::vector<std::string> names = subject.mentions;
+    names.insert(names.begin(), subject.owner);
+    return portals.erasure_marks(names);
 }
 
-// Of those that were found, the ones that the owner has and that work.
-std::size_t working_keys(const AdminDoor& door, const std::vector<OwnedKey>& found,
-                         std::string_view owner) {
-    const ReadGuard reading = door.tables().read();
-    return static_cast<std::size_t>(std::ranges::count_if(found, [&](const OwnedKey& owned) {
-        const KeyState key = door.tables().find_key(owned.key)->state();
-        const KeyStatus status = status_of(key, door.now());
-        return tidied(key.settings.owner) == owner && status != KeyStatus::revoked &&
-               status != KeyStatus::expired;
-    }));
+// Returns nothing if it has answered with a problem.
+asio::awaitable<std::optional<ErasureFindings>> search_for(const AdminDoor& door,
+                                                           Exchange& exchange,
+                                                           const ErasureSubject& subject) {
+    ErasureSearch search(door.tables(), door.history(), subject,
+                         ValuesEraser::erased_until(door.history().log()), door.now());
+    const auto step = [&] { return search.step(); };
+    co_await door.history_thread().run(step);
+    if (search.findings().is_unreadable)
+        answer_problem(exchange, ApiError::internal);
+    else if (subject.account && !search.findings().has_account)
+        answer_problem(exchange, Rejection{Refusal::unknown_account, "/account"});
+    else
+        co_return std::move(search.findings());
+    co_return std::nullopt;
+}
+
+// A busy admin key can have left more addresses than a command holds. They go first, in erasures of
+// their own, because nothing leads to them once the owner is erased. Returns false if it has
+// answered with a problem.
+asio::awaitable<bool> erase_surplus(AdminDoor& door, Exchange& exchange, const Caller& caller,
+                                    const PortalSessions& portals,
+                                    std::vector<ErasedValue>& values) {
+    if (values.size() <= values_per_erasure_max) co_return true;
+    // A key's setting must go in the same command as the value in its event.
+    const auto is_setting = [](const ErasedValue& value) {
+        return std::ranges::count(field_facts, personal_name(value.ordinal), &FieldFacts::name) > 0;
+    };
+    const auto others = std::stable_partition(values.begin(), values.end(), is_setting);
+    auto separable = static_cast<std::size_t>(values.end() - others);
+    while (separable > 0 && values.size() > values_per_erasure_max) {
+        const auto last = std::span(values).last(std::min(separable, values_per_erasure_max));
+        EraseValues part;
+        part.values.assign(last.begin(), last.end());
+        part.session_marks = marks_of_subject(portals, {});
+        separable -= last.size();
+        values.resize(values.size() - last.size());
+        auto submitting = door.submit_plain(exchange, caller, std::move(part));
+        const bool is_done = co_await std::move(submitting);
+        if (!is_done) co_return false;
+    }
+    co_return true;
+}
+
+void write_erased_counts(JsonWriter& writer, const Tables& tables,
+                         const std::vector<ErasedKey>& times, std::size_t values) {
+    std::set<KeyId> keys, accounts;
+    const ReadGuard reading = tables.read();
+    for (const ErasedKey& time : times) {
+        if (time.from == time.until) continue;
+        const KeyEntry* entry = tables.find_key(time.key);
+        (entry && entry->state().is_account() ? accounts : keys).insert(time.key);
+    }
+    writer.field("keys", keys.size()).field("accounts", accounts.size()).field("values", values);
+}
+
+// The ledger doesn't record `found`, which would show whom the erasure concerned.
+void write_what_is_left(JsonWriter& writer, const ErasureFindings* found) {
+    writer.key("notErased").begin_array();
+    for (const NotErased& kind : not_erased()) writer.value(kind.code);
+    writer.end_array();
+    if (!found) return;
+    writer.field("remainingCount", found->left_count).key("remaining").begin_array();
+    for (const LeftValue& left : found->left) {
+        writer.begin_object().field("why", to_text(left.why)).field("seq", left.seq);
+        if (!left.id.empty()) writer.field("id", left.id);
+        if (!left.field.empty()) writer.field("field", left.field);
+        writer.end_object();
+    }
+    writer.end_array();
 }
 
 // `since`: when the node should have begun to delete, if it has not finished.
@@ -134,35 +165,33 @@ void write_nodes(JsonWriter& writer, const Tables& tables, const PastErasure& er
     writer.end_array();
 }
 
-void write_erasure(JsonWriter& writer, const Tables& tables, const PastErasure& erasure) {
-    writer.begin_object()
-        .field("seq", erasure.seq)
-        .field("time", erasure.time)
-        .field("keys", erasure.keys())
-        .field("workingKeys", nullptr)
-        .field("revoked", erasure.revoked);
+void write_erasure(JsonWriter& writer, const Tables& tables, const PastErasure& erasure,
+                   const ErasureFindings* found = nullptr) {
+    writer.begin_object().field("seq", erasure.seq).field("time", erasure.time);
+    write_erased_counts(writer, tables, erasure.times, erasure.values.size());
+    writer.field("workingKeys", nullptr).field("revoked", erasure.revoked);
     write_nodes(writer, tables, erasure);
-    writer.key("notErased").begin_array();
-    for (const std::string_view what : not_erased) writer.value(what);
-    writer.end_array().end_object();
+    write_what_is_left(writer, found);
+    writer.end_object();
 }
 
 // Of an erasure that did not happen: it was only looked for, or there is nothing to erase.
-void answer_without_erasure(Exchange& exchange, std::size_t keys, std::size_t working) {
+void answer_without_erasure(Exchange& exchange, const Tables& tables,
+                            const ErasureFindings& found) {
+    std::vector<ErasedKey> times;
+    for (const auto& [id, key] : found.keys)
+        times.insert(times.end(), key.times.begin(), key.times.end());
+    const bool is_in_use = !found.left.empty() && found.left.begin()->why == WhyLeft::in_use;
     std::string body;
     JsonWriter writer(body);
-    writer.begin_object()
-        .field("seq", nullptr)
-        .field("time", nullptr)
-        .field("keys", keys)
-        .field("workingKeys", working)
-        .field("revoked", 0)
-        .field("finished", keys == 0);
+    writer.begin_object().field("seq", nullptr).field("time", nullptr);
+    write_erased_counts(writer, tables, times, found.values.size());
+    writer.field("workingKeys", found.working_keys).field("revoked", 0);
+    writer.field("finished", times.empty() && found.values.empty() && !is_in_use);
     for (const char* const nobody : {"nodes", "removedNodes"})
         writer.key(std::string_view(nobody)).begin_array().end_array();
-    writer.key("notErased").begin_array();
-    for (const std::string_view what : not_erased) writer.value(what);
-    writer.end_array().end_object();
+    write_what_is_left(writer, &found);
+    writer.end_object();
     answer_json(exchange, 200, std::move(body));
 }
 
@@ -175,7 +204,7 @@ void answer_text(Exchange& exchange, std::string body) {
 
 // 202 as long as some node has still to delete what was erased.
 asio::awaitable<void> answer_erasure(const AdminDoor& door, Exchange& exchange, std::uint64_t seq,
-                                     int unfinished) {
+                                     int unfinished, const ErasureFindings* found = nullptr) {
     std::optional<PastErasure> erasure;
     const auto read = [&] { erasure = erasure_at(door.history(), seq); };
     co_await door.history_thread().once(read);
@@ -185,7 +214,7 @@ asio::awaitable<void> answer_erasure(const AdminDoor& door, Exchange& exchange, 
     }
     std::string body;
     JsonWriter writer(body);
-    write_erasure(writer, door.tables(), *erasure);
+    write_erasure(writer, door.tables(), *erasure, found);
     answer_json(exchange, is_finished(door.tables(), *erasure) ? 200 : unfinished, std::move(body));
 }
 
@@ -199,8 +228,8 @@ bool has_right_idempotency_key(Exchange& exchange) {
 
 }  // namespace
 
-asio::awaitable<void> erase_owner(AdminDoor& door, RecentErasures& recent, Exchange& exchange,
-                                  const Caller& caller) {
+asio::awaitable<void> erase_owner(AdminDoor& door, const PortalSessions& portals,
+                                  Exchange& exchange, const Caller& caller) {
     if (!door.has_type(exchange, BodyType::json)) co_return;
     QueryReader query(exchange.request.query, {"preview"});
     const bool is_preview = query.boolean("preview").value_or(false);
@@ -208,22 +237,31 @@ asio::awaitable<void> erase_owner(AdminDoor& door, RecentErasures& recent, Excha
     if (is_preview && !has_right_idempotency_key(exchange)) co_return;
     const Parsed<ErasureBody> body = parse_erasure(exchange.request.body);
     if (answer_faults(exchange, body)) co_return;
-    const std::string& owner = body->owner;
+    const ErasureSubject& subject = body->subject;
     for (int looks = 1;; ++looks) {
-        std::vector<OwnedKey> found = co_await find_keys_of(door, owner);
-        const std::size_t keys = found.size();
+        std::optional<ErasureFindings> found = co_await search_for(door, exchange, subject);
+        if (!found) co_return;
         if (is_preview) {
-            answer_without_erasure(exchange, keys, working_keys(door, found, owner));
+            answer_without_erasure(exchange, door.tables(), *found);
             co_return;
         }
-        EraseValues erase{.owner = owner,
-                          .workspaces = all_workspaces(door.tables()),
-                          .keys = std::move(found),
-                          .living = body->living};
+        if (found->working_keys == 0 || body->living != ErasedKeys::refused) {
+            const bool fits =
+                co_await erase_surplus(door, exchange, caller, portals, found->values);
+            if (!fits) co_return;
+        }
+        EraseValues erase;
+        erase.owner = subject.owner;
+        if (!subject.owner.empty()) erase.workspaces = all_workspaces(door.tables());
+        for (const auto& key : found->keys) erase.keys.push_back(key.second);
+        erase.living = body->living;
+        erase.values = found->values;
+        erase.session_marks = marks_of_subject(portals, subject);
         for (const std::string& workspace : erase.workspaces)
             co_await index_owners(door, workspace);
         Command command = std::move(erase);
         Remarks remarks = body->remarks;
+        remarks.reason = Mentions(subject.owner, subject.mentions).redacted(remarks.reason);
         const auto outcome =
             co_await door.try_submit(exchange, caller, std::move(command), std::move(remarks));
         const auto* refused = std::get_if<Rejection>(&outcome);
@@ -236,11 +274,9 @@ asio::awaitable<void> erase_owner(AdminDoor& door, RecentErasures& recent, Excha
         if (refused) answer_problem(exchange, *refused);
         const auto* receipt = std::get_if<Receipt>(&outcome);
         if (receipt && receipt->events > 0)
-            recent.note(owner, receipt->first_seq, receipt->seq + 1, door.now());
-        if (receipt && receipt->events > 0)
-            co_await answer_erasure(door, exchange, receipt->first_seq, 202);
+            co_await answer_erasure(door, exchange, receipt->first_seq, 202, &*found);
         else if (receipt)
-            answer_without_erasure(exchange, 0, 0);
+            answer_without_erasure(exchange, door.tables(), *found);
         co_return;
     }
 }

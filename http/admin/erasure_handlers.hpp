@@ -5,7 +5,7 @@
 
 namespace keyledger { inline namespace http {
 
-boost::asio::awaitable<void> erase_owner(AdminDoor& door, RecentErasures& recent,
+boost::asio::awaitable<void> erase_owner(AdminDoor& door, const PortalSessions& portals,
                                          Exchange& exchange, const Caller& caller);
 boost::asio::awaitable<void> list_erasures(AdminDoor& door, Exchange& exchange);
 boost::asio::awaitable<void> show_erasure(AdminDoor& door, Exchange& exchange);

@@ -12,7 +12,11 @@ namespace {
 // What pages differ in, and what the event has members for.
 constexpr std::array<std::string_view, 9> left_out{"from", "limit", "cursor", "since",    "until",
                                                    "asOf", "at",    "key",    "workspace"};
-constexpr std::array<std::string_view, 3> personal{"owner", "q", "ip"};
+// A filter can never be erased, so the values of all other parameters are hidden, also of new ones.
+constexpr auto impersonal = std::to_array<std::string_view>(
+    {"account", "actor", "counts", "covers", "environment", "expiresBefore", "follow", "forged",
+     "order", "origin", "proof", "resource", "rotatedBefore", "scope", "scopes", "secret",
+     "sessions", "status", "type", "unusedSince", "uses"});
 
 // So many letters, digits and underscores in a row may be a credential in the wrong place: an event
 // keeps what it says for ever. An id of a key has 30.
@@ -36,8 +40,8 @@ std::string filter_of(const QueryReader& query) {
     for (const auto& [name, value] : parameters) {
         if (std::ranges::find(left_out, name) != left_out.end()) continue;
         if (!filter.empty()) filter += '&';
-        const bool is_hidden =
-            std::ranges::find(personal, name) != personal.end() || may_hide_a_token(value);
+        const bool is_hidden = std::ranges::find(impersonal, name) == impersonal.end() ||
+                               value.find('@') != value.npos || may_hide_a_token(value);
         filter += name + '=' + (is_hidden ? "*" : value);
     }
     if (filter.size() > read_filter_bytes_max) filter = "other";

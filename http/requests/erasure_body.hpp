@@ -1,7 +1,8 @@
 #pragma once
-// The JSON body of a request to erase an owner's personal data. Pure.
+// The JSON body of a request to erase personal data. Pure.
 
 #include "http/requests/bodies.hpp"
+#include "projections/history/erasure_search.hpp"
 
 #include <string>
 #include <string_view>
@@ -9,7 +10,7 @@
 namespace keyledger { inline namespace http {
 
 struct ErasureBody {
-    std::string owner;  // as tidied() spells it
+    ErasureSubject subject;
     ErasedKeys living = ErasedKeys::refused;
     Remarks remarks;
 };

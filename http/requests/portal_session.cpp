@@ -140,6 +140,7 @@ void write_bounds(JsonWriter& writer, const OwnerBounds& bounds) {
     if (bounds.quota) write_quota_limit(writer.key("quota"), bounds.quota);
     if (bounds.rate_limit) write_rate_limit(writer.key("rateLimit"), bounds.rate_limit);
     if (bounds.erasures_cleared > 0) writer.field("erasures", bounds.erasures_cleared);
+    write_names("marks", bounds.marks);
 }
 
 }  // namespace
@@ -194,12 +195,14 @@ std::optional<PortalSession> portal_session_in(std::string_view json) {
         const Members members(value, root, notes,
                               {"workspace", "by", "revision", "ends", "owner", "person", "rights",
                                "scopes", "environments", "resources", "keysMax", "account", "quota",
-                               "rateLimit", "erasures", "locale"});
+                               "rateLimit", "erasures", "marks", "locale"});
         read_session(members, notes, session);
         if (const JsonValue* slug = members.required("workspace")) session.workspace = slug->text;
         session.by = read_id(members.required("by"), members.at("by"), notes).value_or(KeyId{});
         session.bounds.erasures_cleared =
             whole_number_of(members.optional("erasures"), members.at("erasures"), notes);
+        if (const JsonValue* marks = members.optional("marks"))
+            for (const JsonValue& mark : marks->items) session.bounds.marks.push_back(mark.text);
         session.revision =
             whole_number_of(members.required("revision"), members.at("revision"), notes);
         const std::uint64_t ends =

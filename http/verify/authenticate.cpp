@@ -157,6 +157,11 @@ std::optional<Caller> Authenticator::customer(Exchange& exchange) const {
         answer_refused_caller(exchange, caller, {});
         return {};
     }
+    const Method method = exchange.request.method;
+    if (found->session->bounds.is_owner_erased && method != Method::get && method != Method::head) {
+        answer_problem(exchange, Rejection{Refusal::credential_ended});
+        return {};
+    }
     caller.authority = std::move(found->authority);
     caller.portal = std::move(found->session);
     return caller;

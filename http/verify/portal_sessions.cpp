@@ -2,6 +2,8 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/keyed_hash.hpp"
+#include "ledger/base/unicode.hpp"
+#include "ledger/rules/node_formats.hpp"
 
 #include <chrono>
 #include <span>
@@ -18,25 +20,57 @@ constexpr std::size_t token_bytes_most = 64 * 1024;
 // As much as a session of the console has.
 constexpr RateLimit rate{.limit = 200, .window = 10s};
 
-}  // namespace
+// Marks change with time, so that those in a new token can't be used to guess whom an old erasure
+// concerned. Two periods cover the ends of all open sessions, even if clocks are an hour apart.
+constexpr Duration mark_period = 3 * portal_session_lasts_max;
+
+std::string session_mark(const SignerKey& key, Timestamp ends, const std::string& name) {
+    const std::string period = std::to_string(ends.time_since_epoch() / mark_period);
+    const auto hash_of = [&](const std::string& text, std::size_t bytes) {
+        const Digest hash = key.derive("portal session mark\n" + period + text);
+        return to_hex(ledger::view_of(hash).substr(0, bytes));
+    };
+    return "m" + hash_of("", 4) + "." + hash_of("\n" + name, 8);
+}
+
+std::vector<std::string> session_marks(const SignerKey& key, const PortalSession& session) {
+    std::vector<std::string> marks{session_mark(key, session.ends, session.bounds.owner)};
+    if (const std::string person = tidied(session.person); !person.empty())
+        marks.push_back(session_mark(key, session.ends, person));
+    return marks;
+}
 
 // Up to which event the erasures are surely older than the session, going by its end alone.
-std::uint64_t PortalSessions::erasures_before(const PortalSession& session) const {
-    const std::uint64_t end = checker_.tables().retention()->erased_until;
-    if (end == 0) return 0;
-    const Timestamp opened_after = session.ends - portal_session_lasts_max - Duration(1);
-    const std::optional<PastEvent> newest = checker_.history().event(end - 1);
-    if (newest && newest->event.envelope.time <= opened_after) return end;
-    const std::optional<std::uint64_t> last = checker_.history().seq_at(opened_after, end - 1);
-    return last ? *last + 1 : 0;
+std::uint64_t erasures_before(const RetentionState& state, const PortalSession& session) {
+    for (const RecentErasure& erasure : state.recent_erasures)
+        if (erasure.time >= session.ends - portal_session_lasts_max) return erasure.seq;
+    return state.erased_until;
+}
+
+}  // namespace
+
+std::string PortalSessions::erasure_marks(const std::vector<std::string>& names) const {
+    const auto keys = keys_.load();
+    std::string marks;
+    if (!keys->signing) return marks;
+    const Timestamp earliest = checker_.now() - portal_session_lasts_max;
+    for (const Timestamp ends : {earliest, earliest + mark_period})
+        for (const std::string& name : names)
+            marks += ' ' + session_mark(keys->signing->current, ends, name);
+    return marks;
 }
 
 std::optional<std::string> PortalSessions::token_for(PortalSession session) const {
-    // Older nodes refuse a token with this number, so it is left out unless an erasure is recent.
-    const std::uint64_t erased_until = checker_.tables().retention()->erased_until;
-    if (erasures_before(session) < erased_until) session.bounds.erasures_cleared = erased_until;
     const auto keys = keys_.load();
     if (!keys->signing) return {};
+    // Edges can't compute the marks, so the token carries them. Older nodes refuse a token with
+    // marks, and with the number, which is only essential soon after an erasure.
+    const Tables& tables = checker_.tables();
+    const auto state = tables.retention();
+    if (read_by_all(*tables.formats(), *tables.nodes()) >= erased_values_format)
+        session.bounds.marks = session_marks(keys->signing->current, session);
+    if (!session.bounds.marks.empty() || erasures_before(*state, session) < state->erased_until)
+        session.bounds.erasures_cleared = state->erased_until;
     SignedNote note{.text = std::string(first_line) + to_json(session) + "\n", .signatures = {}};
     note.signatures.push_back(keys->signing->current.sign(note.text));
     return to_base64url(to_text(note));
@@ -55,12 +89,18 @@ std::optional<PortalSessions::Found> PortalSessions::find(std::string_view token
     auto session = portal_session_in(std::string_view(note->text).substr(first_line.size()));
     if (!session || session->workspace != workspace) return {};
     OwnerBounds& bounds = session->bounds;
-    if (bounds.erasures_cleared == 0) bounds.erasures_cleared = erasures_before(*session);
-    if (checker_.tables().retention()->erased_until > bounds.erasures_cleared) {
-        bounds.erasures_cleared =
-            erasures_.cleared_for(bounds.owner, bounds.erasures_cleared, checker_.history().log());
-        bounds.is_owner_erased = erasures_.has_erased(bounds.owner, bounds.erasures_cleared);
+    // An erasure that is still being applied has no marks yet.
+    const std::uint64_t shown_until = checker_.tables().applied() + 1;
+    const auto state = checker_.tables().retention();
+    if (bounds.marks.empty()) {
+        if (bounds.erasures_cleared == 0)
+            bounds.erasures_cleared = erasures_before(*state, *session);
+        if (keys->signing) bounds.marks = session_marks(keys->signing->current, *session);
     }
+    const WasErased erased =
+        was_erased(state->recent_erasures, bounds.marks, bounds.erasures_cleared, shown_until);
+    if (erased == WasErased::unknown) return {};
+    bounds.is_owner_erased = erased == WasErased::yes;
     auto authority = authority_of(checker_.stored_keys(), *session, checker_.now());
     if (!authority) return {};
     return Found{std::make_shared<const PortalSession>(*std::move(session)), *std::move(authority)};

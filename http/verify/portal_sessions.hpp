@@ -4,7 +4,6 @@
 
 #include "http/requests/portal_session.hpp"
 #include "http/verify/checker.hpp"
-#include "http/verify/recent_erasures.hpp"
 #include "ledger/proof/signed_note.hpp"
 #include "projections/tables/rate_cell.hpp"
 #include "replication/commit/log_keys.hpp"
@@ -15,6 +14,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace keyledger { inline namespace http {
 
@@ -33,17 +33,15 @@ public:
     };
     std::optional<Found> find(std::string_view token, std::string_view workspace) const;
 
-    RecentErasures& erasures() const { return erasures_; }
+    // What an erasure records now, to end the sessions whose owner or person has one of the names.
+    std::string erasure_marks(const std::vector<std::string>& names) const;
 
     // False if the session has asked too much of this node lately.
     bool take_rate(std::string_view token, Timestamp now) const;
 
 private:
-    std::uint64_t erasures_before(const PortalSession& session) const;
-
     const Checker& checker_;
     const LogKeys& keys_;
-    mutable RecentErasures erasures_;
     // By the token's hash: two sessions that share one share its limit.
     mutable std::array<RateCell, 4096> rates_;
 };

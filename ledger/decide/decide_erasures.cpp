@@ -11,8 +11,8 @@
 namespace keyledger { inline namespace ledger {
 namespace {
 
-// Each takes 40 bytes of a leaf.
-constexpr std::size_t times_per_event = 1'500;
+// Each time or value takes up to 40 bytes of a leaf.
+constexpr std::size_t erased_per_event = 1'500;
 
 // The keys that the owner has now, and that are not revoked.
 struct LivingKeys {
@@ -24,7 +24,7 @@ bool is_as_read(const Circumstances& given, const EraseValues& command, const Ow
     const KeyState* key = given.state.key(read.key);
     if (!key || key->revision != read.revision) return false;
     const bool lasts = std::ranges::find(read.times, 0U, &ErasedKey::until) != read.times.end();
-    return !lasts || tidied(key->settings.owner) == command.owner;
+    return !lasts || key->is_account() || tidied(key->settings.owner) == command.owner;
 }
 
 Result<LivingKeys> living_keys(const Circumstances& given, const EraseValues& command) {
@@ -52,18 +52,26 @@ Result<LivingKeys> living_keys(const Circumstances& given, const EraseValues& co
 std::vector<Draft> erasures(const EraseValues& command, std::uint64_t next_seq) {
     std::vector<Draft> events;
     ValuesErased erased;
-    const auto end_event = [&] {
-        if (!erased.keys.empty())
+    const auto end_event_with = [&](std::size_t least) {
+        if (erased.keys.size() + erased.values.size() >= least)
             events.push_back(on_ledger_stream(std::exchange(erased, ValuesErased())));
     };
     for (const OwnedKey& key : command.keys) {
         for (ErasedKey time : key.times) {
             if (time.until == 0) time.until = next_seq;
             erased.keys.push_back(time);
-            if (erased.keys.size() == times_per_event) end_event();
+            end_event_with(erased_per_event);
         }
     }
-    end_event();
+    for (const ErasedValue& value : command.values) {
+        erased.values.push_back(value);
+        end_event_with(erased_per_event);
+    }
+    end_event_with(1);
+    if (events.empty() || command.session_marks.empty()) return events;
+    // As a reason, the marks need no new format, and stay out of exports and archives.
+    events.push_back(on_ledger_stream(ValuesErased()));
+    events.back().reason = "marks for portal sessions:" + command.session_marks;
     return events;
 }
 
@@ -72,7 +80,9 @@ std::vector<Draft> erasures(const EraseValues& command, std::uint64_t next_seq) 
 // The values go first: so a reason that was given for the revocations stays.
 Result<Decision> decision_on(const Circumstances& given, const EraseValues& command) {
     // Without an owner it is a ledger that was restored, and whoever did that can read it.
-    if (!command.owner.empty() || given.authority) TRY(require_format(given, retention_format));
+    if (!command.owner.empty() || given.authority)
+        TRY(require_format(given,
+                           command.values.empty() ? retention_format : erased_values_format));
     const LivingKeys living = TRY(living_keys(given, command));
     if (living.working > 0 && command.living == ErasedKeys::refused)
         return Rejection{Refusal::owner_has_keys, "/keys", {std::to_string(living.working)}};

@@ -22,7 +22,7 @@ KeySettings session_settings(const Authority& authority, const KeyState& admin,
     Restrictions restrictions = authority.restrictions;
     if (command.is_link) {
         // The history tells when a link is spent: that must not read like the end of the admin key.
-        settings.name.insert(0, "Sign-in link for ");
+        settings.name.insert(0, link_name_prefix);
         settings.metadata = link_metadata(restrictions.until);
     }
     restrictions.end_by(

@@ -55,15 +55,10 @@ std::vector<KeyState> customers_keys(const Circumstances& given) {
 }
 
 Result<void> require_owner_not_erased(const Circumstances& given) {
-    const std::uint64_t cleared = given.customer()->erasures_cleared;
-    if (given.state.retention().erased_until <= cleared) return {};
-    // The ledger doesn't keep who was erased. But an erasure takes the names of all the owner's
-    // keys, so an older key with a name shows that it was somebody else's. A key that has changed
-    // since shows nothing, because it may have been given to this owner afterwards.
-    const auto has_survived = [&](const KeyState& key) {
-        return key.seq < cleared && !key.settings.name.empty();
-    };
-    if (std::ranges::any_of(customers_keys(given), has_survived)) return {};
+    const OwnerBounds& bounds = *given.customer();
+    const WasErased erased = was_erased(given.state.retention().recent_erasures, bounds.marks,
+                                        bounds.erasures_cleared, given.state.next_seq());
+    if (erased == WasErased::no) return {};
     return Rejection{Refusal::credential_ended};
 }
 

@@ -1,6 +1,7 @@
 #include "ledger/decide/shared_limits.hpp"
 
 #include "ledger/decide/key_change.hpp"
+#include "ledger/decide/opening_balance.hpp"
 #include "ledger/decide/spending.hpp"
 
 #include <algorithm>
@@ -10,7 +11,7 @@
 namespace keyledger { inline namespace ledger {
 namespace {
 
-// The reason of the request may name a person, and no erasure reaches an account's events.
+// The reason of the request is about the customer's key, not about these events.
 Draft with_own_reason(Draft event) {
     event.reason = "limits shared by a customer's keys";
     return event;
@@ -81,25 +82,10 @@ void carry_balance(const Circumstances& given, const KeyState& partner,
     const QuotaLimit& quota = *partner.settings.quota;
     const KeyUse use = given.state.use(partner.id);
     const QuotaBalance balance = quota_balance(quota, use, given.now);
-    const Stream stream = events.back().stream;
-    const std::int64_t credits = std::max<std::int64_t>(balance.credits, 0);
-    if (credits > 0) {
-        const KeyCredited credited{stream.key, static_cast<std::uint64_t>(credits)};
-        events.push_back(with_own_reason({partner.workspace, stream, credited}));
-    }
-    UseRow row;
-    row.key = stream.key;
-    row.secret_version = 1;
-    row.cost = quota.limit + static_cast<std::uint64_t>(credits - balance.remaining);
-    if (row.cost == 0) return;
-    row.first = row.last = given.now;
-    row.total = 1;
-    row.prev_seq = given.state.next_seq() + events.size() - 1;
-    if (quota.is_calendar()) row.window = current_window(given, quota, use.quota_window);
-    row.balance = balance;
-    events.push_back(with_own_reason({.workspace = std::string(system_slug),
-                                      .stream = {.kind = StreamKind::uses, .key = {}},
-                                      .body = KeysUsed{.flush = {}, .rows = {std::move(row)}}}));
+    const std::size_t created = events.size() - 1;
+    open_balance(given, created, balance, use.quota_window, events);
+    for (Draft& event : std::span(events).subspan(created + 1))
+        event = with_own_reason(std::move(event));
 }
 
 // A key has only one account. So where the company has given it one, only that account's quota can

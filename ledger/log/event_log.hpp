@@ -160,6 +160,15 @@ public:
 
     // The first event from `seq` on that has values which may be erased.
     virtual std::optional<std::uint64_t> next_personal(std::uint64_t seq) const = 0;
+    // Visits the values of such events in order, until `visit` returns false. The result is false
+    // if some can't be read.
+    using PersonalVisit = std::function<bool(std::uint64_t seq, std::string_view personal)>;
+    virtual bool each_personal(std::uint64_t from, const PersonalVisit& visit) const {
+        const std::unique_ptr<EventCursor> cursor = scan(from);
+        while (const auto item = cursor->next())
+            if (!item->personal.empty() && !visit(item->seq, item->personal)) break;
+        return !cursor->fault();
+    }
     // Deletes from all files what was there before of the values of these events, and what was
     // erased from these families. Waits for the disk; false if that has no room for it now. Any
     // thread, one at a time.

@@ -290,6 +290,17 @@ std::optional<std::uint64_t> RocksdbLog::next_personal(std::uint64_t seq) const 
     return std::nullopt;
 }
 
+bool RocksdbLog::each_personal(std::uint64_t from, const PersonalVisit& visit) const {
+    rocksdb::ReadOptions options;
+    options.fill_cache = false;
+    const std::unique_ptr<rocksdb::Iterator> found(
+        state_->database->NewIterator(options, state_->column(Column::personal)));
+    for (found->Seek(key_of_seq(from)); found->Valid(); found->Next())
+        if (!visit(load_u64(found->key().ToStringView()), found->value().ToStringView())) break;
+    if (!found->status().ok()) state_->report("read", found->status());
+    return found->status().ok();
+}
+
 std::variant<bool, LogFault> RocksdbLog::purge(const std::vector<SeqRange>& events,
                                                std::span<const Family> families) {
     return purge_files(*state_->database, state_->columns, events, families);

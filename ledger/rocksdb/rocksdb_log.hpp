@@ -94,6 +94,7 @@ public:
                                     const std::vector<Row>& rows) override;
     std::variant<bool, LogFault> compact_events(std::uint64_t from, std::uint64_t until) override;
     std::optional<std::uint64_t> next_personal(std::uint64_t seq) const override;
+    bool each_personal(std::uint64_t from, const PersonalVisit& visit) const override;
     std::variant<bool, LogFault> purge(const std::vector<SeqRange>& events,
                                        std::span<const Family> families) override;
     std::vector<std::string> outdated_files() const override;

@@ -31,9 +31,10 @@ struct OwnerBounds {
     std::optional<KeyId> account;
     std::optional<QuotaLimit> quota;
     std::optional<RateLimit> rate_limit;
-    // Erasures before this event are older than the session, or known to be of other owners.
+    // Erasures before this event are older than the session.
     std::uint64_t erasures_cleared = 0;
-    // This node knows that the owner was erased after the session was opened. No token holds this.
+    std::vector<std::string> marks{};  // of the owner and the person: see erasure.hpp
+    // One of them was erased after the session was opened. No token holds this.
     bool is_owner_erased = false;
 };
 

@@ -38,7 +38,8 @@ void evolve(RetentionState& state, const Envelope&, const EventsArchived& archiv
     state.archived_until = std::max(state.archived_until, archived.until);
 }
 
-void evolve(RetentionState& state, const Envelope& envelope, const ValuesErased&) {
+void evolve(RetentionState& state, const Envelope& envelope, const ValuesErased& erased) {
+    evolve(state.recent_erasures, envelope, erased);
     state.erased_until = envelope.seq + 1;
 }
 

@@ -2,6 +2,7 @@
 // What the events say of the details that a ledger keeps: the rule, the summaries and what was
 // removed.
 
+#include "ledger/rules/erasure.hpp"
 #include "ledger/rules/event.hpp"
 #include "ledger/rules/overloaded.hpp"
 
@@ -13,6 +14,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <vector>
 
 namespace keyledger { inline namespace ledger {
 
@@ -50,6 +52,7 @@ struct RetentionState {
     // Behind the newest ValuesErased; and up to where each node has deleted such values everywhere.
     std::uint64_t erased_until = 0;
     std::map<std::uint64_t, std::uint64_t> erasure_finished;  // by node
+    std::vector<RecentErasure> recent_erasures{};
     // When the ledger's time last jumped ahead: the clock may have been wrong.
     Timestamp jumped_at{};
 

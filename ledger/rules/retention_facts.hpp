@@ -12,6 +12,7 @@
 #include "ledger/rules/outcome.hpp"
 #include "ledger/values/identifiers.hpp"
 
+#include <compare>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -108,10 +109,21 @@ struct ErasedKey {
     friend bool operator==(const ErasedKey&, const ErasedKey&) = default;
 };
 
-// Nodes delete these values from here on.
+// One erasable value of one event (ledger/stored/personal.hpp).
+struct ErasedValue {
+    std::uint64_t seq = 0;
+    Timestamp time{};  // of that event: after a restore, another event may have its seq
+    std::uint32_t ordinal = 0, row = 0;
+    friend auto operator<=>(const ErasedValue&, const ErasedValue&) = default;
+};
+
+// Nodes delete these values from here on. An erasure may take several events. One that names no
+// values ends it, and its reason holds the marks of portal sessions (erasure.hpp).
 struct ValuesErased {
     static constexpr EventKind event_kind{.name = "ValuesErased", .format = 3};
     std::vector<ErasedKey> keys;
+    std::vector<ErasedValue> values{};  // since format 4
+    bool holds_marks() const { return keys.empty() && values.empty(); }
     friend bool operator==(const ValuesErased&, const ValuesErased&) = default;
 };
 

@@ -17,6 +17,8 @@ inline constexpr Duration session_lasts_max = std::chrono::hours(12);
 inline constexpr Duration link_lasts = std::chrono::minutes(10);
 // Of sessions and links that were opened one by the other. A request reads an event for each.
 inline constexpr std::size_t sign_in_depth_max = 8;
+// A link is named after its person, behind these words.
+inline constexpr std::string_view link_name_prefix = "Sign-in link for ";
 
 struct SignIn {
     KeyId by;

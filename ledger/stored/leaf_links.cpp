@@ -110,13 +110,20 @@ bool read_body(schema::UsageSummarized field, const StructView& body, LeafLinks&
 }
 
 bool read_body(schema::ValuesErased field, const StructView& body, LeafLinks& links) {
-    using Row = schema::ErasedKey;
-    return each_element(body, field.keys, [&](const StructView& row) {
-        links.erased.push_back({.key = {row[Row::key]},
-                                .from = row[Row::from],
-                                .until = row[Row::until],
-                                .lost = static_cast<std::uint32_t>(row[Row::lost])});
+    using Value = schema::ErasedValue;
+    const bool has_values = each_element(body, field.values, [&](const StructView& row) {
+        links.erased_values.push_back({.seq = row[Value::seq],
+                                       .time = at(row[Value::time]),
+                                       .ordinal = row[Value::ordinal],
+                                       .row = row[Value::row]});
     });
+    using Row = schema::ErasedKey;
+    return has_values && each_element(body, field.keys, [&](const StructView& row) {
+               links.erased.push_back({.key = {row[Row::key]},
+                                       .from = row[Row::from],
+                                       .until = row[Row::until],
+                                       .lost = static_cast<std::uint32_t>(row[Row::lost])});
+           });
 }
 
 bool read_body(schema::DetailsRemoved field, const StructView& body, LeafLinks& links) {
@@ -169,6 +176,7 @@ bool read_place(std::string_view stored, LeafLinks& links) {
     links.uses.clear();
     links.stated.clear();
     links.erased.clear();
+    links.erased_values.clear();
     links.summary.reset();
     links.removal.reset();
     links.seal.reset();

@@ -61,6 +61,7 @@ struct LeafLinks {
     std::vector<UseLink> uses;  // keeps its memory from one leaf to the next
     std::vector<StatedLink> stated;
     std::vector<ErasedKey> erased;  // what a ValuesErased says
+    std::vector<ErasedValue> erased_values;
     std::optional<SummaryLink> summary;
     std::optional<RemovalLink> removal;
     std::optional<SealLink> seal;

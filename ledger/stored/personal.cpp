@@ -168,6 +168,17 @@ void each_erased(const Event& event,
     });
 }
 
+std::uint32_t personal_ordinal(std::string_view name) {
+    const auto named = std::ranges::find(names, name, &NamedOrdinal::name);
+    return named == std::end(names) ? 0 : static_cast<std::uint32_t>(named->ordinal);
+}
+
+std::string_view personal_name(std::uint32_t ordinal) {
+    for (const NamedOrdinal& named : names)
+        if (static_cast<std::uint32_t>(named.ordinal) == ordinal) return named.name;
+    return "";
+}
+
 bool PersonalValue::is_of_row() const {
     return name == std::ranges::find(names, Ordinal::row_address, &NamedOrdinal::ordinal)->name;
 }

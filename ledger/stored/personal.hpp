@@ -36,6 +36,10 @@ struct PersonalValue {
     bool is_of_row() const;
 };
 
+// The stored number of a PersonalValue::name, and back. They return 0 and "" for an unknown one.
+std::uint32_t personal_ordinal(std::string_view name);
+std::string_view personal_name(std::uint32_t ordinal);
+
 // Visits the values of `personal` in order. False if it is anything else than such values. Any
 // thread.
 bool each_value(std::string_view personal,

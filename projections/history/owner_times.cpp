@@ -17,6 +17,9 @@ struct Statement {
     std::uint32_t stated = 0;
     std::string owner;  // tidied; empty too where it was erased
     bool creates = false;
+    // These describe the key after the event, whether or not it states them.
+    std::optional<KeyId> account{};
+    bool has_erased_owner = false;
 
     bool has(Setting setting) const { return (stated & bit_of(setting)) != 0; }
 };
@@ -31,12 +34,18 @@ std::vector<Statement> statements_of(const History& history, const KeyId& key) {
     for (const std::uint64_t seq : life_cycle(history, key)) {
         const std::optional<PastEvent> read = history.event(seq);
         if (!read) continue;
-        if (const auto* created = std::get_if<KeyCreated>(&read->event.body)) {
-            statements.push_back(
-                {seq, personal_settings, tidied(created->settings.owner.value), true});
-        } else if (const auto* changed = std::get_if<KeyChanged>(&read->event.body)) {
-            statements.push_back({seq, changed->changed, tidied(changed->after.owner.value)});
-        }
+        const auto* created = std::get_if<KeyCreated>(&read->event.body);
+        const auto* changed = std::get_if<KeyChanged>(&read->event.body);
+        if (!created && !changed) continue;
+        const StatedSettings& settings = created ? created->settings : changed->after;
+        Statement next = statements.empty() ? Statement{} : statements.back();
+        next.seq = seq;
+        next.stated = created ? all_settings : changed->changed;
+        next.owner = tidied(settings.owner.value);
+        next.creates = created != nullptr;
+        if (next.has(Setting::account)) next.account = settings.account;
+        if (next.has(Setting::owner)) next.has_erased_owner = settings.owner.erased;
+        statements.push_back(std::move(next));
     }
     return statements;
 }
@@ -154,6 +163,41 @@ std::optional<OwnedKey> times_of_owner(const History& history, const KeyState& k
 std::uint32_t values_left_of(const History& history, const KeyState& key,
                              const std::vector<ErasedKey>& times) {
     return left_of(statements_of(history, key.id), key, times);
+}
+
+std::uint32_t setting_lost_with(const History& history, const KeyState& key, std::uint64_t seq,
+                                std::string_view name) {
+    const auto field = std::ranges::find(field_facts, name, &FieldFacts::name);
+    if (field == std::end(field_facts)) return 0;
+    return bit_of(field->setting) &
+           values_left_of(history, key, {{.key = key.id, .from = seq, .until = seq + 1}});
+}
+
+// An empty time takes only what its event states as "before", and a KeyCreated states none.
+ErasedKey loss_of_settings(const KeyState& key, std::uint32_t lost) {
+    return {.key = key.id, .from = key.created_seq, .until = key.created_seq, .lost = lost};
+}
+
+void add_accounts_of(const History& history, const KeyState& key,
+                     const std::vector<ErasedKey>& times, std::set<KeyId>& accounts) {
+    if (!key.settings.account && !may_have_changed(key)) return;
+    for (const Statement& statement : statements_of(history, key.id))
+        if (statement.account && is_in(times, statement.seq, StatedValue::now))
+            accounts.insert(*statement.account);
+}
+
+std::set<KeyId> accounts_shared_by(const History& history, const KeyState& key,
+                                   const ErasedSet& erased, const std::set<KeyId>& accounts) {
+    const auto is_asked = [&](const std::optional<KeyId>& account) {
+        return account && accounts.contains(*account);
+    };
+    std::set<KeyId> shared;
+    if (!is_asked(key.settings.account) && !may_have_changed(key)) return shared;
+    for (const Statement& statement : statements_of(history, key.id)) {
+        if (!is_asked(statement.account) || statement.has_erased_owner) continue;
+        if (!erased.contains({.key = key.id}, statement.seq)) shared.insert(*statement.account);
+    }
+    return shared;
 }
 
 }}  // namespace keyledger::projections

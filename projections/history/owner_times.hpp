@@ -3,10 +3,12 @@
 
 #include "ledger/rules/command.hpp"
 #include "ledger/rules/key_state.hpp"
+#include "ledger/stored/erased_value.hpp"
 #include "projections/history/history.hpp"
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -21,5 +23,22 @@ std::optional<OwnedKey> times_of_owner(const History& history, const KeyState& k
 // Which values the key still has that were set in these times, as ErasedKey::lost.
 std::uint32_t values_left_of(const History& history, const KeyState& key,
                              const std::vector<ErasedKey>& times);
+
+// The setting that the key loses with the value `name` of its event `seq`, as ErasedKey::lost.
+// It is 0 unless the key still has that value.
+std::uint32_t setting_lost_with(const History& history, const KeyState& key, std::uint64_t seq,
+                                std::string_view name);
+
+// Takes settings from the key, and no values from its events.
+ErasedKey loss_of_settings(const KeyState& key, std::uint32_t lost);
+
+// Adds the accounts that the key was in during these times.
+void add_accounts_of(const History& history, const KeyState& key,
+                     const std::vector<ErasedKey>& times, std::set<KeyId>& accounts);
+
+// Those of `accounts` that the key was in at a time that is not being erased. Owners who were
+// erased earlier don't count, so that a shared account goes with the last of its owners.
+std::set<KeyId> accounts_shared_by(const History& history, const KeyState& key,
+                                   const ErasedSet& erased, const std::set<KeyId>& accounts);
 
 }}  // namespace keyledger::projections

@@ -1,6 +1,7 @@
 #include "projections/history/past_erasures.hpp"
 
 #include "ledger/base/text.hpp"
+#include "ledger/stored/personal.hpp"
 #include "projections/indexes/index_rows.hpp"
 
 #include <algorithm>
@@ -19,12 +20,6 @@ std::string_view take_line(std::string_view& text) {
 
 }  // namespace
 
-std::size_t PastErasure::keys() const {
-    std::set<KeyId> named;
-    for (const ErasedKey& erased : times) named.insert(erased.key);
-    return named.size();
-}
-
 std::optional<PastErasure> erasure_at(const History& history, std::uint64_t seq) {
     std::optional<PastErasure> erasure;
     std::uint64_t end = seq + 1;
@@ -41,6 +36,7 @@ std::optional<PastErasure> erasure_at(const History& history, std::uint64_t seq)
         }
         erasure->last = at;
         erasure->times.insert(erasure->times.end(), erased->keys.begin(), erased->keys.end());
+        erasure->values.insert(erasure->values.end(), erased->values.begin(), erased->values.end());
     }
     if (erasure) erasure->revoked = end - 1 - erasure->last;
     return erasure;
@@ -72,6 +68,10 @@ std::string erasure_list(const History& history) {
             for (const ErasedKey& time : erasure.times)
                 append_all(list, Digits(erasure.seq), " ", to_text(time.key), " ",
                            Digits(time.from), " ", Digits(time.until), "\n");
+            for (const ErasedValue& value : erasure.values)
+                append_all(list, Digits(erasure.seq), " ", personal_name(value.ordinal), " ",
+                           Digits(value.seq), " ", Digits(value.row), " ", to_rfc3339(value.time),
+                           "\n");
             from = erasure.last + 1;
         }
         if (some.size() < erasures_at_once) break;

@@ -16,12 +16,11 @@ namespace keyledger { inline namespace projections {
 // What one command erased, in as many events as it took.
 struct PastErasure {
     std::uint64_t seq = 0;   // of the first of them
-    std::uint64_t last = 0;  // of the last one that names values
+    std::uint64_t last = 0;  // of its last ValuesErased
     Timestamp time{};
     std::vector<ErasedKey> times;
+    std::vector<ErasedValue> values;
     std::size_t revoked = 0;  // keys that were revoked with it
-
-    std::size_t keys() const;
 };
 
 // Nothing if no erasure begins there.
@@ -32,10 +31,11 @@ std::vector<PastErasure> erasures_of(const History& history, std::uint64_t from,
 
 // What all of them name, without personal data: a ledger that is restored from an older backup
 // erases the same by it. The first line has the id of the ledger's first event, each other one what
-// a ValuesErased says of a key:
+// a ValuesErased says of a key or of a single value:
 //
 //   keyledger erasures ID
 //   SEQ KEY FROM UNTIL
+//   SEQ NAME EVENT ROW TIME
 //   end
 //
 // The last line shows that the list is complete.

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -29,11 +30,12 @@ public:
 
 private:
     struct Missing {
-        std::uint64_t seq = 0;
-        StatedValue value = StatedValue::now;
+        ErasedValue value;
+        StatedValue stated = StatedValue::now;
     };
+    // Values that no erasure of a key's time explains. Those of no key are under the zero ID.
     std::map<KeyId, std::vector<Missing>> unexplained_;
-    std::optional<std::uint64_t> never_erased_;  // the first that lacks a value of no owner
+    std::set<ErasedValue> erased_singly_;
     std::size_t events_ = 0;
 };
 

@@ -155,10 +155,11 @@ std::optional<LogFault> state_removals(EventLog& log, Tables& tables, const Cloc
 }
 
 std::optional<LogFault> state_erasures(EventLog& log, Tables& tables, const Clock& clock,
-                                       Random& random, std::vector<OwnedKey> keys) {
-    EraseValues erase;
-    erase.keys = std::move(keys);
+                                       Random& random, EraseValues erase,
+                                       const std::vector<WebhookId>& removed) {
     std::vector<Submission> all;
+    for (const WebhookId& webhook : removed)
+        all.push_back(of_system(RemoveWebhook{webhook}, "its URL was erased after the backup"));
     all.push_back(of_system(std::move(erase), "erased after the backup"));
     return fault_of(write_all(log, tables, clock, random, all),
                     "the ledger refused to erase again what was erased after the backup");

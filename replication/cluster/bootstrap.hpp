@@ -5,6 +5,7 @@
 #include "ledger/base/clock.hpp"
 #include "ledger/base/random.hpp"
 #include "ledger/log/event_log.hpp"
+#include "ledger/rules/command.hpp"
 #include "ledger/rules/result.hpp"
 #include "ledger/rules/workspace.hpp"
 #include "ledger/values/secret.hpp"
@@ -15,11 +16,6 @@
 #include <string>
 #include <variant>
 #include <vector>
-
-namespace keyledger { inline namespace ledger {
-struct CreateKey;
-struct OwnedKey;
-}}  // namespace keyledger::ledger
 
 namespace keyledger { inline namespace replication {
 
@@ -71,8 +67,10 @@ std::optional<LogFault> state_other_key(EventLog& log, Tables& tables, const Clo
 std::optional<LogFault> state_removals(EventLog& log, Tables& tables, const Clock& clock,
                                        Random& random, const std::vector<DetailsRemoved>& removals);
 
-// The same: erases what that one had erased later. All times have an end.
+// The same: erases what that one had erased later. All times have an end. It first removes the
+// webhooks whose current URL is among the values.
 std::optional<LogFault> state_erasures(EventLog& log, Tables& tables, const Clock& clock,
-                                       Random& random, std::vector<OwnedKey> keys);
+                                       Random& random, EraseValues erase,
+                                       const std::vector<WebhookId>& removed);
 
 }}  // namespace keyledger::replication

@@ -1,7 +1,6 @@
 #include "replication/retention/values_eraser.hpp"
 
 #include "ledger/base/bytes.hpp"
-#include "ledger/stored/erased_value.hpp"
 #include "ledger/stored/personal.hpp"
 #include "projections/indexes/index_rows.hpp"
 
@@ -45,16 +44,6 @@ void add_touched(std::vector<SeqRange>& ranges, std::uint64_t seq) {
     });
     if (near == ranges.end()) return ranges.push_back({seq, seq + 1});
     *near = {std::min(near->from, seq), std::max(near->until, seq + 1)};
-}
-
-bool is_taken(const std::multimap<KeyId, ErasedKey>& erased, const LeafLinks& links,
-              const PersonalValue& value) {
-    const auto erasable = erasable_value(links, value.name, value.row);
-    if (!erasable) return false;
-    const auto [first, last] = erased.equal_range(erasable->key);
-    return std::any_of(first, last, [&](const auto& of_key) {
-        return takes(of_key.second, links.seq, erasable->stated);
-    });
 }
 
 }  // namespace
@@ -104,10 +93,14 @@ bool ValuesEraser::next_erasure() {
         return false;
     }
     keys_ = erased->keys;
-    for (const ErasedKey& key : keys_) erased_.emplace(key.key, key);
+    erased_.add(*erased);
+    std::optional<std::uint64_t> done;
+    for (const ErasedValue& value : erased->values)
+        if (std::exchange(done, value.seq) != value.seq) erase_values(value.seq);
+    write_changes();
     place_ = 0;
     next_ = next.front() + 1;
-    return true;
+    return !fault_;
 }
 
 // Looks at events of the key alone, and of these only at those that have any values.
@@ -142,7 +135,7 @@ bool ValuesEraser::erase_unindexed() {
         place_ = seq + 1;
     }
     write_changes();
-    if (place_ >= end) erased_.clear();
+    if (place_ >= end) erased_ = {};
     return !fault_;
 }
 
@@ -158,7 +151,7 @@ void ValuesEraser::erase_values(std::uint64_t seq) {
     const std::string personal = known == changed_.end() ? stored->personal : known->second;
     std::string left;
     each_value(personal, [&](const PersonalValue& value) {
-        if (!is_taken(erased_, links, value)) append_value(left, value);
+        if (!erased_.contains(links, value.name, value.row)) append_value(left, value);
     });
     if (left != personal) changed_[seq] = std::move(left);
 }

@@ -8,6 +8,7 @@
 //   "values.touched"  (from:u64 until:u64)* events whose older files may still hold such values
 
 #include "ledger/log/event_log.hpp"
+#include "ledger/stored/erased_value.hpp"
 #include "projections/history/history.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/retention/details_remover.hpp"
@@ -70,11 +71,11 @@ private:
     std::optional<LogFault> fault_;
     Stage stage_ = Stage::idle;
 
-    std::uint64_t until_ = 0;  // the stages are about the erasures before this event
-    std::uint64_t next_;       // the first event that may be an erasure which wasn't read yet
-    std::multimap<KeyId, ErasedKey> erased_;  // whose values are being deleted
-    std::vector<ErasedKey> keys_;             // of these, whose events are still to be looked up
-    std::uint64_t place_ = 0;                 // the next event to look at
+    std::uint64_t until_ = 0;      // the stages are about the erasures before this event
+    std::uint64_t next_;           // the first event that may be an erasure which wasn't read yet
+    ErasedSet erased_;             // the values that are being deleted
+    std::vector<ErasedKey> keys_;  // of these, whose events are still to be looked up
+    std::uint64_t place_ = 0;      // the next event to look at
     std::map<std::uint64_t, std::string> changed_;  // values to be written, by seq
     std::vector<SeqRange> touched_;
     // Shared with who renews the snapshots, and may do so when this is gone. Null: nobody was

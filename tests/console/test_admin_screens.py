@@ -33,6 +33,15 @@ class AdminCase(BrowserCase):
 
 
 class WhoActed(AdminCase):
+    def test_an_erased_person_is_gone_and_what_is_left_is_declared(self):
+        page = self.signed_in("#/cluster", "Noor Haddad")
+        self.assertEqual(self.root.post("/v1/erasures", {"owner": "Noor Haddad"}).status, 202)
+        page.reload()
+        expect(page.get_by_role("table", name="Erasures of personal data")).to_be_visible()
+        expect(page.get_by_role("listitem").filter(has_text="accounts that others")).to_be_visible()
+        expect(page.get_by_text("Noor Haddad")).to_have_count(0)
+        self.assert_accessible(page)
+
     def test_the_admin_key_is_named_everywhere_and_a_typed_name_is_a_claim(self):
         _, token = self.admin_key("sam", SUPPORT)
         key, _ = self.key(name="Disputed")

@@ -61,7 +61,7 @@ class CustomerLimits:
     def violations(self, step):
         """Takes in a step, and judges it if it gave a customer another working key."""
         if any(event["type"] == "ValuesErased" for event in step.events):
-            owner = step.request.body["owner"]
+            owner = step.request.body.get("owner")
             self.erasures[owner] = step
             # Whoever has that name now is a new customer.
             self.blocked = {customer for customer in self.blocked if customer[1] != owner}

@@ -26,6 +26,7 @@ class AfterErasure(PortalCase):
     def test_an_old_session_sees_no_later_key(self):
         old = self.erase("reader")
         later = self.key(self.home, owner="reader")
+        self.crash()
         path = f"/workspaces/{self.home}/keys"
         self.expect(Customer(self, self.home, "reader").request("GET", f"/keys/{later.id}"))
         self.assertEqual(self.expect(old.request("GET", path))["items"], [])
@@ -40,6 +41,20 @@ class AfterErasure(PortalCase):
         self.expect(other.act(others_key["id"], "rotate"))
         for verb in ("rotate", "revoke"):
             self.refused(old.act(later.id, verb), 401, "credential_ended")
+
+    def test_a_session_ends_with_its_person(self):
+        ada, bob = (Customer(self, self.home, "team", person=name) for name in ("Ada", "Bob"))
+        ada.create()
+        self.assertEqual(self.root.post("/v1/erasures", {"owner": "Ada"}).json["values"], 1)
+        self.refused(ada.try_to_create(), 401, "credential_ended")
+        bob.create()
+
+    def test_marks_decide_at_any_time_of_day(self):
+        for turn in range(5):
+            other = Customer(self, self.home, f"other {turn}", expiresIn="1h")
+            old = self.erase(f"owner {turn}")
+            self.refused(old.try_to_create(), 401, "credential_ended")
+            self.clock.move_past(seconds_of(other.create()["createdAt"]) + 45 * 60)
 
     def test_a_transferred_key_does_not_restore_an_old_session(self):
         older = self.owned()

@@ -320,6 +320,7 @@ class AfterAnOldErasure(unittest.TestCase):
         server = MovedServer()
         self.addCleanup(server.close)
         server.init()
+        server.arguments += ["--format-max", "3"]
         root = server.start().client(server.root_token)
         environments = [{"name": "live", "tag": "live"}]
         root.post(
@@ -336,6 +337,7 @@ class AfterAnOldErasure(unittest.TestCase):
 
         def token_for(owner, is_marked):
             token = root.post("/v1/workspaces/acme/portal-sessions", {"owner": owner}).json["token"]
+            self.assertNotIn(b'"marks"', base64.urlsafe_b64decode(token + "=="))
             return (b'"erasures"' in base64.urlsafe_b64decode(token + "==")) == is_marked and token
 
         def creates(token):
@@ -398,10 +400,9 @@ class Bounds(PortalCase):
         )
         self.refused(erased.try_to_create(), 401, "credential_ended")
         newcomer.create()
-        # After a restart nobody knows who was erased, so only an owner with keys is cleared.
         self.restart()
         self.refused(erased.try_to_create(), 401, "credential_ended")
-        self.refused(silent.try_to_create(), 401, "credential_ended")
+        silent.create()
         regular.create()
         Customer(self, self.home, "gone").create()
         self.refused(erased.try_to_create(), 401, "credential_ended")

@@ -3,6 +3,7 @@
 #include "ledger/base/clock.hpp"
 #include "ledger/base/random.hpp"
 #include "ledger/rocksdb/rocksdb_log.hpp"
+#include "ledger/stored/personal.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "projections/history/owner_times.hpp"
 #include "projections/history/past_erasures.hpp"
@@ -17,6 +18,7 @@
 #include <cstddef>
 #include <map>
 #include <memory>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -25,7 +27,10 @@
 namespace keyledger { inline namespace tools {
 namespace {
 
-using TimesOfKeys = std::map<KeyId, std::vector<ErasedKey>>;
+struct ListedErasures {
+    std::map<KeyId, std::vector<ErasedKey>> times;
+    std::set<ErasedValue> values;
+};
 
 // Off the front of the text, up to the separator or the end.
 std::string_view take_until(std::string_view& text, char separator) {
@@ -53,28 +58,38 @@ std::optional<std::uint64_t> take_listed_number(std::string_view& line) {
 }
 
 // Adds what a line says of events before `end`, by an erasure from then on. False if it is none.
-bool add_line(std::string_view line, std::uint64_t end, TimesOfKeys& times) {
+bool add_line(std::string_view line, std::uint64_t end, ListedErasures& listed) {
     const auto seq = take_listed_number(line);
-    const auto key = parse_key_id(take_until(line, ' '));
+    const std::string_view what = take_until(line, ' ');
+    if (const std::uint32_t ordinal = personal_ordinal(what); ordinal != 0) {
+        const auto event = take_listed_number(line), row = take_listed_number(line);
+        const auto time = parse_rfc3339(line);
+        if (!seq || !event || !row || !time || !std::in_range<std::uint32_t>(*row)) return false;
+        if (*seq >= end && *event < end)
+            listed.values.insert({*event, *time, ordinal, static_cast<std::uint32_t>(*row)});
+        return true;
+    }
+    const auto key = parse_key_id(what);
     const auto from = take_listed_number(line), until = take_listed_number(line);
     if (!seq || !key || !from || !until || !line.empty()) return false;
     if (*seq >= end && *from < end)
-        times[*key].push_back({.key = *key, .from = *from, .until = std::min(*until, end)});
+        listed.times[*key].push_back({.key = *key, .from = *from, .until = std::min(*until, end)});
     return true;
 }
 
 // The same for a list, or several in a row. Returns what is wrong with it, if anything.
 std::string add_list(const std::string& list, const std::string& head, std::uint64_t end,
-                     TimesOfKeys& times) {
+                     ListedErasures& listed) {
     std::string_view rest = list;
     if (take_listed_line(rest) != head)
         return "is not a list of this ledger's erasures: its first line must be \"" + head + '"';
     bool is_complete = false;
     for (auto line = take_listed_line(rest); !line.empty(); line = take_listed_line(rest)) {
         is_complete = line == erasure_list_end;
-        if (is_complete || line == head || add_line(line, end, times)) continue;
+        if (is_complete || line == head || add_line(line, end, listed)) continue;
         const auto number = 1 + std::count(list.data(), line.data(), '\n');
-        return "is damaged: line " + std::to_string(number) + " is not \"SEQ KEY FROM UNTIL\"";
+        return "is damaged: line " + std::to_string(number) +
+               " is not \"SEQ KEY FROM UNTIL\" or \"SEQ NAME EVENT ROW TIME\"";
     }
     return is_complete ? "" : "is cut off: its last line must be \"end\"";
 }
@@ -93,19 +108,36 @@ std::optional<LogFault> delete_values(EventLog& log, const Tables& tables) {
     return fault ? fault : eraser.fault();
 }
 
-// Keys that are newer than the ledger's last event are left out.
-std::vector<OwnedKey> keys_to_erase(const EventLog& log, const Tables& tables,
-                                    const TimesOfKeys& times) {
+// Keys and events that the ledger doesn't have are left out. A value that was outdated when it was
+// erased may be current here: then its key loses it, or its webhook is added to `without_url`.
+EraseValues repeated_erasure(const EventLog& log, const Tables& tables, ListedErasures listed,
+                             std::set<WebhookId>& without_url) {
     const History history(log, tables.use_tail());
-    std::vector<OwnedKey> keys;
-    for (const auto& [id, erased] : times) {
+    const auto webhooks = tables.webhooks();
+    EraseValues erase;
+    for (const ErasedValue& value : listed.values) {
+        const std::optional<PastEvent> read = history.event(value.seq);
+        if (!read || read->event.envelope.time != value.time) continue;
+        erase.values.push_back(value);
+        const std::string_view name = personal_name(value.ordinal);
+        const auto* set = std::get_if<WebhookSet>(&read->event.body);
+        const auto hook = set && name == "url" ? webhooks->find(set->webhook) : webhooks->end();
+        if (hook != webhooks->end() && hook->second.url == set->url.value)
+            without_url.insert(hook->first);
+        const KeyEntry* entry = tables.find_key(read->event.envelope.stream.key);
+        if (!entry) continue;
+        const KeyState key = entry->state();
+        if (const std::uint32_t lost = setting_lost_with(history, key, value.seq, name))
+            listed.times[key.id].push_back(loss_of_settings(key, lost));
+    }
+    for (const auto& [id, erased] : listed.times) {
         const KeyEntry* entry = tables.find_key(id);
         if (!entry) continue;
         const KeyState key = entry->state();
-        keys.push_back({.key = id, .revision = key.revision, .times = erased});
-        keys.back().times.front().lost = values_left_of(history, key, erased);
+        erase.keys.push_back({.key = id, .revision = key.revision, .times = erased});
+        erase.keys.back().times.front().lost |= values_left_of(history, key, erased);
     }
-    return keys;
+    return erase;
 }
 
 // The first line of a list of this ledger.
@@ -121,19 +153,26 @@ std::optional<Failure> erase_in(RocksdbLog& log, std::uint64_t events, const std
     if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed)))
         return Failure{*problem, ExitCode::integrity};
     const std::string head = head_of(log, tables);
-    TimesOfKeys times;
+    ListedErasures listed;
     for (const std::string& list : lists)
-        if (const std::string wrong = add_list(list, head, events, times); !wrong.empty())
+        if (const std::string wrong = add_list(list, head, events, listed); !wrong.empty())
             return Failure{file + ' ' + wrong, ExitCode::usage};
-    std::vector<OwnedKey> keys = keys_to_erase(log, tables, times);
-    if (keys.empty()) {
+    std::set<WebhookId> without_url;
+    EraseValues erase = repeated_erasure(log, tables, std::move(listed), without_url);
+    const std::size_t keys = erase.keys.size(), values = erase.values.size();
+    if (keys + values == 0) {
         if (!file.empty()) told += file + " has no erasure that this ledger lacks\n";
         return {};
     }
-    told += "erased again: personal data of " + std::to_string(keys.size()) +
-            (keys.size() == 1 ? " key" : " keys") +
-            "; start the server to delete its last copies from the files\n";
-    auto fault = state_erasures(log, tables, system_clock(), system_random(), std::move(keys));
+    told +=
+        "erased again: personal data of " + std::to_string(keys) + (keys == 1 ? " key" : " keys");
+    if (values > 0)
+        told += " and " + std::to_string(values) + (values == 1 ? " other value" : " other values");
+    told += "; start the server to delete its last copies from the files\n";
+    for (const WebhookId& id : without_url)
+        told += "removed the webhook " + to_text(id) + ", because its URL was erased\n";
+    auto fault = state_erasures(log, tables, system_clock(), system_random(), std::move(erase),
+                                {without_url.begin(), without_url.end()});
     if (!fault) fault = delete_values(log, tables);
     if (!fault) fault = forget_cluster(log);
     if (!fault) fault = log.write_out();

@@ -1,5 +1,6 @@
 // `keyledger erase` and `keyledger erasures list`: personal data that goes for good.
 
+#include "ledger/rules/erasure.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -20,9 +21,55 @@ constexpr Column erasure_columns[] = {
     {"REVOKED", "revoked"}, {"FINISHED", "finished"},
 };
 
-std::string keys_text(const JsonValue& erasure, std::string_view member) {
-    const std::uint64_t keys = number_at(erasure, member).value_or(0);
-    return std::to_string(keys) + (keys == 1 ? " key" : " keys");
+std::string erased_count(const JsonValue& erasure, std::string_view member,
+                         const std::string& noun) {
+    const std::uint64_t count = number_at(erasure, member).value_or(0);
+    return std::to_string(count) + ' ' + noun + (count == 1 ? "" : "s");
+}
+
+std::string erased_beside_keys(const JsonValue& erasure) {
+    return erased_count(erasure, "accounts", "account") + " and " +
+           erased_count(erasure, "values", "other value");
+}
+
+std::string advice_on_remaining(const std::string& why) {
+    if (why == "in_use") return "in use: change it, then erase again";
+    if (why == "other_owner") return "another owner: see --owner";
+    if (why == "shared_account") return "shared account: see --account";
+    if (why == "permanent") return "can't be erased";
+    return why == "uncertain" ? "may name the person: see --mention" : why;
+}
+
+// What the server has found and left.
+std::string remaining_text(const JsonValue& erasure) {
+    const std::vector<JsonValue>& remaining = items_at(erasure, "remaining");
+    if (remaining.empty()) return "";
+    std::string text = "\nStill there";
+    if (number_at(erasure, "remainingCount") > remaining.size())
+        text += " (the first of " + erased_count(erasure, "remainingCount", "value") + ")";
+    text += ":\n";
+    for (const JsonValue& left : remaining) {
+        text += "  event " + cell_text(left.find("seq"));
+        for (const char* const member : {"id", "field"})
+            if (left.find(member)) text += ' ' + cell_text(left.find(member));
+        text += " (" + advice_on_remaining(cell_text(left.find("why"))) + ")\n";
+    }
+    return text;
+}
+
+std::string not_erased_text(const JsonValue& erasure) {
+    std::string text = "\nThese are not erased, and may still name the person:\n";
+    const auto kinds = not_erased();
+    for (const JsonValue& code : items_at(erasure, "notErased")) {
+        const auto kind = std::ranges::find(kinds, code.text, &NotErased::code);
+        text += "  " + (kind == kinds.end() ? cell_text(&code) : std::string(kind->text)) + '\n';
+    }
+    return text;
+}
+
+std::string erasure_preview_text(const JsonValue& found) {
+    return "Nothing was erased. To erase: " + erased_count(found, "keys", "key") + ", " +
+           erased_beside_keys(found) + ".\n" + remaining_text(found) + not_erased_text(found);
 }
 
 std::string erasure_text(const JsonValue& erasure) {
@@ -36,25 +83,41 @@ std::string erasure_text(const JsonValue& erasure) {
     Table table;
     table.rows = {
         {"event", cell_text(erasure.find("seq"))},
-        {"erased from", keys_text(erasure, "keys")},
-        {"revoked", keys_text(erasure, "revoked")},
+        {"erased from", erased_count(erasure, "keys", "key")},
+        {"also erased", erased_beside_keys(erasure)},
+        {"revoked", erased_count(erasure, "revoked", "key")},
         {"deleted", deleted},
     };
-    return table_text(table, terminal_columns());
+    return table_text(table, terminal_columns()) + remaining_text(erasure) +
+           not_erased_text(erasure);
 }
 
-// Who is asked knows what it is about.
-std::optional<ExitCode> refused_at_terminal(Api& api, const std::string& owner,
-                                            const std::string& body) {
+// The question says how much would be erased.
+std::optional<ExitCode> refused_at_terminal(Api& api, const std::string& subject,
+                                            const HttpCall& preview) {
     if (!can_ask() || api.line().has("yes")) return {};
-    const HttpCall preview = api.call("POST", std::string(erasures_path) + "?preview=true", body);
     const Understood found = api.understand(api.ask(preview), erasure_members);
     if (!found.value) return found.exit_code;
     return refused_by_person(
         api, "erase",
-        "Erase the personal data of " + owner + " from " + keys_text(*found.value, "keys") +
-            ", of which " + std::to_string(number_at(*found.value, "workingKeys").value_or(0)) +
-            " still work? This can't be undone.");
+        "Erase the personal data of " + subject + " from " +
+            erased_count(*found.value, "keys", "key") + ", of which " +
+            std::to_string(number_at(*found.value, "workingKeys").value_or(0)) + " still work, " +
+            erased_beside_keys(*found.value) + "? This can't be undone.");
+}
+
+ExitCode show_new_erasure(const Api& api, const std::string& subject, const JsonValue& erasure) {
+    const std::vector<JsonValue>& remaining = items_at(erasure, "remaining");
+    const bool has_erased = number_at(erasure, "seq").has_value();
+    if (!has_erased && remaining.empty())
+        return api.fail("the ledger has no personal data of " + subject, ExitCode::not_found);
+    const ExitCode shown = api.show(erasure, has_erased ? erasure_text : remaining_text);
+    const auto is_in_use = [](const JsonValue& left) { return text_at(left, "why") == "in_use"; };
+    if (std::ranges::any_of(remaining, is_in_use))
+        return api.fail(
+            "values that name the person are still in use: change them, and erase again",
+            ExitCode::conflict);
+    return has_erased ? shown : api.fail("nothing was erased", ExitCode::not_found);
 }
 
 }  // namespace
@@ -63,21 +126,31 @@ ExitCode erase_person(Api& api) {
     const CommandLine& line = api.line();
     if (line.has("revoke") && line.has("keep"))
         return api.fail("--revoke and --keep exclude each other", ExitCode::usage);
-    const std::string owner = *line.value("owner");
     RequestBody body(line);
-    body.set("owner", json_text(owner));
+    std::optional<std::string> subject = line.value("mention");
+    if (subject) body.set("mentions", json_array(line.flags.at("mention")));
+    for (const char* const flag : {"webhook", "account", "owner"}) {
+        if (!line.has(flag)) continue;
+        if (line.flags.at(flag).size() > 1)
+            return api.fail(std::string("erase takes only one --") + flag, ExitCode::usage);
+        subject = line.value(flag);
+        body.set(flag, json_text(*subject));
+    }
+    if (!subject)
+        return api.fail("erase needs --owner, --mention, --account or --webhook", ExitCode::usage);
     if (line.has("revoke")) body.set("keys", json_text("revoke"));
     if (line.has("keep")) body.set("keys", json_text("keep"));
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    const HttpCall preview =
+        api.call("POST", std::string(erasures_path) + "?preview=true", body.text());
+    if (line.has("dry-run")) return api.show(preview, erasure_members, erasure_preview_text);
     const HttpCall call = api.call("POST", std::string(erasures_path), body.text());
     if (api.prints_curl()) return api.print_curl(call);
-    if (const auto refused = refused_at_terminal(api, owner, body.text())) return *refused;
+    if (const auto refused = refused_at_terminal(api, *subject, preview)) return *refused;
     const Understood erasure = api.understand(api.ask(call), erasure_members);
     if (!erasure.value) return erasure.exit_code;
-    if (!number_at(*erasure.value, "seq"))
-        return api.fail("the ledger has no personal data of " + owner, ExitCode::not_found);
-    return api.show(*erasure.value, erasure_text);
+    return show_new_erasure(api, *subject, *erasure.value);
 }
 
 ExitCode list_past_erasures(Api& api) {

@@ -8,7 +8,11 @@ namespace keyledger { inline namespace tools {
 namespace erasure_commands {
 
 constexpr CommandFlag erase_flags[] = {
-    {"owner", "TEXT", "Owner whose personal data to erase, in all workspaces", true},
+    {"owner", "TEXT", "Owner whose personal data to erase, in all workspaces"},
+    {"mention", "TEXT", "Erase the values that contain this name or IP address; repeatable"},
+    {"account", "ID", "Erase this account's name, metadata and reasons, even if it is shared"},
+    {"webhook", "ID", "Erase this webhook's earlier URLs and headers; all, if it was removed"},
+    {"dry-run", "", "Only show what would be erased, and what would remain"},
     {"revoke", "", "Also revoke the owner's keys"},
     {"keep", "", "Let the owner's keys work on, without an owner"},
     {"yes", "", "Skip the confirmation"},
@@ -23,10 +27,11 @@ constexpr CommandRow rows[] = {
      .words = "erase",
      .summary = "Erase the personal data of a person",
      .about =
-         "Erases owner, names, metadata, reasons and client addresses of all keys that the owner "
-         "has\n"
-         "or had. All events remain, and so do their proofs. Asks for confirmation on a "
-         "terminal.\n\n"
+         "Erases the owner, names, metadata, reasons and addresses of all keys that the owner has\n"
+         "or had, of accounts that nobody else used, and other texts that name the owner. All\n"
+         "events remain, and so do their proofs. Asks for confirmation on a terminal.\n\n"
+         "The output lists what remains. The exit code is 5 if a value that names the person is\n"
+         "still in use: change it, and erase again.\n\n"
          "If the owner has keys that still work, --revoke or --keep is required. Every node then\n"
          "deletes the data from its files; `erasures list` shows when all have finished. The data\n"
          "remains in old backups and in log files.\n",

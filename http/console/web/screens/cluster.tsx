@@ -12,6 +12,7 @@ import * as text from '../text';
 import { duration, fill, number } from '../text/formats';
 import type { Cluster, Node } from '../types';
 import { nameOf, RemoveNode, Transfer } from './cluster_dialogs';
+import { Erasures } from './erasures';
 import { Retention } from './retention';
 
 const readEvery = 5000;
@@ -89,6 +90,7 @@ export function ClusterScreen(): ReactElement {
         ))}
       {body && <Nodes cluster={body} />}
       {body && nodes.length === 1 && <Alone />}
+      {body && mayChange && <Erasures />}
       {open === 'transfer' && <Transfer nodes={voters} leader={body?.leader} onClose={close} />}
       {open && open !== 'transfer' && <RemoveNode node={open} onClose={close} />}
     </main>

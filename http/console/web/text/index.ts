@@ -4,6 +4,7 @@ export * from './admin';
 export * from './audit';
 export * from './cluster';
 export * from './common';
+export * from './erasures';
 export * from './key';
 export * from './keys';
 export * from './limits';

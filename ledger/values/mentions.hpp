@@ -1,0 +1,42 @@
+#pragma once
+// Whether a free text names a person.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace keyledger { inline namespace ledger {
+
+enum class Mention : std::uint8_t {
+    none,
+    possible,  // somebody has to judge: "42" in "ticket 42", "a@x.org" in "b.a@x.org"
+    certain
+};
+
+// Finds whole words in any case, also behind the escapes of JSON and of URLs.
+class Mentions {
+public:
+    // An owner that is a single word or number is never a certain mention, since it may mean
+    // anything in a text. The caller has chosen `texts` for this purpose, so they always are.
+    Mentions(std::string_view owner, const std::vector<std::string>& texts);
+
+    Mention in(std::string_view text) const;
+    // Whether one of the terms is this IP address, as the ledger spells it.
+    bool is_address(std::string_view address) const;
+
+    // The text with "[erased]" for each certain mention, or for all of it if one is disguised.
+    std::string redacted(std::string text) const;
+
+private:
+    struct Term {
+        std::string given, folded;
+        Mention strongest;
+    };
+    Mention in_plain(std::string_view text) const;
+
+    std::vector<Term> terms_;
+    std::vector<std::string> addresses_;
+};
+
+}}  // namespace keyledger::ledger

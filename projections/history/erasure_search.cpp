@@ -1,0 +1,249 @@
+#include "projections/history/erasure_search.hpp"
+
+#include "ledger/base/unicode.hpp"
+#include "ledger/rules/sign_in.hpp"
+#include "ledger/rules/webhook.hpp"
+#include "projections/history/owner_times.hpp"
+#include "projections/history/past_erasures.hpp"
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <utility>
+
+namespace keyledger { inline namespace projections {
+namespace {
+
+constexpr std::size_t records_searched_per_step = 256;
+
+std::string record_id_of(const Event& event) {
+    if (const auto* set = std::get_if<WebhookSet>(&event.body)) return to_text(set->webhook);
+    const KeyId* key = key_of(event.body);
+    return key ? to_text(*key) : std::string();
+}
+
+bool is_current_url(const Tables& tables, const Event& event, const PersonalValue& value) {
+    const auto* set = std::get_if<WebhookSet>(&event.body);
+    if (!set || value.name != "url") return false;
+    const auto webhooks = tables.webhooks();
+    const auto found = webhooks->find(set->webhook);
+    return found != webhooks->end() && found->second.url == value.value;
+}
+
+}  // namespace
+
+std::string_view to_text(WhyLeft why) {
+    constexpr std::array names{"in_use", "other_owner", "shared_account", "permanent", "uncertain"};
+    return names.at(static_cast<std::size_t>(why));
+}
+
+ErasureSearch::ErasureSearch(const Tables& tables, const History& history,
+                             const ErasureSubject& subject, std::uint64_t deleted_until,
+                             Timestamp now)
+    : tables_(tables),
+      history_(history),
+      subject_(subject),
+      mentions_(subject.owner, subject.mentions),
+      now_(now),
+      place_(deleted_until) {}
+
+bool ErasureSearch::step() {
+    switch (stage_) {
+        case Stage::earlier_erasures:
+            if (read_earlier_erasure()) return true;
+            stage_ = Stage::keys;
+            break;
+        case Stage::keys:
+            if (next_keys(&ErasureSearch::look_at_key)) return true;
+            stage_ = Stage::accounts;
+            break;
+        case Stage::accounts:
+            if (!accounts_.empty() && next_keys(&ErasureSearch::look_for_sharing)) return true;
+            take_accounts();
+            stage_ = Stage::values;
+            break;
+        case Stage::values:
+            return next_values();
+    }
+    place_ = 0;
+    return true;
+}
+
+// Its values may still be on the disk, and must not be found a second time.
+bool ErasureSearch::read_earlier_erasure() {
+    std::vector<PastErasure> next = erasures_of(history_, place_, 1);
+    if (next.empty()) return false;
+    place_ = next.front().last + 1;
+    taken_.add(ValuesErased{std::move(next.front().times), std::move(next.front().values)});
+    return true;
+}
+
+bool ErasureSearch::next_keys(void (ErasureSearch::*look)(const KeyState&)) {
+    const std::size_t end = std::min(place_ + records_searched_per_step, tables_.keys().size());
+    KeyState key;
+    for (; place_ < end; ++place_) {
+        {
+            const ReadGuard reading = tables_.read();
+            tables_.keys()[place_].read(key);
+        }
+        (this->*look)(key);
+    }
+    return place_ < tables_.keys().size();
+}
+
+void ErasureSearch::look_at_key(const KeyState& key) {
+    if (key.id == subject_.account) found_.has_account = key.is_account();
+    const std::optional<Resource>& resource = key.settings.resource;
+    if (is_sign_in(key)) {
+        if (is_own_session(key)) credentials_.add(ErasedKey{.key = key.id});
+    } else if (resource && mentions_.in(resource->id) == Mention::certain) {
+        leave({WhyLeft::permanent, key.seq, to_text(key.id), "resource"});
+    }
+    if (subject_.owner.empty()) return;
+    std::optional<OwnedKey> owned = times_of_owner(history_, key, subject_.owner);
+    if (!owned) return;
+    for (const ErasedKey& time : owned->times) {
+        taken_.add(time);
+        if (key.workspace == system_slug) credentials_.add(time);
+    }
+    add_accounts_of(history_, key, owned->times, accounts_);
+    const bool works = !key.revoked_at && status_of(key, now_) != KeyStatus::expired;
+    if (works && tidied(key.settings.owner) == subject_.owner) ++found_.working_keys;
+    found_.keys[key.id] = *std::move(owned);
+}
+
+// Keys are visited in the order of their creation, so a session's admin key is known by now.
+bool ErasureSearch::is_own_session(const KeyState& key) const {
+    const std::optional<SignIn> sign_in = sign_in_of(key);
+    if (sign_in && credentials_.contains({.key = sign_in->by}, key.created_seq)) return true;
+    std::string_view person = key.settings.name;
+    if (person.starts_with(link_name_prefix)) person.remove_prefix(link_name_prefix.size());
+    return mentions_.in(person) == Mention::certain ||
+           (!subject_.owner.empty() && tidied(person) == subject_.owner);
+}
+
+void ErasureSearch::look_for_sharing(const KeyState& key) {
+    for (const KeyId& id : accounts_shared_by(history_, key, taken_, accounts_)) {
+        accounts_.erase(id);
+        const std::optional<KeyState> account = state_of(id);
+        if (account && id != subject_.account)
+            leave({WhyLeft::shared_account, account->seq, to_text(id), ""});
+    }
+}
+
+void ErasureSearch::take_accounts() {
+    if (subject_.account && found_.has_account) accounts_.insert(*subject_.account);
+    for (const KeyId& id : accounts_) {
+        const std::optional<KeyState> account = state_of(id);
+        if (!account) continue;
+        const ErasedKey time{.key = id,
+                             .from = account->created_seq,
+                             .lost = present_settings(account->settings) & personal_settings};
+        taken_.add(time);
+        found_.keys[id] = {.key = id, .revision = account->revision, .times = {time}};
+    }
+}
+
+bool ErasureSearch::next_values() {
+    // The log may be ahead of the tables, which tell whether a value is in use.
+    const std::uint64_t newest = tables_.applied();
+    std::size_t looked = 0;
+    const auto look = [&](std::uint64_t seq, std::string_view personal) {
+        if (seq > newest) return false;
+        look_at_event(seq, personal);
+        place_ = seq + 1;
+        return ++looked < records_searched_per_step;
+    };
+    if (!history_.log().each_personal(place_, look)) found_.is_unreadable = true;
+    return looked == records_searched_per_step && !found_.is_unreadable;
+}
+
+// Reading the event costs much more than searching its values, and is seldom needed.
+void ErasureSearch::look_at_event(std::uint64_t seq, std::string_view personal) {
+    bool matters = !credentials_.empty();
+    const bool is_sound = each_value(personal, [&](const PersonalValue& value) {
+        matters = matters || mention_in(value) != Mention::none ||
+                  (subject_.webhook && (value.name == "url" || value.name == "reason"));
+    });
+    if (is_sound && !matters) return;
+    const std::optional<StoredEvent> stored = history_.log().read(seq);
+    LeafLinks links;
+    const bool has_links = stored && read_links(stored->leaf, links);
+    if (has_links && links.is_removed) return;
+    const auto event = has_links ? decode(stored->leaf, stored->personal) : std::nullopt;
+    if (!event) {
+        found_.is_unreadable = true;
+        return;
+    }
+    each_value(stored->personal,
+               [&](const PersonalValue& value) { look_at_value(*event, links, value); });
+}
+
+// A part of an address is another address.
+Mention ErasureSearch::mention_in(const PersonalValue& value) const {
+    if (value.name != "address" && value.name != "actorAddress") return mentions_.in(value.value);
+    return mentions_.is_address(value.value) ? Mention::certain : Mention::none;
+}
+
+// Whether the value belongs to the subject because of where it stands.
+bool ErasureSearch::is_of_subject(const Event& event, const LeafLinks& links,
+                                  const PersonalValue& value) const {
+    const Envelope& envelope = event.envelope;
+    if (value.name == "actorAddress") {
+        const auto* created = std::get_if<KeyCreated>(&event.body);
+        const bool signs_in = created && is_sign_in(envelope.workspace, created->settings.resource);
+        return credentials_.contains({.key = envelope.actor.id}, links.seq) ||
+               (signs_in && credentials_.contains({.key = created->key}, links.seq));
+    }
+    if (const auto* set = std::get_if<WebhookSet>(&event.body))
+        return set->webhook == subject_.webhook && !is_current_url(tables_, event, value);
+    if (value.name == "reason" && envelope.request_id.starts_with(portal_request_prefix))
+        return !subject_.owner.empty() &&
+               (tidied(value.value) + ": ").starts_with(subject_.owner + ": ");
+    // A session's owner and metadata are the server's: its admin key, and when it ends.
+    if (value.name == "owner" || value.name == "metadata") return false;
+    const auto of_key = erasable_value(links, value.name, value.row);
+    return of_key && credentials_.contains(*of_key, links.seq);
+}
+
+void ErasureSearch::look_at_value(const Event& event, const LeafLinks& links,
+                                  const PersonalValue& value) {
+    if (taken_.contains(links, value.name, value.row)) return;
+    const auto* erased = std::get_if<ValuesErased>(&event.body);
+    if (erased && erased->holds_marks() && value.name == "reason") return;
+    const Mention mention =
+        is_of_subject(event, links, value) ? Mention::certain : mention_in(value);
+    if (mention == Mention::none) return;
+    const auto leave_as = [&](WhyLeft why) {
+        leave({why, links.seq, record_id_of(event), value.name});
+    };
+    if (mention == Mention::possible) return leave_as(WhyLeft::uncertain);
+    // Without its owner, no later erasure would find the key's other values.
+    if (value.name.starts_with("owner")) return leave_as(WhyLeft::other_owner);
+    if (is_current_url(tables_, event, value)) return leave_as(WhyLeft::in_use);
+    const std::optional<KeyState> key = state_of(links.stream.key);
+    const std::uint32_t lost = key ? setting_lost_with(history_, *key, links.seq, value.name) : 0;
+    if (key && lost != 0) {
+        // Applications act on metadata: without it, somebody else's key might be allowed more.
+        if (lost != bit_of(Setting::name) && !key->revoked_at) return leave_as(WhyLeft::in_use);
+        const OwnedKey read{.key = key->id, .revision = key->revision, .times = {}};
+        OwnedKey& owned = found_.keys.try_emplace(key->id, read).first->second;
+        owned.times.push_back(loss_of_settings(*key, lost));
+    }
+    found_.values.push_back(single_value(links, value.name, value.row));
+}
+
+void ErasureSearch::leave(LeftValue value) {
+    ++found_.left_count;
+    found_.left.insert(std::move(value));
+    if (found_.left.size() > ErasureFindings::left_max)
+        found_.left.erase(std::prev(found_.left.end()));
+}
+
+std::optional<KeyState> ErasureSearch::state_of(const KeyId& id) const {
+    const ReadGuard reading = tables_.read();
+    const KeyEntry* entry = tables_.find_key(id);
+    return entry ? std::optional(entry->state()) : std::nullopt;
+}
+
+}}  // namespace keyledger::projections

@@ -1,0 +1,99 @@
+#pragma once
+// Finds everything that an erasure takes, and what it has to leave.
+
+#include "ledger/rules/command.hpp"
+#include "ledger/stored/erased_value.hpp"
+#include "ledger/stored/personal.hpp"
+#include "ledger/values/mentions.hpp"
+#include "projections/history/history.hpp"
+#include "projections/tables/tables.hpp"
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace keyledger { inline namespace projections {
+
+// Whom or what to erase. Texts are as tidied() spells them.
+struct ErasureSubject {
+    std::string owner;  // may be empty
+    std::vector<std::string> mentions;
+    std::optional<KeyId> account;
+    std::optional<WebhookId> webhook;
+};
+
+// The most urgent comes first.
+enum class WhyLeft : std::uint8_t { in_use, other_owner, shared_account, permanent, uncertain };
+std::string_view to_text(WhyLeft why);
+
+struct LeftValue {
+    WhyLeft why = WhyLeft::uncertain;
+    std::uint64_t seq = 0;
+    std::string id;          // of the key, account or webhook, if there is one
+    std::string_view field;  // empty: the whole record
+    friend auto operator<=>(const LeftValue&, const LeftValue&) = default;
+};
+
+struct ErasureFindings {
+    static constexpr std::size_t left_max = 100;
+
+    std::map<KeyId, OwnedKey> keys;  // and accounts
+    std::vector<ErasedValue> values;
+    std::size_t working_keys = 0;  // that the owner has now
+    std::set<LeftValue> left;      // the first `left_max`
+    std::size_t left_count = 0;
+    bool has_account = false;  // the subject's account exists
+    bool is_unreadable = false;
+};
+
+// Reads all keys and all erasable values, because an index of names would be one more copy to
+// erase. It runs on one thread at a time, and its arguments outlive it.
+class ErasureSearch {
+public:
+    // This node has deleted what the erasures before `deleted_until` took.
+    ErasureSearch(const Tables& tables, const History& history, const ErasureSubject& subject,
+                  std::uint64_t deleted_until, Timestamp now);
+
+    // Does a small part of the work. Returns false when `findings` is complete.
+    bool step();
+    ErasureFindings& findings() { return found_; }
+
+private:
+    enum class Stage : std::uint8_t { earlier_erasures, keys, accounts, values };
+
+    bool read_earlier_erasure();
+    bool next_keys(void (ErasureSearch::*look)(const KeyState&));
+    void look_at_key(const KeyState& key);
+    bool is_own_session(const KeyState& key) const;
+    void look_for_sharing(const KeyState& key);
+    void take_accounts();
+    bool next_values();
+    void look_at_event(std::uint64_t seq, std::string_view personal);
+    Mention mention_in(const PersonalValue& value) const;
+    bool is_of_subject(const Event& event, const LeafLinks& links,
+                       const PersonalValue& value) const;
+    void look_at_value(const Event& event, const LeafLinks& links, const PersonalValue& value);
+    void leave(LeftValue value);
+    std::optional<KeyState> state_of(const KeyId& id) const;
+
+    const Tables& tables_;
+    const History& history_;
+    const ErasureSubject& subject_;
+    const Mentions mentions_;
+    const Timestamp now_;
+    ErasureFindings found_;
+
+    Stage stage_ = Stage::earlier_erasures;
+    std::uint64_t place_;       // the stage's next key or event
+    ErasedSet taken_;           // by the times of `found_.keys`, or by unfinished erasures
+    ErasedSet credentials_;     // the person's admin keys and console sessions
+    std::set<KeyId> accounts_;  // of the owner's keys, until another key turns out to share one
+};
+
+}}  // namespace keyledger::projections
