@@ -2,6 +2,7 @@
 
 import base64
 import hashlib
+import json
 import pathlib
 import sys
 
@@ -76,3 +77,6 @@ def write_export(directory, entries, signer):
         write_tile(*tile)
     write("key", signer.vkey.encode() + b"\n")
     write("checkpoint", signer.checkpoint(tree.size, tree.root()).encode())
+    root = base64.b64encode(tree.root()).decode()
+    manifest = {"format": "keyledger-export-1", "origin": signer.name, "size": tree.size, "root": root}
+    write("manifest.json", json.dumps(manifest, separators=(",", ":")).encode() + b"\n")
