@@ -1,11 +1,10 @@
 #include "ledger/values/calendar.hpp"
 
-#include <cctz/civil_time.h>
-#include <cctz/time_zone.h>
+#include <absl/time/civil_time.h>
+#include <absl/time/time.h>
 
 #include <algorithm>
 #include <cassert>
-#include <chrono>
 #include <cstddef>
 
 namespace keyledger { inline namespace ledger {
@@ -15,21 +14,22 @@ namespace {
 constexpr std::size_t zone_name_bytes_max = 64;
 constexpr std::ptrdiff_t zone_name_slashes_max = 2;
 
-bool load_zone(const std::string& name, cctz::time_zone& zone) {
-    return is_zone_name(name) && cctz::load_time_zone(name, &zone);
+// Abseil has a newer cctz than Debian 12's own package, which misreads slim zone files.
+bool load_zone(const std::string& name, absl::TimeZone& zone) {
+    return is_zone_name(name) && absl::LoadTimeZone(name, &zone);
 }
 
-cctz::civil_day next_calendar_start(CalendarUnit unit, cctz::civil_day day) {
-    if (unit == CalendarUnit::week) return cctz::next_weekday(day, cctz::weekday::monday);
-    if (unit == CalendarUnit::month) return cctz::civil_day(cctz::civil_month(day) + 1);
+absl::CivilDay next_calendar_start(CalendarUnit unit, absl::CivilDay day) {
+    if (unit == CalendarUnit::week) return absl::NextWeekday(day, absl::Weekday::monday);
+    if (unit == CalendarUnit::month) return absl::CivilDay(absl::CivilMonth(day) + 1);
     return day + 1;
 }
 
 // Some zones skip midnight when their clocks go forward.
-Timestamp first_instant_of(cctz::civil_day day, const cctz::time_zone& zone) {
-    const cctz::time_zone::civil_lookup found = zone.lookup(cctz::civil_second(day));
-    const bool is_skipped = found.kind == cctz::time_zone::civil_lookup::SKIPPED;
-    return Timestamp((is_skipped ? found.trans : found.pre).time_since_epoch());
+Timestamp first_instant_of(absl::CivilDay day, const absl::TimeZone& zone) {
+    const absl::TimeZone::TimeInfo found = zone.At(absl::CivilSecond(day));
+    const bool is_skipped = found.kind == absl::TimeZone::TimeInfo::SKIPPED;
+    return Timestamp(Duration(absl::ToUnixMillis(is_skipped ? found.trans : found.pre)));
 }
 
 }  // namespace
@@ -48,17 +48,16 @@ bool is_zone_name(std::string_view name) {
 }
 
 bool is_known_zone(const std::string& name) {
-    cctz::time_zone zone;
+    absl::TimeZone zone;
     return load_zone(name, zone);
 }
 
 std::optional<Timestamp> calendar_end(CalendarUnit unit, const std::string& zone, Timestamp now) {
     assert(unit != CalendarUnit::none);
-    cctz::time_zone rules;
+    absl::TimeZone rules;
     if (!load_zone(zone, rules)) return {};
-    const cctz::time_point<cctz::seconds> second(
-        std::chrono::floor<cctz::seconds>(now.time_since_epoch()));
-    cctz::civil_day day(cctz::convert(second, rules));
+    absl::CivilDay day =
+        absl::ToCivilDay(absl::FromUnixMillis(now.time_since_epoch().count()), rules);
     // If clocks go back across midnight, the next day has already begun once.
     for (;;) {
         day = next_calendar_start(unit, day);

@@ -13,7 +13,7 @@ namespace keyledger { inline namespace ledger {
 
 inline constexpr std::string_view utc_zone = "UTC";  // needs no file
 
-// Whether it has the shape of an IANA name. cctz would open any path.
+// Whether it has the shape of an IANA name. Abseil would open any path.
 bool is_zone_name(std::string_view name);
 // Whether it has that shape, and this machine has the zone.
 bool is_known_zone(const std::string& name);
