@@ -1,5 +1,7 @@
 #include "http/requests/portal_settings.hpp"
 
+#include "ledger/values/web_origin.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -14,17 +16,9 @@ std::string in_small_letters(std::string_view text) {
     return small;
 }
 
-bool is_domain_name(std::string_view text) {
-    constexpr std::size_t bytes_max = 253;
-    const auto fits = [](char c) {
-        return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '.';
-    };
-    return !text.empty() && text.size() <= bytes_max && std::ranges::all_of(text, fits) &&
-           !text.starts_with('.') && !text.ends_with('.') && text.find("..") == text.npos;
-}
-
 bool is_this_machine(std::string_view host) {
-    return host == "localhost" || host.ends_with(".localhost") || host.starts_with("127.");
+    return host == "localhost" || host.ends_with(".localhost") ||
+           (host.starts_with("127.") && host.find_first_not_of("0123456789.") == host.npos);
 }
 
 void read_texts(const JsonValue& value, const Place& place, FaultNotes& notes,
@@ -46,28 +40,15 @@ void read_texts(const JsonValue& value, const Place& place, FaultNotes& notes,
 }  // namespace
 
 std::optional<std::string> parse_frame_origin(std::string_view text) {
-    constexpr std::string_view https = "https://", http = "http://", any = "*.";
+    if (!parse_origin_pattern(text)) return {};
     // As an address bar has it.
     if (text.ends_with('/')) text.remove_suffix(1);
     std::string origin = in_small_letters(text);
-    std::string_view rest = origin;
-    const bool is_plain = rest.starts_with(http);
-    if (!is_plain && !rest.starts_with(https)) return {};
-    rest.remove_prefix(is_plain ? http.size() : https.size());
-    if (const std::size_t colon = rest.find(':'); colon != rest.npos) {
-        const std::string_view port = rest.substr(colon + 1);
-        const auto number = parse_whole_number(port);
-        const bool has_digits =
-            std::ranges::all_of(port, [](char c) { return '0' <= c && c <= '9'; });
-        if (!number || !has_digits || port.size() > 5 || *number == 0 || *number > 65'535)
-            return {};
-        rest = rest.substr(0, colon);
-    }
-    const bool is_of_any = rest.starts_with(any);
-    if (is_of_any) rest.remove_prefix(any.size());
-    // "*.com" would let in half the world.
-    if (!is_domain_name(rest) || (is_of_any && rest.find('.') == rest.npos)) return {};
-    if (is_plain && !is_this_machine(rest)) return {};
+    std::string_view host = std::string_view(origin).substr(origin.rfind('/') + 1);
+    host = host.substr(0, host.find(':'));
+    // A content security policy can't name these hosts, and "*" would let every app frame the page.
+    if (host.find_first_of("[_") != host.npos || host == "." || host == "*") return {};
+    if (origin.starts_with("http://") && !is_this_machine(host)) return {};
     return origin;
 }
 

@@ -20,8 +20,7 @@ inline constexpr std::array<std::string_view, 10> portal_text_names{
     "title",  "intro",    "newKey",     "name",   "environment",
     "scopes", "resource", "everything", "rotate", "revoke"};
 
-// "https://app.example.com", with "*." before the host or a port behind it; "http:" for this
-// machine alone. Stands in a header: nothing else is let through.
+// A pattern of web_origin.hpp that `frame-ancestors` can have; "http:" for this machine alone.
 std::optional<std::string> parse_frame_origin(std::string_view text);
 
 // Nothing where it sets nothing.

@@ -32,6 +32,12 @@ class Settings(LedgerCase):
         policy = self.anonymous.get(f"/portal/{home}/").header("Content-Security-Policy")
         self.assertIn("frame-ancestors 'none'", policy)
 
+    def test_an_app_may_frame_the_page(self):
+        origins = ["capacitor://localhost", "http://localhost:*"]
+        page = self.anonymous.get(f"/portal/{self.workspace(portal={'origins': origins})}/")
+        policy = page.header("Content-Security-Policy")
+        self.assertEqual(policy.split("frame-ancestors ")[1].split(), origins)
+
     def test_what_is_no_origin(self):
         home = self.workspace()
         for wrong in (
@@ -39,6 +45,7 @@ class Settings(LedgerCase):
             "https://*", "https://*.com", "https://a.example.com; script-src *", "https://a b",
             "https://a.example.com\n", "https://user@a.example.com", "https://a.example.com:0",
             "https://a.example.com:99999", "'self'", "*", "", 5, None,
+            "moz-extension://*", "http://127.example.com", "https://[::1]", "file://localhost",
         ):  # fmt: skip
             with self.subTest(wrong):
                 answer = self.root.patch(f"/v1/workspaces/{home}", {"portal": {"origins": [wrong]}})

@@ -56,6 +56,27 @@ class Setting(OriginCase):
         )
         self.assertEqual(self.code(self.public.token, origin="http://[::1]:3000"), "valid")
 
+    def test_apps_have_origins_too(self):
+        extension = "chrome-extension://" + "abcdefghijklmnop" * 2
+        for pattern, allowed, denied in (
+            ("Capacitor://LocalHost/", "capacitor://localhost", "https://localhost"),
+            ("tauri://localhost", "tauri://localhost", "tauri://localhost:80"),
+            ("app://.", "app://.", "app://a"),
+            (extension, extension, extension + "a"),
+            ("moz-extension://*", "moz-extension://0c3e-77ab", extension),
+            ("http://localhost:*", "http://localhost:5173", "http://localhost.evil.test:5173"),
+            ("http://localhost:*", "http://localhost", "http://localhost:*"),
+            ("http://[::1]:*", "http://[::1]:3000", "https://[::1]:3000"),
+            ("https://*.a.test:*", "https://b.a.test:8443", "https://a.test:8443"),
+        ):
+            with self.subTest(pattern):
+                key = self.key(self.home, allowedOrigins=[pattern], quota={"limit": 2})
+                self.assertEqual(self.code(key.token, origin=denied), "origin_not_allowed")
+                self.assertEqual(self.code(key.token, origin=allowed), "valid")
+                self.assertEqual(self.authorize(key, Referer=f"{allowed}/index.html").status, 200)
+                answer = self.authorize(key, Origin=allowed)
+                self.assertEqual((answer.status, answer.header(CORS[0])), (429, allowed))
+
     def test_null_or_an_empty_list_clears_them(self):
         for nothing in (None, []):
             key = self.key(self.home, allowedOrigins=ORIGINS)
@@ -67,8 +88,9 @@ class Setting(OriginCase):
         for bad in (
             *("", "*", "null", "shop.example.com", "https://", "https://*", "https://*."),
             *("https://a.*.org", "https://*a.example.org", "https://*.*.org", "https://a..org"),
-            *("https://*.com", "https://*.[::1]"),
-            *(f"{SHOP}/cart", f"{SHOP}?a", f"{SHOP}#a", f"{SHOP}:*", f"{SHOP}:65536", f"{SHOP}:x"),
+            *("https://*.com", "https://*.[::1]", "http://*:*", f"{SHOP}:8*", "*://localhost"),
+            *("file://", "file://localhost", "wss://a.org", "tauri://", "1a://b", "tauri://a/b"),
+            *(f"{SHOP}/cart", f"{SHOP}?a", f"{SHOP}#a", f"{SHOP}:65536", f"{SHOP}:x"),
             *("https://ada@example.com", "https://a b.org", f"{SHOP}\r\nX-A: b", f"{SHOP}\0"),
             *("https://españa.example", "https://" + "a." * 200 + "org", 7, None, [SHOP]),
         ):

@@ -20,13 +20,13 @@ std::string draw_host(std::mt19937_64& engine) {
 }
 
 std::string draw_mangled_url(std::mt19937_64& engine) {
-    constexpr std::array<const char*, 16> parts{"a",   "B.c",  ".",   "*.", ":", ":443",
-                                                ":80", "8",    "[::", "1]", "/", "?x#",
-                                                "@",   "\r\n", "\\",  "://"};
-    constexpr std::array<const char*, 4> schemes{"https://", "HTTP://", "ftp://", ""};
-    std::string url = schemes.at(draw(engine, 0U, 3U));
+    constexpr std::array<const char*, 18> parts{"*", ":*",   "a",   "B.c",  ".",   "*.",
+                                                ":", ":443", ":80", "8",    "[::", "1]",
+                                                "/", "?x#",  "@",   "\r\n", "\\",  "://"};
+    constexpr std::array<const char*, 5> schemes{"Tauri://", "https://", "HTTP://", "ftp://", ""};
+    std::string url = schemes.at(draw(engine, 0U, 4U));
     for (int more = draw(engine, 0, 5); more > 0; --more)
-        url += draw(engine, 0, 15) == 0 ? draw_bytes(engine, 1) : parts.at(draw(engine, 0U, 15U));
+        url += draw(engine, 0, 15) == 0 ? draw_bytes(engine, 1) : parts.at(draw(engine, 0U, 17U));
     return url;
 }
 
@@ -62,7 +62,7 @@ TEST_CASE("a random origin matches if scheme, port and host do") {
     const auto scheme = [&] { return std::string(draw(engine, 0, 5) ? "https://" : "http://"); };
     const auto port = [&] { return std::string(draw(engine, 0, 5) ? "" : ":8443"); };
     for (int round = 0; round < 3'000; ++round) {
-        const std::array allowed{scheme(), draw_host(engine), port()};
+        const std::array allowed{scheme(), draw_host(engine), draw(engine, 0, 3) ? port() : ":*"};
         const std::array page{scheme(), draw_host(engine), port()};
         const bool is_wild = draw(engine, 0, 1) == 0;
         const std::vector patterns{allowed[0] + (is_wild ? "*." : "") + allowed[1] + allowed[2]};
@@ -70,8 +70,9 @@ TEST_CASE("a random origin matches if scheme, port and host do") {
         const bool host_fits =
             is_wild ? page[1].ends_with("." + allowed[1]) : page[1] == allowed[1];
         CAPTURE(patterns, origin);
-        REQUIRE(matches_origin(patterns, origin) ==
-                (host_fits && page[0] == allowed[0] && page[2] == allowed[2]));
+        REQUIRE(
+            matches_origin(patterns, origin) ==
+            (host_fits && page[0] == allowed[0] && (allowed[2] == ":*" || page[2] == allowed[2])));
     }
 }
 
@@ -90,7 +91,7 @@ TEST_CASE("any text gives no origin, or a canonical one that is safe in a header
         const std::string origin = page_origin(url);
         if (origin.empty()) continue;
         ++origins;
-        REQUIRE(origin.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_.:/[]") ==
+        REQUIRE(origin.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789+-_.:/[]") ==
                 std::string::npos);
         REQUIRE(page_origin(origin) == origin);
         REQUIRE(parse_origin_pattern(origin) == origin);

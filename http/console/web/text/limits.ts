@@ -47,8 +47,8 @@ export const accountsShared = say(
 export const accountsKeys = say('Show its keys', 'Mostrar sus claves');
 export const keyOrigins = say('Allowed origins', 'Orígenes permitidos');
 export const keyOriginsHelp = say(
-  'For a public key in web pages. Set a rate limit too.',
-  'Para una clave pública en páginas web. Conviene un límite de frecuencia.',
+  'For a public key in web pages or apps. Set a rate limit too.',
+  'Para una clave pública en páginas web o apps. Conviene un límite de frecuencia.',
 );
 export const whyOrigin = say('Origin', 'Origen');
 export const workspacesLifetime = say('Maximum key lifetime', 'Vigencia máxima de las claves');
