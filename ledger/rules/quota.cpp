@@ -34,11 +34,19 @@ std::int64_t window_number(const QuotaLimit& quota, Timestamp time, std::int64_t
     return quota.window ? window_index(time, *quota.window) : 0;
 }
 
+QuotaBalance counted_balance(const QuotaLimit& quota, const KeyUse& use) {
+    const auto left = static_cast<std::int64_t>(window_units_left(quota, use));
+    return {.remaining = left + use.credits, .credits = use.credits};
+}
+
+QuotaBalance next_window_balance(const QuotaLimit& quota, KeyUse use) {
+    reset_quota(use);
+    return counted_balance(quota, use);
+}
+
 QuotaBalance quota_balance(const QuotaLimit& quota, const KeyUse& use, Timestamp now) {
-    KeyUse current = use;
-    if (is_window_over(quota, use.quota_window, now)) reset_quota(current);
-    const auto left = static_cast<std::int64_t>(window_units_left(quota, current));
-    return {.remaining = left + current.credits, .credits = current.credits};
+    return is_window_over(quota, use.quota_window, now) ? next_window_balance(quota, use)
+                                                        : counted_balance(quota, use);
 }
 
 std::int64_t quota_remaining(const QuotaLimit& quota, const KeyUse& use, Timestamp now) {

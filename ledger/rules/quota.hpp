@@ -27,6 +27,9 @@ bool has_same_windows(const QuotaLimit& one, const QuotaLimit& other);
 // The number of the window that `time` is in; `stated` is what the event says of a calendar window.
 std::int64_t window_number(const QuotaLimit& quota, Timestamp time, std::int64_t stated);
 
+// In the window that `use` was counted in, even if that is over.
+QuotaBalance counted_balance(const QuotaLimit& quota, const KeyUse& use);
+QuotaBalance next_window_balance(const QuotaLimit& quota, KeyUse use);
 QuotaBalance quota_balance(const QuotaLimit& quota, const KeyUse& use, Timestamp now);
 std::int64_t quota_remaining(const QuotaLimit& quota, const KeyUse& use, Timestamp now);
 // What nodes may lease: the window's units less any debt. Only the leader spends credits.

@@ -22,6 +22,11 @@ std::string announced_row(const KeyId& key, NoticeType type) {
     return named_row("notice.", key.uuid) + static_cast<char>(type);
 }
 
+// A row of its own, because older programs would ignore a longer announced_row().
+std::string announced_seq_row(const KeyId& key, NoticeType type) {
+    return announced_row(key, type) + "seq";
+}
+
 std::string cursor_row(const WebhookId& id) {
     return named_row("webhook.cursor.", id.uuid);
 }
@@ -51,6 +56,8 @@ void append_notice_rows(std::vector<Row>& rows, const Event& event) {
         append_u64(row.value, raised->subject.level);
         append_u64(row.value, raised->subject.limit);
         rows.push_back(std::move(row));
+        rows.push_back({Family::meta, announced_seq_row(raised->of_key, raised->type), {}});
+        append_u64(rows.back().value, event.envelope.seq);
     } else if (const auto* set = std::get_if<WebhookSet>(&event.body)) {
         Row row{Family::meta, named_row(exists_rows, set->webhook.uuid), {}};
         append_u64(row.value, set->types != 0 ? 1 : 0);
@@ -67,7 +74,12 @@ void append_notice_rows(std::vector<Row>& rows, const Event& event) {
     }
 }
 
-std::optional<NoticeSubject> announced(const EventLog& log, const KeyId& key, NoticeType type) {
+std::optional<NoticeSubject> announced(const EventLog& log, const KeyId& key, NoticeType type,
+                                       std::uint64_t since) {
+    if (since > 0) {
+        const std::vector<std::uint64_t> seq = numbers_in_row(log, announced_seq_row(key, type));
+        if (seq.empty() || seq.front() < since) return {};
+    }
     const std::vector<std::uint64_t> numbers = numbers_in_row(log, announced_row(key, type));
     if (numbers.size() != 3) return {};
     return NoticeSubject{.moment = Timestamp(Duration(static_cast<std::int64_t>(numbers[0]))),

@@ -5,6 +5,7 @@
 // that they come from.
 //
 //   "notice." key id, type:u8                       ->  moment, level, limit
+//   "notice." key id, type:u8, "seq"                ->  the event; older programs don't write it
 //   "webhook.exists." id                            ->  1, or 0 once it is removed
 //   "webhook.cursor." id                            ->  start seq, cursor, seqs set aside
 //   "webhook.given_up." id, start seq, seq          ->  nothing
@@ -23,8 +24,9 @@ namespace keyledger { inline namespace projections {
 
 void append_notice_rows(std::vector<Row>& rows, const Event& event);
 
-// Of the newest notice of that type about the key.
-std::optional<NoticeSubject> announced(const EventLog& log, const KeyId& key, NoticeType type);
+// Of the newest notice of that type about the key, unless it is older than the event `since`.
+std::optional<NoticeSubject> announced(const EventLog& log, const KeyId& key, NoticeType type,
+                                       std::uint64_t since = 0);
 
 // For tools that have not loaded the tables.
 bool has_webhooks(const EventLog& log);

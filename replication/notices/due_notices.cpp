@@ -1,5 +1,7 @@
 #include "replication/notices/due_notices.hpp"
 
+#include "ledger/rules/quota.hpp"
+
 #include <algorithm>
 
 namespace keyledger { inline namespace replication {
@@ -13,16 +15,23 @@ std::optional<NoticeRaised> due_expiry(const KeyState& key, Timestamp now) {
     return {};
 }
 
-std::vector<NoticeRaised> due_quota(const KeyState& key, const KeyUse& use) {
+std::vector<NoticeRaised> due_quota(const KeyState& key, const KeyUse& use, std::uint64_t top_up) {
     std::vector<NoticeRaised> due;
     const std::optional<QuotaLimit>& quota = key.settings.quota;
-    if (!quota || use.quota_spent == 0) return due;
+    if (!quota) return due;
     const Timestamp end(quota->window ? *quota->window * (use.quota_window + 1)
                                       : Duration(use.quota_window));
-    const std::uint64_t spent = std::min(use.quota_spent, quota->limit);
-    for (const std::uint64_t percent : quota_warning_percents)
-        if (spent * 100 >= quota->limit * percent)
+    const auto [remaining, credits] = counted_balance(*quota, use);
+    const std::uint64_t whole = quota->limit + (credits > 0 ? top_up : 0);
+    // The last few units of a large credit are no reason to warn while the window has plenty.
+    const std::int64_t in_window = remaining - std::max<std::int64_t>(credits, 0);
+    for (const std::uint64_t percent : quota_warning_percents) {
+        const auto rest_of = [percent](std::uint64_t units) {
+            return static_cast<std::int64_t>(units * (100 - percent) / 100);
+        };
+        if (remaining <= rest_of(whole) && in_window <= rest_of(quota->limit))
             due.push_back({NoticeType::quota_reached, key.id, {end, percent, quota->limit}});
+    }
     return due;
 }
 

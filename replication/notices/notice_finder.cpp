@@ -6,7 +6,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <limits>
 #include <string>
+#include <utility>
 
 namespace keyledger { inline namespace replication {
 
@@ -18,6 +20,7 @@ constexpr NoticeTypes raised_types = bit_of(NoticeType::expiring) |
 constexpr std::size_t notices_per_step = 1000;
 constexpr std::uint64_t events_per_step = 256;
 constexpr std::size_t keys_per_step = 4096;
+constexpr std::size_t cached_refills_max = 100'000;
 constexpr Duration walk_every = std::chrono::hours(1);
 // A new leader looks back by both: the second reaches across a time in which nobody led.
 constexpr Duration look_back = std::chrono::minutes(10);
@@ -89,30 +92,64 @@ void NoticeFinder::read_events(std::uint64_t newest, Timestamp now) {
 
 void NoticeFinder::look_at(const Event& event, Timestamp now) {
     const ReadGuard reading = tables_.read();
+    const std::uint64_t seq = event.envelope.seq;
     if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
         for (const UseRow& row : used->rows) {
-            if (row.cost > 0) look_at_quota(row.key);
+            // A flush takes nothing from a quota.
+            if (row.cost > 0 && used->flush.number == 0) {
+                const bool had_units =
+                    !used->is_charge() || std::cmp_greater(row.cost, -row.balance.remaining);
+                look_at_quota(row.key, had_units ? seq : 0);
+            }
             if (row.outcome != Outcome::revoked && row.outcome != Outcome::expired) continue;
             if (!read_wanted(tables_.find_key(row.key), NoticeType::used_after_end)) continue;
             if (const auto notice = due_use_after_end(key_, row)) offer(*notice);
         }
     } else if (const auto* leased = std::get_if<QuotaLeased>(&event.body)) {
-        look_at_quota(leased->of_key);
+        look_at_quota(leased->of_key, seq);
     } else if (const KeyId* id = key_of(event.body)) {
         if (const KeyEntry* entry = tables_.find_key(*id)) look_at_expiry(*entry, now);
-        // A lower limit may be reached without any further use.
+        // A lower limit may be reached without any further use. A first quota of 0 only makes the
+        // key prepaid.
         const auto* changed = std::get_if<KeyChanged>(&event.body);
-        if (changed && changed->has(Setting::quota)) look_at_quota(*id);
+        if (changed && changed->has(Setting::quota) && changed->before.quota) look_at_quota(*id, 0);
     }
 }
 
-void NoticeFinder::look_at_quota(const KeyId& id) {
+void NoticeFinder::look_at_quota(const KeyId& id, std::uint64_t spent_seq) {
     const KeyEntry* const entry = tables_.find_key(id);
-    if (!read_wanted(entry, NoticeType::quota_reached)) return;
-    const KeyUse use = entry->use();
-    // Changed since it was read: the use may be counted in another window. That event follows.
-    if (entry->record().head().seq != key_.seq) return;
-    for (const NoticeRaised& notice : due_quota(key_, use)) offer(notice);
+    KeyUse use;
+    // If the key changes in between, the use may be counted in another window.
+    do {
+        if (!read_wanted(entry, NoticeType::quota_reached) || !key_.settings.quota) return;
+        use = entry->use();
+    } while (entry->record().head().seq != key_.seq);
+    const Refill refill = newest_refill(key_);
+    // A credit that only lessens a debt starts nothing over.
+    const std::uint64_t since = spent_seq > refill.seq ? refill.seq : 0;
+    for (const NoticeRaised& notice : due_quota(key_, use, refill.top_up)) offer(notice, since);
+}
+
+NoticeFinder::Refill NoticeFinder::newest_refill(const KeyState& key) {
+    if (key.seq == key.created_seq) return {};
+    if (refills_.size() >= cached_refills_max) refills_.clear();
+    Refill& refill = refills_[key.id];
+    if (key.seq < refill.unread_from) return refill;
+    const std::vector<std::uint64_t> seqs = history_.key_events(
+        key.id, refill.unread_from, std::numeric_limits<std::size_t>::max(), KeyEvents::life_cycle);
+    for (auto seq = seqs.rbegin(); seq != seqs.rend(); ++seq) {
+        const std::optional<PastEvent> past = *seq <= key.seq ? history_.event(*seq) : std::nullopt;
+        if (!past) continue;
+        refill.unread_from = std::max(refill.unread_from, *seq + 1);
+        const auto* credited = std::get_if<KeyCredited>(&past->event.body);
+        const auto* changed = std::get_if<KeyChanged>(&past->event.body);
+        if (credited || (changed && changed->has(Setting::quota) && !changed->before.quota))
+            refill.seq = std::max(refill.seq, *seq);
+        if (!credited) continue;
+        refill.top_up = credited->units;
+        break;
+    }
+    return refill;
 }
 
 void NoticeFinder::look_at_expiry(const KeyEntry& entry, Timestamp now) {
@@ -136,12 +173,12 @@ bool NoticeFinder::read_wanted(const KeyEntry* entry, NoticeType type) {
     return causes_notices(key_);
 }
 
-void NoticeFinder::offer(const NoticeRaised& notice) {
+void NoticeFinder::offer(const NoticeRaised& notice, std::uint64_t since) {
     const std::pair about{notice.of_key, notice.type};
     const auto found = newest_found_.find(about);
     const std::optional<NoticeSubject> last =
         found != newest_found_.end() ? found->second
-                                     : announced(history_.log(), notice.of_key, notice.type);
+                                     : announced(history_.log(), notice.of_key, notice.type, since);
     if (last && !is_news(notice, *last)) return;
     newest_found_[about] = notice.subject;
     found_.push_back(notice);

@@ -31,15 +31,26 @@ public:
     const std::optional<LogFault>& fault() const { return fault_; }
 
 private:
+    // A key's newest event that added units within a window: a credit, or a quota where it had
+    // none.
+    struct Refill {
+        std::uint64_t seq = 0;          // 0: it has no such event
+        std::uint64_t top_up = 0;       // the units of its newest credit
+        std::uint64_t unread_from = 0;  // the key's events before this one were read
+    };
+
     bool follow_webhooks(Timestamp now);
     void read_events(std::uint64_t newest, Timestamp now);
     void look_at(const Event& event, Timestamp now);
-    void look_at_quota(const KeyId& id);
+    // `spent_seq` is an event that took units from a positive balance, or 0.
+    void look_at_quota(const KeyId& id, std::uint64_t spent_seq);
+    Refill newest_refill(const KeyState& key);
     void look_at_expiry(const KeyEntry& entry, Timestamp now);
     void walk_keys(Timestamp now);
     // Reads the key into `key_`; false if no webhook wants such a notice about it.
     bool read_wanted(const KeyEntry* entry, NoticeType type);
-    void offer(const NoticeRaised& notice);
+    // Keeps the notice if it is news. What was announced before the event `since` doesn't count.
+    void offer(const NoticeRaised& notice, std::uint64_t since = 0);
 
     const Tables& tables_;
     const History& history_;
@@ -51,6 +62,7 @@ private:
     std::size_t next_key_ = 0;               // of the walk over all keys
     Timestamp next_walk_{};
     KeyState key_;
+    std::map<KeyId, Refill> refills_;  // a cache, so that checks cause no reads of histories
 
     // Found in this step, and not committed yet.
     std::vector<NoticeRaised> found_;

@@ -2,9 +2,11 @@
 
 from harness.cases import rfc3339
 from harness.moved_clock import DAY, HOUR
+from harness.program import eventually
 from notices.webhook_case import WebhookCase
 
-from limits.limit_cases import ZoneCase, quota
+from limits.limit_cases import LimitCase, ZoneCase, quota
+from limits.test_leased_quotas import wait_until_returned
 
 
 class Notices(WebhookCase, ZoneCase):
@@ -47,3 +49,74 @@ class Notices(WebhookCase, ZoneCase):
         self.patch(key, allowedOrigins=["https://a.example"])
         expected = [(key.id, [name]) for name in ("credits", "account", "allowedOrigins")]
         self.assertEqual(self.notices(3, "changed"), expected)
+
+
+class Credits(WebhookCase, LimitCase):
+    def setUp(self):
+        super().setUp()
+        self.webhook(types=["api_key.quota_reached"])
+        self.seen = 0
+
+    def news(self, *keys):
+        """For each key, the percentages since the last call. A marker's notice shows the end."""
+        marker = self.limited(10)
+        self.spend(marker, 8)
+
+        def up_to_marker():
+            path = f"/v1/events?type=NoticeRaised&workspace={self.home}&limit=1000"
+            raised = [event["data"] for event in self.expect(self.root.get(path))["items"]]
+            return raised if raised and raised[-1]["keyId"] == marker.id else None
+
+        new = eventually(up_to_marker, 15, "the marker's notice")[self.seen :]
+        self.seen += len(new)
+        return [[one["percent"] for one in new if one["keyId"] == key.id] for key in keys]
+
+    def test_prepaid_units_are_announced_after_each_credit_and_not_after_a_restart(self):
+        key, account = self.limited(0), self.account(quota=quota(0))
+        member = self.key(self.home, account=account.id)
+        for _ in range(2):
+            self.credit(key, 100)
+            self.credit(account, 100)
+            for cost, percents in ((79, []), (1, [80]), (19, []), (1, [100])):
+                self.spend(key, cost)
+                self.spend(member, cost)
+                self.assertEqual(self.news(key, account, member), [percents, percents, []])
+            self.restart()
+            self.assertEqual(self.news(key, account), [[], []])
+
+    def test_a_quota_is_used_up_when_its_credits_are(self):
+        key = self.limited(10, "month")
+        self.credit(key, 1000)
+        for cost, percents in ((10, []), (797, []), (1, [80]), (201, []), (1, [100])):
+            self.spend(key, cost)
+            self.assertEqual(self.news(key), [percents])
+
+    def test_a_debt_is_announced_again_only_after_it_was_paid_off(self):
+        key = self.limited(0)
+        self.charge(key, 50)
+        self.assertEqual(self.news(key), [[80, 100]])
+        self.credit(key, 50)
+        self.charge(key, 5)
+        self.assertEqual(self.news(key), [[]])
+        self.credit(key, 6)
+        self.patch(key, name="renamed")
+        self.charge(key, 5)
+        self.assertEqual(self.news(key), [[80, 100]])
+
+    def test_a_quota_that_is_removed_and_set_again_starts_over(self):
+        key = self.key(self.home)
+        for _ in range(2):
+            self.patch(key, quota=quota(10))
+            self.spend(key, 10)
+            self.assertEqual(self.news(key), [[80, 100]])
+            self.patch(key, quota=None)
+
+    def test_a_leased_quota_counts_its_credits_too(self):
+        key = self.key(self.home, quota=quota(1000, lease=True))
+        self.credit(key, 1000)
+        eventually(lambda: self.spend(key, 10) and self.events(key, "QuotaLeased"), 15)
+        wait_until_returned(self.root, key)
+        self.charge(key, self.remaining(key) - 401)
+        self.assertEqual(self.news(key), [[]])
+        self.spend(key, 401)
+        self.assertEqual(self.news(key), [[80, 100]])

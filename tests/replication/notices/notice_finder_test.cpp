@@ -75,12 +75,36 @@ TEST_CASE("the thresholds of the largest quota are exact") {
     const auto due_at = [&](std::uint64_t spent) {
         KeyUse use;
         use.quota_spent = spent;
-        return due_quota(key, use).size();
+        return due_quota(key, use, 0).size();
     };
     CHECK(due_at(quota_limit_max / 5 * 4 - 1) == 0);
     CHECK(due_at(quota_limit_max / 5 * 4) == 1);
     CHECK(due_at(quota_limit_max - 1) == 1);
     CHECK(due_at(~std::uint64_t{0}) == 2);
+}
+
+TEST_CASE("the rest of a large credit causes no warning while the window has plenty") {
+    KeyState key;
+    key.settings.quota = QuotaLimit{1000, {}};
+    KeyUse use;
+    use.credits = 5;
+    use.quota_spent = 799;
+    CHECK(due_quota(key, use, 10'000).empty());
+    use.quota_spent = 800;
+    CHECK(due_quota(key, use, 10'000).size() == 1);
+}
+
+TEST_CASE("a notice that a credit overtakes does not suppress the next one") {
+    SearchedLedger ledger;
+    ledger.add(new_webhook(1));
+    CreateKey create = new_key(1);
+    create.settings.quota = QuotaLimit{10, {}};
+    ledger.add(create);
+    ledger.add(use_of(digest_of(1), 10));
+    ledger.add(CreditKey{key_id(1), 100});
+    ledger.add(RaiseNotices{{{NoticeType::quota_reached, key_id(1), {{}, 100, 10}}}});
+    ledger.add(use_of(digest_of(1), 100));
+    CHECK(ledger.search() == Findings{"quota_reached 80", "quota_reached 100"});
 }
 
 TEST_CASE("a use after the end says which end it was") {

@@ -18,15 +18,17 @@ export function QuotaUsed({ of }: { of: Quota }): ReactElement {
   const { limit, remaining, resetsAt, credits = 0 } = of;
   // `remaining` includes the credits, which are negative for a debt.
   const used = limit - remaining + credits;
+  // The meter is full only when the credits are used up too.
+  const whole = Math.max(limit + Math.max(credits, 0), 1);
   return (
     <>
       {quotaLimit(of)}
       <meter
         aria-label={text.keyQuotaLeft}
-        max={limit}
-        high={0.8 * limit}
+        max={whole}
+        high={0.8 * whole}
         optimum={0}
-        value={used}
+        value={whole - remaining}
       />
       <p>{text.keyUsed(number(used), number(limit))}</p>
       {credits !== 0 && (
