@@ -27,28 +27,21 @@ struct LimitState {
     std::uint64_t remaining = 0;
     std::optional<Duration> window;  // if its length is fixed
     std::optional<Timestamp> end;    // without one it never refills
-    std::uint64_t next = 0;          // what the next window will have
-    std::int64_t refilled = 0;       // of a quota: what the tables have left by now
 };
 
 LimitState rate_of(Limit name, const RateLimit& rate, std::uint32_t left, Timestamp now) {
-    return {name, rate.limit, left, rate.window, window_end(now, rate.window), rate.limit, 0};
+    return {name, rate.limit, left, rate.window, window_end(now, rate.window)};
 }
 
 LimitState quota_of(Limit name, const QuotaLimit& quota, const KeyUse& use,
                     std::optional<std::int64_t> left, Timestamp now) {
-    const auto without_debt = [](std::int64_t units) {
-        return static_cast<std::uint64_t>(std::max<std::int64_t>(units, 0));
-    };
-    const std::int64_t in_tables = quota_remaining(quota, use, now);
-    const std::uint64_t remaining = without_debt(left.value_or(in_tables));
+    const auto remaining = static_cast<std::uint64_t>(
+        std::max<std::int64_t>(left.value_or(quota_remaining(quota, use, now)), 0));
     return {.name = name,
             .limit = std::min(quota.limit, header_integer_max),
             .remaining = std::min(remaining, header_integer_max),
             .window = quota.window,
-            .end = quota_resets_at(quota, use.quota_window, now),
-            .next = quota.limit + without_debt(use.credits),
-            .refilled = in_tables};
+            .end = quota_resets_at(quota, use.quota_window, now)};
 }
 
 // The limits that apply to a check, in the order of Limit.
@@ -116,6 +109,32 @@ void append_rate_alone(std::string& out, const RateLimit& rate, std::uint32_t le
                "\r\n");
 }
 
+// Longer than the leader's verdict can be under way.
+constexpr Duration verdict_age_max = std::chrono::seconds(10);
+constexpr Timestamp never_allowed = Timestamp::max();
+
+// When the rate limit has room for the check.
+Timestamp rate_allows_at(const Check& check, Limit name, const RateLimit& rate,
+                         std::uint32_t left) {
+    if (left > 0 && name != exceeded_limit(check)) return check.now;
+    return rate.limit > 0 ? window_end(check.now, rate.window) : never_allowed;
+}
+
+// When the quota has units for the check. `left` is what the leader or this node's lease had.
+Timestamp quota_allows_at(const Check& check, const QuotaLimit& quota, const KeyUse& use,
+                          std::optional<std::int64_t> left) {
+    const auto cost = static_cast<std::int64_t>(check.asked.cost);
+    const std::int64_t in_tables = quota_remaining(quota, use, check.now);
+    if (left.value_or(in_tables) >= cost) return check.now;
+    if (next_window_balance(quota, use).remaining < cost) return never_allowed;
+    // The window may have ended while the leader decided: nobody should wait out the next one.
+    // At any other time, tables that have more than the leader said are only behind.
+    if (in_tables >= cost &&
+        quota_resets_at(quota, 0, check.now - verdict_age_max).value_or(never_allowed) <= check.now)
+        return check.now;
+    return quota_resets_at(quota, use.quota_window, check.now).value_or(never_allowed);
+}
+
 }  // namespace
 
 void append_limit_headers(std::string& headers, const Check& check) {
@@ -146,14 +165,20 @@ void append_limit_headers(std::string& headers, const Check& check) {
 }
 
 std::optional<std::uint64_t> retry_after_seconds(const Check& check) {
-    const AppliedLimits limits(check);
-    const LimitState* denied = limits.find(exceeded_limit(check));
-    if (!denied) return 1;
-    const std::uint64_t needed = check.outcome == Outcome::quota_exceeded ? check.asked.cost : 1;
-    if (!denied->end || denied->next < needed) return {};
-    // The window may have ended while the leader decided: nobody should wait out the next one.
-    if (denied->refilled >= static_cast<std::int64_t>(std::max<std::uint64_t>(needed, 1))) return 1;
-    return whole_seconds(*denied->end - check.now);
+    if (!check.state || exceeded_limit(check) == Limit::none) return 1;
+    Timestamp latest = check.now;
+    const auto wait_for = [&latest](Timestamp time) { latest = std::max(latest, time); };
+    if (check.rate) wait_for(rate_allows_at(check, Limit::rate, *check.rate, check.rate_remaining));
+    if (const auto& quota = check.state->settings.quota)
+        wait_for(quota_allows_at(check, *quota, check.use, check.quota_remaining));
+    if (const CheckedAccount* account = check.account) {
+        if (const auto& rate = account->state.settings.rate_limit)
+            wait_for(rate_allows_at(check, Limit::account_rate, *rate, account->rate_remaining));
+        if (const auto& quota = account->state.settings.quota)
+            wait_for(quota_allows_at(check, *quota, account->use, account->quota_remaining));
+    }
+    if (latest == never_allowed) return {};
+    return whole_seconds(latest - check.now);
 }
 
 }}  // namespace keyledger::http

@@ -15,8 +15,7 @@ namespace keyledger { inline namespace http {
 // key's rate limit, else the account's.
 void append_limit_headers(std::string& headers, const Check& check);
 
-// Seconds until a denied check may be tried again: the end of the window that is used up. None
-// where waiting doesn't help.
+// Seconds until every limit has room for a denied check. Nothing if one of them never will.
 std::optional<std::uint64_t> retry_after_seconds(const Check& check);
 
 }}  // namespace keyledger::http

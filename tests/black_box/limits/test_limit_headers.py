@@ -1,5 +1,7 @@
 """Several limits on one key: which of them denies, and what the headers say."""
 
+import itertools
+
 from harness.cases import seconds_of
 
 from limits.limit_cases import LONG_SECONDS, LimitCase, listed_limits, quota, rate
@@ -86,6 +88,27 @@ class SeveralLimits(LimitCase):
             self.assertEqual((answer.status, answer.header("Retry-After")), (429, None))
         self.assertEqual(self.legacy(self.authorize(shared)), ["0", "0", None])
         self.assertEqual(self.authorize(shared).header("RateLimit"), '"account-quota";r=0')
+
+    def test_retry_after_is_the_longest_wait_of_the_limits_that_are_used_up(self):
+        for short, long in itertools.permutations(NAMES, 2):
+            with self.subTest(short=short, long=long):
+                limits = {name: quota(9, "366d") for name in NAMES}
+                limits |= {short: quota(1, "1d"), long: quota(1, "30d")}
+                account = self.account(rateLimit=limits["account"], quota=limits["account-quota"])
+                own = {"rateLimit": limits["default"], "quota": limits["quota"]}
+                key = self.key(self.home, account=account.id, **own)
+                self.spend(key)
+                answer = self.authorize(key)
+                wait = listed_limits(answer.header("RateLimit"))[long]["t"]
+                self.assertEqual(int(answer.header("Retry-After")), wait)
+
+    def test_retry_after_depends_on_the_cost_of_the_check(self):
+        key = self.limited(10, "month", rateLimit=quota(1, "1d"))
+        self.spend(key, 6)
+        for cost, name in ((4, "default"), (5, "quota"), (11, None)):
+            headers = self.verify(key.token, cost=cost, answer=True)["answer"]["headers"]
+            wait = name and str(listed_limits(headers["RateLimit"])[name]["t"])
+            self.assertEqual(headers.get("Retry-After"), wait)
 
     def test_a_debt_is_shown_as_zero_and_numbers_have_at_most_fifteen_digits(self):
         indebted = self.limited(5, "month")
