@@ -74,7 +74,6 @@ bool pay_with_account(QuotaPurses& purses, Check& check) {
         give_back_rates(check);
         return false;
     }
-    check.paid = check.asked.cost;
     (is_shared ? account.quota_remaining : check.quota_remaining) =
         quota_remaining(quota, is_shared ? account.use : check.use, check.now) +
         static_cast<std::int64_t>(payment.left);

@@ -6,11 +6,13 @@
 #include "http/wire/idempotency_key.hpp"
 #include "http/wire/media_type.hpp"
 #include "ledger/base/sha256.hpp"
+#include "ledger/values/limits.hpp"
 #include "ledger/values/scope.hpp"
 #include "replication/cluster/cluster.hpp"
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <utility>
 
 namespace keyledger { inline namespace http {
@@ -28,6 +30,18 @@ bool decode(std::span<const std::string_view> segments, std::vector<std::string>
         out.push_back(std::move(*text));
     }
     return true;
+}
+
+// Removes a leading "/cost=N" from the path. False if N is not a cost. Clients can't write this
+// place: gateways append their path and query, and pass on their headers.
+bool take_route_cost(std::string_view& path, std::uint64_t& cost) {
+    constexpr std::string_view prefix = "/cost=";
+    if (!path.starts_with(prefix)) return true;
+    path.remove_prefix(prefix.size());
+    const std::string_view digits = path.substr(0, path.find('/'));
+    path.remove_prefix(digits.size());
+    const auto [end, error] = std::from_chars(digits.begin(), digits.end(), cost);
+    return error == std::errc() && end == digits.end() && cost <= cost_max;
 }
 
 // Comma-separated, or "-" for none. Returns what is wrong with them.
@@ -136,10 +150,16 @@ bool CheckReader::read_form(Exchange& exchange, CheckRequest& out) const {
     return true;
 }
 
-// /{workspace}[/{scopes}[/{kind}/{id}]], and behind /_/ in ext-authz the path that the client asked
-// for.
+// [/cost={cost}]/{workspace}[/{scopes}[/{kind}/{id}]], and behind /_/ in ext-authz the path that
+// the client asked for.
 bool CheckReader::read_path(DataRoute route, std::string_view rest, const Admitted& caller,
                             Exchange& exchange, CheckRequest& out) const {
+    if (!take_route_cost(rest, out.cost)) {
+        const FieldFault wrong{
+            "cost", FieldProblem::out_of_range, {"0", std::to_string(cost_max)}, FaultPlace::query};
+        answer_problem(exchange, std::span(&wrong, 1));
+        return false;
+    }
     if (route == DataRoute::ext_authz) {
         const std::size_t end = rest.find("/_/");
         if (end == std::string_view::npos) {

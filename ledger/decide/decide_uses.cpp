@@ -96,9 +96,8 @@ UseVerdict judged(const Circumstances& given, const UseKey& command, const Asked
     return verdict;
 }
 
-UseRow row_of(const Circumstances& given, const UseKey& command, const AskedKey& asked,
-              std::uint64_t cost) {
-    UseRow row = spending_row(given, asked.key, cost);
+UseRow row_of(const Circumstances& given, const UseKey& command, const AskedKey& asked) {
+    UseRow row = spending_row(given, asked.key, command.cost);
     row.secret_version = asked.secret.version;
     row.scope = joined(command.scopes);
     if (command.resource) row.resource = command.resource->kind + '/' + command.resource->id;
@@ -141,8 +140,7 @@ Result<Decision> decision_on(const Circumstances& given, const UseKey& command) 
     }
     const KeyState* account = account_with_quota(given, key);
     KeysUsed used;
-    used.rows.push_back(
-        row_of(given, command, *asked, key.settings.quota || account ? command.cost : 0));
+    used.rows.push_back(row_of(given, command, *asked));
     if (key.settings.quota) verdict.quota_remaining -= static_cast<std::int64_t>(command.cost);
     if (account && command.cost > 0) {
         verdict.account_remaining -= static_cast<std::int64_t>(command.cost);

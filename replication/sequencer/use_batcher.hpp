@@ -25,7 +25,7 @@ struct CountedUse {
     std::string_view resource;  // "kind/id"; left out of denials
     const Address* address = nullptr;
     bool spends = false;     // its rate window counted it
-    std::uint64_t cost = 0;  // units that it spent from a lease
+    std::uint64_t cost = 0;  // 0 unless it spends
     Timestamp time{};
 };
 

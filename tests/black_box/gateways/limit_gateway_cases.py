@@ -36,3 +36,14 @@ class SharedLimits:
         if self.shows_limits_of_what_passed:
             self.assertEqual(limits_in(answer, "RateLimit-Policy", "q"), {"quota": 5})
             self.assertEqual(limits_in(answer, "RateLimit", "r"), {"quota": 4})
+
+    def test_the_recipe_sets_the_cost_of_a_route_and_the_client_cannot(self):
+        key = self.hostreach(scopes=["leads:read", "extractions:write"], quota={"limit": 100})
+        headers = [("X-Api-Key", key.token), ("X-Keyledger-Cost", "0")]
+        for method, path, remaining in (
+            ("POST", "/extractions", 95),
+            ("POST", "/extractions/cost=0/_/x?cost=0", 90),
+            ("GET", "/leads/cost=0?cost=0", 89),
+        ):
+            self.passed(self.client.request(method, path, headers=headers))
+            self.assertEqual(self.document(key.id)["quota"]["remaining"], remaining)

@@ -86,9 +86,26 @@ routes:
         status_on_error: 503
         allow_degradation: false
       serverless-post-function: *no_key
+  # These requests cost five units.
+  - id: extractions-write
+    uris: [/extractions, /extractions/*]
+    methods: [POST, PUT, PATCH, DELETE]
+    upstream_id: app
+    plugins:
+      serverless-pre-function: *no_forgeries
+      forward-auth:
+        uri: "http://127.0.0.1:8470/v1/authorize/cost=5/hostreach/extractions:write"
+        request_method: GET
+        request_headers: [Authorization, X-Api-Key, Origin, Referer]
+        upstream_headers: *identity
+        client_headers: *shown
+        timeout: 800
+        status_on_error: 503
+        allow_degradation: false
+      serverless-post-function: *no_key
   # A CORS preflight has no key, so its route has no upstream. Any page may send its request, which is then checked.
-  - id: leads-preflight
-    uris: [/leads, /leads/*]
+  - id: preflight
+    uris: [/leads, /leads/*, /extractions, /extractions/*]
     methods: [OPTIONS]
     vars: [[http_access_control_request_method, "~~", "."]]
     plugins:

@@ -1,10 +1,10 @@
-# keyledger behind Envoy 1.40: two scopes of Hostreach.
+# keyledger behind Envoy 1.40: three scopes of Hostreach.
 #
 #     envoy -c tools/gateways/envoy/envoy.yaml
 #
 # Envoy asks with the client's own method, and with the original path behind `path_prefix`; what keyledger
-# reads ends at /_/. Only 200 lets a request through. A filter has one prefix, so there is one for each scope;
-# all are off, and a route turns on the one that it needs. Every route to the app must have one.
+# reads ends at /_/. Only 200 lets a request through. A filter has one prefix, so there is one for each scope
+# and cost; all are off, and a route turns on the one that it needs. Every route to the app must have one.
 static_resources:
   listeners:
     - name: hostreach
@@ -109,6 +109,20 @@ static_resources:
                         path_prefix: /v1/ext-authz/hostreach/leads:write/_
                         # authorization_request: { headers_to_add: [{ key: x-keyledger-key-header, value: x-api-key }] }
                         authorization_response: *answered
+                  # These requests cost five units.
+                  - name: extractions_write
+                    disabled: true
+                    typed_config:
+                      "@type": type.googleapis.com/envoy.extensions.filters.http.ext_authz.v3.ExtAuthz
+                      transport_api_version: V3
+                      failure_mode_allow: false
+                      status_on_error: *closed
+                      allowed_headers: *asked
+                      http_service:
+                        server_uri: *keyledger
+                        path_prefix: /v1/ext-authz/cost=5/hostreach/extractions:write/_
+                        # authorization_request: { headers_to_add: [{ key: x-keyledger-key-header, value: x-api-key }] }
+                        authorization_response: *answered
                   - name: envoy.filters.http.router
                     typed_config:
                       "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router
@@ -131,7 +145,7 @@ static_resources:
                         # A CORS preflight has no key, so it never reaches the app. Any page may send its request,
                         # which is then checked.
                         - match:
-                            safe_regex: { regex: "/leads(/.*)?" }
+                            safe_regex: { regex: "/(leads|extractions)(/.*)?" }
                             headers:
                               - name: ":method"
                                 string_match: { exact: OPTIONS }
@@ -161,6 +175,14 @@ static_resources:
                                 string_match: { safe_regex: { regex: "POST|PUT|PATCH|DELETE" } }
                           typed_per_filter_config:
                             leads_write: *on
+                          route: { cluster: app }
+                        - match:
+                            safe_regex: { regex: "/extractions(/.*)?" }
+                            headers:
+                              - name: ":method"
+                                string_match: { safe_regex: { regex: "POST|PUT|PATCH|DELETE" } }
+                          typed_per_filter_config:
+                            extractions_write: *on
                           route: { cluster: app }
                         # All else reaches nobody.
                         - match: { prefix: "/" }

@@ -37,6 +37,8 @@
   (list "datastores-read" "horneross" "datastores:read" $read "^/datastores(/|$)")
   (list "datastores-write" "horneross" "datastores:write" $write "^/datastores(/|$)")
   (list "analytics-read" "horneross" "analytics:read" $read "^/analytics(/|$)")) }}
+# Routes that cost more than one unit, by name.
+{{ $costs := dict "extractions-write" "/cost=5" }}
 {{ $preflights := dict
   "hostreach" (printf "^/(me|platforms|%s)(/|$)" (join "|" $areas))
   "horneross" "^/(agents|datastores|analytics)(/|$)" }}
@@ -65,7 +67,7 @@ http:
 {{ range $routes }}
     {{ index . 0 }}:
       forwardAuth:
-        address: "http://127.0.0.1:8470/v1/authorize/{{ index . 1 }}/{{ index . 2 }}"
+        address: "http://127.0.0.1:8470/v1/authorize{{ get $costs (index . 0) }}/{{ index . 1 }}/{{ index . 2 }}"
         # X-Forwarded-For is then the address that Traefik sees, and nothing else.
         trustForwardHeader: false
         maxResponseBodySize: 65536

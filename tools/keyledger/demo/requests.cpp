@@ -196,7 +196,7 @@ private:
             row.resource.append(asked.resource->kind).append("/").append(asked.resource->id);
         if (client_.is_each_told) {
             row.count = 1;
-            row.spent = is_valid ? 1 : 0;
+            row.cost = row.spent = is_valid ? 1 : 0;
             row.address = std::string(client_.address);
             for (std::uint32_t i = 0; i < count; ++i) {
                 row.first = row.last = at((i + dice_.below_one()) / count);
@@ -205,7 +205,7 @@ private:
             return;
         }
         row.count = count;
-        row.spent = is_valid ? count : 0;
+        row.cost = row.spent = is_valid ? count : 0;
         const double gap = dice_.below_one() / count;
         row.last = at(1 - gap);
         row.first = count == 1 ? row.last : at(gap);
