@@ -73,6 +73,27 @@ export type Environment = {
   tag: Tag;
   rateLimit?: RateLimit | null;
 };
+export type Erasure = {
+  seq: number | null;
+  time: TimeOrNull;
+  keys: number;
+  accounts?: number;
+  values?: number;
+  remainingCount?: number;
+  remaining?: RemainingValue[];
+  workingKeys: number | null;
+  revoked: number;
+  finished: boolean;
+  nodes: ErasureNode[];
+  removedNodes: ErasureNode[];
+  notErased: string[];
+};
+export type ErasureNode = {
+  id: NodeId;
+  api: string;
+  finished: boolean;
+  outstandingSince: TimeOrNull;
+};
 export type ErrorDialect = {
   contentType?: string | null;
   body: unknown;
@@ -263,6 +284,12 @@ export type QuotaWindow = string;
 export type RateLimit = {
   limit: number;
   window: Window;
+};
+export type RemainingValue = {
+  why: string;
+  seq: number;
+  id?: string;
+  field?: string;
 };
 export type RemovedDetails = {
   before: Time;

@@ -524,8 +524,8 @@ class ReleasedLedgerOfFormat3(ReleasedLedger):
     def test_a_person_is_erased_from_all_its_records_and_from_its_backup(self):
         ledger = self.ledger(self.old.data, self.release).start()
         traces = Traces(ledger, ledger.root, "acme", self.receiver.url)
-        backup, erasures = ledger.directory / "backup.tar", ledger.directory / "erasures"
-        backup.write_bytes(ledger.root.post("/v1/backups", {}).body)
+        backup, erasures = ledger.directory / "backup", ledger.directory / "erasures"
+        ledger.run("backup", "--to", backup)
         ledger.stop()
         ledger.program = TODAY
         finished(ledger.start().root, ledger.ask("POST", "/v1/erasures", traces.erasure)["seq"])

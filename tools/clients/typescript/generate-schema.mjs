@@ -13,8 +13,8 @@ const CLIENT_SCHEMAS = [
   "VerifyAllowed", "VerifyDenied", "VerifyRequest",
 ];
 const CONSOLE_SCHEMAS = [
-  "AccessItem", "Cluster", "Event", "Explanation", "FoundTokens", "KeyAndToken", "KeyUsage",
-  "Problem", "Retention", "RevokedKeys", "Session", "WebhookAndSecret", "Workspace",
+  "AccessItem", "Cluster", "Erasure", "Event", "Explanation", "FoundTokens", "KeyAndToken",
+  "KeyUsage", "Problem", "Retention", "RevokedKeys", "Session", "WebhookAndSecret", "Workspace",
   "WorkspaceUsage",
 ];
 const NOTICE = "// Generated from http/openapi.yaml, which describes each field. Do not edit.";
