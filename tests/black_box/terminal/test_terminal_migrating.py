@@ -127,6 +127,7 @@ class Migrating(TerminalCase):
         self.stops(self.one_key(deleted="\x01"), "is not understood")
         self.stops(self.one_key(expires="2099-01-01", valid_until=PAST), "are both expiresAt")
         self.stops(self.one_key(rate_limit=5), "has no window")
+        self.stops(self.one_key(quota=5.0, usage_count=5), "--column used=NAME")
         self.stops(self.one_key(remaining=-1), "is not a whole number")
         self.stops(self.one_key(permissions={"admin": False}), "is not a list")
         self.stops(self.one_key(allowedIps="nowhere"), ":2: /allowedIps/0", "--dry-run")

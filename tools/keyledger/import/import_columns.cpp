@@ -41,6 +41,7 @@ constexpr std::pair<std::string_view, ColumnKind> other_fields[] = {
     {"status", ColumnKind::standing},
 };
 
+constexpr WordList counter_columns = " usagecount usecount requestcount totalrequests ";
 constexpr WordList secret_columns = " token key apikey apitoken accesstoken secret ";
 
 // The column names that are accepted besides a member's own, as `plain_word` makes them.
@@ -261,6 +262,7 @@ std::string field_text(const ColumnUse& use) {
 ColumnUse use_of_column(std::string_view name) {
     const std::string word = plain_word(name);
     if (is_one_of(secret_columns, word)) return {ColumnKind::secret};
+    if (is_one_of(counter_columns, word)) return {ColumnKind::counter};
     for (const auto& [field, words] : field_columns) {
         if (is_one_of(words, word)) return *parse_import_field(field);
     }

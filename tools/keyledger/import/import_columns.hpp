@@ -35,7 +35,8 @@ enum class ColumnKind : std::uint8_t {
     time_zone,
     remaining,
     used,
-    budget,  // a quota in dollars
+    counter,  // of requests: harmless, unless it may be the use of a quota
+    budget,   // a quota in dollars
     spend,
     refill_day,
     refilled_at,
@@ -54,6 +55,11 @@ struct ColumnUse {
     // The window of a limit, the resource of scopes, or the name of a member of the metadata.
     std::string detail = {};
 };
+
+inline bool holds_credential(const ColumnUse& use) {
+    return use.kind == ColumnKind::digest || use.kind == ColumnKind::token ||
+           use.kind == ColumnKind::secret;
+}
 
 // Reads the FIELD of --column FIELD=NAME, such as "owner" or "rateLimit/1m".
 std::optional<ColumnUse> parse_import_field(std::string_view field);

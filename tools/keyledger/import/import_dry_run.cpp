@@ -16,6 +16,7 @@ std::string fate_of_column(const ImportColumn& column) {
         case ColumnKind::unknown:
         case ColumnKind::feature:
             return "ignored: empty";
+        case ColumnKind::counter:
         case ColumnKind::harmless:
             return "ignored: harmless";
         case ColumnKind::ignored:

@@ -11,7 +11,7 @@ namespace keyledger { inline namespace tools {
 namespace {
 
 constexpr WordList harmless_names =
-    " statusdate usagecount usecount requestcount totalrequests last4 lastfour lastchars "
+    " statusdate last4 lastfour lastchars "
     "firstname lastname costcenter costcentre lockversion ";
 
 // Something that has happened to the key, and the words that can go with it.

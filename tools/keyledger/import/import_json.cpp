@@ -31,6 +31,8 @@ void add_cells(const JsonValue& value, const std::string& name, ImportPlan& plan
     row.columns.push_back(&plan.column(name));
     if (value.kind == JsonKind::string || value.kind == JsonKind::null)
         row.texts.emplace_back(without_blanks(value.text));
+    else if (holds_credential(row.columns.back()->use))
+        row.texts.emplace_back();  // so that `false` doesn't become a token
     else
         row.texts.push_back(to_json(value));
 }

@@ -64,6 +64,10 @@ public:
         std::uint64_t remaining = left && !is_refill_due(quota) ? units(left) : limit;
         if (const RowCell used = parts_[budget ? ColumnKind::spend : ColumnKind::used])
             remaining = std::min(remaining, limit - std::min(limit, units(used)));
+        else if (const RowCell counter = parts_[ColumnKind::counter]; counter && !left)
+            parts_.refuse(
+                counter,
+                "may be the use of the quota: use --column used=NAME, or --ignore-column NAME");
         if (remaining != limit) key_.add_value("remaining", json_number(remaining));
     }
 
@@ -129,9 +133,7 @@ private:
     std::uint64_t units(const RowCell& cell) {
         const ColumnKind kind = cell.column->use.kind;
         if (kind == ColumnKind::budget || kind == ColumnKind::spend) return units_of_dollars(cell);
-        std::string_view digits = cell.text;
-        if (digits.ends_with(".0")) digits.remove_suffix(2);  // as data frames write integers
-        const std::optional<std::uint64_t> number = decimal_number(digits);
+        const std::optional<std::uint64_t> number = decimal_number(cell.text);
         const std::uint64_t greatest = kind == ColumnKind::rate ? rate_limit_max : quota_limit_max;
         if (number && *number <= greatest) return *number;
         parts_.refuse(cell, "is not a whole number from 0 to " + std::to_string(greatest) +

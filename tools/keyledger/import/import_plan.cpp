@@ -8,11 +8,6 @@ namespace keyledger { inline namespace tools {
 
 namespace {
 
-bool holds_credential(const ColumnUse& use) {
-    return use.kind == ColumnKind::digest || use.kind == ColumnKind::token ||
-           use.kind == ColumnKind::secret;
-}
-
 // Of two such columns, one can be dropped without giving a key more access.
 bool is_same_label(const ColumnUse& one, const ColumnUse& other) {
     return one.kind == other.kind && one.member == other.member &&
@@ -109,8 +104,8 @@ std::vector<std::string> ImportPlan::ignored() const {
     std::vector<std::string> names;
     for (const ImportColumn& column : columns_) {
         const ColumnKind kind = column.use.kind;
-        if (kind == ColumnKind::harmless || kind == ColumnKind::ignored ||
-            kind == ColumnKind::group)
+        if (kind == ColumnKind::harmless || kind == ColumnKind::counter ||
+            kind == ColumnKind::ignored || kind == ColumnKind::group)
             names.push_back(column.name);
     }
     return names;

@@ -71,13 +71,22 @@ private:
         } else if (kind == ColumnKind::member) {
             if (column.use.member == "scopes" && (cell || is_known_source)) may_lack_scopes_ = true;
         } else if (kind >= ColumnKind::digest && !says_standing(kind)) {
-            const RowCell value{&column,
-                                is_empty_value(cell.text) ? std::string_view() : cell.text};
-            if (!parts_[kind])
-                parts_[kind] = value;
-            else if (value && kind != ColumnKind::other_owner && kind != ColumnKind::secret)
-                require_same(parts_[kind], value);
+            collect_part(cell);
         }
+    }
+
+    void collect_part(RowCell cell) {
+        const ColumnKind kind = cell.column->use.kind;
+        if (is_empty_value(cell.text)) cell.text = {};
+        // Data frames write the integers of a column with empty cells like this.
+        if (kind >= ColumnKind::ttl && cell.text.size() > 2 && cell.text.ends_with(".0"))
+            cell.text.remove_suffix(2);
+        const bool may_differ = kind == ColumnKind::other_owner || kind == ColumnKind::secret ||
+                                kind == ColumnKind::counter;
+        if (!parts_[kind])
+            parts_[kind] = cell;
+        else if (cell && !may_differ)
+            require_same(parts_[kind], cell);
     }
 
     // A first reading goes on, so that its message can name all such columns at once.

@@ -24,7 +24,7 @@ constexpr ImportSource known_sources[] = {
      .credential = "key",
      .marks = " referenceid refillinterval lastrefillat ratelimittimewindow ",
      .fields = " key=digest start=prefix lastrefillat=refilledAt ",
-     .harmless = " prefix lastrequest ratelimitwindowstart ",
+     .harmless = " prefix requestcount lastrequest ratelimitwindowstart ",
      .groups = " configid ",
      .counts_milliseconds = true},
     {.name = "LiteLLM",
