@@ -318,7 +318,7 @@ class OldBackup(ClusterCase):
             )
             self.assertEqual(result.returncode, SUCCESS, result)
             items = map(json.loads, result.stdout.splitlines())
-            return {item["id"]: item["missing"] for item in items}
+            return {item["id"]: item["missing"] for item in items if item["missing"]}
 
         export = new.directory / "history.ndjson"
         exported = run_program("audit", "export", "--data", old, "--to", export)
@@ -339,7 +339,7 @@ class OldBackup(ClusterCase):
         for key in revoked:
             self.assertEqual(self.code(new, key.token), "revoked")
         self.assertEqual(self.code(new, kept.token), "valid")
-        self.assertEqual(compare(export, "--revoke", "--yes"), others)
+        self.assertEqual(compare(export, "--revoke", "--yes"), {})
         self.assertEqual(files_in(old), before, "the old directory is only read")
         wrong = run_program(
             "keys", "compare", "--with", new.directory / "nothing", environment=environment
@@ -375,5 +375,6 @@ class KilledNode(ClusterCase):
         new.start()
         self.cluster.wait_until_applied(new)
         found = self.succeed(new, "keys", "compare", "--with", old.data, "-o", "ndjson")
-        missing = {item["id"]: item["missing"] for item in map(json.loads, found.splitlines())}
+        items = map(json.loads, found.splitlines())
+        missing = {item["id"]: item["missing"] for item in items if item["missing"]}
         self.assertEqual(missing, {key.id: ["revoked"]})

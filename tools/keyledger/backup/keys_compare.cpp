@@ -1,181 +1,280 @@
-// `keyledger keys compare`: what another copy of the ledger has ended, and this one lets in again.
-
 #include "tools/keyledger/backup/keys_compare.hpp"
 
-#include "tools/keyledger/backup/keys_elsewhere.hpp"
-#include "tools/keyledger/commands/revocation.hpp"
-#include "tools/keyledger/terminal/item_stream.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
-#include "tools/keyledger/terminal/progress.hpp"
+#include "ledger/rules/event.hpp"
+#include "ledger/rules/sign_in.hpp"
+#include "tools/keyledger/backup/lost_events.hpp"
+#include "tools/keyledger/backup/repairs.hpp"
 #include "tools/keyledger/terminal/wording.hpp"
 
-#include <algorithm>
 #include <map>
-#include <set>
-#include <span>
 #include <utility>
 
 namespace keyledger { inline namespace tools {
 namespace {
 
-constexpr std::size_t ids_in_a_call_max = 10'000;
-constexpr std::string_view system_workspace_slug = "system";
+constexpr std::size_t differences_shown_at_once = 1000;
 
 constexpr Column missing_columns[] = {
-    {"ID", "id"},      {"WORKSPACE", "workspace"}, {"MISSING HERE", "missing"},
-    {"THERE", "time"}, {"REASON", "reason"},       {"NAME", "name"},
+    {"ID", "id"},          {"WORKSPACE", "workspace"}, {"MISSING HERE", "missing"},
+    {"ALSO LOST", "lost"}, {"THERE", "time"},          {"REASON", "reason"},
+    {"NAME", "name"},
 };
 
-// Also where the windows differ, so that neither can be called the lower one.
-bool is_lower(const RateElsewhere& there, const JsonValue* here) {
-    const auto limit = here ? number_at(*here, "limit") : std::nullopt;
-    return !limit || text_at(*here, "window") != there.window || there.limit < *limit;
-}
-
-// Of a key that is not revoked here.
-std::vector<std::string> missing_of(const KeyElsewhere& there, const JsonValue& here) {
-    if (there.revoked) return {"revoked"};
-    std::vector<std::string> missing;
-    if (there.suspended && text_at(here, "suspendedAt").empty()) missing.emplace_back("suspended");
-    const auto& secrets = items_at(here, "secrets");
-    const std::uint64_t version =
-        secrets.empty() ? 1 : number_at(secrets.back(), "version").value_or(1);
-    if (version < there.secret_version) missing.emplace_back("rotated");
-    const auto is_allowed_there = [&](const JsonValue& scope) {
-        return std::ranges::find(*there.scopes, scope.text) != there.scopes->end();
-    };
-    if (there.scopes && !std::ranges::all_of(items_at(here, "scopes"), is_allowed_there))
-        missing.emplace_back("scopes");
-    const auto not_before = time_at(here, "notBefore"), expires_at = time_at(here, "expiresAt");
-    if (there.not_before && (!not_before || *not_before < *there.not_before))
-        missing.emplace_back("notBefore");
-    if (there.expires_at && (!expires_at || *expires_at > *there.expires_at))
-        missing.emplace_back("expiresAt");
-    for (const auto& [name, rate] : there.rates)
-        if (is_lower(rate, here.find(name))) missing.push_back(name);
-    for (const auto& [name, limit] : there.limits) {
-        const JsonValue* const own = here.find(name);
-        if (!own || to_json(*own) != limit) missing.push_back(name);
-    }
-    return missing;
+// The record as the other copy has it.
+JsonValue with_lost_changes(JsonValue here, const LostRecord& lost) {
+    if (here.kind == JsonKind::null) here = parse_answer(lost.created).value_or(json_object());
+    for (const JsonValue& member : lost.after.items) put_member(here, member.name, member);
+    return here;
 }
 
 class Comparison {
 public:
-    Comparison(Api& api, KeysElsewhere there)
-        : api_(api), there_(std::move(there)), items_(api.list_format(), missing_columns) {}
+    Comparison(Api& api, LostChanges lost)
+        : api_(api), lost_(std::move(lost)), items_(api.list_format(), missing_columns) {}
 
     ExitCode run() {
-        std::set<std::string> slugs;
-        for (const auto& [id, key] : there_) slugs.insert(key.workspace);
-        if (const auto only = api_.line().value("workspace")) slugs = {*only};
-        const ExitCode listed = api_.pages("/v1/workspaces", {}, [&](const auto& workspaces) {
-            for (const JsonValue& workspace : workspaces) here_.insert(text_at(workspace, "slug"));
-            return std::optional<ExitCode>();
-        });
-        if (listed != ExitCode::success) return listed;
-        for (const std::string& slug : slugs) {
-            if (!here_.contains(slug)) continue;
-            if (const ExitCode looked = look_into(slug); looked != ExitCode::success) return looked;
-        }
-        if (!items_.end()) return ExitCode::error;
-        return conclude();
+        const HttpAnswer me = api_.ask_patiently(api_.call("GET", "/v1/me"));
+        const Understood caller = api_.understand(me, {"id"});
+        if (!caller.value) return caller.exit_code;
+        caller_ = text_at(*caller.value, "id");
+        const JsonValue& resource = value_at(*caller.value, "resource");
+        if (text_at(resource, "kind") == "workspace") bound_to_ = text_at(resource, "id");
+        lost_.is_exact &= !bound_to_;
+        if (!lost_.is_exact)
+            api_.fail(
+                "only the settings and tokens of keys and workspaces are compared; to find "
+                "everything, use a key that has events:read and isn't bound to a workspace",
+                ExitCode::success);
+        for (const auto& [id, key] : lost_.keys) compare_key(id, key);
+        for (const auto& [slug, workspace] : lost_.workspaces) compare_workspace(slug, workspace);
+        if (lost_.is_exact)
+            for (const auto& [id, webhook] : lost_.webhooks) compare_webhook(id, webhook);
+        for (const LostEvent& event : lost_.others) list_event(event);
+        show_found();
+        if (failed_) return *failed_;
+        return items_.end() ? conclude() : ExitCode::error;
     }
 
 private:
-    ExitCode look_into(const std::string& slug) {
-        const std::string path = "/v1/workspaces/" + url_encoded(slug) + "/keys";
-        return api_.pages(path, {}, [&](const auto& keys) -> std::optional<ExitCode> {
-            std::vector<JsonValue> found;
-            for (const JsonValue& key : keys) compare(key, found);
-            if (found.empty() || items_.show(found)) return {};
-            return ExitCode::error;
-        });
+    bool is_withheld(const LostRecord& lost) const {
+        return bound_to_ && lost.workspace != *bound_to_;
     }
 
-    void compare(const JsonValue& here, std::vector<JsonValue>& found) {
-        const auto there = there_.find(text_at(here, "id"));
-        if (there == there_.end() || text_at(here, "status") == "revoked") return;
-        const std::vector<std::string> missing = missing_of(there->second, here);
-        if (missing.empty()) return;
-        if (there->second.revoked)
-            to_revoke_[there->second.workspace].push_back(there->first);
-        else
-            ++others_;
+    // Returns null if the ledger lacks it.
+    JsonValue fetch(const std::string& collection, const std::string& id) {
+        if (failed_ || id.empty()) return {};
+        const HttpAnswer answer =
+            api_.ask_patiently(api_.call("GET", collection + url_encoded(id)));
+        now_ = server_time_at(answer);
+        if (answer.status == 404 && !answer.header("X-Ledger-Seq").empty()) return {};
+        Understood understood = api_.understand(answer, {"revision"});
+        if (!understood.value) failed_ = understood.exit_code;
+        return std::move(understood.value).value_or(JsonValue{});
+    }
+
+    // For workspaces and accounts, which many keys share.
+    const InBothCopies& in_both(const std::string& collection, const std::string& id,
+                                const auto& records) {
+        const auto [at, is_new] = fetched_.try_emplace(collection + id);
+        InBothCopies& both = at->second;
+        if (!is_new) return both;
+        both.here = fetch(collection, id);
+        const auto lost = records.find(id);
+        both.there = lost == records.end() ? both.here : with_lost_changes(both.here, lost->second);
+        return both;
+    }
+
+    void compare_key(const std::string& id, const LostKey& lost) {
+        const bool is_new = lost_.is_exact && !lost.created.empty();
+        const bool is_changed =
+            lost.revoked || lost.suspended || !lost.rotations.empty() || !lost.after.items.empty();
+        if ((!lost_.is_exact && !is_changed) || is_withheld(lost)) return;
+        JsonValue key = is_new ? JsonValue{} : fetch("/v1/keys/", id);
+        Difference difference;
+        if (key.kind != JsonKind::null) {
+            const KeySurroundings around{
+                .workspace =
+                    in_both("/v1/workspaces/", text_at(key, "workspace"), lost_.workspaces),
+                .account = in_both("/v1/keys/", text_at(key, "account"), lost_.keys),
+                .other_account = in_both("/v1/keys/", text_at(lost.after, "account"), lost_.keys),
+                .now = now_,
+                .is_caller = id == caller_};
+            difference = key_difference(key, lost, around);
+        } else if (lost_.is_exact) {
+            key = with_lost_changes({}, lost);
+            const Resource resource{text_at(value_at(key, "resource"), "kind"), {}};
+            if (!lost.revoked && !is_sign_in(lost.workspace, resource))
+                difference.lose("created", key);
+            put_member(key, "workspace", json_text(lost.workspace));
+        }
+        const std::string workspace = text_at(key, "workspace");
+        const bool is_admin = workspace == system_slug;
+        if (lost_.is_exact && lost.credits > 0)
+            difference.lose("credits", json_number(lost.credits));
+        if (lost_.is_exact && lost.cost > 0 && !is_admin)
+            difference.lose("usage", json_number(lost.cost));
+        const RepairTurn turn = is_admin ? RepairTurn::admin_key : RepairTurn::key;
+        report({text_at(key, "origin") == "account" ? "account" : "key", id, workspace,
+                id == caller_ ? RepairTurn::caller : turn},
+               key, lost, std::move(difference));
+    }
+
+    void compare_workspace(const std::string& slug, const LostRecord& lost) {
+        if (is_withheld(lost)) return;
+        const InBothCopies& both = in_both("/v1/workspaces/", slug, lost_.workspaces);
+        Difference difference;
+        // One that each copy has created for itself has only its slug in common.
+        if (lost_.is_exact && !lost.created.empty())
+            difference.lose("created", with_lost_changes({}, lost));
+        else if (both.here.kind != JsonKind::null)
+            difference = workspace_difference(both.here, lost);
+        report({"workspace", slug, slug, RepairTurn::workspace}, both.here, lost,
+               std::move(difference));
+    }
+
+    void compare_webhook(const std::string& id, const LostRecord& lost) {
+        const JsonValue here = fetch("/v1/webhooks/", id);
+        Difference difference;
+        if (here.kind != JsonKind::null)
+            difference = webhook_difference(here, lost, has_replaced_secret(id, lost));
+        else if (!value_at(lost.after, "removed").truth)
+            difference.lose("created", lost.after);
+        report({"webhook", id, text_at(lost.after, "workspace"), RepairTurn::webhook}, here, lost,
+               std::move(difference));
+    }
+
+    // Whether the webhook still signs with a secret that the other copy has replaced.
+    bool has_replaced_secret(const std::string& id, const LostRecord& lost) {
+        const std::string theirs = text_at(lost.after, "secretId");
+        if (theirs.empty()) return false;
+        std::string shared, ours;
+        const auto take = [&](const JsonValue& event) -> std::optional<ExitCode> {
+            const JsonValue& data = value_at(event, "data");
+            if (text_at(data, "webhookId") != id) return {};
+            ours = text_at(data, "secretId");
+            if (number_at(event, "seq") < lost_.shared_until) shared = ours;
+            return {};
+        };
+        const ExitCode read = api_.each_item("/v1/events", {{"type", "WebhookSet"}}, take);
+        if (read != ExitCode::success) failed_ = read;
+        return ours == shared && ours != theirs;
+    }
+
+    void list_event(const LostEvent& event) {
+        Difference difference;
+        if (!event.is_understood) ++unknown_;
+        if (!event.is_understood || is_signed_by_replaced_key(event))
+            difference.leave(event.type, event.after);
+        else if (lost_.is_exact)
+            difference.lose(event.type, event.after);
+        report({"event", std::to_string(event.seq), event.workspace}, {}, event,
+               std::move(difference));
+    }
+
+    // The signing key may have been replaced because it had leaked.
+    bool is_signed_by_replaced_key(const LostEvent& event) {
+        if (event.type != LogKeyRotated::event_kind.name) return false;
+        const HttpAnswer answer = api_.ask_patiently(api_.call("GET", "/v1/ledger/key"));
+        return answer.status != 200 || answer.body.starts_with(text_at(event.after, "before"));
+    }
+
+    struct Subject {
+        std::string kind, id, workspace;
+        RepairTurn turn = RepairTurn::key;
+    };
+
+    void report(const Subject& subject, const JsonValue& here, const LostRecord& lost,
+                Difference difference) {
+        if (failed_ || (difference.missing.empty() && difference.lost.empty())) return;
+        if (api_.line().value("workspace").value_or(subject.workspace) != subject.workspace) return;
         JsonValue item = json_object();
-        copy_members(item, here, {"id", "workspace", "name", "owner", "status"});
-        add_member(item, "missing", json_array(missing));
-        add_member(item, "seq", json_number(there->second.seq));
-        add_member(item, "time", json_text(there->second.time));
-        add_member(item, "reason", json_text_or_null(there->second.reason));
-        found.push_back(std::move(item));
+        add_member(item, "id", json_text(subject.id));
+        add_member(item, "workspace", json_text_or_null(subject.workspace));
+        copy_members(item, here, {"name", "owner", "status"});
+        add_member(item, "missing", json_array(difference.missing));
+        add_member(item, "seq", json_number(lost.seq));
+        add_member(item, "time", json_text(lost.time));
+        add_member(item, "reason", json_text_or_null(lost.reason));
+        add_member(item, "kind", json_text(subject.kind));
+        add_member(item, "manual", json_array(difference.manual));
+        add_member(item, "lost", json_array(difference.lost));
+        add_member(item, "there", std::move(difference.there));
+        found_.push_back(std::move(item));
+        if (found_.size() == differences_shown_at_once) show_found();
+        other_losses_ += difference.lost.size();
+        if (!difference.manual.empty())
+            manual_.push_back(subject.kind + " " + subject.id + ": " +
+                              joined(difference.manual, ", "));
+        if (!difference.has_repair()) return;
+        const JsonValue& patch = difference.repair.patch;
+        repairs_.push_back({.turn = subject.turn,
+                            .id = subject.id,
+                            .workspace = subject.workspace,
+                            .revision = number_at(here, "revision").value_or(0),
+                            .expiry = value_at(patch.find("expiresAt") ? patch : here, "expiresAt"),
+                            .repair = std::move(difference.repair)});
+    }
+
+    void show_found() {
+        if (!found_.empty() && !items_.show(found_)) failed_ = ExitCode::error;
+        found_.clear();
     }
 
     ExitCode conclude() {
-        std::size_t count = 0;
-        for (const auto& [slug, ids] : to_revoke_) count += ids.size();
-        if (others_ > 0)
-            api_.fail(counted(others_, "key is", "keys are") +
-                          " suspended or limited in the other copy, but not here: check each one, "
-                          "and repeat the change",
+        if (lost_.is_exact && lost_.checks > 0)
+            api_.fail(counted(lost_.checks, "check is", "checks are") + " only in the other copy",
                       ExitCode::success);
-        if (count == 0) return ExitCode::success;
-        const std::string keys = counted(count, "key", "keys");
-        if (!api_.line().has("revoke"))
-            return api_.fail(
-                keys + " revoked in the other copy, but accepted here; use --revoke to revoke them",
-                ExitCode::success);
-        if (const auto refused = refused_by_person(api_, keys)) return *refused;
-        return revoke_again();
+        if (other_losses_ > 0)
+            api_.fail(counted(other_losses_, "lost change is", "lost changes are") +
+                          " only listed; `-o json` shows the values",
+                      ExitCode::success);
+        const bool repeats = api_.line().has("revoke");
+        const ExitCode repeated = repeat_restrictions();
+        for (const std::string& what : manual_)
+            api_.fail("--revoke can't repeat this restriction, so do it yourself: " + what,
+                      ExitCode::success);
+        if (unknown_ > 0)
+            return api_.fail("this version of keyledger doesn't understand " +
+                                 counted(unknown_, "event", "events") +
+                                 " of the other copy; compare with the version that wrote it",
+                             ExitCode::error);
+        if (repeated != ExitCode::success) return repeated;
+        return repeats && !manual_.empty() ? ExitCode::conflict : ExitCode::success;
     }
 
-    // The caller's own key may be among those of `system`, so that they come last, one by one.
-    ExitCode revoke_again() {
-        ExitCode worst = ExitCode::success;
-        std::size_t revoked = 0;
-        const auto ask = [&](const std::string& target, JsonValue body, std::size_t keys) {
-            add_member(body, "reason",
-                       json_text(api_.line().value("reason").value_or(
-                           "already revoked in another copy of this ledger")));
-            const HttpCall call = api_.call("POST", target, to_json(body));
-            const Understood answer = api_.understand(api_.ask(call), {});
-            if (answer.value)
-                revoked += keys;
-            else
-                worst = answer.exit_code;
-        };
-        for (const auto& [slug, ids] : to_revoke_) {
-            if (slug == system_workspace_slug) continue;
-            for (std::size_t begin = 0; begin < ids.size(); begin += ids_in_a_call_max) {
-                const auto part =
-                    std::span(ids).subspan(begin, std::min(ids_in_a_call_max, ids.size() - begin));
-                JsonValue body = json_object();
-                add_member(body, "ids", json_array({part.begin(), part.end()}));
-                ask("/v1/workspaces/" + url_encoded(slug) + "/keys:revoke", std::move(body),
-                    part.size());
-            }
-        }
-        for (const std::string& id : to_revoke_[std::string(system_workspace_slug)])
-            ask("/v1/keys/" + url_encoded(id) + ":revoke", json_object(), 1);
-        api_.fail(grouped(revoked) + " revoked", worst);
-        return worst;
+    ExitCode repeat_restrictions() {
+        if (repairs_.empty()) return ExitCode::success;
+        const std::string records = counted(repairs_.size(), "item", "items");
+        if (!api_.line().has("revoke"))
+            return api_.fail("the other copy has revoked or restricted " + records +
+                                 "; use --revoke to repeat that here",
+                             ExitCode::success);
+        const std::string question =
+            "Revoke or restrict " + records + "? Revoked keys and tokens can't be brought back.";
+        if (const auto refused = refused_by_person(api_, "revoke", question)) return *refused;
+        return run_repairs(api_, std::move(repairs_));
     }
 
     Api& api_;
-    const KeysElsewhere there_;
+    LostChanges lost_;
     ItemStream items_;
-    std::set<std::string> here_;  // workspaces
-    std::map<std::string, std::vector<std::string>> to_revoke_;
-    std::size_t others_ = 0;
+    std::string caller_;                   // the ID of its key
+    std::optional<std::string> bound_to_;  // its workspace
+    Timestamp now_{};
+    std::map<std::string, InBothCopies> fetched_;  // by path
+    std::vector<JsonValue> found_;                 // not shown yet
+    std::vector<PlannedRepair> repairs_;
+    std::vector<std::string> manual_;
+    std::size_t other_losses_ = 0, unknown_ = 0;
+    std::optional<ExitCode> failed_;
 };
 
 }  // namespace
 
 ExitCode compare_keys(Api& api) {
-    const auto there = keys_elsewhere(*api.line().value("with"));
-    if (const auto* failure = std::get_if<Failure>(&there))
-        return api.fail(failure->what, failure->exit_code);
-    return Comparison(api, std::get<KeysElsewhere>(there)).run();
+    auto lost = find_lost_changes(api, *api.line().value("with"));
+    if (const auto* failed = std::get_if<ExitCode>(&lost)) return *failed;
+    return Comparison(api, std::get<LostChanges>(std::move(lost))).run();
 }
 
 }}  // namespace keyledger::tools

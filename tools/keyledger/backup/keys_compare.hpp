@@ -1,5 +1,6 @@
 #pragma once
-// `keyledger keys compare`: finds keys that another copy of the ledger has revoked or restricted.
+// `keyledger keys compare`: lists what only another copy of the ledger has, and repeats what
+// restricted access there.
 
 #include "tools/keyledger/api/api.hpp"
 

@@ -41,7 +41,7 @@ bool is_served_at(const std::string& url);
 // For the answers of commands whose ledger lacks the newest events.
 inline constexpr std::string_view advice_after_loss =
     "keys whose revocation was lost are valid again: if an old data directory or an export is "
-    "still readable,\n`keyledger keys compare --with DIR|FILE` lists them, and --revoke revokes "
-    "them\n";
+    "still readable,\n`keyledger keys compare --with DIR|FILE` lists what was lost, and --revoke "
+    "repeats the restrictions\n";
 
 }}  // namespace keyledger::tools

@@ -1,0 +1,275 @@
+"""After a restore, `keys compare` repeats what restricted access, and lists what else was lost."""
+
+import json
+import subprocess
+from typing import Any
+
+from harness.cases import Key, MovedClockCase, seconds_of
+from harness.program import Server, run_program
+from harness.receiver import ALLOW_LOOPBACK, Receiver
+
+NOT_AUTHORIZED, CONFLICT = 4, 5
+EARLY, LATE = "2090-01-01T00:00:00.000Z", "2091-01-01T00:00:00.000Z"
+CHANGES = "KeyChanged,KeyScoped,KeyRotated,KeySuspended,KeyRevoked,WorkspaceChanged,WebhookSet"
+
+
+def per(limit: int, window: str | None) -> dict:
+    return {"limit": limit, "window": window}
+
+
+# A field, with its value in the backup, in the other copy, and after --revoke.
+FIELDS = [
+    ("scopes", ["a:*", "b:read"], ["a:read", "c:read"], ["a:read"]),
+    ("scopes", ["a:read"], ["a:*"], ["a:read"]),
+    ("scopes", ["a:read"], ["b:read"], []),
+    ("expiresAt", LATE, EARLY, EARLY),
+    ("expiresAt", None, "2020-01-01T00:00:00.000Z", "2020-01-01T00:00:00.000Z"),
+    ("expiresAt", EARLY, None, EARLY),
+    ("notBefore", EARLY, LATE, LATE),
+    ("notBefore", LATE, EARLY, LATE),
+    ("allowedIps", ["192.0.2.0/24"], ["192.0.2.7", "198.51.100.0/24"], ["192.0.2.7"]),
+    ("allowedIps", ["192.0.2.7"], [], ["192.0.2.7"]),
+    ("allowedOrigins", ["https://*.a.test"], ["https://b.a.test"], ["https://b.a.test"]),
+    ("resource", None, {"kind": "agent", "id": "1"}, {"kind": "agent", "id": "1"}),
+    # The environment allows 1,000 a minute.
+    ("rateLimit", None, per(5000, "1m"), None),
+    ("rateLimit", per(5000, "1m"), None, per(1000, "1m")),
+    ("rateLimit", per(10, "1s"), per(120, "1m"), per(2, "1s")),
+    ("quota", per(5000, "1d") | {"lease": True}, per(5, "1d") | {"lease": False}, per(5, "1d")),
+    ("quota", per(100, "month"), per(50, None), per(50, None)),
+    ("quota", per(100, None), per(50, "day"), per(50, None)),
+    ("quota", per(100, "1d"), None, per(100, "1d")),
+    ("name", "old", "new", "old"),
+]
+
+
+class KeysCompare(MovedClockCase):
+    """Each test backs up the class's server, changes it, and continues on the restored backup."""
+
+    arguments = ALLOW_LOOPBACK
+
+    def setUp(self) -> None:
+        live = {"name": "live", "tag": "live", "rateLimit": per(1000, "1m")}
+        self.home = self.workspace(environments=[live])
+        self.restored = Server(self.arguments, environment=self.clock.environment)
+        self.addCleanup(self.restored.close)
+        self.export = self.restored.directory / "events.ndjson"
+        self.token, self.asked = self.server.root_token, self.server
+
+    def command(self, *arguments: object, code: int = 0) -> subprocess.CompletedProcess:
+        url = f"http://127.0.0.1:{self.asked.port}"
+        environment = {"KEYLEDGER_URL": url, "KEYLEDGER_TOKEN": self.token}
+        result = run_program(*arguments, environment=environment | self.clock.environment)
+        self.assertEqual(result.returncode, code, result)
+        return result
+
+    def back_up(self) -> None:
+        self.command("backup", "--to", self.restored.directory / "backup")
+
+    def restore(self) -> None:
+        self.export.write_text(self.command("events", "-o", "ndjson").stdout)
+        backup, log_key = self.restored.directory / "backup", self.server.data / "log.key"
+        self.command(
+            "restore", "--from", backup, "--data", self.restored.data, "--log-key", log_key
+        )
+        self.asked = self.restored.start()
+        self.root, self.anonymous = self.restored.client(self.token), self.restored.client()
+
+    def compare(self, *flags: str, code: int = 0) -> dict[str, Any]:
+        result = self.command("keys", "compare", "--with", self.export, *flags, code=code)
+        return {item["id"]: item for item in map(json.loads, result.stdout.splitlines())}
+
+    def newest_change(self) -> list:
+        return self.expect(self.root.get(f"/v1/events?type={CHANGES}&order=newest&limit=1"))[
+            "items"
+        ]
+
+    def repeat(self, code: int = 0) -> dict[str, Any]:
+        """Runs --revoke twice, and returns what the first run listed."""
+        found = self.compare("--revoke", "--yes", code=code)
+        newest = self.newest_change()
+        for item in self.compare("--revoke", "--yes", code=code).values():
+            self.assertEqual(item["missing"], item["manual"], item)
+        self.assertEqual(self.newest_change(), newest)
+        return found
+
+    def change(self, key_id: str, **fields: object) -> None:
+        if "scopes" in fields:
+            self.expect(self.root.put(f"/v1/keys/{key_id}/scopes", fields))
+        else:
+            self.expect(self.root.patch(f"/v1/keys/{key_id}", fields))
+
+    def rotate(self, key: Key, grace: str = "7d") -> str:
+        return self.act(key.id, "rotate", {"grace": grace})["token"]
+
+    def account(self, limit: int) -> str:
+        body = {"name": "Globex", "environment": "live", "quota": per(limit, "1d")}
+        return self.expect(self.root.post(f"/v1/workspaces/{self.home}/accounts", body), 201)["id"]
+
+    def test_ended_tokens_end_again_and_the_others_keep_working(self) -> None:
+        leaked, one_of_three, graceful, replaced = (self.key(self.home) for _ in range(4))
+        short_lived = self.key(self.workspace(maxKeyLifetime="30d"))
+        second = self.rotate(one_of_three)
+        kept = [self.rotate(leaked), self.rotate(one_of_three)]
+        self.back_up()
+        self.expect(self.root.post("/v1/tokens:revoke", {"tokens": [leaked.token, second]}))
+        self.rotate(graceful, "1h")
+        self.rotate(replaced, "0s")
+        self.rotate(short_lived, "0s")
+        grace_end = seconds_of(self.document(graceful.id)["secrets"][0]["validUntil"])
+        self.restore()
+        kept += [one_of_three.token, graceful.token, self.rotate(replaced)]
+        self.assertEqual(self.compare()[leaked.id]["missing"], ["rotated"])
+        self.assertEqual(self.code(leaked.token), "valid")
+        found = self.repeat()
+        for token in (leaked.token, second, replaced.token, short_lived.token):
+            self.assertEqual(self.code(token), "revoked")
+        self.assertEqual({self.code(token) for token in kept}, {"valid"})
+        self.assertEqual((found[leaked.id]["lost"], found[graceful.id]["lost"]), ([], ["token"]))
+        repeated_end = seconds_of(self.document(graceful.id)["secrets"][0]["validUntil"])
+        self.assertAlmostEqual(repeated_end, grace_end, delta=60)
+        expiry = self.document(short_lived.id)["expiresAt"]
+        self.assertEqual(expiry, short_lived.document["expiresAt"])
+
+    def test_a_key_keeps_only_what_both_copies_allow(self) -> None:
+        keys = [self.key(self.home, **{name: before}) for name, before, _, _ in FIELDS]
+        moved = self.key(self.home, allowedIps=["192.0.2.7"])
+        swapped = self.key(self.workspace(emptyScopes="all"), scopes=["a:read"])
+        resumed_there, resumed_here = self.key(self.home), self.key(self.home)
+        self.act(resumed_there.id, "suspend")
+        self.act(resumed_here.id, "suspend")
+        self.back_up()
+        for key, (name, _, there, _) in zip(keys, FIELDS, strict=True):
+            self.change(key.id, **{name: there})
+        self.change(moved.id, allowedIps=["192.0.2.8"])
+        self.change(swapped.id, scopes=["b:read"])
+        self.act(resumed_there.id, "resume")
+        self.restore()
+        self.act(resumed_here.id, "resume")
+        found = self.repeat()
+        for key, (name, before, there, after) in zip(keys, FIELDS, strict=True):
+            with self.subTest(name=name, before=before, there=there):
+                value = self.document(key.id)[name]
+                if name == "quota":
+                    value = per(value["limit"], value["window"])
+                self.assertEqual(value, after)
+                self.assertEqual(found[key.id]["lost" if before == after else "missing"], [name])
+        for key in (moved, swapped, resumed_there):
+            self.assertEqual(self.code(key.token), "suspended")
+        self.assertEqual(found[resumed_there.id]["lost"], ["resumed"])
+        self.assertEqual(self.code(resumed_here.token), "valid")
+
+    def test_accounts_are_limited_again_and_credits_and_usage_are_listed(self) -> None:
+        account, prepaid = self.account(100), self.key(self.home, quota=per(0, None))
+        joined, joined_lost = self.key(self.home), self.key(self.home)
+        self.act(prepaid.id, "credit", {"units": 1000})
+        self.verify(prepaid.token, cost=3)
+        self.back_up()
+        self.change(account, quota=per(10, "1d"))
+        self.change(joined.id, account=account)
+        self.change(joined_lost.id, account=self.account(7))
+        self.act(prepaid.id, "credit", {"units": 500})
+        self.act(prepaid.id, "charge", {"cost": 40})
+        self.verify(prepaid.token, cost=2)
+        created = self.key(self.home, owner="ada")
+        self.restore()
+        # New events take the numbers of the lost ones.
+        for _ in range(20):
+            self.act(prepaid.id, "credit", {"units": 1})
+        found = self.repeat()
+        self.assertEqual(found[prepaid.id]["there"], {"credits": 500, "usage": 42})
+        self.assertEqual(self.document(prepaid.id)["quota"]["remaining"], 1017)
+        self.assertEqual(
+            (found[account]["kind"], found[account]["missing"]), ("account", ["quota"])
+        )
+        self.assertEqual(self.verify(joined.token, cost=11)["exceeded"], "account-quota")
+        self.assertEqual(self.document(joined_lost.id)["quota"]["limit"], 7)
+        self.assertEqual(
+            (found[created.id]["lost"], found[created.id]["owner"]), (["created"], "ada")
+        )
+        # The order of the events, repeats and the encoding make no difference.
+        listed = self.compare()
+        lines = self.export.read_text().splitlines()
+        self.export.write_text("\r\n".join(lines[::-1] * 2), encoding="utf-16")
+        self.assertEqual(self.compare(), listed)
+
+    def test_workspaces_webhooks_and_sessions_are_restricted_again(self) -> None:
+        slug = self.workspace(emptyScopes="all", onStale="serve")
+        key = self.key(slug)
+        hook = {"url": self.enterContext(Receiver()).url, "workspace": slug}
+        removed, narrowed = (self.root.post("/v1/webhooks", hook).json["id"] for _ in range(2))
+        self.addCleanup(self.root.delete, f"/v1/webhooks/{narrowed}")
+        self.expect(self.root.post("/v1/sessions", {}), 201)
+        session = self.root.get("/v1/workspaces/system/keys?sessions=true").json["items"][0]["id"]
+        self.back_up()
+        live = {"name": "live", "tag": "live", "rateLimit": per(5, "1m")}
+        stricter = {"emptyScopes": "none", "onStale": "deny", "maxKeyLifetime": "90d"}
+        stricter |= {"environments": [live], "scopes": [{"name": "a:read", "description": "A"}]}
+        self.expect(self.root.patch(f"/v1/workspaces/{slug}", stricter | {"name": "Renamed"}))
+        self.expect(self.root.delete(f"/v1/webhooks/{removed}"), 204)
+        self.expect(self.root.patch(f"/v1/webhooks/{narrowed}", {"types": ["api_key.revoked"]}))
+        self.expect(self.root.put("/v1/ledger/retention", {"details": "90d"}))
+        self.act(session, "revoke")
+        self.restore()
+        self.assertEqual(set(self.compare("--workspace", slug)), {slug, removed, narrowed})
+        found = self.repeat()
+        workspace = self.expect(self.root.get(f"/v1/workspaces/{slug}"))
+        self.assertEqual({name: workspace[name] for name in stricter}, stricter)
+        self.assertEqual(found[slug]["lost"], ["name"])
+        self.assertEqual(self.code(key.token, scopes=["a:read"]), "insufficient_scope")
+        self.expect(self.root.get(f"/v1/webhooks/{removed}"), 404)
+        self.assertEqual(
+            self.root.get(f"/v1/webhooks/{narrowed}").json["types"], ["api_key.revoked"]
+        )
+        self.assertEqual(self.document(session)["status"], "revoked")
+        self.assertIn(["RetentionSet"], [item["lost"] for item in found.values()])
+
+    def test_a_restriction_that_is_left_or_not_understood_is_no_success(self) -> None:
+        caller, sold = self.admin(["*"]), self.key(self.home, owner="ada")
+        hook = {"url": self.enterContext(Receiver()).url, "workspace": self.home}
+        webhook = self.expect(self.root.post("/v1/webhooks", hook), 201)["id"]
+        self.addCleanup(self.root.delete, f"/v1/webhooks/{webhook}")
+        self.back_up()
+        self.rotate(caller, "0s")
+        self.change(sold.id, owner="bob")
+        self.expect(self.root.post(f"/v1/webhooks/{webhook}:rotate", {}))
+        self.restore()
+        self.token = caller.token
+        left = {name: item["manual"] for name, item in self.repeat(CONFLICT).items()}
+        self.assertEqual(left, {caller.id: ["rotated"], sold.id: ["owner"], webhook: ["secret"]})
+        self.token = self.rotate(caller, "0s")
+        self.change(sold.id, owner="bob")
+        self.expect(self.root.post(f"/v1/webhooks/{webhook}:rotate", {}))
+        self.repeat()
+
+        events = self.export.read_text()
+        future = {"seq": 10**6, "type": "KeyFenced", "data": {"keyId": sold.id}}
+        self.export.write_text(events + json.dumps(future))
+        self.assertEqual(self.compare(code=1)[str(10**6)]["manual"], ["KeyFenced"])
+        future |= {"type": "KeyChanged", "data": {"keyId": sold.id, "after": {"fence": 1}}}
+        self.export.write_text(events + json.dumps(future))
+        self.assertEqual(self.repeat(CONFLICT)[sold.id]["manual"], ["fence"])
+        for unreadable in ("", events[:-20]):
+            self.export.write_text(unreadable)
+            self.compare(code=1)
+
+    def test_a_caller_that_cannot_read_all_events_still_repeats_restrictions(self) -> None:
+        scopes = ["keys:read", "keys:write", "workspaces:read"]
+        bound = self.admin(
+            [*scopes, "events:read"], resource={"kind": "workspace", "id": self.home}
+        )
+        unbound = self.admin(scopes)
+        key, other = self.key(self.home, quota=per(0, None)), self.key(self.workspace())
+        self.act(key.id, "credit", {"units": 5})
+        self.back_up()
+        self.act(key.id, "revoke")
+        self.act(other.id, "suspend")
+        self.restore()
+        self.token = bound.token
+        self.assertEqual(self.repeat()[key.id]["there"], {"revoked": True})
+        self.assertEqual((self.code(key.token), self.code(other.token)), ("revoked", "valid"))
+        self.token = unbound.token
+        self.assertEqual(set(self.repeat()), {other.id})
+        self.assertEqual(self.code(other.token), "suspended")
+        self.token = self.admin(["workspaces:read"]).token
+        self.assertEqual(self.compare(code=NOT_AUTHORIZED), {})

@@ -1,0 +1,125 @@
+#include "tools/keyledger/backup/differences.hpp"
+
+#include "tools/keyledger/backup/narrowing.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+// An environment that was added here stays.
+JsonValue narrower_environments(const JsonValue& here, const LostRecord& lost) {
+    JsonValue both = json_array({});
+    for (JsonValue environment : here.items) {
+        const std::string name = text_at(environment, "name");
+        const JsonValue& before = item_named(value_at(lost.before, "environments"), name);
+        const JsonValue& after = item_named(value_at(lost.after, "environments"), name);
+        if (after.kind == JsonKind::null && before.kind != JsonKind::null) continue;
+        JsonValue rate =
+            narrower_limit(value_at(environment, "rateLimit"), value_at(after, "rateLimit"));
+        put_member(environment, "rateLimit", std::move(rate));
+        both.items.push_back(std::move(environment));
+    }
+    return both;
+}
+
+JsonValue narrower_portal(JsonValue here, const JsonValue& there) {
+    if (here.kind == JsonKind::null) return here;
+    put_member(here, "origins",
+               common_items(value_at(here, "origins"), value_at(there, "origins"), covers_origin));
+    return here;
+}
+
+// Returns nothing if no value says what both copies allow, or if the member is unknown.
+std::optional<JsonValue> narrower_in_workspace(const JsonValue& here, const JsonValue& there,
+                                               const LostRecord& lost) {
+    const std::string& name = there.name;
+    if (name == "name" || name == "prefix" || name == "locale" || name == "errors") return here;
+    if (name == "emptyScopes") return there.text == "all" ? here : there;
+    if (name == "onStale") return there.text == "serve" ? here : there;
+    if (name == "environments") return narrower_environments(here, lost);
+    if (name == "portal") return narrower_portal(here, there);
+    if (name == "scopes") {
+        return narrower_list(here, there, [](const JsonValue& outer, const JsonValue& inner) {
+            return text_at(outer, "name") == text_at(inner, "name");
+        });
+    }
+    if (name != "maxKeyLifetime") return {};
+    const auto ours = parse_duration(here.text), theirs = parse_duration(there.text);
+    return there.kind == JsonKind::null || (ours && ours <= theirs) ? here : there;
+}
+
+}  // namespace
+
+void Difference::miss(const std::string& name, const JsonValue& value) {
+    missing.push_back(name);
+    put_member(there, name, value);
+}
+
+void Difference::leave(const std::string& name, const JsonValue& value) {
+    miss(name, value);
+    manual.push_back(name);
+}
+
+void Difference::lose(const std::string& name, const JsonValue& value) {
+    lost.push_back(name);
+    put_member(there, name, value);
+}
+
+void Difference::narrow(const JsonValue& here, const JsonValue& member_there,
+                        const JsonValue& both) {
+    if (!is_same_setting(both, here)) {
+        miss(member_there.name, member_there);
+        put_member(repair.patch, member_there.name, both);
+    }
+    if (!is_same_setting(both, member_there)) lose(member_there.name, member_there);
+}
+
+Difference workspace_difference(const JsonValue& here, const LostRecord& lost) {
+    Difference difference;
+    for (const JsonValue& there : lost.after.items) {
+        const JsonValue& ours = value_at(here, there.name);
+        if (is_same_setting(ours, there)) continue;
+        if (const auto both = narrower_in_workspace(ours, there, lost))
+            difference.narrow(ours, there, *both);
+        else
+            difference.leave(there.name, there);
+    }
+    return difference;
+}
+
+Difference webhook_difference(const JsonValue& here, const LostRecord& lost,
+                              bool has_replaced_secret) {
+    Difference difference;
+    if (value_at(lost.after, "removed").truth) {
+        difference.miss("removed", json_truth(true));
+        difference.repair.ends = true;
+        return difference;
+    }
+    const JsonValue& types = value_at(here, "types");
+    const JsonValue& types_there = value_at(lost.after, "types");
+    const JsonValue both =
+        common_items(types, types_there,
+                     [](const JsonValue& one, const JsonValue& other) { return one == other; });
+    if (both.items.empty())
+        difference.leave("types", types_there);
+    else
+        difference.narrow(types, types_there, both);
+    // Events show only the origin of a URL, and the receiver needs to be told a new secret.
+    if (text_at(here, "url") != text_at(lost.after, "url"))
+        difference.leave("url", value_at(lost.after, "url"));
+    if (has_replaced_secret) difference.leave("secret", json_truth(true));
+    // A new path or new headers can't be seen at all.
+    difference.lose("changed", lost.after);
+    return difference;
+}
+
+const JsonValue& item_named(const JsonValue& list, const std::string& name) {
+    static const JsonValue null;
+    const auto found = std::ranges::find(
+        list.items, name, [](const JsonValue& item) { return text_at(item, "name"); });
+    return found == list.items.end() ? null : *found;
+}
+
+}}  // namespace keyledger::tools

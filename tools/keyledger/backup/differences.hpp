@@ -1,0 +1,61 @@
+#pragma once
+// How a record differs from the other copy's, and what repeats the restrictions that it lacks.
+// These functions make no requests.
+
+#include "tools/keyledger/backup/lost_changes.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace keyledger { inline namespace tools {
+
+struct Repair {
+    bool ends = false;  // the key is revoked, or the webhook removed
+    JsonValue patch = json_object();
+    // The rest is for keys.
+    std::optional<JsonValue> scopes;
+    bool suspends = false;
+    std::vector<std::uint64_t> ended_versions;  // of older tokens
+    bool keeps_older_token = false;
+    std::optional<Timestamp> current_token_end;
+};
+
+struct Difference {
+    std::vector<std::string> missing;  // restrictions that only the other copy has
+    std::vector<std::string> manual;   // those of them that `repair` doesn't repeat
+    std::vector<std::string> lost;     // other changes
+    JsonValue there = json_object();   // the other copy's values
+    Repair repair;
+
+    void miss(const std::string& name, const JsonValue& value);
+    void leave(const std::string& name, const JsonValue& value);
+    void lose(const std::string& name, const JsonValue& value);
+    // Patches a member to `both` if that is narrower than `here`.
+    void narrow(const JsonValue& here, const JsonValue& member_there, const JsonValue& both);
+    bool has_repair() const { return missing.size() > manual.size(); }
+};
+
+// A record in both copies. It is null in a copy that lacks it.
+struct InBothCopies {
+    JsonValue here, there;
+};
+
+struct KeySurroundings {
+    const InBothCopies& workspace;
+    const InBothCopies& account;        // that the key has here
+    const InBothCopies& other_account;  // that it has there
+    Timestamp now;
+    bool is_caller = false;
+};
+
+Difference key_difference(const JsonValue& here, const LostKey& lost,
+                          const KeySurroundings& around);
+Difference workspace_difference(const JsonValue& here, const LostRecord& lost);
+Difference webhook_difference(const JsonValue& here, const LostRecord& lost,
+                              bool has_replaced_secret);
+
+// The item of a list whose member "name" is that, or JSON's null.
+const JsonValue& item_named(const JsonValue& list, const std::string& name);
+
+}}  // namespace keyledger::tools

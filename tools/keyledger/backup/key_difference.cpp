@@ -1,0 +1,229 @@
+// The part of differences.hpp that compares keys and accounts.
+
+#include "tools/keyledger/api/key_members.hpp"
+#include "tools/keyledger/backup/differences.hpp"
+#include "tools/keyledger/backup/narrowing.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+// The API takes a grace period and not its end, so a repeated one ends only about the same time.
+constexpr Duration grace_end_slack = std::chrono::minutes(1);
+
+// Scripts know `missing` in this order.
+constexpr std::string_view missing_order[] = {
+    "suspended", "rotated", "scopes",     "notBefore",      "expiresAt", "quota",
+    "rateLimit", "account", "allowedIps", "allowedOrigins", "resource"};
+
+class KeyComparer {
+public:
+    KeyComparer(const JsonValue& here, const LostKey& lost, const KeySurroundings& around)
+        : here_(here), lost_(lost), around_(around) {}
+
+    Difference run() {
+        compare_suspension();
+        if (!lost_.rotations.empty()) compare_tokens();
+        compare_limit("rateLimit");
+        compare_limit("quota");
+        for (const JsonValue& there : lost_.after.items) {
+            const JsonValue& ours = value_at(here_, there.name);
+            if (is_same_setting(ours, there)) continue;
+            if (there.name == "scopes")
+                compare_scopes(ours, there);
+            else if (const KeyMember* member = find_key_member(there.name))
+                compare_setting(member->setting, ours, there);
+            else
+                found_.leave(there.name, there);
+        }
+        std::ranges::stable_sort(found_.missing, {}, [](std::string_view name) {
+            return std::ranges::find(missing_order, name);
+        });
+        return std::move(found_);
+    }
+
+private:
+    bool is_suspended() const { return !text_at(here_, "suspendedAt").empty(); }
+
+    void compare_suspension() {
+        if (!lost_.suspended || *lost_.suspended == is_suspended()) return;
+        if (!*lost_.suspended) return found_.lose("resumed", json_truth(true));
+        found_.miss("suspended", json_truth(true));
+        found_.repair.suspends = true;
+    }
+
+    // When a token ends there; nothing if it doesn't, or if it was created here after the restore.
+    std::optional<Timestamp> end_there(const JsonValue& secret) const {
+        const auto created = time_at(secret, "createdAt");
+        const auto older = std::ranges::count_if(
+            items_at(here_, "secrets"),
+            [&](const JsonValue& other) { return time_at(other, "createdAt") < created; });
+        const LostRotation& first = lost_.rotations.front();
+        bool is_known = created <= first.time && std::cmp_less(older + 1, first.version);
+        std::optional<Timestamp> end;
+        // To end single tokens, the server ends all, and rotates to those that stay.
+        for (const LostRotation& rotation : lost_.rotations) {
+            const bool is_this = rotation.hint == text_at(secret, "hint");
+            is_known |= is_this;
+            if (is_this)
+                end.reset();
+            else if (!end || rotation.older_valid_until < *end)
+                end = rotation.older_valid_until;
+        }
+        return is_known ? end : std::nullopt;
+    }
+
+    void compare_tokens() {
+        Repair& repair = found_.repair;
+        const std::string& newest = lost_.rotations.back().hint;
+        bool has_newest = false;
+        for (const JsonValue& secret : items_at(here_, "secrets")) {
+            has_newest |= text_at(secret, "hint") == newest;
+            const auto ours = time_at(secret, "validUntil"), theirs = end_there(secret);
+            if (!ours)
+                repair.current_token_end = theirs;
+            else if (*ours <= around_.now)
+                continue;
+            else if (theirs && (*theirs <= around_.now || *theirs + grace_end_slack < *ours))
+                repair.ended_versions.push_back(number_at(secret, "version").value_or(0));
+            else
+                repair.keeps_older_token = true;
+        }
+        if (!has_newest) found_.lose("token", json_text(newest));
+        if (!repair.current_token_end && repair.ended_versions.empty()) return;
+        // Nobody gets the token of a repeated rotation, so the caller would be locked out.
+        if (around_.is_caller && std::exchange(repair.current_token_end, std::nullopt))
+            found_.leave("rotated", json_truth(true));
+        else
+            found_.miss("rotated", json_truth(true));
+    }
+
+    // The limit that applies: a key without a rate limit has that of its environment.
+    JsonValue applied_limit(const std::string& name, const JsonValue& key,
+                            const JsonValue& workspace) const {
+        const JsonValue& own = value_at(key, name);
+        if (own.kind != JsonKind::null || text_at(here_, "origin") == "account")
+            return bare_limit(own);
+        const JsonValue& environments = value_at(workspace, "environments");
+        return bare_limit(value_at(item_named(environments, text_at(here_, "environment")), name));
+    }
+
+    // To leave an account could give a key more units, so only one without an account can join.
+    bool can_join() const {
+        return !here_.find("account") && around_.other_account.here.kind != JsonKind::null;
+    }
+
+    // A key that can't join its account gets that account's limits as its own.
+    JsonValue limit_from_account(const std::string& name) const {
+        if (can_join() || text_at(lost_.after, "account") == text_at(here_, "account")) return {};
+        const JsonValue ours = bare_limit(value_at(around_.account.here, name));
+        JsonValue theirs = bare_limit(value_at(around_.other_account.there, name));
+        if (is_same_setting(narrower_limit(ours, theirs), ours)) return {};
+        return theirs;
+    }
+
+    void compare_limit(const std::string& name) {
+        const JsonValue* const stated = lost_.after.find(name);
+        JsonValue own = bare_limit(value_at(here_, name));
+        JsonValue theirs = limit_from_account(name);
+        if (stated && !is_same_setting(own, *stated))
+            theirs =
+                narrower_limit(applied_limit(name, lost_.after, around_.workspace.there), theirs);
+        JsonValue ours = applied_limit(name, here_, around_.workspace.here);
+        // The server raises a shared account of the portal to a key's new limit.
+        if (value_at(around_.account.here, "resource").kind != JsonKind::null)
+            ours = narrower_limit(ours, bare_limit(value_at(around_.account.here, name)));
+        JsonValue both = narrower_limit(ours, theirs);
+        if (!is_same_setting(both, ours)) {
+            found_.miss(name, theirs);
+            own = both;
+            if (name == "quota" && !both.find("lease")) add_member(both, "lease", {});
+            put_member(found_.repair.patch, name, std::move(both));
+        }
+        if (stated && !is_same_setting(own, *stated)) found_.lose(name, *stated);
+    }
+
+    void compare_scopes(const JsonValue& ours, const JsonValue& there) {
+        const auto empty_grants_all = [](const JsonValue& workspace) {
+            return text_at(workspace, "emptyScopes") == "all";
+        };
+        const auto granted = [&](const JsonValue& scopes, const JsonValue& workspace) {
+            return scopes.items.empty() && empty_grants_all(workspace) ? json_array({"*"}) : scopes;
+        };
+        const JsonValue granted_here = granted(ours, around_.workspace.here);
+        JsonValue both =
+            common_items(granted_here, granted(there, around_.workspace.there), covers_scope);
+        if (is_same_setting(both, granted_here)) return found_.lose("scopes", there);
+        if (both.items.empty() && empty_grants_all(around_.workspace.here))
+            return settle(ours, there, std::nullopt);
+        std::ranges::sort(both.items, {}, &JsonValue::text);
+        found_.miss("scopes", there);
+        if (!is_same_setting(both, there)) found_.lose("scopes", there);
+        found_.repair.scopes = std::move(both);
+    }
+
+    // Without `both`, no request is allowed in both copies, which only a suspension can express.
+    void settle(const JsonValue& ours, const JsonValue& there,
+                const std::optional<JsonValue>& both) {
+        if (both) return found_.narrow(ours, there, *both);
+        found_.lose(there.name, there);
+        if (is_suspended()) return;
+        found_.miss(there.name, there);
+        found_.repair.suspends = true;
+    }
+
+    void compare_setting(Setting setting, const JsonValue& ours, const JsonValue& there) {
+        // The other copy has lifted the restriction, or cleared the text.
+        const bool is_lifted = is_same_setting(there, {});
+        const bool is_new = is_same_setting(ours, {});
+        const auto time = parse_rfc3339(ours.text), time_there = parse_rfc3339(there.text);
+        switch (setting) {
+            case Setting::name:
+            case Setting::metadata:
+                return found_.lose(there.name, there);
+            case Setting::owner:
+                // In the portal, the old owner would lose the key, but the new one would gain it.
+                if (is_new || is_lifted) return found_.lose(there.name, there);
+                return found_.leave(there.name, there);
+            case Setting::expires_at:
+                return settle(ours, there, is_lifted || (time && time < time_there) ? ours : there);
+            case Setting::not_before: {
+                const bool is_later = !time_there || time < time_there;
+                return settle(ours, there, !is_lifted && is_later ? there : ours);
+            }
+            case Setting::allowed_ranges:
+                return settle(ours, there, narrower_list(ours, there, covers_range));
+            case Setting::allowed_origins:
+                return settle(ours, there, narrower_list(ours, there, covers_origin));
+            case Setting::resource:
+                if (!is_new && !is_lifted) return settle(ours, there, std::nullopt);
+                return settle(ours, there, is_new ? there : ours);
+            case Setting::account:
+                return settle(ours, there, can_join() ? there : ours);
+            case Setting::rate_limit:
+            case Setting::quota:
+                return;  // see compare_limit
+        }
+    }
+
+    const JsonValue& here_;
+    const LostKey& lost_;
+    const KeySurroundings& around_;
+    Difference found_;
+};
+
+}  // namespace
+
+Difference key_difference(const JsonValue& here, const LostKey& lost,
+                          const KeySurroundings& around) {
+    if (text_at(here, "status") == "revoked") return {};
+    if (!lost.revoked) return KeyComparer(here, lost, around).run();
+    Difference difference;
+    difference.miss("revoked", json_truth(true));
+    difference.repair.ends = true;
+    return difference;
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,178 @@
+#include "tools/keyledger/backup/lost_changes.hpp"
+
+#include "ledger/rules/event.hpp"
+#include "projections/export/event_json.hpp"
+
+#include <algorithm>
+#include <type_traits>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+// Adds one event to the changes. Its methods return false for data that they don't understand.
+struct LossAdder {
+    LostChanges& lost;
+    const JsonValue& event;
+    const JsonValue& data = value_at(event, "data");
+
+    template <class Record>
+    Record& stamped(Record& record) const {
+        record.workspace = text_at(event, "workspace");
+        record.seq = number_at(event, "seq").value_or(0);
+        record.time = text_at(event, "time");
+        record.reason = text_at(event, "reason");
+        return record;
+    }
+    LostKey& key() const { return stamped(lost.keys[text_at(data, "keyId")]); }
+    LostRecord& workspace() const { return stamped(lost.workspaces[text_at(event, "workspace")]); }
+
+    bool create(LostRecord& record) const {
+        record.created = to_json(data);
+        return true;
+    }
+    bool change(LostRecord& record) const {
+        for (const JsonValue& old : value_at(data, "before").items)
+            if (!record.before.find(old.name)) record.before.items.push_back(old);
+        const JsonValue& after = value_at(data, "after");
+        for (const JsonValue& member : after.items) put_member(record.after, member.name, member);
+        return after.kind == JsonKind::object;
+    }
+    bool create_workspace() const { return create(workspace()); }
+    bool change_workspace() const { return change(workspace()); }
+    bool create_key() const { return create(key()); }
+    bool change_key() const { return change(key()); }
+
+    bool rotate() const {
+        const auto version = number_at(data, "secretVersion");
+        const auto time = time_at(event, "time"), until = time_at(data, "olderValidUntil");
+        if (!version || !time || !until) return false;
+        key().rotations.push_back({text_at(data, "hint"), *version, *time, *until});
+        return true;
+    }
+    bool set_suspension() const {
+        key().suspended = text_at(event, "type") == KeySuspended::event_kind.name;
+        return true;
+    }
+    bool revoke() const {
+        key().revoked = true;
+        return true;
+    }
+    bool credit() const {
+        const auto units = number_at(data, "units");
+        key().credits += units.value_or(0);
+        return units.has_value();
+    }
+    bool use() const {
+        for (const JsonValue& row : items_at(data, "rows")) {
+            lost.checks += number_at(row, "count").value_or(0);
+            const std::uint64_t cost = number_at(row, "cost").value_or(0);
+            if (cost == 0) continue;
+            LostKey& used = lost.keys[text_at(row, "keyId")];
+            used.cost += cost;
+            if (used.time.empty()) stamped(used);
+        }
+        return true;
+    }
+    bool set_webhook() const {
+        const std::string id = text_at(data, "webhookId");
+        if (!id.empty()) stamped(lost.webhooks[id]).after = data;
+        return !id.empty();
+    }
+    bool list() const {
+        LostEvent& other = stamped(lost.others.emplace_back());
+        other.type = text_at(event, "type");
+        other.after = data;
+        return true;
+    }
+};
+
+struct LossRule {
+    const EventKind& kind;
+    bool (LossAdder::*add)() const = nullptr;  // null for bookkeeping
+};
+
+constexpr LossRule loss_rules[] = {
+    {WorkspaceCreated::event_kind, &LossAdder::create_workspace},
+    {WorkspaceChanged::event_kind, &LossAdder::change_workspace},
+    {KeyCreated::event_kind, &LossAdder::create_key},
+    {KeyScoped::event_kind, &LossAdder::change_key},
+    {KeyChanged::event_kind, &LossAdder::change_key},
+    {KeyRotated::event_kind, &LossAdder::rotate},
+    {KeySuspended::event_kind, &LossAdder::set_suspension},
+    {KeyResumed::event_kind, &LossAdder::set_suspension},
+    {KeyRevoked::event_kind, &LossAdder::revoke},
+    {KeyCredited::event_kind, &LossAdder::credit},
+    {KeysUsed::event_kind, &LossAdder::use},
+    {WebhookSet::event_kind, &LossAdder::set_webhook},
+
+    {LogKeyRotated::event_kind, &LossAdder::list},
+    {ValuesErased::event_kind, &LossAdder::list},
+    {RetentionSet::event_kind, &LossAdder::list},
+    {EventsArchived::event_kind, &LossAdder::list},
+    // The lost usage may be higher than the sum of the checks that the other copy still has.
+    {DetailsRemoved::event_kind, &LossAdder::list},
+    {UsageGap::event_kind, &LossAdder::list},
+
+    // A restored ledger is a new cluster.
+    {NodeAdded::event_kind},
+    {NodeRemoved::event_kind},
+    {LedgerStarted::event_kind},
+    {LedgerStopped::event_kind},
+    // KeysUsed has the units that were spent.
+    {QuotaLeased::event_kind},
+    {QuotaReturned::event_kind},
+    {UsageSummarized::event_kind},
+    // The server does this work again.
+    {KeyRehashed::event_kind},
+    {StreamHeadsSealed::event_kind},
+    {TablesDigest::event_kind},
+    {ErasureFinished::event_kind},
+    {NoticeRaised::event_kind},
+    {DeliveriesStated::event_kind},
+    // These change nothing.
+    {HistoryRead::event_kind},
+    {EventRemoved::event_kind},
+};
+
+constexpr const LossRule* find_loss_rule(std::string_view type) {
+    return std::ranges::find(loss_rules, type, [](const LossRule& rule) { return rule.kind.name; });
+}
+
+template <class... Facts>
+constexpr bool has_all_loss_rules(std::type_identity<std::variant<Facts...>>) {
+    return ((find_loss_rule(Facts::event_kind.name) != std::end(loss_rules)) && ...);
+}
+static_assert(has_all_loss_rules(std::type_identity<AnyFact>{}),
+              "Say in loss_rules what it means when a restore loses the new event.");
+
+}  // namespace
+
+bool is_bookkeeping(std::string_view type) {
+    const LossRule* const rule = find_loss_rule(type);
+    return rule != std::end(loss_rules) && !rule->add;
+}
+
+void add_lost_event(LostChanges& lost, const JsonValue& event) {
+    const LossAdder adder{lost, event};
+    const LossRule* const rule = find_loss_rule(text_at(event, "type"));
+    const bool is_known = rule != std::end(loss_rules) &&
+                          std::cmp_equal(number_at(event, "version").value_or(1), event_version) &&
+                          (!rule->kind.notice || parse_key_id(text_at(adder.data, "keyId")));
+    if (is_known && (!rule->add || (adder.*rule->add)())) return;
+    adder.list();
+    lost.others.back().is_understood = false;
+}
+
+const JsonValue& value_at(const JsonValue& object, std::string_view name) {
+    static const JsonValue null;
+    const JsonValue* const member = object.find(name);
+    return member ? *member : null;
+}
+
+void put_member(JsonValue& object, std::string_view name, JsonValue value) {
+    std::erase_if(object.items, [name](const JsonValue& member) { return member.name == name; });
+    add_member(object, name, std::move(value));
+}
+
+}}  // namespace keyledger::tools

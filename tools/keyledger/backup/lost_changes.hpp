@@ -1,0 +1,69 @@
+#pragma once
+// What the events that only the other copy has add up to, for each key, workspace and webhook.
+// In `keys compare`, "here" is the server's ledger, and "there" is the other copy.
+
+#include "tools/keyledger/terminal/json_build.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace keyledger { inline namespace tools {
+
+struct LostRecord {
+    std::string workspace;
+    std::string created;  // the data of its creation as JSON text, if that is lost too
+    // The members that changed, with their first and their last value.
+    JsonValue before = json_object(), after = json_object();
+    // These describe the newest of the events.
+    std::uint64_t seq = 0;
+    std::string time, reason;
+};
+
+// Exports have no digests, so the hint identifies a token.
+struct LostRotation {
+    std::string hint;
+    std::uint64_t version = 0;
+    Timestamp time{}, older_valid_until{};
+};
+
+struct LostKey : LostRecord {
+    bool revoked = false;
+    std::optional<bool> suspended;
+    std::vector<LostRotation> rotations;
+    std::uint64_t credits = 0, cost = 0;
+};
+
+// An event that concerns the whole ledger.
+struct LostEvent : LostRecord {
+    std::string type;
+    bool is_understood = true;
+};
+
+struct LostChanges {
+    std::map<std::string, LostKey> keys;  // and accounts, by ID
+    std::map<std::string, LostRecord> workspaces, webhooks;
+    std::vector<LostEvent> others;
+    std::uint64_t checks = 0;
+    std::uint64_t shared_until =
+        0;  // both copies have the changes before this event, and no others
+    // False if the caller may not read the server's events. All changes of the other copy are then
+    // taken as lost, and only those can be compared that the present state shows.
+    bool is_exact = true;
+};
+
+// Whether events of this type are a server's bookkeeping, whose loss changes nothing for anybody.
+bool is_bookkeeping(std::string_view type);
+
+// Adds an event as the API shows it. Changes must come oldest first; checks may come at any time.
+void add_lost_event(LostChanges& lost, const JsonValue& event);
+
+// The member of that name, or JSON's null.
+const JsonValue& value_at(const JsonValue& object, std::string_view name);
+// Adds or replaces a member.
+void put_member(JsonValue& object, std::string_view name, JsonValue value);
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,121 @@
+#include "tools/keyledger/backup/other_copy.hpp"
+
+#include "ledger/stored/event_codec.hpp"
+#include "projections/export/event_json.hpp"
+#include "replication/raft/raft_tail.hpp"
+#include "tools/keyledger/datadir/data_directory.hpp"
+#include "tools/keyledger/input/input_file.hpp"
+#include "tools/keyledger/terminal/json_build.hpp"
+#include "tools/keyledger/terminal/progress.hpp"
+
+#include <filesystem>
+#include <string_view>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+constexpr std::size_t read_bytes_at_once = std::size_t{1024} * 1024;
+
+OtherEvent other_event_of(Event event) {
+    OtherEvent other{event.envelope.seq, std::string(type_name(event.body)), {}};
+    other.document = [kept = std::move(event)] {
+        std::string text;
+        append_event(text, kept, {});
+        return parse_answer(text);
+    };
+    return other;
+}
+
+std::optional<Failure> read_other_directory(const std::string& data, const TakeOtherEvent& take) {
+    if (auto failure = why_no_ledger(data, Access::read)) return failure;
+    if (const auto irregular = irregular_in(data)) return Failure{*irregular, ExitCode::integrity};
+    const OpenedLedger ledger = open_ledger_to_read(data, {});
+    if (!ledger.log) return Failure{ledger.problem, ledger.exit_code};
+    const auto unreadable = [&data](std::uint64_t seq) {
+        return Failure{"event " + std::to_string(seq) + " of " + data +
+                           " is damaged, or needs a newer version of keyledger",
+                       ExitCode::integrity};
+    };
+    ProgressLine progress;
+    const std::uint64_t all = ledger.log->next_seq();
+    const auto cursor = ledger.log->scan(0);
+    while (const auto item = cursor->next()) {
+        auto event = decode(item->leaf, item->personal);
+        if (!event) return unreadable(item->seq);
+        if (!take(other_event_of(*std::move(event)))) return {};
+        progress.show({.doing = "read",
+                       .done = item->seq,
+                       .things = "events",
+                       .bytes_done = item->seq,
+                       .bytes_all = all});
+    }
+    if (cursor->fault()) return Failure{cursor->fault()->what, ExitCode::integrity};
+    // A node that was killed may have its last events only in the Raft log.
+    std::uint64_t seq = all;
+    for (const StoredEvent& stored : events_behind(*ledger.log)) {
+        auto event = decode(stored.leaf, stored.personal);
+        if (!event) return unreadable(seq);
+        if (!take(other_event_of(*std::move(event)))) return {};
+        ++seq;
+    }
+    return {};
+}
+
+// Checks are most of an export, so only the members before their rows are parsed here.
+std::optional<JsonValue> head_of_exported(std::string_view line) {
+    const std::size_t data = line.find(R"(,"data":{"node":)");
+    if (data != line.npos && line.ends_with("]}") && line.find(R"({"seq":)", 1) == line.npos) {
+        auto head = parse_answer(std::string(line.substr(0, data)) + R"(,"data":{}})");
+        if (head && text_at(*head, "type") == KeysUsed::event_kind.name) return head;
+    }
+    return parse_answer(line);
+}
+
+std::optional<OtherEvent> other_event_in(std::string_view line) {
+    const auto head = head_of_exported(line);
+    const auto seq = head ? number_at(*head, "seq") : std::nullopt;
+    if (!seq || !head->find("data") || text_at(*head, "type").empty()) return {};
+    OtherEvent other{*seq, text_at(*head, "type"), {}};
+    other.document = [text = std::string(line)] { return parse_answer(text); };
+    return other;
+}
+
+std::optional<Failure> read_other_export(const std::string& name, const TakeOtherEvent& take) {
+    InputFile file(name);
+    TextFile text(file);
+    std::string rest;
+    std::uint64_t number = 0;
+    bool has_events = false;
+    for (bool more = true; more;) {
+        more = text.read(rest, read_bytes_at_once);
+        if (!more) rest += '\n';
+        std::size_t begin = 0;
+        for (std::size_t end = 0; (end = rest.find('\n', begin)) != rest.npos; begin = end + 1) {
+            ++number;
+            std::string_view line = std::string_view(rest).substr(begin, end - begin);
+            line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
+            if (line.empty()) continue;
+            auto event = other_event_in(line);
+            if (!event)
+                return Failure{name + ":" + std::to_string(number) +
+                               " is not an event in the format of `keyledger audit export`"};
+            has_events = true;
+            if (!take(*std::move(event))) return {};
+        }
+        rest.erase(0, begin);
+    }
+    if (!file.problem().empty()) return Failure{name + " can't be read: " + file.problem()};
+    if (!has_events) return Failure{name + " is empty, so nothing was compared"};
+    return {};
+}
+
+}  // namespace
+
+std::optional<Failure> read_other_copy(const std::string& from, const TakeOtherEvent& take) {
+    std::error_code error;
+    return std::filesystem::is_directory(from, error) ? read_other_directory(from, take)
+                                                      : read_other_export(from, take);
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,162 @@
+#include "tools/keyledger/backup/repairs.hpp"
+
+#include "ledger/base/clock.hpp"
+#include "ledger/stored/event_codec.hpp"
+#include "tools/keyledger/terminal/progress.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+constexpr std::size_t ids_in_a_call_max = 10'000;
+
+JsonValue body_with(std::string_view name, JsonValue value) {
+    JsonValue body = json_object();
+    add_member(body, name, std::move(value));
+    return body;
+}
+
+class Repairer {
+public:
+    explicit Repairer(Api& api) : api_(api) {}
+
+    ExitCode run(std::vector<PlannedRepair> repairs) {
+        const auto is_batched = [](const PlannedRepair& planned) {
+            return planned.turn == RepairTurn::key && planned.repair.ends;
+        };
+        std::map<std::string, std::vector<std::string>> batches;
+        for (const PlannedRepair& planned : repairs) {
+            if (!is_batched(planned)) continue;
+            std::vector<std::string>& ids = batches[planned.workspace];
+            if (ids.size() == ids_in_a_call_max) revoke(planned.workspace, std::exchange(ids, {}));
+            ids.push_back(planned.id);
+        }
+        for (const auto& [slug, ids] : batches) revoke(slug, ids);
+        std::erase_if(repairs, is_batched);
+        std::ranges::stable_sort(repairs, {}, &PlannedRepair::turn);
+        for (const PlannedRepair& planned : repairs) repair_one(planned);
+        return api_.fail(grouped(revoked_) + " revoked" +
+                             (restricted_ > 0 ? ", " + grouped(restricted_) + " restricted" : ""),
+                         worst_);
+    }
+
+private:
+    void revoke(const std::string& slug, const std::vector<std::string>& ids) {
+        const std::string target = "/v1/workspaces/" + url_encoded(slug) + "/keys:revoke";
+        if (send("POST", target, body_with("ids", json_array(ids))) == 200) revoked_ += ids.size();
+    }
+
+    void repair_one(const PlannedRepair& planned) {
+        const std::string id = url_encoded(planned.id);
+        const Repair& repair = planned.repair;
+        const std::size_t failures_before = failures_;
+        std::size_t* done = &restricted_;
+        etag_ = '"' + std::to_string(planned.revision) + '"';
+        if (planned.turn == RepairTurn::workspace) {
+            send("PATCH", "/v1/workspaces/" + id, repair.patch);
+        } else if (planned.turn == RepairTurn::webhook) {
+            send(repair.ends ? "DELETE" : "PATCH", "/v1/webhooks/" + id, repair.patch);
+        } else if (repair.ends) {
+            send("POST", "/v1/keys/" + id + ":revoke");
+            done = &revoked_;
+        } else {
+            restrict_key("/v1/keys/" + id, planned);
+        }
+        if (failures_ == failures_before)
+            ++*done;
+        else
+            api_.fail(planned.id + " still differs from the other copy", worst_);
+    }
+
+    void restrict_key(const std::string& path, const PlannedRepair& planned) {
+        const Repair& repair = planned.repair;
+        bool suspends = repair.suspends;
+        // The server refuses some values, such as an expiry before the key's start.
+        if (!repair.patch.items.empty()) suspends |= send("PATCH", path, repair.patch) == 400;
+        if (repair.scopes)
+            suspends |= send("PUT", path + "/scopes", body_with("scopes", *repair.scopes)) == 400;
+        if (suspends && send("POST", path + ":suspend") == 200)
+            api_.fail(planned.id + " is suspended", ExitCode::success);
+        if (!repair.ended_versions.empty()) end_older_tokens(path, repair);
+        if (!repair.current_token_end) return;
+        const Timestamp now = server_time_at(api_.ask(api_.call("GET", "/livez")));
+        const Duration grace = std::max(*repair.current_token_end - now, Duration{});
+        const JsonValue body = body_with("grace", json_text(ledger::to_text(grace)));
+        // Under maxKeyLifetime, a rotation extends the key's life.
+        if (send("POST", path + ":rotate", body) == 200 && planned.expiry.kind != JsonKind::null)
+            send("PATCH", path, body_with("expiresAt", planned.expiry));
+    }
+
+    void end_older_tokens(const std::string& path, const Repair& repair) {
+        std::vector<std::string> digests;
+        if (repair.keeps_older_token) digests = digests_of(path, repair.ended_versions);
+        if (digests.size() == repair.ended_versions.size())
+            send("POST", "/v1/tokens:revoke", body_with("digests", json_array(digests)));
+        else
+            send("POST", path + ":retire");
+    }
+
+    // Only the stored bytes of an event have a digest. Leaves out those that it can't read.
+    std::vector<std::string> digests_of(const std::string& path,
+                                        const std::vector<std::uint64_t>& versions) {
+        std::vector<std::string> seqs, digests;
+        api_.each_item(path + "/events", {}, [&](const JsonValue& event) {
+            const auto version = number_at(value_at(event, "data"), "secretVersion");
+            if (version && std::ranges::count(versions, *version) > 0)
+                seqs.push_back(value_at(event, "seq").text);
+            return std::optional<ExitCode>();
+        });
+        for (const std::string& seq : seqs) {
+            HttpCall call = api_.call("GET", "/v1/ledger/entries/" + url_encoded(seq));
+            call.headers.push_back({"Accept", "application/octet-stream"});
+            const auto event = decode(api_.ask_patiently(call).body, {});
+            if (!event) continue;
+            if (const auto* created = std::get_if<KeyCreated>(&event->body))
+                digests.push_back("sha256:" + to_hex(view_of(created->digest)));
+            if (const auto* rotated = std::get_if<KeyRotated>(&event->body))
+                digests.push_back("sha256:" + to_hex(view_of(rotated->digest)));
+        }
+        return digests;
+    }
+
+    // Returns the status. A request that sets values is conditional, so that it can't undo a
+    // restriction that somebody has added since the comparison.
+    int send(const std::string& method, const std::string& target, JsonValue body = json_object()) {
+        const std::string done = target.ends_with(":revoke") ? "revoked" : "restricted";
+        add_member(body, "reason",
+                   json_text(api_.line().value("reason").value_or(
+                       "already " + done + " in another copy of this ledger")));
+        HttpCall call = api_.call(method, target, to_json(body));
+        if (method == "PATCH" || method == "PUT") call.headers.push_back({"If-Match", etag_});
+        const HttpAnswer answer = api_.ask(call);
+        if (method == "DELETE" && answer.status == 204) return answer.status;
+        if (const Understood understood = api_.understand(answer, {}); !understood.value) {
+            worst_ = understood.exit_code;
+            ++failures_;
+            return answer.status == 200 ? 0 : answer.status;
+        }
+        etag_ = answer.header("ETag");
+        return answer.status;
+    }
+
+    Api& api_;
+    std::string etag_;
+    std::size_t revoked_ = 0, restricted_ = 0, failures_ = 0;
+    ExitCode worst_ = ExitCode::success;
+};
+
+}  // namespace
+
+ExitCode run_repairs(Api& api, std::vector<PlannedRepair> repairs) {
+    return Repairer(api).run(std::move(repairs));
+}
+
+Timestamp server_time_at(const HttpAnswer& answer) {
+    const auto date = answer.date();
+    return date ? Timestamp(*date + std::chrono::seconds(1)) : system_clock().now();
+}
+
+}}  // namespace keyledger::tools

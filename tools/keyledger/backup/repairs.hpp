@@ -1,0 +1,31 @@
+#pragma once
+// Sends the requests that repeat the other copy's restrictions.
+
+#include "tools/keyledger/api/api.hpp"
+#include "tools/keyledger/backup/differences.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace keyledger { inline namespace tools {
+
+// The order of repairs. A workspace's new settings could forbid a change of its keys, and the
+// caller may lose its own access.
+enum class RepairTurn : std::uint8_t { key, workspace, webhook, admin_key, caller };
+
+struct PlannedRepair {
+    RepairTurn turn = RepairTurn::key;
+    std::string id, workspace;
+    std::uint64_t revision = 0;  // that was compared
+    JsonValue expiry;            // that a key must have afterwards
+    Repair repair;
+};
+
+// Continues after a failure, and prints what failed and how much was done.
+ExitCode run_repairs(Api& api, std::vector<PlannedRepair> repairs);
+
+// The server's time at an answer, rounded up.
+Timestamp server_time_at(const HttpAnswer& answer);
+
+}}  // namespace keyledger::tools
