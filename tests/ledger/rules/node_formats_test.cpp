@@ -104,6 +104,10 @@ TEST_CASE("a ledger takes on format 3 with the first event that needs it") {
     CHECK(agreed(ledger) == 3);
     CHECK(ledger.ledger().replayed().node_formats == ledger.ledger().view.node_formats);
     ledger.when(AddNode{node(5), 2}).then(Refusal::node_too_old);
+    // A node that is still joining doesn't take the format away.
+    ledger.and_given(dawn, stated(node(5)));
+    bind.settings.resource = Resource{"agent", "2"};
+    CHECK(ledger.when(bind).result());
 }
 
 TEST_CASE("what a node's earlier ledger was read by does not count once it is alone") {

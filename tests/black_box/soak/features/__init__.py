@@ -1,0 +1,1 @@
+"""What clients do during the soak test, and what must be true at its end."""

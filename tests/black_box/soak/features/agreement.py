@@ -1,0 +1,39 @@
+"""All nodes have one history, give the same answers, and pass an audit."""
+
+import itertools
+
+from harness.cluster import Node
+
+from soak.feature import Feature
+from soak.world import WORKSPACE, assert_settles
+
+
+class Agreement(Feature):
+    def answers_of(self, node: Node, newest: int) -> dict:
+        world = self.world
+        events = world.items("/v1/events", node=node)
+        return {
+            "events": [event for event in events if event["seq"] <= newest],
+            "keys": world.items(f"{WORKSPACE}/keys", node=node),
+            "accounts": world.items(f"{WORKSPACE}/accounts", node=node),
+            "usage": world.get(f"{WORKSPACE}/usage?bucket=1d&since=-300d", node)["items"],
+        }
+
+    def differences(self) -> list[str]:
+        newest = self.world.call("GET", WORKSPACE).seq
+        first, *others = (self.answers_of(node, newest) for node in self.world.nodes)
+        assert len(others) == 2 and all(first.values())
+        return [
+            f"{name}: {ours} != {theirs}"
+            for other in others
+            for name in first
+            for ours, theirs in itertools.zip_longest(first[name], other[name])
+            if ours != theirs
+        ]
+
+    def check(self) -> None:
+        assert_settles(self.differences)
+
+    def check_disks(self) -> None:
+        for node in self.world.nodes:
+            self.world.audit(node.data)
