@@ -1,5 +1,7 @@
 #include "http/admin/find_tokens_handler.hpp"
 
+#include "http/admin/masked_texts.hpp"
+#include "http/admin/shown_tokens.hpp"
 #include "http/responses/documents.hpp"
 #include "http/responses/usage_json.hpp"
 #include "ledger/base/json_writer.hpp"
@@ -56,7 +58,7 @@ void write_found(JsonWriter& writer, const Found& found, const UsageCounts& uses
 }
 
 void write_slice(JsonWriter& writer, const AdminDoor& door, const Caller& caller,
-                 std::span<const Digest> digests) {
+                 std::span<const Digest> digests, const MaskedTexts& masked, std::size_t first) {
     std::vector<std::optional<Found>> all;
     std::vector<KeyId> keys;
     for (const Digest& digest : digests) {
@@ -71,34 +73,35 @@ void write_slice(JsonWriter& writer, const AdminDoor& door, const Caller& caller
         } else {
             writer.field("key", nullptr);
         }
+        masked.write(writer, first + i, all[i].has_value());
         writer.end_object();
     }
 }
 
 }  // namespace
 
-KnownDigest known_to(const AdminDoor& door, const Caller& caller) {
-    return [&door, &caller](const Digest& digest) {
-        const ReadGuard reading = door.tables().read();
-        const KeyEntry* entry = door.tables().find_digest(digest);
-        return entry && !is_bound_elsewhere(caller, entry->workspace.slug);
-    };
-}
-
 asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     if (!door.has_type(exchange, BodyType::json)) co_return;
     std::optional<Parsed<std::vector<Digest>>> digests;
-    const KnownDigest is_known = known_to(door, caller);
-    const auto read = [&] { digests = parse_find_tokens(exchange.request.body, is_known); };
-    co_await door.work_on_body(exchange, read);
-    if (answer_faults(exchange, *digests)) co_return;
+    const bool has_old_hashes = needs_tokens(door, caller);
+    std::vector<TokenRemains> remains;
+    const auto read = [&](const TokenLookup& lookup) {
+        digests = parse_find_tokens(exchange.request.body, lookup, &remains);
+    };
+    const std::optional<ApiError> doubt = co_await read_tokens(door, exchange, &caller, read);
+    if (!digests || answer_faults(exchange, *digests)) co_return;
+    if (doubt) co_return answer_unavailable(exchange, *doubt);
+    const bool lacks_tokens = has_old_hashes && remains.empty();
+    MaskedTexts masked(std::move(remains));
+    co_await masked.find_candidates(door, caller);
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().key("items").begin_array();
     std::span<const Digest> left(**digests);
     const auto show_more = [&] {
         const std::size_t taken = std::min(left.size(), tokens_per_turn);
-        write_slice(writer, door, caller, left.first(taken));
+        const std::size_t first = (*digests)->size() - left.size();
+        write_slice(writer, door, caller, left.first(taken), masked, first);
         left = left.subspan(taken);
         return !left.empty() && body.size() <= found_bytes_max;
     };
@@ -107,7 +110,9 @@ asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange, const Cal
         answer_problem(exchange, ApiError::too_large);
         co_return;
     }
-    writer.end_array().end_object();
+    writer.end_array();
+    if (lacks_tokens) writer.field("needsTokens", true);
+    writer.end_object();
     append_header(exchange.response.headers, "Cache-Control", "no-store");
     answer_json(exchange, 200, std::move(body));
 }

@@ -5,9 +5,6 @@
 
 namespace keyledger { inline namespace http {
 
-// Whether any key that the caller may see has a token. Both outlive it; any thread.
-KnownDigest known_to(const AdminDoor& door, const Caller& caller);
-
 // For each token or digest the key that it belongs to, and its uses of late. No use is counted.
 boost::asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange, const Caller& caller);
 

@@ -1,10 +1,12 @@
 #include "http/admin/import_handler.hpp"
 
 #include "http/admin/imported_keys.hpp"
+#include "http/hashes/hash_search.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
 #include <future>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -13,6 +15,36 @@
 namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
+
+namespace {
+
+// Notes the pepper in each HMAC's recipe, and refuses prefixes that don't tell keys apart.
+FaultList admit_old_hashes(const OldHashes& hashes, ImportKeys& import) {
+    FaultList faults;
+    std::map<std::string, std::size_t> added;
+    const ReadGuard reading = hashes.tables.read();
+    for (std::size_t i = 0; i < import.keys.size(); ++i) {
+        CreateKey& key = import.keys[i];
+        // A known hash is refused later, unless the request is a repeat.
+        if (key.old_hash.empty() || hashes.tables.find_digest(key.digest)) continue;
+        const std::string item = "/items/" + std::to_string(i);
+        HashRecipe recipe = *parse_recipe(key.old_hash);
+        const std::size_t known =
+            hashes.tables.old_hashes().keys_with_prefix(recipe.prefix, import.workspace);
+        if (!recipe.prefix.empty() && known + ++added[recipe.prefix] > keys_per_prefix_max)
+            faults.add(item + "/prefix", FieldProblem::prefix_too_common);
+        if (recipe.scheme != HashScheme::hmac_sha256) continue;
+        if (hashes.peppers.empty()) {
+            faults.add(item + "/hash", FieldProblem::hash_needs_pepper);
+            continue;
+        }
+        recipe.pepper = hashes.peppers.front().fingerprint;
+        key.old_hash = ledger::to_text(recipe);
+    }
+    return faults;
+}
+
+}  // namespace
 
 asio::awaitable<void> import_keys(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     if (!door.workspace_in_path(exchange, caller)) co_return;
@@ -30,6 +62,10 @@ asio::awaitable<void> import_keys(AdminDoor& door, Exchange& exchange, const Cal
         body = parse_import(exchange.request.body, door.now());
         if (!*body) return;
         import.keys = std::move((*body)->items);
+        if (FaultList faults = admit_old_hashes(door.old_hashes(), import); !faults.empty()) {
+            body = std::move(faults);
+            return;
+        }
         made = name_keys(import, door.now(), door.random());
         idempotency = hashed.get();
     };

@@ -1,7 +1,8 @@
 #include "http/admin/incident_handlers.hpp"
 
-#include "http/admin/find_tokens_handler.hpp"
+#include "http/admin/masked_texts.hpp"
 #include "http/admin/owned_keys.hpp"
+#include "http/admin/shown_tokens.hpp"
 #include "http/responses/usage_json.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/unicode.hpp"
@@ -187,15 +188,24 @@ std::vector<DigestResult> revocation_results(const AdminDoor& door,
 asio::awaitable<void> revoke_tokens(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     if (!door.has_type(exchange, BodyType::json)) co_return;
     std::optional<Parsed<RevokeTokensBody>> body;
-    const KnownDigest is_known = known_to(door, caller);
-    const auto read = [&] { body = parse_revoke_tokens(exchange.request.body, is_known); };
-    co_await door.work_on_body(exchange, read);
-    if (answer_faults(exchange, *body)) co_return;
+    const auto read = [&](const TokenLookup& lookup) {
+        body = parse_revoke_tokens(exchange.request.body, lookup);
+    };
+    const std::optional<ApiError> doubt = co_await read_tokens(door, exchange, &caller, read);
+    if (!body || answer_faults(exchange, *body)) co_return;
+    const bool lacks_tokens = (*body)->shown == Shown::digests && needs_tokens(door, caller);
     const std::vector<Digest> digests = (*body)->digests;
-    Command command = RevokeDigests{std::move((*body)->digests), {}, (*body)->shown};
+    RevokeDigests found{std::move((*body)->digests), {}, (*body)->shown};
+    if (doubt) {
+        co_return co_await revoke_in_doubt(door, exchange, caller, std::move(found),
+                                           std::move((*body)->remarks), *doubt);
+    }
+    Command command = std::move(found);
     const auto receipt =
         co_await door.submit(exchange, caller, std::move(command), std::move((*body)->remarks));
     if (!receipt) co_return;
+    MaskedTexts masked(std::move((*body)->remains));
+    co_await masked.find_candidates(door, caller);
     std::vector<DigestResult> results;
     const auto find = [&] { results = revocation_results(door, digests, caller, *receipt); };
     co_await door.history_thread().once(find);
@@ -216,6 +226,7 @@ asio::awaitable<void> revoke_tokens(AdminDoor& door, Exchange& exchange, const C
             writer.field("digest", "sha256:" + to_hex(ledger::view_of(digests[shown + i])));
             write_text_or_null(writer.key("keyId"), key ? to_text(*key) : std::string());
             writer.field("result", to_text(slice[i].kind));
+            masked.write(writer, shown + i, key.has_value());
             if (key) {
                 const std::optional<PastKey> past = door.past().key_as_of(*key, receipt->seq);
                 write_text_or_null(writer.key("ended"), what_ended(slice[i].kind, past));
@@ -227,7 +238,9 @@ asio::awaitable<void> revoke_tokens(AdminDoor& door, Exchange& exchange, const C
         return shown < results.size();
     };
     co_await door.history_thread().run(show_more);
-    writer.end_array().end_object();
+    writer.end_array();
+    if (lacks_tokens) writer.field("needsTokens", true);
+    writer.end_object();
     answer_json(exchange, 200, std::move(answer));
 }
 

@@ -35,6 +35,7 @@ struct KeyFilter {
     std::optional<Timestamp> unused_since, expires_before, rotated_before;
     bool sessions = false;  // those alone; else they are left out
     bool accounts = false;  // likewise
+    std::optional<bool> old_hash;
     std::optional<KeyId> account;
     const Authority* customer = nullptr;     // only the keys within its bounds
     std::optional<std::set<KeyId>> forged;  // those alone, sessions or not
@@ -75,6 +76,7 @@ bool matches(const KeyFilter& filter, const KeyState& key, const KeyUse& use,
         return false;
     if (key.is_account() != filter.accounts) return false;
     if (filter.account && settings.account != filter.account) return false;
+    if (filter.old_hash && has_old_hash(key, now) != *filter.old_hash) return false;
     if (!has_status(filter, status_of(key, now))) return false;
     if (filter.environment && key.environment != *filter.environment) return false;
     if (filter.owner && tidied(settings.owner) != *filter.owner) return false;
@@ -117,6 +119,7 @@ KeyFilter read_filter(QueryReader& query, Timestamp now) {
     filter.unused_since = query.time("unusedSince", now, TimeRole::past);
     filter.expires_before = query.time("expiresBefore", now, TimeRole::future);
     filter.rotated_before = query.time("rotatedBefore", now, TimeRole::past);
+    filter.old_hash = query.boolean("oldHash");
     filter.sessions = query.boolean("sessions").value_or(false);
     if (query.boolean("forged").value_or(false)) filter.forged.emplace();
     if (const std::optional<std::string> account = query.text("account", filter_bytes_max)) {
@@ -278,7 +281,7 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, const Calle
     QueryReader query(exchange.request.query,
                       {"limit", "cursor", "asOf", "status", "environment", "owner", "scope", "q",
                        "unusedSince", "expiresBefore", "rotatedBefore", "sessions", "order",
-                       "account", "forged"});
+                       "account", "forged", "oldHash"});
     const Page page = read_page(query);
     const std::optional<AskedMoment> as_of = query.moment("asOf", now);
     KeyFilter filter = read_filter(query, now);

@@ -27,6 +27,8 @@
 
 namespace keyledger { inline namespace http {
 
+struct OldHashes;
+
 enum class BodyType : std::uint8_t { json, merge_patch };
 
 // One for all HTTP threads. All outlive it.
@@ -34,14 +36,15 @@ class AdminDoor {
 public:
     AdminDoor(const Tables& tables, const History& history, Sequencer& sequencer,
               const Authenticator& authenticator, const Checker& checker, Random& random,
-              HistoryThread& history_thread)
+              HistoryThread& history_thread, OldHashes& old_hashes)
         : tables_(tables),
           history_(history),
           history_thread_(history_thread),
           sequencer_(sequencer),
           authenticator_(authenticator),
           checker_(checker),
-          random_(random) {}
+          random_(random),
+          old_hashes_(old_hashes) {}
 
     // A write: the caller, the body's remarks and the request's headers become the circumstances. A
     // refusal is answered, and there is no receipt. Raises the exchange's seq to the command's own.
@@ -107,6 +110,7 @@ public:
             co_await history_thread_.once(work);
         }
     }
+    OldHashes& old_hashes() const { return old_hashes_; }
     Random& random() const { return random_; }
     Timestamp now() const { return checker_.now(); }
 
@@ -132,6 +136,7 @@ private:
     const Authenticator& authenticator_;
     const Checker& checker_;
     Random& random_;
+    OldHashes& old_hashes_;
 };
 
 // These return true if the query or body has faults, which they have then answered.

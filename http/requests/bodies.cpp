@@ -2,6 +2,7 @@
 
 #include "http/requests/field_reader.hpp"
 #include "http/requests/key_settings.hpp"
+#include "ledger/values/old_hash.hpp"
 
 namespace keyledger { inline namespace http {
 namespace {
@@ -27,15 +28,56 @@ std::optional<Digest> read_digest(const JsonValue& value, const Place& place, Fa
     return digest;
 }
 
+void read_old_hash(const Members& members, FaultNotes& notes, CreateKey& command) {
+    const auto text = [&](std::string_view name) {
+        const JsonValue* value = members.optional(name);
+        if (value && value->kind != JsonKind::string)
+            notes.add(members.at(name), FieldProblem::not_a_string);
+        return value ? std::string_view(value->text) : std::string_view();
+    };
+    const std::string_view encoded = text("hash"), prefix = text("prefix");
+    const JsonValue* skips = members.optional("hashSkipsPrefix");
+    const auto parsed = parse_old_hash(
+        encoded, prefix,
+        skips && read_boolean(*skips, members.at("hashSkipsPrefix"), notes).value_or(false));
+    if (const auto* hash = std::get_if<OldHash>(&parsed)) {
+        command.digest = hash->stand_in;
+        command.old_hash = ledger::to_text(hash->recipe);
+        return;
+    }
+    switch (std::get<HashFault>(parsed)) {
+        case HashFault::unreadable:
+            return notes.add(members.at("hash"), FieldProblem::not_a_hash);
+        case HashFault::too_costly:
+            return notes.add(members.at("hash"), FieldProblem::hash_too_costly);
+        case HashFault::needs_prefix:
+        case HashFault::bad_prefix:
+            return notes.add(members.at("prefix"), FieldProblem::not_a_token_prefix);
+    }
+}
+
 CreateKey read_imported_key(const JsonValue& value, const Place& place, FaultNotes& notes,
                             Timestamp now) {
-    const Members members(value, place, notes, {"digest", "environment", "scopes"}, all_settings);
+    const Members members(
+        value, place, notes,
+        {"digest", "environment", "scopes", "remaining", "hash", "prefix", "hashSkipsPrefix"},
+        all_settings);
     CreateKey command;
     command.origin = Origin::imported;
-    if (const JsonValue* digest = members.required("digest")) {
+    if (members.optional("hash")) {
+        if (members.optional("digest"))
+            notes.add(place, FieldProblem::both_fields, {"digest, hash"});
+        read_old_hash(members, notes, command);
+    } else if (const JsonValue* digest = members.required("digest")) {
+        for (const std::string_view name : {"prefix", "hashSkipsPrefix"})
+            if (members.optional(name)) notes.add(members.at(name), FieldProblem::unknown_field);
         command.digest = read_digest(*digest, members.at("digest"), notes).value_or(Digest{});
     }
     read_new_key(members, notes, now, command);
+    if (const JsonValue* remaining = members.optional("remaining")) {
+        command.remaining =
+            read_whole_number(*remaining, members.at("remaining"), notes, 0, quota_limit_max);
+    }
     return command;
 }
 

@@ -6,6 +6,7 @@
 #include "http/requests/own_names.hpp"
 #include "ledger/base/time.hpp"
 #include "ledger/rules/command.hpp"
+#include "ledger/values/token_finder.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -57,10 +58,11 @@ struct RevokeKeysBody {
 
 // Of texts in which tokens leaked: nothing of a text is kept but digests.
 inline constexpr std::size_t leaked_text_bytes_max = 8 * 1024;
-// Whether a key has that token. Without one, texts are not looked into.
-using KnownDigest = std::function<bool(const Digest&)>;
+// Returns the digest by which the tables know a token, if a key has it. Without a look-up, texts
+// are not searched.
+using TokenLookup = std::function<std::optional<Digest>(std::string_view token)>;
 // The digests of the known tokens that stand in a text, each once.
-std::vector<Digest> known_tokens_in(std::string_view text, const KnownDigest& is_known);
+std::vector<Digest> known_tokens_in(std::string_view text, const TokenLookup& lookup);
 
 // One for each text or digest, in their order: the first known token that stands in the text, else
 // the whole text. Behind them all other known tokens of the texts.
@@ -68,6 +70,7 @@ struct RevokeTokensBody {
     std::vector<Digest> digests;
     Shown shown = Shown::digests;
     Remarks remarks;
+    std::vector<TokenRemains> remains{};  // of each text
 };
 
 // `now` is what relative times such as "30d" count from.
@@ -78,10 +81,10 @@ Parsed<RotateBody> parse_rotate(std::string_view body);
 Parsed<Remarks> parse_remarks(std::string_view body);
 Parsed<RevokeKeysBody> parse_revoke_keys(std::string_view body);
 Parsed<RevokeTokensBody> parse_revoke_tokens(std::string_view body,
-                                             const KnownDigest& is_known = {});
+                                             const TokenLookup& lookup = {});
 // Like those of the tokens to revoke.
-Parsed<std::vector<Digest>> parse_find_tokens(std::string_view body,
-                                              const KnownDigest& is_known = {});
+Parsed<std::vector<Digest>> parse_find_tokens(std::string_view body, const TokenLookup& lookup = {},
+                                              std::vector<TokenRemains>* remains = nullptr);
 
 // "sha256:" and 64 hexadecimal digits.
 std::optional<Digest> parse_digest(std::string_view text);

@@ -55,7 +55,7 @@ void read_owner_or_ids(const JsonValue& json, FaultNotes& notes, RevokeKeysBody&
 
 class LeakedTexts {
 public:
-    explicit LeakedTexts(const KnownDigest& is_known) : is_known_(is_known) {}
+    explicit LeakedTexts(const TokenLookup& lookup) : lookup_(lookup) {}
 
     void read_text(const JsonValue& value, const Place& place, FaultNotes& notes) {
         if (is_leaked_text(value, place, notes)) take(value.text);
@@ -78,18 +78,19 @@ public:
 private:
     void take(std::string_view text) {
         std::vector<Digest> found;
-        if (is_known_) found = known_tokens_in(text, is_known_);
+        if (lookup_) found = known_tokens_in(text, lookup_);
         of_texts_.push_back(found.empty() ? digest_of_token(text) : found.front());
         if (!found.empty()) further_.insert(further_.end(), found.begin() + 1, found.end());
     }
 
-    const KnownDigest& is_known_;
+    const TokenLookup& lookup_;
     std::vector<Digest> of_texts_, further_;
 };
 
 // One of the members "tokens" and "digests", of which one must be there.
 std::vector<Digest> read_tokens_or_digests(const Members& members, FaultNotes& notes,
-                                           const KnownDigest& is_known) {
+                                           const TokenLookup& lookup,
+                                           std::vector<TokenRemains>* remains) {
     const Place root;
     const JsonValue* named = either(members, root, notes, "tokens", "digests");
     if (!named) return {};
@@ -97,8 +98,12 @@ std::vector<Digest> read_tokens_or_digests(const Members& members, FaultNotes& n
     const auto* items = read_array(*named, place, notes, 1, items_per_command_max);
     if (!items) return {};
     const auto read = named->name == "tokens" ? &LeakedTexts::read_text : &LeakedTexts::read_digest;
-    LeakedTexts texts(is_known);
+    LeakedTexts texts(lookup);
     for (std::size_t i = 0; i < items->size(); ++i) (texts.*read)((*items)[i], {place, i}, notes);
+    if (remains && named->name == "tokens") {
+        remains->clear();
+        for (const JsonValue& item : *items) remains->push_back(token_remains(item.text));
+    }
     return std::move(texts).digests();
 }
 
@@ -116,13 +121,12 @@ bool is_leaked_text(const JsonValue& value, const Place& place, FaultNotes& note
     return false;
 }
 
-std::vector<Digest> known_tokens_in(std::string_view text, const KnownDigest& is_known) {
-    if (const Digest whole = digest_of_token(text); is_known(whole)) return {whole};
+std::vector<Digest> known_tokens_in(std::string_view text, const TokenLookup& lookup) {
+    if (const std::optional<Digest> whole = lookup(text)) return {*whole};
     std::vector<Digest> found;
     find_tokens(text, [&](std::string_view token, TokenForm) {
-        const Digest digest = digest_of_token(token);
-        if (is_known(digest) && std::ranges::find(found, digest) == found.end())
-            found.push_back(digest);
+        const std::optional<Digest> digest = lookup(token);
+        if (digest && std::ranges::find(found, *digest) == found.end()) found.push_back(*digest);
     });
     return found;
 }
@@ -131,7 +135,7 @@ Parsed<RevokeKeysBody> parse_revoke_keys(std::string_view body) {
     return read_body<RevokeKeysBody>(body, read_owner_or_ids);
 }
 
-Parsed<RevokeTokensBody> parse_revoke_tokens(std::string_view body, const KnownDigest& is_known) {
+Parsed<RevokeTokensBody> parse_revoke_tokens(std::string_view body, const TokenLookup& lookup) {
     return read_body<RevokeTokensBody>(
         body, [&](const JsonValue& json, FaultNotes& notes, RevokeTokensBody& into) {
             const Place root;
@@ -139,17 +143,18 @@ Parsed<RevokeTokensBody> parse_revoke_tokens(std::string_view body, const KnownD
             read_remarks(members, notes, into.remarks);
             if (json.kind != JsonKind::object) return;
             if (members.optional("tokens")) into.shown = Shown::tokens;
-            into.digests = read_tokens_or_digests(members, notes, is_known);
+            into.digests = read_tokens_or_digests(members, notes, lookup, &into.remains);
         });
 }
 
-Parsed<std::vector<Digest>> parse_find_tokens(std::string_view body, const KnownDigest& is_known) {
+Parsed<std::vector<Digest>> parse_find_tokens(std::string_view body, const TokenLookup& lookup,
+                                              std::vector<TokenRemains>* remains) {
     return read_body<std::vector<Digest>>(
         body, [&](const JsonValue& json, FaultNotes& notes, std::vector<Digest>& into) {
             const Place root;
             const Members members(json, root, notes, {"tokens", "digests"});
             if (json.kind != JsonKind::object) return;
-            into = read_tokens_or_digests(members, notes, is_known);
+            into = read_tokens_or_digests(members, notes, lookup, remains);
         });
 }
 

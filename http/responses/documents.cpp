@@ -1,6 +1,7 @@
 #include "http/responses/documents.hpp"
 
 #include "ledger/rules/quota.hpp"
+#include "ledger/values/old_hash.hpp"
 #include "projections/export/value_json.hpp"
 
 #include <algorithm>
@@ -97,6 +98,8 @@ void write_key_members(JsonWriter& writer, const KeyState& key, const KeyUse& us
     write_settings(writer, key.settings,
                    visible & extension_settings & present_settings(key.settings));
     if (key.is_account()) writer.field("origin", "account");
+    if (reader == KeyReader::administrator && has_old_hash(key, now))
+        writer.field("oldHash", scheme_in_recipe(key.imported_hash->recipe));
     const bool is_told = secrets.empty() && key.secrets.size() == 1;
     write_secrets(writer.key("secrets"), key, is_told ? SecretTimes{use.last_used_at} : secrets);
     writer.field("revision", key.revision).field("seq", key.seq);

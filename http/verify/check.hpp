@@ -13,6 +13,7 @@
 
 namespace keyledger { inline namespace http {
 
+class HashSearch;
 struct Request;
 
 // Whether the tables of this node showed all that the cluster had promised by then.
@@ -37,7 +38,7 @@ struct CheckRequest {
     std::string_view token;
     std::optional<Outcome> token_fault;  // missing or malformed: there is nothing to look up
     Question question;                   // workspace, environment, scopes, resource, address
-    std::uint64_t cost = 1;              // units of the key's quota
+    std::uint64_t cost = 1;              // for the key's usage, and its quota if it has one
     bool durable = false;                // committed before the answer, whatever the key
     bool spends = true;                  // takes from rate limit and quota, if it is valid
     bool of_own_resource = false;  // the resource asked about is the one that the key is bound to
@@ -57,6 +58,8 @@ struct Check {
     // The question as it was judged: for some keys, Checker adds the origin or the resource.
     const Question* question = &asked.question;
     std::optional<Digest> digest;  // of the token
+    // Null: keys with old hashes are unknown. If it ends with a doubt, nothing was decided.
+    HashSearch* search = nullptr;
 
     Outcome outcome = asked.token_fault.value_or(Outcome::unknown);
     bool needs_commit = false;  // not decided yet: the sequencer must (Checker::command_for)
@@ -77,7 +80,6 @@ struct Check {
     std::uint32_t rate_remaining = 0;
     Limit exceeded = Limit::none;  // the one that denied it: ask exceeded_limit()
     std::optional<std::int64_t> quota_remaining;
-    std::uint64_t paid = 0;  // units spent from those that are leased to this node
 };
 
 // `Check::exceeded` is set only where there was a choice, and never by a leader of an older

@@ -1,5 +1,6 @@
 #include "http/verify/checker.hpp"
 
+#include "http/hashes/hash_search.hpp"
 #include "http/verify/account_limits.hpp"
 #include "http/verify/browser.hpp"
 #include "ledger/base/characters.hpp"
@@ -67,6 +68,7 @@ void complete_question(Check& check) {
 void Checker::decide(Check& check, std::size_t thread, const Cluster* cluster) const {
     const ReadLease lease = cluster ? cluster->read_lease() : ReadLease{};
     look_up(check);
+    if (!check.key && check.search && check.search->doubt()) return;
     check.now = now();
     if (check.key) {
         check.outcome =
@@ -113,6 +115,12 @@ void Checker::look_up(Check& check) const {
             key = tables_.find_digest(*check.digest);
         }
     }
+    if (!key && check.search && tables_.old_hashes().was_ever_filled()) {
+        if (const auto found = check.search->find(token, check.question->workspace, now())) {
+            check.digest = found;
+            key = tables_.find_digest(*found);
+        }
+    }
     if (!key) {
         check.outcome = inspect_token(token) ? Outcome::unknown : Outcome::malformed;
         return;
@@ -152,7 +160,6 @@ bool Checker::pay_from_lease(Check& check) const {
         purses_.pay(*check.key, *check.state, check.rate, check.asked.cost, check.now);
     if (payment.kind == Kind::none) return false;
     if (payment.kind == Kind::rate_limited) check.outcome = Outcome::rate_limited;
-    if (payment.kind == Kind::paid) check.paid = check.asked.cost;
     check.rate_remaining = payment.rate_left;
     check.quota_remaining =
         quota_remaining(*quota, check.use, check.now) + static_cast<std::int64_t>(payment.left);
@@ -174,7 +181,7 @@ void Checker::count(const Check& check, bool spent, std::size_t thread) const {
                          .resource = resource,
                          .address = address ? &*address : nullptr,
                          .spends = spent,
-                         .cost = check.paid,
+                         .cost = spent ? check.asked.cost : 0,
                          .time = check.now});
 }
 

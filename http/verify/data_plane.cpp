@@ -1,7 +1,9 @@
 #include "http/verify/data_plane.hpp"
 
 #include "http/forward/leader.hpp"
+#include "http/hashes/hash_search.hpp"
 #include "http/verify/credential.hpp"
+#include "ledger/base/characters.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
@@ -47,8 +49,9 @@ bool DataPlane::answer_now(DataRoute route, std::string_view rest, Exchange& exc
     if (caller_credential(route, exchange.request, decoded).kind == CredentialKind::one)
         return false;
     if (!is_trusted(route, exchange)) return false;
-    use = answer_check(route, rest, {}, exchange);
-    return !use;
+    HashSearch search(old_hashes_, HashSearch::Purpose::check);
+    use = answer_check(route, rest, {}, search, exchange);
+    return !use && !search.must_wait();
 }
 
 // Verify and introspect name their caller in Authorization; authorize and ext-authz, where that is
@@ -78,7 +81,8 @@ bool DataPlane::is_trusted(DataRoute route, const Exchange& exchange) const {
 }
 
 std::optional<UseKey> DataPlane::answer_check(DataRoute route, std::string_view rest,
-                                              const Admitted& caller, Exchange& exchange) {
+                                              const Admitted& caller, HashSearch& search,
+                                              Exchange& exchange) {
     const ReadGuard reading = checker_.tables().read();
     CheckRequest asked;
     if (!reader_.read(route, rest, caller, exchange, asked)) return {};
@@ -88,10 +92,20 @@ std::optional<UseKey> DataPlane::answer_check(DataRoute route, std::string_view 
         answer_preflight(exchange);
         return {};
     }
+    check.search = &search;
     if (!asked.token_fault) checker_.decide(check, exchange.thread, exchange.read_leases);
+    if (const std::optional<ApiError> doubt = search.doubt()) [[unlikely]] {
+        if (!search.must_wait()) answer_unavailable(exchange, *doubt);
+        return {};
+    }
     if (check.needs_commit) {
         UseKey use = checker_.command_for(check);
+        // A retry must be recognized whether or not the stand-in was replaced in between.
+        const auto& imported = check.state->imported_hash;
+        if (imported && imported->stand_in == use.digest)
+            use.digest = digest_of_token(without_blanks(asked.token));
         if (route == DataRoute::verify && !reader_.read_idempotency(exchange, use)) return {};
+        use.digest = *check.digest;
         return use;
     }
     if (check.freshness == Freshness::stale) {
@@ -123,7 +137,12 @@ asio::awaitable<void> DataPlane::answer(DataRoute route, std::string_view rest, 
                               "Basic realm=\"keyledger\"");
             co_return;
         }
-        use = answer_check(route, rest, caller, exchange);
+        HashSearch search(old_hashes_, HashSearch::Purpose::check);
+        use = answer_check(route, rest, caller, search, exchange);
+        while (search.must_wait()) {
+            co_await search.wait();
+            use = answer_check(route, rest, caller, search, exchange);
+        }
         if (!use) co_return;
     }
     const Digest digest = use->digest;

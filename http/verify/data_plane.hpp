@@ -8,7 +8,8 @@
 //     Checker::decide            looks up, judges, spends and counts
 //     CheckWriter::write_answer  writes the answer
 //
-// A check that must wait, for a commit or for the caller's own key, enters by DataPlane::answer.
+// A check that must wait, for a commit, a slow hash or the caller's own key, enters by
+// DataPlane::answer.
 
 #include "http/responses/exchange.hpp"
 #include "http/verify/authenticate.hpp"
@@ -30,15 +31,18 @@
 
 namespace keyledger { inline namespace http {
 
+struct OldHashes;
+
 // One for all HTTP threads. All outlive it.
 class DataPlane {
 public:
     DataPlane(const Checker& checker, const CallerTrust& trust, const Authenticator& authenticator,
-              Sequencer& sequencer, std::size_t threads)
+              Sequencer& sequencer, OldHashes& old_hashes, std::size_t threads)
         : checker_(checker),
           trust_(trust),
           authenticator_(authenticator),
           sequencer_(sequencer),
+          old_hashes_(old_hashes),
           reader_(checker.tables(), trust),
           writer_(checker.tables(), threads) {}
 
@@ -63,9 +67,11 @@ private:
                                        Admitted& caller);
     std::optional<bool> answers_stale(DataRoute route, std::string_view rest,
                                       const Admitted& caller, Exchange& exchange) const;
-    // Reads, decides and answers; or returns what must be committed first.
+    // Reads, decides and answers; or returns what must be committed first; or leaves a search that
+    // must be waited for.
     std::optional<UseKey> answer_check(DataRoute route, std::string_view rest,
-                                       const Admitted& caller, Exchange& exchange);
+                                       const Admitted& caller, HashSearch& search,
+                                       Exchange& exchange);
     void answer_committed(DataRoute route, std::string_view rest, const Admitted& caller,
                           const Digest& digest, const UseVerdict& verdict, Exchange& exchange);
 
@@ -73,6 +79,7 @@ private:
     const CallerTrust& trust_;
     const Authenticator& authenticator_;
     Sequencer& sequencer_;
+    OldHashes& old_hashes_;
     CheckReader reader_;
     CheckWriter writer_;
 };

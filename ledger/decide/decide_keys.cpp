@@ -4,10 +4,12 @@
 #include "ledger/decide/inheritance.hpp"
 #include "ledger/decide/key_change.hpp"
 #include "ledger/decide/key_lifetime.hpp"
+#include "ledger/decide/opening_balance.hpp"
 #include "ledger/decide/owner_bounds.hpp"
 #include "ledger/decide/shared_limits.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "ledger/rules/sign_in.hpp"
+#include "ledger/values/old_hash.hpp"
 #include "ledger/values/scope.hpp"
 
 #include <boost/unordered/unordered_flat_set.hpp>
@@ -117,6 +119,10 @@ Result<void> require_fit_for(const Circumstances& given, const std::string& work
     return Rejection{Refusal::unknown_account, "/account"};
 }
 
+const char* digest_field(const CreateKey& command) {
+    return command.old_hash.empty() ? "/digest" : "/hash";
+}
+
 Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& workspace,
                       const CreateKey& command) {
     if (!find_environment(workspace, command.environment)) {
@@ -129,7 +135,11 @@ Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& works
                        .scopes = in_canonical_order(command.scopes),
                        .origin = command.origin,
                        .digest = command.digest,
-                       .hint = command.hint};
+                       .hint = command.hint,
+                       .old_hash = command.old_hash};
+    // Callers are authenticated before their bodies are read, which can't wait for a hash.
+    if (!command.old_hash.empty() && workspace.slug == system_slug)
+        return Rejection{Refusal::workspace_reserved, "/hash"};
     StatedSettings& settings = created.settings;
     if (given.authority && workspace.slug == system_slug) {
         KeySettings bounded = command.settings;
@@ -145,7 +155,7 @@ Result<Draft> drafted(const Circumstances& given, const WorkspaceDocument& works
     TRY(require_fit_for(given, workspace.slug, settings, command.settings));
     TRY(require_readable(given, settings.quota, format_need(created)));
     if (given.state.key_of_digest(command.digest))
-        return Rejection{Refusal::digest_taken, "/digest"};
+        return Rejection{Refusal::digest_taken, digest_field(command)};
     return on_new_key_stream(workspace.slug, std::move(created));
 }
 
@@ -202,10 +212,11 @@ Result<Decision> decision_on(const Circumstances& given, const ImportKeys& comma
             return rejection;
         }
         if (!seen.insert(command.keys[i].digest).second) {
-            return Rejection{Refusal::digest_taken, item() + "/digest"};
+            return Rejection{Refusal::digest_taken, item() + digest_field(command.keys[i])};
         }
         decision.events.push_back(std::move(*draft));
     }
+    TRY(open_balances(given, command, decision.events));
     return decision;
 }
 
@@ -309,6 +320,21 @@ Result<Decision> decision_on(const Circumstances& given, const RetireSecrets& co
                                                     .digest = current.digest,
                                                     .hint = current.hint,
                                                     .older_valid_until = given.now}));
+}
+
+// Edges ask for this too. Without the proof, one could give every unused key a token of its own.
+Result<Decision> decision_on(const Circumstances& given, const RehashKeys& command) {
+    boost::unordered_flat_set<Digest, KeyedDigestHash> seen;
+    Decision decision;
+    for (const KeyRehashed& rehashed : command.keys) {
+        const KeyState* key = given.state.key(rehashed.key);
+        if (!key || !can_be_rehashed(*key) || given.state.key_of_digest(rehashed.digest) ||
+            stand_in_of(rehashed.proof) != key->imported_hash->stand_in)
+            continue;
+        if (seen.insert(rehashed.proof).second && seen.insert(rehashed.digest).second)
+            decision.events.push_back(on_key_stream(*key, rehashed));
+    }
+    return decision;
 }
 
 Result<Decision> decision_on(const Circumstances& given, const SuspendKey& command) {

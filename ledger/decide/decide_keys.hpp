@@ -12,6 +12,7 @@ Result<Decision> decision_on(const Circumstances& given, const ChangeKey& comman
 Result<Decision> decision_on(const Circumstances& given, const CreditKey& command);
 Result<Decision> decision_on(const Circumstances& given, const RotateKey& command);
 Result<Decision> decision_on(const Circumstances& given, const RetireSecrets& command);
+Result<Decision> decision_on(const Circumstances& given, const RehashKeys& command);
 Result<Decision> decision_on(const Circumstances& given, const SuspendKey& command);
 Result<Decision> decision_on(const Circumstances& given, const ResumeKey& command);
 Result<Decision> decision_on(const Circumstances& given, const RevokeKey& command);

@@ -53,8 +53,12 @@ void end_secrets(const KeyState& key, const std::set<Digest>& ended, Timestamp n
 
 class TokenRevocation {
 public:
-    TokenRevocation(const Circumstances& given, const RevokeDigests& command)
-        : given_(given), digests_(command.digests.begin(), command.digests.end()) {}
+    TokenRevocation(const Circumstances& given, const RevokeDigests& command) : given_(given) {
+        // A token may be named by the stand-in that its digest has replaced.
+        for (const Digest& digest : command.digests)
+            if (const KeyState* key = key_of_token(given, digest))
+                digests_.insert(find_secret(*key, digest)->digest);
+    }
 
     DigestResult take(const Digest& digest) {
         using Kind = DigestResult::Kind;
@@ -85,7 +89,7 @@ private:
     }
 
     const Circumstances& given_;
-    const std::set<Digest> digests_;
+    std::set<Digest> digests_;
     std::set<KeyId> revoked_;
     std::set<KeyId> narrowed_;  // those that lost older secrets alone
 };

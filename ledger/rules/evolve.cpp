@@ -23,6 +23,13 @@ void rotate(KeyState& key, const KeyRotated& rotated, Timestamp time) {
     key.rotated_at = time;
 }
 
+void rehash(KeyState& key, const KeyRehashed& rehashed) {
+    if (!key.imported_hash) return;
+    key.imported_hash->recipe.clear();
+    for (Secret& secret : key.secrets)
+        if (secret.digest == key.imported_hash->stand_in) secret.digest = rehashed.digest;
+}
+
 }  // namespace
 
 KeySettings changed_settings(KeySettings now, const KeyChanged& changed) {
@@ -46,6 +53,8 @@ void assign_born(KeyState& key, const Envelope& envelope, const KeyCreated& crea
     key.created_at = envelope.time;
     key.rotated_at = key.suspended_at = key.revoked_at = std::nullopt;
     key.origin = created.origin;
+    key.imported_hash.reset();
+    if (!created.old_hash.empty()) key.imported_hash = {created.old_hash, created.digest};
     key.secrets.clear();
     key.secrets.push_back({.version = 1,
                            .digest = created.digest,
@@ -65,6 +74,7 @@ void evolve(KeyState& key, const Event& event, const Digest& leaf) {
                        assign_settings(key.settings, changed.after, changed.changed);
                    },
                    [&](const KeyRotated& rotated) { rotate(key, rotated, time); },
+                   [&](const KeyRehashed& rehashed) { rehash(key, rehashed); },
                    [&](const KeySuspended&) { key.suspended_at = time; },
                    [&](const KeyResumed&) { key.suspended_at.reset(); },
                    [&](const KeyRevoked&) { key.revoked_at = time; },

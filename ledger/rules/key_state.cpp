@@ -31,7 +31,19 @@ std::string_view to_text(KeyStatus status) {
 const Secret* find_secret(const KeyState& key, const Digest& digest) {
     const auto found = std::find_if(key.secrets.rbegin(), key.secrets.rend(),
                                     [&](const Secret& secret) { return secret.digest == digest; });
-    return found == key.secrets.rend() ? nullptr : &*found;
+    if (found != key.secrets.rend()) return &*found;
+    if (!key.imported_hash || key.imported_hash->stand_in != digest) return nullptr;
+    // Only the imported token has no hint.
+    const auto imported = std::find_if(key.secrets.rbegin(), key.secrets.rend(),
+                                       [](const Secret& secret) { return secret.hint.empty(); });
+    return imported == key.secrets.rend() ? nullptr : &*imported;
+}
+
+Timestamp old_hash_end(const KeyState& key) {
+    const auto& hash = key.imported_hash;
+    if (!hash || hash->recipe.empty() || key.revoked_at) return Timestamp::min();
+    const Secret* secret = find_secret(key, hash->stand_in);
+    return secret ? secret->valid_until.value_or(Timestamp::max()) : Timestamp::min();
 }
 
 std::optional<Timestamp> token_rotated_at(const KeyState& key) {

@@ -29,6 +29,13 @@ struct Secret {
     friend bool operator==(const Secret&, const Secret&) = default;
 };
 
+// Of a key that was imported with another system's hash (ledger/values/old_hash.hpp).
+struct ImportedHash {
+    std::string recipe;  // empty once the token's SHA-256 has replaced the stand-in
+    Digest stand_in{};   // names the token afterwards too, so that it can't be imported again
+    friend bool operator==(const ImportedHash&, const ImportedHash&) = default;
+};
+
 // Whether a key was minted here, or only its digest was brought in. An account holds limits that
 // keys share; it is stored as a key whose digest is random, so that no token opens it.
 enum class Origin : std::uint8_t { minted, imported, account };
@@ -60,6 +67,7 @@ struct KeyState {
     // Leaf hash of that event, which the next one in its stream names: through it, of all before
     // it, and of the commitments that stand for erasable values.
     Digest head{};
+    std::optional<ImportedHash> imported_hash{};
     bool is_account() const { return origin == Origin::account; }
     friend bool operator==(const KeyState&, const KeyState&) = default;
 };
@@ -72,8 +80,18 @@ std::string_view to_text(KeyStatus status);
 // Whether it is revoked or past its expiry, even if its status says that it is suspended.
 bool has_ended(const KeyState& key, Timestamp now);
 
-// The secret with that digest, ended or not; null if it is none of the key's.
+// The secret with that digest or stand-in, ended or not; null if it is none of the key's.
 const Secret* find_secret(const KeyState& key, const Digest& digest);
+
+// When a token whose SHA-256 isn't known yet stops working for good. An expiry doesn't count,
+// because it can be extended. Without such a token, this is the earliest possible time.
+Timestamp old_hash_end(const KeyState& key);
+inline bool has_old_hash(const KeyState& key, Timestamp now) {
+    return now < old_hash_end(key);
+}
+inline bool can_be_rehashed(const KeyState& key) {
+    return old_hash_end(key) != Timestamp::min();
+}
 
 // When the key got its current token, if it was made with another one. KeyState::rotated_at may be
 // later: a token is stated again where only an older one was ended (decide_revocations.cpp).

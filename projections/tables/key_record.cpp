@@ -207,11 +207,19 @@ std::string_view KeyRecord::owner() const {
     return in.bytes(in.number());
 }
 
-bool KeyRecord::has_allowed_origins() const {
+std::uint64_t KeyRecord::flags() const {
     RecordReader in(bytes().substr(2 * digest_bytes));
     in.number();
     in.number();
-    return (in.number() & extension_flag(Setting::allowed_origins)) != 0;
+    return in.number();
+}
+
+bool KeyRecord::has_imported_hash() const {
+    return (flags() & imported_hash) != 0;
+}
+
+bool KeyRecord::has_allowed_origins() const {
+    return (flags() & extension_flag(Setting::allowed_origins)) != 0;
 }
 
 // Nearly all are asked for their current one.

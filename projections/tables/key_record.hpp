@@ -60,10 +60,12 @@ public:
     // KeySettings::owner, without reading the rest.
     std::string_view owner() const;
     bool has_allowed_origins() const;
+    bool has_imported_hash() const;
 
 private:
     explicit KeyRecord(std::string_view bytes);
     static const KeyRecord* copy(std::string_view bytes);
+    std::uint64_t flags() const;
 
     std::uint32_t size_;  // of the bytes, which follow
 };

@@ -103,6 +103,11 @@ void append_setting(std::string& out, const Resource& resource) {
     append_text(out, resource.id);
 }
 
+void append_setting(std::string& out, const ImportedHash& hash) {
+    append_text(out, hash.recipe);
+    append_digest(out, hash.stand_in);
+}
+
 void append_setting(std::string& out, const KeyId& id) {
     out.append(id.uuid.begin(), id.uuid.end());
 }
@@ -142,6 +147,7 @@ void append_facts(std::string& out, const KeyState& key) {
     append_number(out, key.seq);
     append_digest(out, key.head);
     append_newer_facts(out, key.settings);
+    if (key.imported_hash) append_setting(out += 'h', *key.imported_hash);
 }
 
 void append_use(std::string& out, const KeyUse& use) {

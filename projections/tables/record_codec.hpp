@@ -18,7 +18,7 @@
 
 namespace keyledger { inline namespace projections {
 
-inline constexpr std::uint32_t record_format_version = 11;
+inline constexpr std::uint32_t record_format_version = 12;
 
 // All of a key but its erasable values, whose commitments its head covers: for the tables' digest.
 void append_facts(std::string& out, const KeyState& key);
@@ -39,6 +39,7 @@ void append_setting(std::string& out, const RateLimit& rate);
 void append_setting(std::string& out, const QuotaLimit& quota);
 void append_setting(std::string& out, const AddressRange& range);
 void append_setting(std::string& out, const Resource& resource);
+void append_setting(std::string& out, const ImportedHash& hash);
 void append_setting(std::string& out, const KeyId& id);
 template <class Value>
 void append_setting(std::string& out, const std::optional<Value>& value) {

@@ -22,11 +22,13 @@ inline constexpr std::uint64_t quota_lease = 1U << 11;
 inline constexpr std::uint64_t quota_calendar = 1U << 12;  // in place of a window
 inline constexpr std::uint64_t of_account = 1U << 15;
 
+inline constexpr std::uint64_t imported_hash = 1U << 16;
+
 // Extensions take the free bits from 13 on, in the order of Setting.
 constexpr std::uint64_t extension_flag(Setting setting) {
     const auto index = static_cast<unsigned>(setting) - static_cast<unsigned>(first_extension);
     const std::uint64_t flag = quota_calendar << (index + 1);
-    return flag < of_account ? flag : flag << 1;
+    return flag < of_account ? flag : flag << 2;
 }
 inline constexpr std::uint64_t flags_end = extension_flag(static_cast<Setting>(settings_count));
 
@@ -42,6 +44,7 @@ template <class Key, class Visit>
     visit(1U << 7, key.settings.not_before);
     visit(1U << 8, key.settings.allowed_ranges);
     visit(1U << 9, key.settings.resource);
+    visit(imported_hash, key.imported_hash);
     for_each_field<first_extension>(
         [&](const auto& field) { visit(extension_flag(field.setting), field.of(key.settings)); });
 }
@@ -87,6 +90,10 @@ struct FlaggedReader {
     void read(AddressRange& range) {
         std::ranges::copy(in.bytes(range.base.bytes.size()), range.base.bytes.begin());
         range.prefix_bits = static_cast<std::uint8_t>(in.number(prefix_bits_max));
+    }
+    void read(ImportedHash& hash) {
+        in.text(hash.recipe);
+        std::ranges::copy(in.bytes(hash.stand_in.size()), hash.stand_in.begin());
     }
     void read(Resource& resource) {
         in.text(resource.kind);

@@ -119,6 +119,13 @@ KeyEntry& Tables::add_key(const KeyId& id, WorkspaceEntry& workspace, const KeyR
     by_id_.insert(hash_of(id), keys_.size() - 1);
     workspace.keys.emplace_back(&entry);
     if (record->has_allowed_origins()) origins_.add(entry.state());
+    if (record->has_imported_hash()) {
+        const KeyState state = entry.state();
+        old_hashes_.update(nullptr, state);
+        // In a snapshot, the stand-in may no longer be among the key's digests.
+        if (state.imported_hash->recipe.empty())
+            by_digest_.insert(hash_of(state.imported_hash->stand_in), keys_.size() - 1);
+    }
     return entry;
 }
 
@@ -139,6 +146,8 @@ void Tables::apply_life_cycle(const Event& event, const KeyId& id, const Digest&
         secret_uses_.begin(now.state, now.use);
         now.secrets.push_back(hash_of(rotated->digest));
     }
+    if (const auto* rehashed = std::get_if<KeyRehashed>(&event.body))
+        now.secrets.push_back(hash_of(rehashed->digest));
     const auto* changed = std::get_if<KeyChanged>(&event.body);
     now.has_new_owner |= changed && changed->has(Setting::owner);
     evolve(now.use, now.state, event);
@@ -148,11 +157,15 @@ void Tables::apply_life_cycle(const Event& event, const KeyId& id, const Digest&
 void Tables::show_changed() {
     if (!changing_) return;
     KeyEntry& entry = *changing_->entry;
+    std::optional<KeyState> imported;
+    if (changing_->state.imported_hash) imported = entry.state();
     set_state(entry, changing_->state);
     set_use(entry, changing_->use);
     // New secrets must be found as soon as the state shows them, and not before.
     for (const std::uint64_t secret : changing_->secrets)
         by_digest_.insert(secret, number_of(entry));
+    // An old hash leaves its index only once the token's SHA-256 can be found.
+    if (imported) old_hashes_.update(&*imported, changing_->state);
     if (changing_->has_new_owner) owners_.note_change(entry);
     changing_.reset();
 }

@@ -17,6 +17,7 @@
 #include "projections/tables/growing_array.hpp"
 #include "projections/tables/key_record.hpp"
 #include "projections/tables/number_index.hpp"
+#include "projections/tables/old_hash_index.hpp"
 #include "projections/tables/origin_index.hpp"
 #include "projections/tables/owner_index.hpp"
 #include "projections/tables/packed_use.hpp"
@@ -120,7 +121,7 @@ public:
     // --- any thread ---
     ReadGuard read() const { return ReadGuard(reclaimer_); }
     const KeyEntry* find_key(const KeyId& id) const;
-    // The key one of whose secrets, ended or not, has that digest.
+    // The key one of whose secrets, ended or not, has that digest or stand-in.
     const KeyEntry* find_digest(const Digest& digest) const;
     const WorkspaceEntry* find_workspace(std::string_view slug) const;
     const GrowingArray<WorkspaceEntry>& workspaces() const { return workspaces_; }
@@ -151,6 +152,7 @@ public:
     const Grants& grants() const { return grants_; }
     const SecretUses& secret_uses() const { return secret_uses_; }
     const OriginIndex& origins() const { return origins_; }
+    const OldHashIndex& old_hashes() const { return old_hashes_; }
     // Filled on demand, by the thread that needs it.
     OwnerIndex& owners() const { return owners_; }
 
@@ -270,6 +272,7 @@ private:
     SecretUses secret_uses_;
     mutable OwnerIndex owners_;
     OriginIndex origins_;
+    OldHashIndex old_hashes_;
     std::atomic<std::uint64_t> applied_{0};
     std::atomic<std::int64_t> ledger_time_{0};
     SharedValue<MemberNodes> nodes_{std::make_shared<const MemberNodes>()};

@@ -38,6 +38,9 @@ std::vector<EventBody> bodies_of(const Command& command) {
                           [](const RecordHistoryReads& c) {
                               return std::vector<EventBody>(c.reads.begin(), c.reads.end());
                           },
+                          [](const RehashKeys& c) {
+                              return std::vector<EventBody>(c.keys.begin(), c.keys.end());
+                          },
                           [](const RecordStart& c) { return std::vector<EventBody>{c.start}; },
                           [](const RecordStop& c) { return std::vector<EventBody>{c.stop}; },
                           [](const AddNode& c) { return std::vector<EventBody>{c.added}; },
@@ -93,6 +96,12 @@ bool join(Command& command, bool is_first, EventBody body) {
                 if (reads) reads->reads.push_back(std::move(read));
                 return reads != nullptr;
             },
+            [&](const KeyRehashed& rehashed) {
+                if (is_first) command = RehashKeys{};
+                auto* rehash = std::get_if<RehashKeys>(&command);
+                if (rehash) rehash->keys.push_back(rehashed);
+                return rehash != nullptr;
+            },
             [&](LedgerStarted& start) { return begin(RecordStart{std::move(start)}); },
             [&](const LedgerStopped& stop) { return begin(RecordStop{stop}); },
             [&](NodeAdded& added) { return begin(AddNode{std::move(added)}); },
@@ -118,6 +127,7 @@ bool join(Command& command, bool is_first, EventBody body) {
 bool may_be_passed(const Command& command) {
     return std::holds_alternative<RecordUses>(command) ||
            std::holds_alternative<RecordHistoryReads>(command) ||
+           std::holds_alternative<RehashKeys>(command) ||
            std::holds_alternative<RecordStart>(command) ||
            std::holds_alternative<RecordStop>(command) ||
            std::holds_alternative<AddNode>(command) ||
@@ -138,8 +148,8 @@ std::string encode_passed(const Submission& said, Random& salts) {
     std::vector<StoredEvent> events;
     for (EventBody& body : bodies_of(said.command)) {
         Event event{.envelope = {}, .body = std::move(body)};
-        if (const auto* created = std::get_if<KeyCreated>(&event.body))
-            event.envelope.stream = {.kind = StreamKind::key, .key = created->key};
+        if (const KeyId* key = key_of(event.body))
+            event.envelope.stream = {.kind = StreamKind::key, .key = *key};
         event.envelope.actor = said.actor;
         event.envelope.reason = said.reason;
         if (events.empty()) event.envelope.idempotency = said.idempotency;

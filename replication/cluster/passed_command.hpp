@@ -14,8 +14,8 @@ namespace keyledger { inline namespace replication {
 
 // Who leads can say it for another node: uses, reads, starts and stops, leases of quotas, who a
 // node is, that the log's key was rotated there, that it has deleted what was erased, and that a
-// new root key is wanted, whatever other key it names. What else a node says of its own it says
-// when it leads.
+// new root key is wanted, whatever other key it names; also first uses of keys with old hashes.
+// What else a node says of its own it says when it leads.
 bool may_be_passed(const Command& command);
 
 // An upper bound on the size of the row in an event.

@@ -145,6 +145,8 @@ void PendingView::apply(const Event& event, const Digest& leaf) {
         evolve(counting(body.key), state, event);
         evolve(state, event, leaf);
         digests_[state.secrets.back().digest] = body.key;
+        if (const auto* rehashed = std::get_if<KeyRehashed>(&event.body))
+            digests_[rehashed->digest] = body.key;
     };
     std::visit(Overloaded{
                    [&](const WorkspaceCreated& e) { on_workspace(e.document.slug); },

@@ -320,7 +320,10 @@ TEST_CASE("known tokens take the places of the texts around them, and others com
     const auto found =
         parse_find_tokens(R"({"tokens":["a=imported-secret-1&b=imported-secret-2","nothing known",)"
                           R"("imported-secret-3\n"]})",
-                          [&](const Digest& digest) { return keys.contains(digest); });
+                          [&](std::string_view token) {
+                              const Digest digest = digest_of_token(token);
+                              return keys.contains(digest) ? std::optional(digest) : std::nullopt;
+                          });
     REQUIRE(found);
     CHECK(*found == std::vector<Digest>{digest_of_token("imported-secret-1"),
                                         digest_of_token("nothing known"),

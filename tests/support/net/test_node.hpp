@@ -5,6 +5,7 @@
 #include "http/application.hpp"
 #include "http/door/history_thread.hpp"
 #include "http/forward/follower_requests.hpp"
+#include "http/hashes/hash_search.hpp"
 #include "http/server/server.hpp"
 #include "ledger/rocksdb/rocksdb_log.hpp"
 #include "replication/commit/applier.hpp"
@@ -136,6 +137,7 @@ private:
     const CallerTrust trust_;
     const PortalSessions portals_;
     const Authenticator authenticator_;
+    OldHashes old_hashes_;
     DataPlane data_;
     HistoryThread history_thread_;
     AdminDoor admin_door_;

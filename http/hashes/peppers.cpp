@@ -1,0 +1,34 @@
+#include "http/hashes/peppers.hpp"
+
+#include "ledger/base/characters.hpp"
+#include "ledger/base/sha256.hpp"
+#include "ledger/values/old_hash_text.hpp"
+
+#include <algorithm>
+#include <optional>
+
+namespace keyledger { inline namespace http {
+
+std::variant<std::vector<Pepper>, std::string> parse_peppers(std::string_view text) {
+    constexpr std::string_view utf8_mark = "\xef\xbb\xbf", hex_label = "hex:";
+    constexpr std::size_t peppers_max = 8;  // an unknown token is hashed with each
+    if (text.starts_with(utf8_mark)) text.remove_prefix(utf8_mark.size());
+    std::vector<Pepper> peppers;
+    while (!text.empty()) {
+        const std::string_view line = without_blanks(take_hash_field(text, '\n'));
+        if (line.empty()) continue;
+        if (!is_utf8(line) || std::ranges::any_of(line, [](unsigned char c) { return c < ' '; }))
+            return "it must be UTF-8 text without control characters; write other bytes as hex:...";
+        const std::optional<std::string> bytes = line.starts_with(hex_label)
+                                                     ? from_hex(line.substr(hex_label.size()))
+                                                     : std::string(line);
+        if (!bytes || bytes->empty()) return "hex: must be followed by pairs of hexadecimal digits";
+        const Digest mark = hmac_sha256(*bytes, "keyledger pepper\n");
+        peppers.push_back({*bytes, load_u32(ledger::view_of(mark)) >> 16});
+    }
+    if (peppers.empty() || peppers.size() > peppers_max)
+        return "it must have from 1 to 8 peppers, one on each line";
+    return peppers;
+}
+
+}}  // namespace keyledger::http
