@@ -98,6 +98,13 @@ TEST_CASE("a denial from a window that has just ended doesn't cost the whole nex
     CHECK(late.retry_after() == 1);
 }
 
+TEST_CASE("a node whose tables are behind the leader's denial asks for the whole wait") {
+    const Case behind{.quota = QuotaLimit{.limit = 5, .window = 24h},
+                      .outcome = Outcome::quota_exceeded,
+                      .is_refilled = true};
+    CHECK(behind.retry_after() == 57'600);
+}
+
 TEST_CASE("nobody is asked to wait for a quota that never refills") {
     const Case for_ever{.quota = QuotaLimit{.limit = 5, .window = {}},
                         .outcome = Outcome::quota_exceeded};
