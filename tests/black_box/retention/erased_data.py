@@ -1,6 +1,7 @@
 """Whether personal data is still in a data directory."""
 
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
@@ -12,12 +13,15 @@ PATH = "/v1/erasures"
 
 def rows_of(directory):
     """All rows in the files of a RocksDB, older ones of a key too. Blocks are compressed."""
+    # As text, sst_dump would cut each row at its first zero byte.
+    scan = ["--command=scan", "--output_hex"]
     dumped = subprocess.run(
-        [tool("sst_dump", "rocksdb-tools"), f"--file={directory}", "--command=scan"],
+        [tool("sst_dump", "rocksdb-tools"), f"--file={directory}", *scan],
         capture_output=True,
         timeout=120,
     )
-    return dumped.stdout
+    rows = re.findall(r"^'(\w*)' seq:.* => (\w*)$", dumped.stdout.decode(), re.MULTILINE)
+    return b"\n".join(bytes.fromhex(key + value) for key, value in rows)
 
 
 def files_with(directory, words):

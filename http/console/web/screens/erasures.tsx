@@ -11,7 +11,7 @@ import * as text from '../text';
 
 // Shows nothing until there is an erasure.
 export function Erasures(): ReactElement | null {
-  const pages = usePages<Erasure>('erasures', 20);
+  const pages = usePages<Erasure>('erasures?', 20);
   useRefresh(pages.again);
   const [first] = pages.items;
   if (!first) return null;
