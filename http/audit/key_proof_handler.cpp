@@ -134,7 +134,7 @@ asio::awaitable<void> prove_key(const AdminDoor& door, const ProofSources& sourc
     if (removal.until > 0) covers = std::max(covers, removal.until - 1);
     const std::shared_ptr<const SealedHeads> sealed = sources.sealer.sealed(published->head.size);
     if (!sealed || sealed->at_seq < covers || removal.seq >= published->head.size) {
-        if (sealed) sources.sealer.cover(covers);
+        sources.sealer.cover(covers);
         answer_not_covered_yet(exchange);
         co_return;
     }

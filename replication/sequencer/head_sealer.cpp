@@ -78,27 +78,26 @@ void HeadSealer::run() {
     begin_thread("heads", Pace::busy);
     const std::optional<std::uint64_t> shown = begin_with_tables();
     if (!shown || !follow(*shown)) return;
-    bool first = true;
-    std::uint64_t sealed_until = 0;
     std::optional<std::uint64_t> wanted = 0;
     while (wanted && follow(tables_.applied())) {
         const bool leads = leads_();
-        if (leads && (first || keeper_->is_changed() || *wanted > sealed_until)) {
+        if (!leads) sealed_until_ = 0;
+        if (leads && (sealed_until_ == 0 || keeper_->is_changed() || *wanted > sealed_until_))
             seal();
-            sealed_until = keeper_->next_seq();
-        }
-        first = !leads;
-        wanted = wait(sealed_until);
+        wanted = wait(leads);
     }
 }
 
-// Until the next seal is due or wanted. Up to where it is wanted, or nothing if the thread must
-// stop.
-std::optional<std::uint64_t> HeadSealer::wait(std::uint64_t sealed_until) {
+// Waits until a seal is due or wanted, or this node has become the leader. Returns up to where one
+// is wanted, or nothing if the thread must stop.
+std::optional<std::uint64_t> HeadSealer::wait(bool has_led) {
+    const auto due = std::chrono::steady_clock::now() + interval_;
     const Duration least = std::min<Duration>(interval_, wanted_at_most_every);
     std::unique_lock lock(mutex_);
-    wake_.wait_for(lock, least, [this] { return stopping_; });
-    wake_.wait_for(lock, interval_ - least, [&] { return stopping_ || wanted_ > sealed_until; });
+    do {
+        wake_.wait_for(lock, least, [this] { return stopping_; });
+    } while (!has_led && !stopping_ && !leads_() && std::chrono::steady_clock::now() < due);
+    if (has_led) wake_.wait_until(lock, due, [&] { return stopping_ || wanted_ > sealed_until_; });
     if (stopping_) return {};
     return std::exchange(wanted_, 0);
 }
@@ -160,9 +159,13 @@ void HeadSealer::seal() {
         SealedHeads{.heads = keeper_->seal(), .at_seq = keeper_->next_seq() - 1, .seq = 0});
     const StreamHeadsSealed event{
         .root = sealed->heads->root(), .keys = sealed->heads->keys(), .at_seq = sealed->at_seq};
+    sealed_until_ = keeper_->next_seq();
     sequencer_.submit_own(SealStreamHeads{event}, [this, sealed](const Submitted& submitted) {
         const auto* receipt = std::get_if<Receipt>(&submitted);
-        if (!receipt) return;
+        if (!receipt) {
+            sealed_until_ = 0;  // so that the next request tries again
+            return;
+        }
         sealed->seq = receipt->seq;
         const std::uint64_t provable = provable_();
         const std::scoped_lock lock(mutex_);

@@ -7,6 +7,7 @@
 #include "projections/tables/tables.hpp"
 #include "replication/sequencer/sequencer.hpp"
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -28,8 +29,8 @@ struct SealedHeads {
 
 // Has a thread of its own, which reads the new events from the log and hashes what has changed; the
 // ledger thread only writes the event. Seals once at a start, when it has hashed the heads of all
-// keys, and then after each interval in which something of a key has come. In a cluster only who
-// leads seals. All outlive it.
+// keys, and then after each interval in which something of a key has come. In a cluster only the
+// leader seals, beginning when it is elected. All outlive it.
 class HeadSealer {
 public:
     HeadSealer(const EventLog& log, const Tables& tables, Sequencer& sequencer, Duration interval,
@@ -61,7 +62,7 @@ private:
     // What the tables show by now; the newest event that any of it is of, nothing if it must stop.
     std::optional<std::uint64_t> begin_with_tables();
     bool is_stopping() const;
-    std::optional<std::uint64_t> wait(std::uint64_t sealed_until);
+    std::optional<std::uint64_t> wait(bool has_led);
     bool follow(std::uint64_t newest);
     void seal();
 
@@ -73,6 +74,7 @@ private:
     std::function<std::uint64_t()> provable_ = [] { return tree_size_max; };
     std::function<void(const LogFault&)> on_fault_;
     std::optional<StreamHeadsKeeper> keeper_;  // the thread's own, from its first steps on
+    std::atomic<std::uint64_t> sealed_until_ = 0;  // 0 while this leader has no seal of its own
 
     mutable std::mutex mutex_;
     std::condition_variable wake_;
