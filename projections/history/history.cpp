@@ -133,7 +133,7 @@ std::vector<std::uint64_t> History::key_events(const KeyId& key, std::uint64_t f
                   });
         return seqs;
     }
-    // Rows may still be there of uses and leases that a rule has removed.
+    // The rows and the tail may still have uses and leases that a rule has removed.
     const std::uint64_t uses_from = removed_uses(log_).until;
     const std::vector<RecordedUse> newest = with_tail({&key, 1}, [&] {
         seqs = first_listed_uses(log_, key, std::max(from, uses_from), limit);
@@ -151,7 +151,7 @@ std::vector<std::uint64_t> History::key_events(const KeyId& key, std::uint64_t f
     });
     const std::size_t in_rows = seqs.size();
     for (const RecordedUse& use : newest) {
-        if (use.seq >= from) seqs.push_back(use.seq);
+        if (use.seq >= std::max(from, uses_from)) seqs.push_back(use.seq);
     }
     // Life-cycle events have their rows at once, so that some are newer than the tail's first.
     merge_at(seqs, in_rows);
@@ -301,7 +301,7 @@ std::vector<std::uint64_t> History::newest_rows(const KeyId& key, std::uint64_t 
     });
     const std::size_t in_rows = found.size();
     for (const RecordedUse& use : newest) {
-        if (use.seq < end) found.push_back(use.seq);
+        if (use.seq >= uses_from && use.seq < end) found.push_back(use.seq);
     }
     // Leases have their rows at once, so that some are newer than the tail's first.
     merge_at(found, in_rows);
