@@ -127,8 +127,10 @@ void append_answer(std::string& out, const Response& response, const AnswerForm&
     if (!no_body) {
         if (response.stream == nullptr) {
             append_all(out, "Content-Length: ", Digits(response.body.size()), "\r\n");
-        } else if (!form.http_1_0) {
-            out.append("Transfer-Encoding: chunked\r\n");
+        } else {
+            // Without it, nginx holds a stream back until a buffer is full.
+            out.append("X-Accel-Buffering: no\r\n");
+            if (!form.http_1_0) out.append("Transfer-Encoding: chunked\r\n");
         }
     }
     if (form.close) {

@@ -105,7 +105,8 @@ TEST_CASE("a stream is chunked, and for HTTP/1.0 plain until the connection ends
     append_piece(out, std::string(300, 'x'), {});
     append_end(out, {});
     CHECK(out == start("200 OK") +
-                     "Content-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n"
+                     "Content-Type: text/plain\r\nX-Accel-Buffering: no\r\n"
+                     "Transfer-Encoding: chunked\r\n\r\n"
                      "5\r\nhello\r\n12c\r\n" +
                      std::string(300, 'x') + "\r\n0\r\n\r\n");
 
@@ -113,7 +114,9 @@ TEST_CASE("a stream is chunked, and for HTTP/1.0 plain until the connection ends
     out = written(response, old);
     append_piece(out, "hello", old);
     append_end(out, old);
-    CHECK(out == start("200 OK") + "Content-Type: text/plain\r\nConnection: close\r\n\r\nhello");
+    CHECK(out == start("200 OK") +
+                     "Content-Type: text/plain\r\nX-Accel-Buffering: no\r\n"
+                     "Connection: close\r\n\r\nhello");
 }
 
 TEST_CASE("every status that the service gives has its phrase") {

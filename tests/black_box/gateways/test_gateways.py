@@ -18,6 +18,7 @@ from gateways.browser_gateway_cases import WebPages
 from gateways.forged_requests import forged_headers
 from gateways.hostile_gateway_cases import HostileClients
 from gateways.limit_gateway_cases import SharedLimits
+from gateways.stream_cases import Streams
 
 CLIENT = "127.0.0.9"  # where the gateways' clients are; keyledger believes 127.0.0.1 alone
 CLOSED_SECONDS = 2 * PATIENCE  # a recipe says "a second"
@@ -51,6 +52,10 @@ def setUpModule():
 
 def bearer(token):
     return [("Authorization", "Bearer " + token)]
+
+
+class StreamsBehindNginx(Streams, LedgerCase):
+    """Here nginx stands in front of keyledger itself."""
 
 
 class Recipe(HostileClients, WebPages, SharedLimits):
