@@ -106,13 +106,21 @@ groups:
           summary: "A notice for the webhook {{ $labels.webhook }} is no longer retried"
           action: Fix the receiver; docs/webhooks.md, Send again, or skip.
 
+      - alert: KeyledgerWebhookGone
+        expr: max by (job, webhook) (keyledger_notices_gone) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The receiver of {{ $labels.webhook }} answered 410, so nothing is sent to it"
+          action: Repair it and test the webhook; docs/webhooks.md, Slow down, or stop.
+
       - alert: KeyledgerWebhookSecretMissing
         expr: max by (job, webhook) (keyledger_notices_secret_missing) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The webhook {{ $labels.webhook }} has no secret, so nothing is sent to it"
-          action: Replace it with a new one; docs/webhooks.md, Secrets.
+          action: Run `keyledger webhooks rotate ID`; docs/webhooks.md, Secrets.
 
       - alert: KeyledgerTokensTried
         expr: >-
@@ -156,3 +164,12 @@ groups:
         annotations:
           summary: "{{ $value }} nodes still have erased personal data in their files"
           action: "`keyledger erasures list -o json` names them; docs/erasure.md has the reasons."
+
+      # The metric is 0 before the first backup. 26 hours suit one backup every night.
+      - alert: KeyledgerBackupOld
+        expr: time() - max by (job) (keyledger_backup_last_success_timestamp_seconds) > 26 * 3600
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: No node has sent a backup for more than a day
+          action: Run `keyledger backup` by hand; docs/runbooks.md, Backups have stopped.

@@ -13,3 +13,21 @@ tests:
         exp_samples:
           - {labels: '{alertname="KeyledgerTokensTried"}', value: 1}
           - {labels: '{alertname="KeyledgerDiskFull"}', value: 1}
+
+  - name: backups stop, or never begin, while those of any one node are enough
+    interval: 5m
+    input_series:
+      - {series: 'keyledger_backup_last_success_timestamp_seconds{job="stopped"}', values: 3600x345}
+      - {series: 'keyledger_backup_last_success_timestamp_seconds{job="never"}', values: 0x345}
+      - {series: 'keyledger_backup_last_success_timestamp_seconds{job="nightly", instance="a"}', values: 0x345}
+      - {series: 'keyledger_backup_last_success_timestamp_seconds{job="nightly", instance="b"}', values: 3600x300 90000x45}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="KeyledgerBackupOld", alertstate="firing"})
+        eval_time: 1650m
+        exp_samples:
+          - {labels: '{job="never"}', value: 1}
+      - expr: count by (job) (ALERTS{alertname="KeyledgerBackupOld", alertstate="firing"})
+        eval_time: 1710m
+        exp_samples:
+          - {labels: '{job="never"}', value: 1}
+          - {labels: '{job="stopped"}', value: 1}
