@@ -1,5 +1,6 @@
 #include "http/leaks/leak_bodies.hpp"
 
+#include "http/json/loose_json.hpp"
 #include "http/requests/field_reader.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/log_value.hpp"
@@ -7,7 +8,6 @@
 #include "ledger/values/token_finder.hpp"
 
 #include <algorithm>
-#include <limits>
 #include <utility>
 
 namespace keyledger { inline namespace http {
@@ -17,9 +17,9 @@ namespace {
 constexpr std::string_view token_mark = "[token]";
 
 // A URL where a token was found may contain it, or another one that still works.
-std::string without_tokens(std::string_view text, const KnownDigest& is_known) {
+std::string without_tokens(std::string_view text, const TokenLookup& lookup) {
     const auto is_token = [&](std::string_view token, TokenForm form) {
-        return form == TokenForm::minted || is_known(digest_of_token(token));
+        return form == TokenForm::minted || lookup(token).has_value();
     };
     std::string clean(text);
     find_tokens(text, [&](std::string_view token, TokenForm form) {
@@ -61,7 +61,8 @@ void add_leak(RevokeDigests& command, const Digest& digest, std::string reason) 
 }
 
 void read_leak_items(const std::vector<JsonValue>& items, const Place& place, FaultNotes& notes,
-                     std::string_view source, const KnownDigest& is_known, RevokeDigests& into) {
+                     std::string_view source, const TokenLookup& lookup, LeakReport& report) {
+    RevokeDigests& into = report.command;
     RevokeDigests further;
     for (std::size_t i = 0; i < items.size(); ++i) {
         const Place item(place, i);
@@ -70,12 +71,13 @@ void read_leak_items(const std::vector<JsonValue>& items, const Place& place, Fa
             read_remark(members, "place", notes, leak_place_characters_max);
         const JsonValue* const token = members.required("token");
         if (!token || !is_leaked_text(*token, members.at("token"), notes)) continue;
-        const std::vector<Digest> found = known_tokens_in(token->text, is_known);
+        report.remains.push_back(token_remains(token->text));
+        const std::vector<Digest> found = known_tokens_in(token->text, lookup);
         if (found.empty()) {
             add_leak(into, digest_of_token(token->text), {});
             continue;
         }
-        const std::string reason = leak_reason(source, where, is_known);
+        const std::string reason = leak_reason(source, where, lookup);
         for (const Digest& digest : found)
             add_leak(&digest == found.data() ? into : further, digest, reason);
     }
@@ -83,45 +85,45 @@ void read_leak_items(const std::vector<JsonValue>& items, const Place& place, Fa
         add_leak(into, further.digests[i], std::move(further.reasons[i]));
 }
 
-std::string_view text_or_empty(const JsonValue& object, std::string_view name) {
-    const JsonValue* const member = object.find(name);
-    return member && member->kind == JsonKind::string ? std::string_view(member->text) : "";
-}
+struct GithubItem {
+    std::string token, type, url, source;
+};
 
-GithubMatch github_match(const JsonValue& item, const KnownDigest& is_known) {
-    const std::string_view token = text_or_empty(item, "token");
-    GithubMatch match{.hash = digest_of_token(token),
-                      .type = std::string(text_or_empty(item, "type")),
-                      .known = known_digest(token, is_known),
-                      .has_good_checksum = inspect_token(token).has_value(),
+GithubMatch github_match(const GithubItem& item, const TokenLookup& lookup) {
+    GithubMatch match{.hash = digest_of_token(item.token),
+                      .type = is_utf8(item.type) ? item.type : escape_controls(item.type),
+                      .known = known_digest(item.token, lookup),
+                      .has_good_checksum = inspect_token(item.token).has_value(),
                       .reason = {}};
+    if (!match.known && !match.has_good_checksum) {
+        // The match may include the bytes next to the token.
+        const std::vector<Digest> inside = known_tokens_in(item.token, lookup);
+        if (!inside.empty()) match.known = inside.front();
+    }
     if (!match.known) return match;
     std::string source = "GitHub secret scanning";
-    if (const std::string_view kind = text_or_empty(item, "source"); !kind.empty())
-        source.append(" (").append(kind).append(")");
-    match.reason = leak_reason(source, text_or_empty(item, "url"), is_known);
+    if (!item.source.empty()) source += " (" + item.source + ")";
+    match.reason = leak_reason(source, item.url, lookup);
     return match;
 }
 
 }  // namespace
 
-std::optional<Digest> known_digest(std::string_view token, const KnownDigest& is_known) {
-    for (const std::string_view text : {token, sanctum_secret(token)}) {
-        const Digest digest = digest_of_token(text);
-        if (!text.empty() && is_known(digest)) return digest;
-    }
-    return {};
+std::optional<Digest> known_digest(std::string_view token, const TokenLookup& lookup) {
+    if (const std::optional<Digest> digest = lookup(token)) return digest;
+    const std::string_view secret = sanctum_secret(token);
+    return secret.empty() ? std::nullopt : lookup(secret);
 }
 
 std::string leak_reason(std::string_view source, std::string_view place,
-                        const KnownDigest& is_known) {
+                        const TokenLookup& lookup) {
     std::string reason = "leak reported";
-    if (!source.empty()) reason += " by " + without_tokens(source, is_known);
-    if (!place.empty()) reason += ": " + without_tokens(place, is_known);
+    if (!source.empty()) reason += " by " + without_tokens(source, lookup);
+    if (!place.empty()) reason += ": " + without_tokens(place, lookup);
     return cut_to(escape_controls(reason), reason_bytes_max);
 }
 
-Parsed<LeakReport> parse_leak_report(std::string_view body, const KnownDigest& is_known) {
+Parsed<LeakReport> parse_leak_report(std::string_view body, const TokenLookup& lookup) {
     return read_body<LeakReport>(
         body, [&](const JsonValue& json, FaultNotes& notes, LeakReport& into) {
             const Place root;
@@ -134,24 +136,39 @@ Parsed<LeakReport> parse_leak_report(std::string_view body, const KnownDigest& i
             const Place place = members.at("items");
             if (const auto* items =
                     list ? read_array(*list, place, notes, 1, items_per_command_max) : nullptr)
-                read_leak_items(*items, place, notes, source, is_known, into.command);
+                read_leak_items(*items, place, notes, source, lookup, into);
         });
 }
 
-Parsed<std::vector<GithubMatch>> parse_github_report(std::string_view body,
-                                                     const KnownDigest& is_known) {
-    return read_body<std::vector<GithubMatch>>(
-        body, [&](const JsonValue& json, FaultNotes& notes, std::vector<GithubMatch>& into) {
-            const Place root;
-            const auto* const items =
-                read_array(json, root, notes, 0, std::numeric_limits<std::size_t>::max());
-            // One odd item must not keep the tokens of the others alive.
-            for (std::size_t i = 0; items && i < items->size(); ++i) {
-                const JsonValue& item = (*items)[i];
-                if (item.kind == JsonKind::object && !text_or_empty(item, "token").empty())
-                    into.push_back(github_match(item, is_known));
-            }
-        });
+GithubReport parse_github_report(std::string_view body, const TokenLookup& lookup) {
+    GithubReport report;
+    GithubItem item;
+    const auto end_item = [&] {
+        if (!item.token.empty()) report.matches.push_back(github_match(item, lookup));
+        item = {};
+    };
+    std::string outermost;
+    LooseJson json([&](const JsonPart& part) {
+        if (part.depth == 0) outermost += part.text;
+        if (part.depth < 2) return end_item();
+        if (part.depth > 2 || part.kind != JsonPart::Kind::string) return;
+        if (part.name == "token" && !item.token.empty()) end_item();
+        if (part.name == "token") item.token = part.text;
+        if (part.name == "type") item.type = part.text;
+        if (part.name == "url") item.url = part.text;
+        if (part.name == "source") item.source = part.text;
+    });
+    json.read(body);
+    end_item();
+    if (outermost == "[]" && !json.is_damaged()) return report;
+    if (parse_json(body, report.faults)) report.faults.add("", FieldProblem::not_an_array);
+    // A stray quote hides the items after it, but not the checksums of their tokens.
+    find_tokens(body, [&](std::string_view token, TokenForm form) {
+        if (form != TokenForm::minted) return;
+        item.token = token;
+        end_item();
+    });
+    return report;
 }
 
 std::string github_feedback(const std::vector<GithubMatch>& matches) {

@@ -1,7 +1,8 @@
 #include "http/leaks/leak_handlers.hpp"
 
-#include "http/admin/find_tokens_handler.hpp"
 #include "http/admin/incident_handlers.hpp"
+#include "http/admin/masked_texts.hpp"
+#include "http/admin/shown_tokens.hpp"
 #include "http/leaks/leak_bodies.hpp"
 #include "http/requests/field_reader.hpp"
 #include "http/wire/media_type.hpp"
@@ -27,9 +28,8 @@ namespace {
 
 constexpr std::string_view github_key_header = "Github-Public-Key-Identifier";
 constexpr std::string_view github_signature_header = "Github-Public-Key-Signature";
-constexpr std::size_t small_report_bytes_max = 64 * 1024, large_report_bytes_max = 8 * 1024 * 1024;
-constexpr std::size_t large_reports_max = 4;
-constexpr std::chrono::seconds large_report_time_max{10};
+constexpr std::size_t small_report_bytes_max = 64 * 1024;
+constexpr std::chrono::seconds large_report_time_max{20};
 constexpr std::chrono::seconds warned_every{10};
 constexpr std::size_t leaks_shown_per_turn = 512;
 
@@ -76,6 +76,11 @@ void spare_public_tokens(const Tables& tables, std::vector<GithubMatch>& matches
     }
 }
 
+// For when some tokens couldn't be looked up: a place may then contain one.
+void forget_places(RevokeDigests& command) {
+    command.reasons.assign(command.digests.size(), "leak reported");
+}
+
 // As many as one command takes, from `next` on.
 RevokeDigests known_leaks(const std::vector<GithubMatch>& matches, std::size_t& next) {
     RevokeDigests command;
@@ -99,31 +104,32 @@ void LeakHandlers::set_github_keys(const std::string& file, spdlog::logger& logg
     github_keys_->keys();  // a problem shows at the start, not with the first leak
 }
 
-KnownDigest LeakHandlers::known_anywhere() const {
-    return [this](const Digest& digest) {
-        const ReadGuard reading = door_.tables().read();
-        return door_.tables().find_digest(digest) != nullptr;
-    };
-}
-
 asio::awaitable<void> LeakHandlers::report(Exchange& exchange, const Caller& caller) {
     if (!door_.has_type(exchange, BodyType::json)) co_return;
     std::optional<Parsed<LeakReport>> body;
-    const KnownDigest is_known = known_to(door_, caller);
-    const auto read = [&] { body = parse_leak_report(exchange.request.body, is_known); };
-    co_await door_.work_on_body(exchange, read);
+    const auto read = [&](const TokenLookup& lookup) {
+        body = parse_leak_report(exchange.request.body, lookup);
+    };
+    const std::optional<ApiError> doubt = co_await read_tokens(door_, exchange, &caller, read);
     if (!body) co_return;
     if (answer_faults(exchange, *body)) co_return;
     const std::vector<Digest> digests = (*body)->command.digests;
     (*body)->command.shown = Shown::tokens;
-    Command command = std::move((*body)->command);
     Remarks remarks{.reason = {}, .force = (*body)->force};
+    if (doubt) {
+        forget_places((*body)->command);
+        co_return co_await revoke_in_doubt(door_, exchange, caller, std::move((*body)->command),
+                                           std::move(remarks), *doubt);
+    }
+    Command command = std::move((*body)->command);
     const auto receipt =
         co_await door_.submit(exchange, caller, std::move(command), std::move(remarks));
     if (!receipt) co_return;
     std::vector<DigestResult> results;
     const auto find = [&] { results = revocation_results(door_, digests, caller, *receipt); };
     co_await door_.history_thread().once(find);
+    MaskedTexts masked(std::move((*body)->remains));
+    co_await masked.find_candidates(door_, caller);
     std::string answer;
     JsonWriter writer(answer);
     writer.begin_object().key("items").begin_array();
@@ -135,7 +141,9 @@ asio::awaitable<void> LeakHandlers::report(Exchange& exchange, const Caller& cal
             writer.begin_object().field("digest",
                                         "sha256:" + to_hex(ledger::view_of(digests[shown])));
             write_text_or_null(writer.key("keyId"), result.key ? ledger::to_text(*result.key) : "");
-            writer.field("result", leak_result(door_, result, receipt->seq)).end_object();
+            writer.field("result", leak_result(door_, result, receipt->seq));
+            masked.write(writer, shown, result.key.has_value());
+            writer.end_object();
         }
         return shown < results.size();
     };
@@ -153,14 +161,18 @@ asio::awaitable<void> LeakHandlers::revoke_own(Exchange& exchange) {
         co_return;
     }
     // 200 says that the token is dead: so it is found behind "Bearer " or before a line break too.
-    const KnownDigest is_known = known_anywhere();
-    const std::optional<Digest> exact = known_digest(*token, is_known);
     RevokeDigests revocation;
-    revocation.digests = exact ? std::vector{*exact} : known_tokens_in(*token, is_known);
+    const auto read = [&](const TokenLookup& lookup) {
+        const std::optional<Digest> exact = known_digest(*token, lookup);
+        revocation.digests = exact ? std::vector{*exact} : known_tokens_in(*token, lookup);
+    };
+    const std::optional<ApiError> doubt = co_await read_tokens(door_, exchange, nullptr, read);
     if (revocation.digests.empty()) {
         // A leader that was cut off may not know a new token: it must not claim that it is gone.
-        if (exchange.cluster && !exchange.cluster->is_current())
-            answer_unavailable(exchange, ApiError::stale);
+        if (doubt || (exchange.cluster && !exchange.cluster->is_current()))
+            answer_unavailable(exchange, doubt.value_or(ApiError::stale));
+        else if (has_mask(*token))
+            answer_oauth_error(exchange, "invalid_request", "The token is masked. Send all of it.");
         co_return;
     }
     const auto is_public = [&](const Digest& one) { return is_public_token(door_.tables(), one); };
@@ -178,6 +190,8 @@ asio::awaitable<void> LeakHandlers::revoke_own(Exchange& exchange) {
         answer_oauth_error(
             exchange, "unsupported_token_type",
             "This is the last key that can administer the ledger. Rotate it instead.");
+    else if (doubt)
+        answer_unavailable(exchange, *doubt);
 }
 
 bool LeakHandlers::names_github_key(const Request& request) const {
@@ -190,11 +204,14 @@ BodyAllowance LeakHandlers::allow_github_body(const Request& request) {
     if (!names_github_key(request)) return {};
     const auto length = parse_whole_number(header(request, "Content-Length").value_or(""));
     if (length && *length <= small_report_bytes_max) return {.bytes_max = small_report_bytes_max};
-    const bool has_room = large_bodies_->fetch_add(1) < large_reports_max;
-    std::shared_ptr<const void> slot(large_bodies_.get(),
-                                     [count = large_bodies_](const void*) { count->fetch_sub(1); });
-    if (!has_room) return {};
-    return {large_report_bytes_max, std::move(slot), large_report_time_max};
+    if (length > github_report_bytes_max) {
+        warn_of_refusal("it is larger than 48 MiB");
+        return {.bytes_max = small_report_bytes_max};
+    }
+    auto slot = large_bodies_.reserve(std::clamp<std::size_t>(
+        length.value_or(SIZE_MAX), github_report_bytes_max / 2, github_report_bytes_max));
+    if (!slot) return {};
+    return {github_report_bytes_max, std::move(slot), large_report_time_max};
 }
 
 asio::awaitable<bool> LeakHandlers::admit_github(Exchange& exchange) {
@@ -238,16 +255,16 @@ asio::awaitable<void> LeakHandlers::report_from_github(Exchange& exchange) {
         answer_unavailable(exchange, ApiError::stale);
         co_return;
     }
-    std::optional<Parsed<std::vector<GithubMatch>>> matches;
-    const KnownDigest is_known = known_anywhere();
-    const auto read = [&] { matches = parse_github_report(exchange.request.body, is_known); };
-    co_await door_.work_on_body(exchange, read);
-    if (!matches) co_return;
-    if (answer_faults(exchange, *matches)) co_return;
-    spare_public_tokens(door_.tables(), **matches);
+    GithubReport report;
+    const auto read = [&](const TokenLookup& lookup) {
+        report = parse_github_report(exchange.request.body, lookup);
+        spare_public_tokens(door_.tables(), report.matches);
+    };
+    const std::optional<ApiError> doubt = co_await read_tokens(door_, exchange, nullptr, read);
     for (std::size_t next = 0;;) {
-        RevokeDigests leaks = known_leaks(**matches, next);
+        RevokeDigests leaks = known_leaks(report.matches, next);
         if (leaks.digests.empty()) break;
+        if (doubt) forget_places(leaks);
         Command command = std::move(leaks);
         const auto receipt = co_await door_.submit_for_stranger(exchange, std::move(command),
                                                                 AdminDoor::Awaited::commit);
@@ -259,8 +276,14 @@ asio::awaitable<void> LeakHandlers::report_from_github(Exchange& exchange) {
                     "public: rotate it now\"",
                     ledger::to_text(*result.key));
     }
+    if (doubt) co_return answer_unavailable(exchange, *doubt);
+    if (!report.faults.empty()) {
+        warn_of_refusal("it isn't a JSON array; the tokens that could be read were revoked");
+        answer_faults(exchange, Parsed<GithubMatch>(std::move(report.faults)));
+        co_return;
+    }
     std::string feedback;
-    const auto write = [&] { feedback = github_feedback(**matches); };
+    const auto write = [&] { feedback = github_feedback(report.matches); };
     co_await door_.work_on_body(exchange, write);
     answer_json(exchange, 200, std::move(feedback));
 }

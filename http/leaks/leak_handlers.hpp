@@ -3,6 +3,7 @@
 
 #include "http/door/admin_door.hpp"
 #include "http/leaks/github_keys.hpp"
+#include "http/server/body_budget.hpp"
 #include "http/server/service.hpp"
 
 #include <spdlog/fwd.h>
@@ -18,6 +19,9 @@ namespace keyledger { inline namespace http {
 
 // Of a form with one token.
 inline constexpr std::size_t revocation_form_bytes_max = 8 * 1024;
+
+// A follower can still pass this on to the leader in one message.
+inline constexpr std::size_t github_report_bytes_max = std::size_t{48} * 1024 * 1024;
 
 // One for all HTTP threads.
 class LeakHandlers {
@@ -41,16 +45,13 @@ public:
 
 private:
     bool names_github_key(const Request& request) const;
-    KnownDigest known_anywhere() const;
     void warn_of_refusal(std::string_view why);
 
     AdminDoor& door_;
     spdlog::logger* logger_ = nullptr;
     std::unique_ptr<GithubKeyFile> github_keys_;
     std::atomic<std::chrono::steady_clock::time_point> next_warning_{};
-    // Shared with the slots, which connections may hold longer.
-    const std::shared_ptr<std::atomic<std::size_t>> large_bodies_ =
-        std::make_shared<std::atomic<std::size_t>>(0);
+    BodyBudget large_bodies_{2 * github_report_bytes_max};
 };
 
 }}  // namespace keyledger::http

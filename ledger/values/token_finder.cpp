@@ -121,15 +121,21 @@ std::string text_in_base64(std::string_view text) {
     return std::move(*bytes);
 }
 
+// Where the prefix or tag begins that ends at `end`.
+std::size_t tag_begin(std::string_view text, std::size_t end) {
+    std::size_t begin = end;
+    while (begin > 0 && end - begin < tag_bytes_max && is_in(tag_characters, text[begin - 1]))
+        --begin;
+    return begin;
+}
+
 // The minted token of which `hint` is the underscore before the hint; empty if there is none.
 std::string_view minted_around(std::string_view text, std::size_t hint) {
     constexpr std::size_t behind = hint_characters + random_characters + checksum_characters + 2;
     const std::string_view tail = text.substr(hint, behind);
     if (tail.size() < behind || tail[hint_characters + 1] != '_') return {};
     if (!is_base62(tail.substr(hint_characters + 2))) return {};
-    std::size_t begin = hint;
-    while (begin > 0 && hint - begin < tag_bytes_max && is_in(tag_characters, text[begin - 1]))
-        --begin;
+    std::size_t begin = tag_begin(text, hint);
     if (begin == 0 || text[begin - 1] != '_') return {};
     // Any number of the characters before may be the prefix: the checksum tells.
     const std::size_t prefix_end = --begin;
@@ -140,6 +146,44 @@ std::string_view minted_around(std::string_view text, std::size_t hint) {
         if (inspect_token(token)) return token;
     }
     return {};
+}
+
+constexpr std::string_view secret_masks[] = {
+    "***",        "...",      "…",          "•••",          "●●●",
+    "███",        "REDACTED", "[REDACTED]", "<REDACTED>",   "[redacted]",
+    "<redacted>", "[MASKED]", "[FILTERED]", "xxxxxxxxxxxx", "XXXXXXXXXXXX",
+    "########"};
+
+bool begins_with_mask(std::string_view text) {
+    return std::ranges::any_of(secret_masks, [&](auto mask) { return text.starts_with(mask); });
+}
+
+// The letters and digits at the front of `text`, up to a mask.
+std::string_view unmasked_front(std::string_view text, std::size_t size_max) {
+    std::size_t size = 0;
+    while (size < std::min(text.size(), size_max) && is_in(alphanumeric, text[size]) &&
+           !begins_with_mask(text.substr(size)))
+        ++size;
+    return text.substr(0, size);
+}
+
+// The stub in which `at` is the underscore before the hint.
+std::optional<TokenStub> stub_around(std::string_view text, std::size_t at) {
+    const std::size_t tag = tag_begin(text, at);
+    if (tag == at || tag == 0 || text[tag - 1] != '_') return {};
+    const std::size_t prefix = tag_begin(text, tag - 1);
+    if (prefix == tag - 1 || !minted_around(text, at).empty()) return {};
+    const std::string_view hint = unmasked_front(text.substr(at + 1), hint_characters);
+    std::string_view rest = text.substr(at + 1 + hint.size());
+    const bool is_whole = hint.size() == hint_characters && rest.starts_with('_');
+    if (is_whole) {
+        rest.remove_prefix(1);
+        rest.remove_prefix(unmasked_front(rest, random_characters + checksum_characters).size());
+    }
+    const bool is_masked = begins_with_mask(rest);
+    if (!is_whole && !is_masked) return {};
+    return TokenStub{std::string(text.substr(prefix, at + 1 - prefix)), std::string(hint),
+                     is_masked};
 }
 
 class Finder {
@@ -245,6 +289,19 @@ void find_tokens(std::string_view text, const TokenVisitor& visit) {
     if (!word.empty() && word.size() < whole.size() && word.size() < foreign_token_bytes_min)
         visit(word, TokenForm::foreign);
     Finder(visit).read(whole, encodings_max);
+}
+
+std::vector<TokenStub> find_token_stubs(std::string_view text) {
+    std::vector<TokenStub> stubs;
+    for (std::size_t at = text.find('_'); at != text.npos; at = text.find('_', at + 1)) {
+        if (auto stub = stub_around(text, at)) stubs.push_back(std::move(*stub));
+    }
+    return stubs;
+}
+
+bool has_mask(std::string_view text) {
+    const auto is_there = [&](std::string_view mask) { return text.find(mask) != text.npos; };
+    return std::ranges::any_of(secret_masks, is_there);
 }
 
 }}  // namespace keyledger::ledger

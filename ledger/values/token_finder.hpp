@@ -5,7 +5,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace keyledger { inline namespace ledger {
 
@@ -26,5 +28,24 @@ void find_tokens(std::string_view text, const TokenVisitor& visit);
 // A foreign token that is shorter is found only if nothing but blanks and punctuation stands beside
 // it: a log has too many words of that size.
 inline constexpr std::size_t foreign_token_bytes_min = 16;
+
+// The beginning of what may have been a minted token before it was masked or cut off.
+struct TokenStub {
+    std::string lead;        // "prefix_tag_", with any letters and digits right before it
+    std::string hint;        // as much of it as is left
+    bool is_masked = false;  // if not, the hint is whole, and only a look-up can tell
+};
+std::vector<TokenStub> find_token_stubs(std::string_view text);
+
+// Whether the text has something that scanners put in the place of a secret, such as "***".
+bool has_mask(std::string_view text);
+
+struct TokenRemains {
+    bool has_mask = false;
+    std::vector<TokenStub> stubs{};
+};
+inline TokenRemains token_remains(std::string_view text) {
+    return {has_mask(text), find_token_stubs(text)};
+}
 
 }}  // namespace keyledger::ledger

@@ -2,7 +2,9 @@
 // it of a token's size. Run by libFuzzer.
 
 #include "ledger/values/token_finder.hpp"
+#include "tools/keyledger/leaks/scanner_report.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -39,9 +41,24 @@ void check(std::string_view input) {
     require(bytes <= 1000 * text.size());
 }
 
+// Stubs are sent to the server, so they must end with the hint.
+void check_report(std::string_view text) {
+    for (const TokenStub& stub : find_token_stubs(text))
+        require(stub.hint.size() <= hint_characters &&
+                text.find(stub.lead + stub.hint) != text.npos);
+    ScannerReport report;
+    for (std::size_t begin = 0, line = 1; begin < text.size(); ++line) {
+        const std::size_t end = std::min(text.find('\n', begin), text.size());
+        report.read(text.substr(begin, end - begin), line);
+        begin = end + 1;
+    }
+    require(!report.finish().empty() || text.find('\0') == text.npos);
+}
+
 }}  // namespace keyledger
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     keyledger::check({reinterpret_cast<const char*>(data), size});
+    keyledger::check_report({reinterpret_cast<const char*>(data), size});
     return 0;
 }

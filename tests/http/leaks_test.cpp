@@ -34,9 +34,10 @@ Digest leaked_digest(std::uint64_t number) {
 }
 
 // The ledger has the tokens 1 and 2, and an imported one.
-bool has_leaked_digest(const Digest& digest) {
-    return digest == leaked_digest(1) || digest == leaked_digest(2) ||
-           digest == digest_of_token("an-imported-token-1234");
+std::optional<Digest> look_up_leak(std::string_view token) {
+    const bool is_known =
+        token == leaked_token(1) || token == leaked_token(2) || token == "an-imported-token-1234";
+    return is_known ? std::optional(digest_of_token(token)) : std::nullopt;
 }
 
 TEST_CASE("GitHub's documented signature is good, for that key and those bytes alone") {
@@ -69,7 +70,7 @@ TEST_CASE("the key file is read when it changes, and a broken one leaves the las
 
 TEST_CASE("the reason for a leak names source and place, and no token") {
     const auto reason = [](const std::string& source, const std::string& place) {
-        return leak_reason(source, place, has_leaked_digest);
+        return leak_reason(source, place, look_up_leak);
     };
     CHECK(reason("", "") == "leak reported");
     CHECK(reason("scan", "https://a/?k=" + leaked_token(3) + "&l=an-imported-token-1234") ==
@@ -89,7 +90,7 @@ TEST_CASE("a report has a digest for each item, and behind them the other tokens
     const auto report =
         parse_leak_report(R"({"source":"scan","items":[{"token":"A=)" + leaked_token(1) +
                               " B=" + leaked_token(2) + R"(","place":".env"},{"token":"none"}]})",
-                          has_leaked_digest);
+                          look_up_leak);
     REQUIRE(report);
     CHECK(report->command.digests ==
           std::vector{leaked_digest(1), digest_of_token("none"), leaked_digest(2)});
@@ -97,7 +98,7 @@ TEST_CASE("a report has a digest for each item, and behind them the other tokens
     CHECK(report->command.reasons == std::vector<std::string>{reason, "", reason});
 
     const auto blamed = [](const char* body) {
-        return blames_of(parse_leak_report(body, has_leaked_digest)).at(0).first;
+        return blames_of(parse_leak_report(body, look_up_leak)).at(0).first;
     };
     CHECK(blamed(R"({"items":[]})") == "/items");
     CHECK(blamed(R"({"items":[{"token":""}]})") == "/items/0/token");
@@ -105,24 +106,25 @@ TEST_CASE("a report has a digest for each item, and behind them the other tokens
 }
 
 TEST_CASE("GitHub is told which tokens are real, but nothing of those of other ledgers") {
-    const auto matches = parse_github_report(
-        R"([null,{"token":7},{"token":")" + leaked_token(1) +
-            R"(","type":"t","url":"https://a/b","source":"commit","new":1},{"token":")" +
-            leaked_token(3) + R"("},{"token":"some_token","type":"t","url":""}])",
-        has_leaked_digest);
-    REQUIRE(matches);
-    REQUIRE(matches->size() == 3);
-    CHECK(matches->front().known == leaked_digest(1));
-    CHECK(matches->front().reason ==
+    const auto matches =
+        parse_github_report(
+            R"([null,{"token":7},{"token":")" + leaked_token(1) +
+                R"(","type":"t","url":"https://a/b","source":"commit","new":1},{"token":")" +
+                leaked_token(3) + R"("},{"token":"some_token","type":"t","url":""}])",
+            look_up_leak)
+            .matches;
+    REQUIRE(matches.size() == 3);
+    CHECK(matches.front().known == leaked_digest(1));
+    CHECK(matches.front().reason ==
           "leak reported by GitHub secret scanning (commit): https://a/b");
     const auto item = [](const Digest& hash, const std::string& label) {
         return R"({"token_hash":")" + to_hex(view_of(hash)) + R"(","token_type":"t","label":")" +
                label + R"("})";
     };
-    CHECK(github_feedback(*matches) == "[" + item(leaked_digest(1), "true_positive") + "," +
-                                           item(digest_of_token("some_token"), "false_positive") +
-                                           "]");
-    CHECK_FALSE(parse_github_report("{}", has_leaked_digest));
+    CHECK(github_feedback(matches) == "[" + item(leaked_digest(1), "true_positive") + "," +
+                                          item(digest_of_token("some_token"), "false_positive") +
+                                          "]");
+    CHECK_FALSE(parse_github_report("{}", look_up_leak).faults.empty());
 }
 
 }}  // namespace keyledger

@@ -36,10 +36,11 @@ TEST_CASE("a line is a listed token, or a text that may hold some") {
         CHECK(read_leaked_line(token).form == LineForm::token);
     for (const char* text :
          {"{", "  },", "\"items\":[", "PORT=8080", "export A=b", "https://example.com/abc",
-          "section:", "ls", "a b", "\"token\": \"password1\""}) {
+          "section:", "==========", "rule,file", "a b", "\"token\": \"password1\""}) {
         INFO(text);
         CHECK(read_leaked_line(text).form == LineForm::text);
     }
+    CHECK(read_leaked_line("ls").form == LineForm::word);
     CHECK(read_leaked_line("sha256:1234").form == LineForm::malformed);
     CHECK(read_leaked_line(std::string(513, 'x')).form == LineForm::malformed);
 }

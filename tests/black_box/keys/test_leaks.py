@@ -124,6 +124,32 @@ class Scanners(LeakCase):
         self.assertEqual(self.report(self.server.root_token), ["last_administrator"])
         self.assertEqual(self.code(key.token), "valid")
 
+    def test_every_route_says_that_a_token_is_masked_and_whose_it_may_be(self):
+        key = self.key(self.home)
+        texts = [
+            key.token[:30] + "...",
+            key.token[:14] + "***",
+            key.token[:40],
+            "REDACTED",
+            "a_b_c",
+        ]
+        whose = [(True, [key.id])]
+
+        def said(client, path, body):
+            items = self.expect(client.post(path, body))["items"]
+            return [(item.get("masked"), item.get("candidates")) for item in items]
+
+        leaks = ("/v1/leaks", {"items": [{"token": text} for text in texts]})
+        others = [(f"/v1/tokens:{verb}", {"tokens": texts}) for verb in ("find", "revoke")]
+        for call in (leaks, *others):
+            self.assertEqual(said(self.root, *call), [*whose * 3, (True, None), (None, None)])
+        scanner = self.server.client(self.admin(["keys:verify"]).token)
+        self.assertEqual(said(scanner, *leaks)[:2], [*whose, (True, [])])
+        elsewhere = {"kind": "workspace", "id": self.workspace()}
+        bound = self.server.client(self.admin(["keys:verify"], resource=elsewhere).token)
+        self.assertNotIn(key.id, str(said(bound, *leaks)))
+        self.assertEqual(self.code(key.token), "valid")
+
     def test_bad_bodies(self):
         for body, pointer in (
             ({}, "/items"),
@@ -167,7 +193,7 @@ class Holders(LeakCase):
             self.assertEqual(self.code(key.token), "revoked", form)
 
     def test_errors_are_those_of_oauth(self):
-        for body in (b"", b"token=", b"token=a&token=b", b"token=%zz"):
+        for body in (b"", b"token=", b"token=a&token=b", b"token=%zz", b"token=hr_live_Ab***"):
             answer = self.anonymous.post("/v1/revoke", body, content_type=FORM)
             self.assertEqual(self.expect(answer, 400)["error"], "invalid_request", body)
         answer = self.anonymous.post("/v1/revoke", {"token": "a"})
@@ -257,8 +283,30 @@ class Github(LeakCase):
         self.assertEqual(slow[0].answer().status, 200)
         self.assertEqual(self.code(key.token), "revoked")
         self.expect(self.anonymous.post(GITHUB, large, headers=headers))
-        too_large = b" " * (8 * 1024 * 1024 + 1)
-        self.problem(self.anonymous.post(GITHUB, too_large, headers=headers), 413)
+        slow[0].send(f"{head}\r\n".replace(f": {len(large)}\r", f": {48 * 2**20 + 1}\r").encode())
+        self.assertEqual(slow[0].answer().status, 413)
+
+    def test_a_bad_item_costs_no_token_not_even_its_own(self):
+        values = (b'"\\ud800"', b'"\xff\xc3"', b'"\t\0"', b'"\\q"', b"NaN", b"[" * 99 + b"]" * 99)
+        for bad in (*values, b'"a", "url": "b"'):
+            own, other = self.key(self.home), self.key(self.home)
+            item = b'{"type": %s, "url": %s, "token": "%s\xff"}' % (bad, bad, own.token.encode())
+            body = b'[{"token": %s}, %s, %s' % (bad, item, matches(other.token)[1:])
+            labels = [one["label"] for one in self.expect(self.signer.report(self.anonymous, body))]
+            self.assertEqual(labels.count("true_positive"), 2, bad)
+            self.assertEqual([self.code(own.token), self.code(other.token)], ["revoked"] * 2)
+
+    def test_a_broken_report_is_refused_after_its_tokens_are_revoked(self):
+        for spoil in (lambda body: body[:-9], lambda body: b'[{"url": "a"b"},' + body[1:]):
+            key = self.key(self.home)
+            self.problem(self.signer.report(self.anonymous, spoil(matches(key.token))), 400)
+            self.assertEqual(self.code(key.token), "revoked")
+
+    def test_a_report_of_110_000_matches(self):
+        key = self.key(self.home)
+        body = matches(*[made_up_token()] * 110_000, key.token)
+        self.assertEqual(len(self.expect(self.signer.report(self.anonymous, body))), 1)
+        self.assertEqual(self.code(key.token), "revoked")
 
     def test_followers_pass_reports_on(self):
         cluster = Cluster(2, 0, [*self.arguments, "--election-timeout", "1s"])

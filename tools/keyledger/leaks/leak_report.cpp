@@ -5,6 +5,7 @@
 #include "tools/keyledger/commands/revocation.hpp"
 #include "tools/keyledger/leaks/leaked_text.hpp"
 #include "tools/keyledger/leaks/leaks.hpp"
+#include "tools/keyledger/leaks/masked_tokens.hpp"
 #include "tools/keyledger/terminal/item_stream.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 #include "tools/keyledger/terminal/wording.hpp"
@@ -37,17 +38,6 @@ std::string place_prefix(std::string_view name) {
     return "..." + std::string(file) + ":";
 }
 
-// No token has blanks, and JSON can't carry what is not UTF-8.
-bool can_be_reported(std::string_view word) {
-    const auto is_blank = [](unsigned char c) { return c <= ' '; };
-    return std::ranges::none_of(word, is_blank) && is_utf8(word);
-}
-
-// A row of a scanner's CSV may have no blanks either, but is not meant to be one token.
-bool is_table_row(std::string_view line) {
-    return line.find_first_of(",;") < line.find_last_not_of(",;\"'");
-}
-
 JsonValue leak_item(std::string token, std::string place) {
     JsonValue item = json_object();
     add_member(item, "token", json_text(std::move(token)));
@@ -73,7 +63,14 @@ public:
 
     ExitCode run(InputFile& file) {
         LeakedText text(file);
+        MaskedTokens masked([this](const std::vector<std::string>& stubs, auto& answers) {
+            std::vector<JsonValue> items;
+            items.reserve(stubs.size());
+            for (const std::string& stub : stubs) items.push_back(leak_item(stub, ""));
+            return ask(std::move(items), answers);
+        });
         while (std::optional<LeakedLine> line = text.next()) {
+            if (const auto failed = masked.add(*line)) return *failed;
             add_line(*line);
             if (suspects_.size() < leaks_per_call) continue;
             if (const auto failed = finish_part()) return *failed;
@@ -82,7 +79,7 @@ public:
         if (!stream_.end()) return ExitCode::error;
         if (!file.problem().empty())
             return api_.fail("the file can't be read: " + file.problem(), ExitCode::error);
-        return judge();
+        return judge(masked.finish(api_, text.report()));
     }
 
 private:
@@ -107,12 +104,11 @@ private:
             if (sent_.insert(digest_of_token(token)).second)
                 suspects_.push_back({std::move(token), line.number, Kind::minted});
         }
-        const bool is_listed = line.form == LineForm::token && !line.words.empty() &&
-                               !is_table_row(line.words.front());
+        const bool is_listed = line.form == LineForm::token && !line.words.empty();
         if (is_listed && !sent_.insert(line.possible.front()).second) return;
         const std::size_t before = suspects_.size();
         for (std::size_t i = 0; i < line.words.size(); ++i) {
-            if (!can_be_reported(line.words[i])) continue;
+            if (!can_be_sent(line.words[i])) continue;
             if (!is_listed && sent_words_.holds(line.possible[i])) continue;
             sent_words_.add(line.possible[i]);
             suspects_.push_back(
@@ -144,26 +140,36 @@ private:
         return failed;
     }
 
-    std::optional<ExitCode> send(std::span<const Suspect> suspects) {
-        std::vector<JsonValue> items;
-        for (const Suspect& suspect : suspects)
-            items.push_back(leak_item(suspect.text, prefix_ + std::to_string(suspect.line)));
+    std::optional<ExitCode> ask(std::vector<JsonValue> items, std::vector<JsonValue>& into) {
+        const std::size_t count = items.size();
         const HttpCall call =
             api_.call("POST", leaks_path, leaks_body(api_, std::move(items)).text());
-        const Understood answer = api_.understand(api_.ask(call), {"items"});
+        HttpAnswer response = api_.ask(call);
+        // Slow hashes of imported keys may keep the server busy.
+        if (response.status == 429) response = api_.ask_patiently(call);
+        const Understood answer = api_.understand(response, {"items"});
         if (!answer.value) return answer.exit_code;
         const std::vector<JsonValue>* const answers = api_.items_of(*answer.value);
         if (!answers) return ExitCode::error;
         const auto has_result = [](const JsonValue& item) {
             return !text_at(item, "result").empty() && !text_at(item, "digest").empty();
         };
-        if (answers->size() < suspects.size() || !std::ranges::all_of(*answers, has_result)) {
+        if (answers->size() < count || !std::ranges::all_of(*answers, has_result)) {
             return api_.fail("the server's response does not have a result for each item",
                              ExitCode::error);
         }
-        for (std::size_t i = 0; i < suspects.size(); ++i) take((*answers)[i], suspects[i]);
+        into = *answers;
+        return std::nullopt;
+    }
+
+    std::optional<ExitCode> send(std::span<const Suspect> suspects) {
+        std::vector<JsonValue> items, answers;
+        for (const Suspect& suspect : suspects)
+            items.push_back(leak_item(suspect.text, prefix_ + std::to_string(suspect.line)));
+        if (const auto failed = ask(std::move(items), answers)) return failed;
+        for (std::size_t i = 0; i < suspects.size(); ++i) take(answers[i], suspects[i]);
         // More answers follow where one word held several tokens.
-        for (const JsonValue& further : std::span(*answers).subspan(suspects.size()))
+        for (const JsonValue& further : std::span(answers).subspan(suspects.size()))
             keep(further, std::nullopt);
         return std::nullopt;
     }
@@ -185,11 +191,12 @@ private:
     }
 
     // Names lines by their numbers, since what they hold may be a secret.
-    ExitCode judge() {
+    ExitCode judge(std::optional<ExitCode> unread) {
         const auto say = [this](const std::string& text) { api_.fail(text, ExitCode::error); };
         const std::uint64_t unknown = counts_["unknown"] + malformed_.count() + digests_.count();
         const std::uint64_t refused = counts_["last_administrator"];
         if (kept_.empty() && unknown == 0) {
+            if (unread) return *unread;
             print_error("found no tokens to report");
             return ExitCode::success;
         }
@@ -204,6 +211,7 @@ private:
                     counted(counts_["secret_ended"], "older secret", "older secrets") + " ended, " +
                     std::to_string(unknown) + " unknown, " + std::to_string(refused) + " refused");
         if (refused > 0) return ExitCode::conflict;
+        if (unread) return *unread;
         // A line of a log may be a single word too: that must not fail a CI job.
         return unknown > shapeless_.count() ? ExitCode::error : ExitCode::success;
     }

@@ -19,8 +19,6 @@ constexpr std::string_view separators = " \t\",;'";
 
 constexpr std::size_t listed_token_bytes_min = 8;  // a shorter word is a command, or a brace
 
-constexpr std::size_t lines_named_max = 20;
-
 constexpr std::string_view digest_prefix = "sha256:";
 constexpr std::size_t digest_digits = 64;
 
@@ -39,12 +37,16 @@ bool is_assignment(std::string_view word) {
            are_all_in(name_characters, word.substr(0, sign));
 }
 
-// Whether somebody who lists tokens would write this: a single word, quoted perhaps.
-bool is_listed_token(std::string_view line) {
+// The token, if somebody who lists tokens would write this line: a single word, quoted perhaps.
+std::string_view listed_word(std::string_view line) {
+    constexpr CharacterSet letters_and_digits = letters_digits_and("");
     const std::string_view word = trimmed(line, "\"'`,;()[]{}<>");
-    const bool is_word = word.find_first_of(" \t\"'`[]{}<>") == word.npos;
-    return word.size() >= listed_token_bytes_min && is_word && !word.ends_with(':') &&
-           word.find("://") == word.npos && !is_assignment(word);
+    const bool is_word =
+        word.find_first_of(" \t\"'`[]{}<>,;") == word.npos &&
+        std::ranges::any_of(word, [&](char c) { return is_in(letters_and_digits, c); });
+    const bool is_syntax =
+        word.ends_with(':') || word.find("://") != word.npos || is_assignment(word);
+    return is_word && !is_syntax ? word : std::string_view();
 }
 
 void find_digests(std::string_view line, std::vector<Digest>& found) {
@@ -75,13 +77,20 @@ LeakedLine read_leaked_line(std::string_view line) {
         (form == TokenForm::minted ? result.certain : result.possible).push_back(digest);
         (form == TokenForm::minted ? result.minted : result.words).emplace_back(token);
     });
+    result.stubs = find_token_stubs(line);
     if (!result.certain.empty()) return result;
+    const std::string_view word = listed_word(line);
     const bool is_digest = trimmed(line, "\"'`,;").starts_with(digest_prefix);
-    if (is_digest || (is_listed_token(line) && line.size() > token_bytes_max))
+    if (is_digest || (!word.empty() && line.size() > token_bytes_max))
         result.form = LineForm::malformed;
-    else if (is_listed_token(line))
-        result.form = LineForm::token;
+    else if (!word.empty())
+        result.form = word.size() < listed_token_bytes_min ? LineForm::word : LineForm::token;
     return result;
+}
+
+bool can_be_sent(std::string_view word) {
+    const auto is_blank = [](unsigned char c) { return c <= ' '; };
+    return std::ranges::none_of(word, is_blank) && is_utf8(word);
 }
 
 std::optional<std::string_view> LeakedText::take_line() {
@@ -104,7 +113,7 @@ std::optional<std::string_view> LeakedText::take_line() {
         ends_line_ = true;
         return rest.substr(0, rest.find(line_end_));
     }
-    if (rest.size() <= line_bytes_max) {
+    if (at_end_ && rest.size() <= line_bytes_max) {
         begin_ = buffer_.size();
         return rest;
     }
@@ -118,24 +127,17 @@ std::optional<std::string_view> LeakedText::take_line() {
 
 std::optional<LeakedLine> LeakedText::next() {
     while (const std::optional<std::string_view> text = take_line()) {
+        // The pieces of a long line may overlap, or lack the separator between them.
+        const std::string_view taken(text->data(), buffer_.data() + begin_);
+        report_.read(ends_line_ ? *text : taken, number_);
         if (without_blanks(*text).empty()) continue;
         LeakedLine line = read_leaked_line(*text);
+        line.is_of_report = report_.is_report() || report_.is_binary();
+        if (line.is_of_report && line.form != LineForm::digest) line.form = LineForm::text;
         line.number = number_;
         return line;
     }
     return std::nullopt;
-}
-
-void LineNumbers::add(std::uint64_t number) {
-    if (count_++ < lines_named_max) named_.push_back(number);
-}
-
-std::string LineNumbers::text() const {
-    std::string text = count_ == 1 ? "line " : "lines ";
-    for (std::size_t i = 0; i < named_.size(); ++i)
-        text += (i == 0 ? "" : ", ") + std::to_string(named_[i]);
-    if (count_ > named_.size()) text += " and " + std::to_string(count_ - named_.size()) + " more";
-    return text;
 }
 
 }}  // namespace keyledger::tools

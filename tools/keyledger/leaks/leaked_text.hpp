@@ -2,7 +2,9 @@
 // What stands in files in which tokens leaked: lists of tokens and digests, and any other text.
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/values/token_finder.hpp"
 #include "tools/keyledger/input/input_file.hpp"
+#include "tools/keyledger/leaks/scanner_report.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -16,6 +18,7 @@ namespace keyledger { inline namespace tools {
 // What a line stands for, if no key has any token in it.
 enum class LineForm : std::uint8_t {
     token,      // nothing but one word, which must be a token
+    word,       // a short one: a token in a list, but a command in a shell's history
     text,       // of which a token may be a part
     malformed,  // meant to be a token or digest, but can't be one
     digest,     // nothing but a digest
@@ -24,15 +27,20 @@ enum class LineForm : std::uint8_t {
 struct LeakedLine {
     std::uint64_t number = 0;  // from 1 on
     LineForm form = LineForm::text;
+    bool is_of_report = false;  // then its digests may be those of images and files
     // Of what is a token for sure, by its checksum, or was given as a digest.
     std::vector<Digest> certain;
     // Of what may be a token: first of the whole line, if that is short enough.
     std::vector<Digest> possible;
     // The same as texts: the tokens among `certain`, and a word for each of `possible`.
     std::vector<std::string> minted, words;
+    std::vector<TokenStub> stubs;
 };
 
 LeakedLine read_leaked_line(std::string_view line);
+
+// No token has blanks, and JSON can't carry what is not UTF-8.
+bool can_be_sent(std::string_view word);
 
 // Reads a file line by line in little memory. Empty lines are left out. A line that is very long
 // comes in several pieces of the same number.
@@ -41,30 +49,20 @@ public:
     explicit LeakedText(InputFile& file) : text_(file) {}  // which outlives it
 
     std::optional<LeakedLine> next();
+    ScannerReport& report() { return report_; }
 
 private:
     // The next line, or the next piece of one; nothing at the end.
     std::optional<std::string_view> take_line();
 
     TextFile text_;
+    ScannerReport report_;
     std::string buffer_;
     std::size_t begin_ = 0;
     bool at_end_ = false;
     bool ends_line_ = true;  // the last piece that was taken
     char line_end_ = '\n';   // or CR, in a file that begins with no other
     std::uint64_t number_ = 0;
-};
-
-// Numbers of lines, of which the first are named: "line 3", "lines 3, 5 and 12 more".
-class LineNumbers {
-public:
-    void add(std::uint64_t number);
-    std::uint64_t count() const { return count_; }
-    std::string text() const;
-
-private:
-    std::vector<std::uint64_t> named_;
-    std::uint64_t count_ = 0;
 };
 
 // A set in fixed room, which forgets when it fills: words come again and again in a log.

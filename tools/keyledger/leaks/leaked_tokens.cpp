@@ -6,6 +6,7 @@
 #include "tools/keyledger/commands/revocation.hpp"
 #include "tools/keyledger/leaks/leaked_text.hpp"
 #include "tools/keyledger/leaks/leaks.hpp"
+#include "tools/keyledger/leaks/masked_tokens.hpp"
 #include "tools/keyledger/terminal/item_stream.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 #include "tools/keyledger/terminal/wording.hpp"
@@ -51,6 +52,11 @@ struct Question {
 constexpr Question finding{"/v1/tokens:find", "digest", false, 2'000, found_columns};
 constexpr Question revoking{"/v1/tokens:revoke", "result", true, 10'000, token_columns};
 
+bool names_key(const JsonValue& answer) {
+    const JsonValue* const key = answer.find("key");
+    return (key && key->kind == JsonKind::object) || !text_at(answer, "keyId").empty();
+}
+
 class LeakSearch {
 public:
     LeakSearch(Api& api, const Question& question)
@@ -58,7 +64,11 @@ public:
 
     ExitCode run(InputFile& file) {
         LeakedText text(file);
+        MaskedTokens masked([this](const std::vector<std::string>& stubs, auto& answers) {
+            return ask_by("tokens", stubs, answers);
+        });
         while (std::optional<LeakedLine> line = text.next()) {
+            if (const auto failed = masked.add(*line)) return *failed;
             ++lines_;
             expect(*line);
             part_.push_back(std::move(*line));
@@ -74,13 +84,34 @@ public:
         }
         if (const auto failed = finish_part()) return *failed;
         if (!items_.end()) return ExitCode::error;
-        return judge();
+        const std::optional<ExitCode> unread = masked.finish(api_, text.report());
+        if (found_ + unknown_ + malformed_.count() > 0) {
+            const ExitCode judged = judge();
+            return judged == ExitCode::success ? unread.value_or(judged) : judged;
+        }
+        if (unread) return *unread;
+        if (!text.report().is_clean()) return judge();
+        print_error("the report has no findings");
+        return ExitCode::success;
     }
 
 private:
+    bool is_listed(const LeakedLine& line) const {
+        return line.form == LineForm::token || (line.form == LineForm::word && is_list_);
+    }
+
     // Adds what must be asked about the line.
     void expect(LeakedLine& line) {
-        const bool needs_whole = line.form == LineForm::token && line.certain.empty();
+        is_list_ = is_list_ && (line.form != LineForm::text || !line.certain.empty());
+        for (std::size_t i = 0; i < line.words.size(); ++i) {
+            if (can_be_sent(line.words[i])) words_.emplace(line.possible[i], line.words[i]);
+        }
+        if (line.is_of_report) {
+            const auto minted = line.certain.end() - std::ssize(line.minted);
+            line.possible.insert(line.possible.end(), line.certain.begin(), minted);
+            line.certain.erase(line.certain.begin(), minted);
+        }
+        const bool needs_whole = is_listed(line);
         const auto is_known_of = [&](const Digest& digest) {
             const bool is_whole = &digest == &line.possible.front();
             return !(is_whole && needs_whole) && unknown_digests_.holds(digest);
@@ -90,8 +121,7 @@ private:
             if (!is_known_of(digest)) open.push_back(digest);
         }
         line.possible = std::move(open);
-        if (question_.revokes)
-            for (std::string& token : line.minted) tokens_.emplace(digest_of_token(token), token);
+        for (std::string& token : line.minted) tokens_.emplace(digest_of_token(token), token);
         line.minted.clear();
         line.words.clear();
         asked_.insert(asked_.end(), line.certain.begin(), line.certain.end());
@@ -106,6 +136,7 @@ private:
             const std::span<const Digest> digests = std::span(asked_).subspan(begin, count);
             if (const auto failed = ask(digests, answers)) return *failed;
         }
+        if (const auto failed = ask_again_by_tokens(answers)) return *failed;
         std::vector<JsonValue> shown;
         JsonValue* answer = answers.data();
         for (const LeakedLine& line : part_) {
@@ -114,6 +145,7 @@ private:
         }
         asked_.clear();
         tokens_.clear();
+        words_.clear();
         part_.clear();
         return items_.show(shown) ? std::nullopt : std::optional(ExitCode::error);
     }
@@ -128,8 +160,8 @@ private:
             token == tokens_.end() ? others.push_back(all.back()) : tokens.push_back(token->second);
         }
         bool is_forbidden = false;
-        const auto failed =
-            ask_by("digests", all, answers, tokens.empty() ? nullptr : &is_forbidden);
+        const bool may_show = question_.revokes && !tokens.empty();
+        const auto failed = ask_by("digests", all, answers, may_show ? &is_forbidden : nullptr);
         if (!is_forbidden) return failed;
         std::vector<JsonValue> of_tokens, of_others;
         if (const auto code = ask_by("tokens", tokens, of_tokens)) return code;
@@ -137,6 +169,30 @@ private:
         auto next_token = of_tokens.begin(), next_other = of_others.begin();
         for (const Digest& digest : digests)
             answers.push_back(std::move(tokens_.contains(digest) ? *next_token++ : *next_other++));
+        return std::nullopt;
+    }
+
+    // The server doesn't know the SHA-256 of a token that was imported with another hash until its
+    // first use. While it has such keys, it is shown the words that their digests didn't find.
+    std::optional<ExitCode> ask_again_by_tokens(std::vector<JsonValue>& answers) {
+        if (!std::exchange(needs_tokens_, false)) return std::nullopt;
+        constexpr std::size_t words_a_call = 2'000;
+        words_.merge(tokens_);
+        for (std::size_t next = 0; next < asked_.size();) {
+            std::vector<std::string> words;
+            std::vector<std::size_t> places;
+            for (; next < asked_.size() && words.size() < words_a_call; ++next) {
+                const auto word = words_.find(asked_[next]);
+                if (word == words_.end() || names_key(answers[next])) continue;
+                words.push_back(word->second);
+                places.push_back(next);
+            }
+            std::vector<JsonValue> again;
+            if (const auto failed = ask_by("tokens", words, again)) return failed;
+            for (std::size_t i = 0; i < places.size(); ++i) {
+                if (names_key(again[i])) answers[places[i]] = std::move(again[i]);
+            }
+        }
         return std::nullopt;
     }
 
@@ -148,7 +204,9 @@ private:
         body.set(member, json_array(texts));
         if (question_.revokes) body.remarks();
         if (!body.problem().empty()) return api_.fail(body.problem(), ExitCode::usage);
-        HttpAnswer response = api_.ask(part_of(api_, calls_++, question_.path, body.text()));
+        const HttpCall call = part_of(api_, calls_++, question_.path, body.text());
+        HttpAnswer response = api_.ask(call);
+        if (response.status == 429) response = api_.ask_patiently(call);
         if (is_forbidden && response.status == 403) {
             *is_forbidden = true;
             return ExitCode::not_authorised;
@@ -160,11 +218,16 @@ private:
         const auto is_answered = [&](const JsonValue& item) {
             return item.find(question_.answered) != nullptr;
         };
-        if (items->size() != texts.size() || !std::ranges::all_of(*items, is_answered)) {
+        // More items follow where a word has several tokens, each of which is a word too.
+        const bool has_all = std::string_view(member) == "tokens" ? items->size() >= texts.size()
+                                                                  : items->size() == texts.size();
+        if (!has_all || !std::ranges::all_of(*items, is_answered)) {
             return api_.fail("the server's response does not have a result for each item",
                              ExitCode::error);
         }
-        answers.insert(answers.end(), items->begin(), items->end());
+        answers.insert(answers.end(), items->begin(), items->begin() + std::ssize(texts));
+        if (const JsonValue* needs = answer.value->find("needsTokens"))
+            needs_tokens_ |= needs->truth;
         return std::nullopt;
     }
 
@@ -172,16 +235,26 @@ private:
     void take(const LeakedLine& line, JsonValue* answer, std::vector<JsonValue>& shown) {
         const std::size_t before = shown.size();
         const std::size_t certain = line.certain.size();
+        // The server finds a token in each word that contains it: the line gets one answer for it.
+        std::map<std::string, std::size_t> chosen;
         for (std::size_t i = 0; i < certain + line.possible.size(); ++i) {
+            if (!names_key(answer[i])) continue;
+            const auto entry = chosen.try_emplace(text_at(answer[i], "digest"), i).first;
+            if (text_at(answer[i], "result") == "revoked") entry->second = i;
+        }
+        for (std::size_t i = 0; i < certain + line.possible.size(); ++i) {
+            if (names_key(answer[i]) && chosen.at(text_at(answer[i], "digest")) != i) continue;
             const bool is_key = count(answer[i]);
             if (is_key || i < certain) shown.push_back(std::move(answer[i]));
             if (!is_key && i < certain) ++unknown_;
             if (!is_key && i >= certain) unknown_digests_.add(line.possible[i - certain]);
         }
         if (shown.size() > before) return;
-        if (line.form == LineForm::malformed) malformed_.add(line.number);
-        if (line.form == LineForm::text) ++texts_;
-        if (line.form != LineForm::token) return;
+        if (line.form == LineForm::malformed) return malformed_.add(line.number);
+        if (!is_listed(line)) {
+            ++texts_;
+            return;
+        }
         ++unknown_;
         shapeless_.add(line.number);
         shown.push_back(std::move(*answer));
@@ -190,8 +263,7 @@ private:
     // Whether the answer is about a key.
     bool count(const JsonValue& answer) {
         if (!question_.revokes) {
-            const JsonValue* const key = answer.find("key");
-            const bool is_key = key != nullptr && key->kind == JsonKind::object;
+            const bool is_key = names_key(answer);
             found_ += is_key ? 1 : 0;
             return is_key;
         }
@@ -249,6 +321,9 @@ private:
     std::vector<LeakedLine> part_;
     std::vector<Digest> asked_;  // of the part, in its order
     std::map<Digest, std::string> tokens_;  // of the part: those with a right checksum
+    std::map<Digest, std::string> words_;   // of the part: the others
+    bool needs_tokens_ = false;
+    bool is_list_ = true;  // each line so far has a token, or is a single word
     std::size_t calls_ = 0;
     std::uint64_t lines_ = 0, texts_ = 0, found_ = 0, unknown_ = 0;
     std::uint64_t revoked_ = 0, ended_ = 0, kept_ = 0;

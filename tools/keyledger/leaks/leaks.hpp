@@ -6,13 +6,13 @@
 
 namespace keyledger { inline namespace tools {
 
-// `tokens find` and `tokens revoke` send only digests, and count no use of a key.
+// `tokens find` and `tokens revoke` send digests where those are enough, and count no use of a key.
 ExitCode find_tokens(Api& api);
 ExitCode revoke_tokens(Api& api);
 
-// `leaks report` is the only one that sends words of the text: showing a token is what allows a
-// caller with only keys:verify to revoke it. Its exit codes are those of `tokens revoke`, except
-// that an empty file is an error too.
+// `leaks report` always sends the words of the text: showing a token is what allows a
+// caller with only keys:verify to revoke it. Unlike for the others, any text without tokens is a
+// success.
 ExitCode report_leaked_tokens(Api& api);
 
 }}  // namespace keyledger::tools

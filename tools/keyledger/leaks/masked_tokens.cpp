@@ -1,0 +1,68 @@
+#include "tools/keyledger/leaks/masked_tokens.hpp"
+
+#include "tools/keyledger/terminal/json_build.hpp"
+
+#include <algorithm>
+
+namespace keyledger { inline namespace tools {
+
+std::optional<ExitCode> MaskedTokens::add(const LeakedLine& line) {
+    constexpr std::size_t stubs_per_call = 2'000;
+    for (const std::string& token : line.minted) {
+        if (const auto parts = inspect_token(token)) clear_hints_.emplace(parts->hint);
+    }
+    for (const TokenStub& stub : line.stubs) {
+        const std::string text = stub.lead + stub.hint + (stub.is_masked ? "..." : "_");
+        if (!masked_.contains(text)) waiting_.try_emplace(text, Masked{line.number, stub.hint});
+        if (waiting_.size() < stubs_per_call) continue;
+        if (const auto failed = ask_about_waiting()) return failed;
+    }
+    return std::nullopt;
+}
+
+std::optional<ExitCode> MaskedTokens::ask_about_waiting() {
+    if (waiting_.empty()) return std::nullopt;
+    std::vector<std::string> texts;
+    texts.reserve(waiting_.size());
+    for (const auto& entry : waiting_) texts.push_back(entry.first);
+    std::vector<JsonValue> answers;
+    if (const auto failed = ask_(texts, answers)) return failed;
+    for (std::size_t i = 0; i < texts.size(); ++i) {
+        // Only the server knows that "run_all_tests..." doesn't begin like one of its tokens.
+        if (!answers[i].find("candidates")) continue;
+        std::string& keys = masked_.insert(waiting_.extract(texts[i])).position->second.keys;
+        for (const JsonValue& key : items_at(answers[i], "candidates"))
+            keys += (keys.empty() ? "" : ", ") + cell_text(&key);
+    }
+    waiting_.clear();
+    return std::nullopt;
+}
+
+std::optional<ExitCode> MaskedTokens::finish(const Api& api, ScannerReport& report) {
+    std::optional<ExitCode> failed = ask_about_waiting();
+    std::vector<std::string> problems = report.finish();
+    std::vector<Masked> tokens;
+    for (const auto& entry : masked_) {
+        if (!clear_hints_.contains(entry.second.hint)) tokens.push_back(entry.second);
+    }
+    std::ranges::stable_sort(tokens, {}, &Masked::line);
+    LineNumbers unmatched;
+    for (const Masked& token : tokens) {
+        if (token.keys.empty()) {
+            unmatched.add(token.line);
+            continue;
+        }
+        problems.push_back("line " + std::to_string(token.line) +
+                           ": a token is masked or cut off; its hint matches " + token.keys);
+    }
+    if (unmatched.count() > 0) {
+        problems.push_back(unmatched.text() +
+                           ": a token is masked, and no working key was found by its hint (a "
+                           "search by part of a hint needs the scope keys:read)");
+    }
+    for (const std::string& problem : problems)
+        failed = api.fail(problem, failed.value_or(ExitCode::error));
+    return failed;
+}
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,44 @@
+#pragma once
+// Collects what masks have left of tokens, and asks the server whose they may be. Nothing behind a
+// token's hint is sent.
+
+#include "tools/keyledger/api/api.hpp"
+#include "tools/keyledger/leaks/leaked_text.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace keyledger { inline namespace tools {
+
+class MaskedTokens {
+public:
+    // Appends the server's answer for each text, or returns the exit code of a failure.
+    using Ask = std::function<std::optional<ExitCode>(const std::vector<std::string>& texts,
+                                                      std::vector<JsonValue>& answers)>;
+    explicit MaskedTokens(Ask ask) : ask_(std::move(ask)) {}
+
+    std::optional<ExitCode> add(const LeakedLine& line);
+    // Prints each reason why tokens of the text may have been missed. Returns an exit code if there
+    // is one.
+    std::optional<ExitCode> finish(const Api& api, ScannerReport& report);
+
+private:
+    struct Masked {
+        std::uint64_t line;
+        std::string hint;
+        std::string keys{};
+    };
+    std::optional<ExitCode> ask_about_waiting();
+
+    Ask ask_;
+    std::map<std::string, Masked> waiting_, masked_;  // by the text that is sent
+    std::set<std::string> clear_hints_;               // of the tokens that are shown whole
+};
+
+}}  // namespace keyledger::tools
