@@ -79,7 +79,9 @@ class Newer(EventsCase):
         path = f"/v1/keys/{self.busy.id}/events?proof=true"
         eventually(lambda: self.root.get(path).status == 200)
         proof = self.root.get(path).json
-        proof["seal"] |= {"seq": self.seal, "entry": encoded(self.entries[self.seal])}
+        # The seal may be newer than the export. The proof shows nothing of the events between.
+        seal = base64.b64decode(proof["seal"]["entry"])
+        self.entries = self.entries + [seal] * (proof["seal"]["seq"] + 1 - len(self.entries))
         value = {"name": "later", "value": "x", "salt": encoded(bytes(32))}
         proof["items"][-1] |= {"entry": encoded(self.forms["field"]), "disclosed": [value]}
         for status, signed in ((ERROR, self.forms["field"]), (INTEGRITY, self.entries[self.seq])):
