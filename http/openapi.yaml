@@ -7660,6 +7660,7 @@ components:
           type: string
           description: |
             - `in_use`: current metadata or a current webhook URL names the person. Change it, and erase again
+            - `upgrade_unfinished`: some node can't read format 4 yet. Finish the upgrade, and erase again
             - `other_owner`: the name of another owner contains the person's. If it is theirs, erase it too
             - `shared_account`: other keys have used this account too. `account` erases it anyway
             - `permanent`: the key's resource names the person, and can't be erased

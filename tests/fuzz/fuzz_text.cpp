@@ -119,6 +119,10 @@ void check_mentions(std::string_view text) {
     const std::string named = std::string(text) + " ada@x.org";
     require(ada.in(named) == Mention::certain);
     require(ada.in(ada.redacted(named)) != Mention::certain);
+    Mentions among_others = ada;
+    among_others.tell_apart_from(named);
+    require(among_others.in(named) != Mention::none);
+    require(among_others.in("ada@x.org") == Mention::certain);
     Mentions("", {std::string(text.substr(0, 3))}).redacted(std::string(text));
 }
 
