@@ -181,13 +181,14 @@ void answer_without_erasure(Exchange& exchange, const Tables& tables,
     std::vector<ErasedKey> times;
     for (const auto& [id, key] : found.keys)
         times.insert(times.end(), key.times.begin(), key.times.end());
-    const bool is_in_use = !found.left.empty() && found.left.begin()->why == WhyLeft::in_use;
+    const bool must_repeat =
+        !found.left.empty() && found.left.begin()->why <= WhyLeft::upgrade_unfinished;
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().field("seq", nullptr).field("time", nullptr);
     write_erased_counts(writer, tables, times, found.values.size());
     writer.field("workingKeys", found.working_keys).field("revoked", 0);
-    writer.field("finished", times.empty() && found.values.empty() && !is_in_use);
+    writer.field("finished", times.empty() && found.values.empty() && !must_repeat);
     for (const char* const nobody : {"nodes", "removedNodes"})
         writer.key(std::string_view(nobody)).begin_array().end_array();
     write_what_is_left(writer, &found);

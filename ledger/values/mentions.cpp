@@ -74,7 +74,10 @@ Mention mention_between(std::string_view text, std::size_t begin, std::size_t en
     // "org:acme:eu" is not "org:acme".
     const bool is_nested =
         is_word_at(text, end + 1) && text[end] != ' ' && text.find(text[end], begin) < end;
-    const bool is_part = joins(begin - 1, begin - 2) || joins(end, end + 1) || is_nested;
+    // "o'neil@x.org" is not "neil@x.org". An apostrophe after a name is only a possessive.
+    const bool follows_apostrophe = is_word_at(text, begin - 2) && text[begin - 1] == '\'';
+    const bool is_part =
+        joins(begin - 1, begin - 2) || joins(end, end + 1) || is_nested || follows_apostrophe;
     return is_part ? Mention::possible : Mention::certain;
 }
 
@@ -90,12 +93,40 @@ bool is_word_or_number(std::string_view text) {
 
 Mentions::Mentions(std::string_view owner, const std::vector<std::string>& texts) {
     terms_.push_back({std::string(owner), search_form(owner),
-                      is_word_or_number(owner) ? Mention::possible : Mention::certain});
+                      is_word_or_number(owner) ? Mention::possible : Mention::certain, true});
     for (const std::string& text : texts)
         terms_.push_back({text, search_form(text), Mention::certain});
     std::erase_if(terms_, [](const Term& term) { return term.folded.empty(); });
     for (const Term& term : terms_)
         if (const auto address = parse_address(term.given)) addresses_.push_back(to_text(*address));
+}
+
+void Mentions::tell_apart_from(std::string_view other_owner) {
+    if (terms_.empty()) return;
+    const Term& owner = terms_.front();
+    if (!owner.is_owner || owner.strongest != Mention::certain) return;
+    const std::string other = search_form(other_owner);
+    if (other == owner.folded) {
+        if (tidied(other_owner) != owner.given) has_owner_in_other_case_ = true;
+        return;
+    }
+    for (std::size_t at = other.find(owner.folded); at != std::string::npos;
+         at = other.find(owner.folded, at + 1)) {
+        if (mention_between(other, at, at + owner.folded.size()) != Mention::certain) continue;
+        if (tidied(other_owner) == owner.given) return;
+        longer_owners_.insert(other);
+        longer_shapes_.emplace(at, other.size());
+    }
+}
+
+bool Mentions::is_in_longer_owner(std::string_view folded, std::size_t at) const {
+    return std::ranges::any_of(longer_shapes_, [&](const auto& shape) {
+        if (shape.first > at) return false;
+        const std::size_t begin = at - shape.first;
+        const std::string_view name = folded.substr(begin, shape.second);
+        return name.size() == shape.second && longer_owners_.contains(name) &&
+               mention_between(folded, begin, begin + name.size()) != Mention::none;
+    });
 }
 
 bool Mentions::is_address(std::string_view address) const {
@@ -113,10 +144,14 @@ Mention Mentions::in_plain(std::string_view text) const {
     const std::string folded = search_form(text);
     Mention found = Mention::none;
     for (const Term& term : terms_) {
+        const bool has_other_case =
+            has_owner_in_other_case_ && text.find(term.given) == std::string_view::npos;
         for (std::size_t at = folded.find(term.folded); at != std::string::npos;
              at = folded.find(term.folded, at + 1)) {
             const Mention here = mention_between(folded, at, at + term.folded.size());
-            found = std::max(found, std::min(here, term.strongest));
+            const bool is_other =
+                term.is_owner && (has_other_case || is_in_longer_owner(folded, at));
+            found = std::max(found, std::min(here, is_other ? Mention::possible : term.strongest));
         }
     }
     return found;

@@ -1,9 +1,13 @@
 #pragma once
 // Whether a free text names a person.
 
+#include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace keyledger { inline namespace ledger {
@@ -21,6 +25,10 @@ public:
     // anything in a text. The caller has chosen `texts` for this purpose, so they always are.
     Mentions(std::string_view owner, const std::vector<std::string>& texts);
 
+    // From now on, this owner's name is no certain mention of ours. That matters if it contains
+    // ours, as "Mary Ann Lee" contains "Ann Lee", or differs only in case.
+    void tell_apart_from(std::string_view other_owner);
+
     Mention in(std::string_view text) const;
     // Whether one of the terms is this IP address, as the ledger spells it.
     bool is_address(std::string_view address) const;
@@ -32,10 +40,16 @@ private:
     struct Term {
         std::string given, folded;
         Mention strongest;
+        bool is_owner = false;
     };
     Mention in_plain(std::string_view text) const;
+    bool is_in_longer_owner(std::string_view folded, std::size_t at) const;
 
     std::vector<Term> terms_;
+    std::set<std::string, std::less<>> longer_owners_;  // folded
+    // Where ours begins in them, and their length. Many owners share a few such pairs.
+    std::set<std::pair<std::size_t, std::size_t>> longer_shapes_;
+    bool has_owner_in_other_case_ = false;
     std::vector<std::string> addresses_;
 };
 

@@ -1,6 +1,7 @@
 #include "projections/history/erasure_search.hpp"
 
 #include "ledger/base/unicode.hpp"
+#include "ledger/rules/node_formats.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/rules/webhook.hpp"
 #include "projections/history/owner_times.hpp"
@@ -30,10 +31,18 @@ bool is_current_url(const Tables& tables, const Event& event, const PersonalValu
     return found != webhooks->end() && found->second.url == value.value;
 }
 
+// An owner's keys must stay erasable while some node can't read the erasure of single values.
+// Whoever asks for such values explicitly is refused instead.
+bool must_leave_single_values(const Tables& tables, const ErasureSubject& subject) {
+    return subject.mentions.empty() && !subject.webhook &&
+           read_by_all(*tables.formats(), *tables.nodes()) < erased_values_format;
+}
+
 }  // namespace
 
 std::string_view to_text(WhyLeft why) {
-    constexpr std::array names{"in_use", "other_owner", "shared_account", "permanent", "uncertain"};
+    constexpr std::array names{"in_use",         "upgrade_unfinished", "other_owner",
+                               "shared_account", "permanent",          "uncertain"};
     return names.at(static_cast<std::size_t>(why));
 }
 
@@ -44,6 +53,7 @@ ErasureSearch::ErasureSearch(const Tables& tables, const History& history,
       history_(history),
       subject_(subject),
       mentions_(subject.owner, subject.mentions),
+      leaves_single_values_(must_leave_single_values(tables, subject)),
       now_(now),
       place_(deleted_until) {}
 
@@ -51,6 +61,10 @@ bool ErasureSearch::step() {
     switch (stage_) {
         case Stage::earlier_erasures:
             if (read_earlier_erasure()) return true;
+            stage_ = Stage::owners;
+            break;
+        case Stage::owners:
+            if (!subject_.owner.empty() && next_keys(&ErasureSearch::look_at_owner)) return true;
             stage_ = Stage::keys;
             break;
         case Stage::keys:
@@ -89,6 +103,10 @@ bool ErasureSearch::next_keys(void (ErasureSearch::*look)(const KeyState&)) {
         (this->*look)(key);
     }
     return place_ < tables_.keys().size();
+}
+
+void ErasureSearch::look_at_owner(const KeyState& key) {
+    mentions_.tell_apart_from(key.settings.owner);
 }
 
 void ErasureSearch::look_at_key(const KeyState& key) {
@@ -217,15 +235,17 @@ void ErasureSearch::look_at_value(const Event& event, const LeafLinks& links,
     const auto leave_as = [&](WhyLeft why) {
         leave({why, links.seq, record_id_of(event), value.name});
     };
-    if (mention == Mention::possible) return leave_as(WhyLeft::uncertain);
     // Without its owner, no later erasure would find the key's other values.
     if (value.name.starts_with("owner")) return leave_as(WhyLeft::other_owner);
+    if (mention == Mention::possible) return leave_as(WhyLeft::uncertain);
     if (is_current_url(tables_, event, value)) return leave_as(WhyLeft::in_use);
     const std::optional<KeyState> key = state_of(links.stream.key);
     const std::uint32_t lost = key ? setting_lost_with(history_, *key, links.seq, value.name) : 0;
+    // Applications act on metadata: without it, somebody else's key might be allowed more.
+    if (key && !key->revoked_at && lost != 0 && lost != bit_of(Setting::name))
+        return leave_as(WhyLeft::in_use);
+    if (leaves_single_values_) return leave_as(WhyLeft::upgrade_unfinished);
     if (key && lost != 0) {
-        // Applications act on metadata: without it, somebody else's key might be allowed more.
-        if (lost != bit_of(Setting::name) && !key->revoked_at) return leave_as(WhyLeft::in_use);
         const OwnedKey read{.key = key->id, .revision = key->revision, .times = {}};
         OwnedKey& owned = found_.keys.try_emplace(key->id, read).first->second;
         owned.times.push_back(loss_of_settings(*key, lost));

@@ -29,7 +29,14 @@ struct ErasureSubject {
 };
 
 // The most urgent comes first.
-enum class WhyLeft : std::uint8_t { in_use, other_owner, shared_account, permanent, uncertain };
+enum class WhyLeft : std::uint8_t {
+    in_use,
+    upgrade_unfinished,
+    other_owner,
+    shared_account,
+    permanent,
+    uncertain
+};
 std::string_view to_text(WhyLeft why);
 
 struct LeftValue {
@@ -65,10 +72,11 @@ public:
     ErasureFindings& findings() { return found_; }
 
 private:
-    enum class Stage : std::uint8_t { earlier_erasures, keys, accounts, values };
+    enum class Stage : std::uint8_t { earlier_erasures, owners, keys, accounts, values };
 
     bool read_earlier_erasure();
     bool next_keys(void (ErasureSearch::*look)(const KeyState&));
+    void look_at_owner(const KeyState& key);
     void look_at_key(const KeyState& key);
     bool is_own_session(const KeyState& key) const;
     void look_for_sharing(const KeyState& key);
@@ -85,7 +93,8 @@ private:
     const Tables& tables_;
     const History& history_;
     const ErasureSubject& subject_;
-    const Mentions mentions_;
+    Mentions mentions_;
+    const bool leaves_single_values_;
     const Timestamp now_;
     ErasureFindings found_;
 

@@ -85,6 +85,7 @@ class OtherRecords(BackupCase, TerminalCase):
             ({"owner": "a@two.example"}, "/?to=a%40two.example", (1, 0)),
             ({"owner": "a@three.example"}, "ba@three.example", (0, 0)),
             ({"owner": "a@four.example"}, "b.a@four.example", (0, 1)),
+            ({"owner": "neil@four.example"}, "o'neil@four.example", (0, 1)),
             ({"owner": "org:five"}, "org:five:eu", (0, 1)),
             ({"owner": "660066"}, "ticket 660066", (0, 1)),
             ({"mentions": ["770077"]}, "ticket 770077", (1, 0)),
@@ -97,6 +98,18 @@ class OtherRecords(BackupCase, TerminalCase):
                 self.key(self.home, reason=text)
                 found = self.expect(self.root.post(f"{PATH}?preview=true", body))
                 self.assertEqual((found["values"], found["remainingCount"]), expected)
+
+    def test_an_owner_with_a_similar_name_loses_nothing(self):
+        for owner, other in (("Ann Lee", "Mary Ann Lee"), ("cus_Ab1", "cus_aB1")):
+            with self.subTest(other):
+                key = self.key(self.home, owner=other, name=f"for {other}", metadata={"of": other})
+                self.key(self.home, reason=f"from {other} to {owner}")
+                self.expect(self.root.post("/v1/sessions", {"person": other}), 201)
+                erased = self.one("erase", "--owner", owner)
+                self.assertEqual(erased["values"], 1)
+                self.assertEqual(self.document(key.id)["name"], f"for {other}")
+                self.assertIn(("other_owner", key.id, "owner"), self.left(erased))
+                self.assertIn(("uncertain", key.id, "name"), self.left(erased))
 
     def test_an_administrator_takes_only_their_own_addresses_along(self):
         admin = self.server.client(self.admin(["workspaces:write"], owner="dora").token)
@@ -119,6 +132,7 @@ class OtherRecords(BackupCase, TerminalCase):
         erasures.write_bytes(self.root.get(f"{PATH}?format=list").body)
         said = self.restore(backup, data, "--log-key", self.log_key, "--erasures", erasures).stdout
         self.assertIn(f"removed the webhook {webhook}", said)
+        self.assertIn(f"{key.id} still works, but its metadata was erased", said)
         self.verified(data, "--derived")
         restored = self.serve(data)
         root = restored.client(restored.root_token)
@@ -126,6 +140,20 @@ class OtherRecords(BackupCase, TerminalCase):
         self.assertEqual((document["name"], document["metadata"]), ("kept", None))
         finished(root, self.expect(root.get(PATH))["items"][-1]["seq"])
         self.assertEqual(files_of_server_with(restored, ["old-secret", "Eve Moss"]), [])
+
+
+class DuringAnUpgrade(TerminalCase):
+    arguments = ("--format-max", "3")
+
+    def test_an_owner_is_erased_and_the_mentions_wait_for_format_4(self):
+        home, mail = self.workspace(), "fay@old.example"
+        own, other = self.key(home, owner=mail), self.key(home, name=f"for {mail}")
+        self.assertEqual(self.root.post(PATH, {"mentions": [mail]}).status, 409)
+        said = self.cli("erase", "--owner", mail, "--revoke", "-o", "table", status=CONFLICT).stdout
+        self.assertIn(f"{other.id} name (needs format 4)", said)
+        self.assertIsNone(self.document(own.id)["owner"])
+        self.assertEqual(self.verify(own.token)["code"], "revoked")
+        self.assertFalse(self.expect(self.root.post(PATH, {"owner": mail}))["finished"])
 
 
 class EveryNode(ClusterCase):

@@ -140,6 +140,20 @@ EraseValues repeated_erasure(const EventLog& log, const Tables& tables, ListedEr
     return erase;
 }
 
+// Applications act on metadata, so the operator must learn which remaining owners lose theirs.
+std::string lost_metadata_text(const Tables& tables, const EraseValues& erase) {
+    std::string text;
+    for (const OwnedKey& key : erase.keys) {
+        const auto loses_single_value = [](const ErasedKey& time) {
+            return time.from == time.until && (time.lost & bit_of(Setting::metadata)) != 0;
+        };
+        if (std::ranges::any_of(key.times, loses_single_value) &&
+            !tables.find_key(key.key)->state().revoked_at)
+            text += to_text(key.key) + " still works, but its metadata was erased: set it again\n";
+    }
+    return text;
+}
+
 // The first line of a list of this ledger.
 std::string head_of(const EventLog& log, const Tables& tables) {
     const auto first = History(log, tables.use_tail()).event(0);
@@ -169,6 +183,7 @@ std::optional<Failure> erase_in(RocksdbLog& log, std::uint64_t events, const std
     if (values > 0)
         told += " and " + std::to_string(values) + (values == 1 ? " other value" : " other values");
     told += "; start the server to delete its last copies from the files\n";
+    told += lost_metadata_text(tables, erase);
     for (const WebhookId& id : without_url)
         told += "removed the webhook " + to_text(id) + ", because its URL was erased\n";
     auto fault = state_erasures(log, tables, system_clock(), system_random(), std::move(erase),

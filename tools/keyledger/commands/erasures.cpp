@@ -34,6 +34,7 @@ std::string erased_beside_keys(const JsonValue& erasure) {
 
 std::string advice_on_remaining(const std::string& why) {
     if (why == "in_use") return "in use: change it, then erase again";
+    if (why == "upgrade_unfinished") return "needs format 4";
     if (why == "other_owner") return "another owner: see --owner";
     if (why == "shared_account") return "shared account: see --account";
     if (why == "permanent") return "can't be erased";
@@ -112,8 +113,16 @@ ExitCode show_new_erasure(const Api& api, const std::string& subject, const Json
     if (!has_erased && remaining.empty())
         return api.fail("the ledger has no personal data of " + subject, ExitCode::not_found);
     const ExitCode shown = api.show(erasure, has_erased ? erasure_text : remaining_text);
-    const auto is_in_use = [](const JsonValue& left) { return text_at(left, "why") == "in_use"; };
-    if (std::ranges::any_of(remaining, is_in_use))
+    const auto is_left = [&](std::string_view why) {
+        return std::ranges::any_of(
+            remaining, [&](const JsonValue& left) { return text_at(left, "why") == why; });
+    };
+    if (is_left("upgrade_unfinished"))
+        return api.fail(
+            "some values can't be erased until all nodes read format 4: then erase again, "
+            "with --mention for the addresses and nicknames in the listed events",
+            ExitCode::conflict);
+    if (is_left("in_use"))
         return api.fail(
             "values that name the person are still in use: change them, and erase again",
             ExitCode::conflict);
