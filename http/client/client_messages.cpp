@@ -60,7 +60,7 @@ bool AnswerReader::done() const {
 }
 
 bool AnswerReader::keeps_connection() const {
-    return !stopped_ && done() && parser_->beast.keep_alive();
+    return !stopped_ && done() && pending_.empty() && parser_->beast.keep_alive();
 }
 
 bool AnswerReader::put(std::string_view bytes) {

@@ -4,6 +4,8 @@
 #include "ledger/base/time.hpp"
 
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <string_view>
 
 namespace keyledger { inline namespace http {
@@ -18,6 +20,7 @@ enum class SendError : std::uint8_t {
     timeout,
     invalid_response,
     secret_missing,
+    proxy_failed,
 };
 
 // As the API, the log and the command line say it; empty for `none`.
@@ -41,6 +44,8 @@ constexpr std::string_view to_text(SendError error) {
             return "invalid_response";
         case SendError::secret_missing:
             return "secret_missing";
+        case SendError::proxy_failed:
+            return "proxy_failed";
     }
     return "";
 }
@@ -51,8 +56,12 @@ struct Attempt {
     int status = 0;  // 0: there was no answer
     Timestamp time{};
     Duration took{};
+    std::string cause{};  // of tls_failed and proxy_failed
+    std::optional<Duration> retry_after{};
 
     bool is_delivered() const { return error == SendError::none; }
+    bool asks_for_pause() const { return status == 429 || (status == 503 && retry_after); }
+    bool says_gone() const { return status == 410; }
 };
 
 }}  // namespace keyledger::http

@@ -22,11 +22,11 @@ std::string signed_request(const Parcel& parcel, const WebhookUrl& url, Timestam
     HttpCall call;
     call.method = "POST";
     call.target = url.target;
-    call.headers = signature_headers(ledger::view_of(parcel.secret), parcel.id, now, parcel.body);
+    call.headers = signature_headers(parcel.credentials.secrets, parcel.id, now, parcel.body);
     call.headers.push_back({"Content-Type", "application/json"});
-    call.headers.push_back({"Connection", "close"});
+    for (const HttpHeader& header : parcel.credentials.headers) call.headers.push_back(header);
     call.body = parcel.body;
-    std::string problem;  // none of these values comes from a user
+    std::string problem;  // the user's headers were checked when they were set
     return request_text(url.server, call, problem);
 }
 
@@ -37,7 +37,8 @@ asio::awaitable<Attempt> Courier::send(Parcel parcel) {
     const auto begun = std::chrono::steady_clock::now();
     const Connector::Outcome outcome = co_await deliver(parcel);
     const auto took = std::chrono::ceil<Duration>(std::chrono::steady_clock::now() - begun);
-    co_return Attempt{outcome.error, outcome.status, time, took};
+    Attempt attempt{outcome.error, outcome.status, time, took, outcome.cause, outcome.retry_after};
+    co_return attempt;
 }
 
 void Courier::cancel() {
@@ -48,21 +49,62 @@ void Courier::cancel() {
 asio::awaitable<Connector::Outcome> Courier::deliver(const Parcel& parcel) {
     const auto deadline = std::chrono::steady_clock::now() + attempt_time_max;
     Connector::Outcome outcome{SendError::address_not_allowed, 0, false};
-    const std::optional<WebhookUrl> url = parse_webhook_url(parcel.url);
+    const std::optional<WebhookUrl> url = parse_webhook_url(without_headers(parcel.url));
     if (!url || !has_allowed_port(*url)) co_return outcome;
-    std::string host = url->server.host;
-    std::vector<Address> addresses = co_await resolver_.resolve(std::move(host));
-    if (addresses.empty()) co_return Connector::Outcome{SendError::name_not_resolved, 0, false};
-    std::erase_if(addresses, [&](const Address& address) {
-        return !may_call(address, url->has_tls(), rules_.allowed_networks);
-    });
-    co_await drop_own_listeners(addresses, url->port);
+    std::vector<SendPath> paths;
+    outcome.error = co_await find_paths(*url, paths);
+    if (outcome.error == SendError::proxy_failed)
+        outcome.cause = "the proxy's name can't be resolved";
+    const auto open = std::ranges::find_if(
+        paths, [&](const SendPath& path) { return connector_.has_idle(path); });
+    if (open != paths.end()) std::rotate(paths.begin(), open, paths.end());
     const std::string request = signed_request(parcel, *url, clock_.now());
-    for (const Address& address : addresses) {
-        outcome = co_await connector_.post(address, *url, request, deadline);
+    for (const SendPath& path : paths) {
+        outcome = co_await connector_.post(path, request, deadline);
         if (outcome.was_connected || std::chrono::steady_clock::now() >= deadline) break;
     }
     co_return outcome;
+}
+
+asio::awaitable<SendError> Courier::find_paths(const WebhookUrl& url,
+                                               std::vector<SendPath>& paths) {
+    const std::string& name = url.server.host;
+    // Only with TLS: the certificate then shows that the proxy has reached the right host.
+    const bool goes_by_name = url.has_tls() && rules_.proxy.resolves(name);
+    std::string host = name;
+    std::vector<Address> addresses = co_await resolver_.resolve(std::move(host));
+    const std::size_t resolved = addresses.size();
+    if (resolved == 0 && !goes_by_name) co_return SendError::name_not_resolved;
+    std::erase_if(addresses, [&](const Address& address) {
+        return !may_call(address, url.has_tls(), rules_.allowed_networks);
+    });
+    co_await drop_own_listeners(addresses, url.port);
+    std::vector<std::string> tunnelled;
+    for (const Address& address : addresses) {
+        if (rules_.proxy.carries(name, address))
+            tunnelled.push_back(ledger::to_text(address));
+        else
+            paths.push_back({url.server, address, url.port});
+    }
+    // The proxy may choose any address of a name, so all that are known must be allowed.
+    if (goes_by_name && tunnelled.size() == resolved) tunnelled.assign(1, name);
+    if (tunnelled.empty()) co_return SendError::address_not_allowed;
+    co_await add_tunnels(url, tunnelled, paths);
+    co_return SendError::proxy_failed;
+}
+
+// The proxy's own address needs no permission: the operator has chosen it.
+asio::awaitable<void> Courier::add_tunnels(const WebhookUrl& url,
+                                           const std::vector<std::string>& hosts,
+                                           std::vector<SendPath>& paths) {
+    const ProxyRules& proxy = rules_.proxy;
+    if (!proxy.server) co_return;
+    const std::uint16_t port = port_number_of(*proxy.server);
+    std::string name = proxy.server->host;
+    const std::vector<Address> addresses = co_await resolver_.resolve(std::move(name));
+    for (const std::string& host : hosts)
+        for (const Address& address : addresses)
+            paths.push_back({url.server, address, port, proxy.tunnel_request(host, url.port)});
 }
 
 // The cluster trusts callers by their address: it must not be made to call itself.

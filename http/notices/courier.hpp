@@ -2,7 +2,8 @@
 // Takes one signed message to a URL, by an address that may be called.
 
 #include "http/notices/network.hpp"
-#include "ledger/base/bytes.hpp"
+#include "http/notices/proxy_rules.hpp"
+#include "http/notices/signature.hpp"
 #include "ledger/base/clock.hpp"
 
 #include <boost/asio/awaitable.hpp>
@@ -23,11 +24,12 @@ struct OwnListener {
 struct CourierRules {
     std::vector<AddressRange> allowed_networks;
     std::function<std::vector<OwnListener>()> own_listeners;  // asked for each message
+    ProxyRules proxy{};
 };
 
 struct Parcel {
-    std::string url;
-    Digest secret{};
+    std::string url;  // as in WebhookSet
+    WebhookCredentials credentials;
     std::string id, body;
 };
 
@@ -38,7 +40,8 @@ public:
         : resolver_(resolver), connector_(connector), clock_(clock), rules_(std::move(rules)) {}
 
     // The name is resolved once, and the addresses that were checked are the ones that are called:
-    // DNS rebinding changes nothing.
+    // DNS rebinding changes nothing. A proxy is given the address too, unless the operator has
+    // listed the name in ProxyRules::by_name.
     boost::asio::awaitable<Attempt> send(Parcel parcel);
 
     // Ends all attempts, and fails those to come.
@@ -46,6 +49,12 @@ public:
 
 private:
     boost::asio::awaitable<Connector::Outcome> deliver(const Parcel& parcel);
+    // Adds the allowed paths to the URL's host. Returns the error to report if there are none.
+    boost::asio::awaitable<SendError> find_paths(const WebhookUrl& url,
+                                                 std::vector<SendPath>& paths);
+    boost::asio::awaitable<void> add_tunnels(const WebhookUrl& url,
+                                             const std::vector<std::string>& hosts,
+                                             std::vector<SendPath>& paths);
     boost::asio::awaitable<void> drop_own_listeners(std::vector<Address>& addresses,
                                                     std::uint16_t port);
 

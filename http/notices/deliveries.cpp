@@ -16,44 +16,79 @@ using MessagePlace = Deliveries::Message::Place;
 constexpr std::array<Duration, 4> round_delays{std::chrono::seconds(5), std::chrono::minutes(1),
                                                std::chrono::minutes(10), std::chrono::minutes(15)};
 constexpr std::size_t failures_before_ping = 8;
+// Every so many messages, the one that has waited longest goes first, so that no lane starves.
+constexpr std::size_t fair_turn_every = 4;
+constexpr Duration receiver_pause_min = std::chrono::seconds(1);
+
+// For a 429 that doesn't say how long to wait.
+Duration guessed_pause(std::size_t pauses_before) {
+    const int factor = 1 << std::min<std::size_t>(pauses_before, 10);
+    return std::min(round_delays.front() * factor, round_delays.back());
+}
 
 }  // namespace
 
-Deliveries::Deliveries(std::uint64_t cursor, const std::map<std::uint64_t, Timestamp>& aside,
-                       Time now)
-    : read_(cursor), aside_(aside.size()) {
-    for (const auto& [seq, time] : aside)
-        messages_[seq] = {.place = MessagePlace::aside, .happened_at = time, .failing_since = now};
-    if (!aside.empty()) next_round_ = now;
+Deliveries::Deliveries(std::uint64_t cursor, Messages aside, Time now, Jitter jitter)
+    : jitter_(std::move(jitter)), messages_(std::move(aside)), is_probing_(!messages_.empty()) {
+    for (Lane& lane : lanes_.all) lane.read = cursor;
+    for (auto& [seq, message] : messages_) {
+        message.place = MessagePlace::aside;
+        message.failing_since = now;
+        ++lanes_[message.lane].aside;
+    }
+    if (!messages_.empty()) next_round_ = now;
 }
 
-bool Deliveries::takes_new() const {
-    return held_ == 0 && under_way() < messages_under_way_max;
+void Deliveries::pass(NoticeLane lane, std::uint64_t seq) {
+    lanes_[lane].read = std::max(read(lane), seq);
 }
 
-void Deliveries::pass(std::uint64_t seq) {
-    read_ = std::max(read_, seq);
+std::optional<NoticeLane> Deliveries::next_lane(const PerLane<bool>& waiting, Time now) const {
+    const bool is_fair_turn = (begun_ + 1) % fair_turn_every == 0;
+    std::optional<NoticeLane> next;
+    for (const NoticeLane lane : notice_lanes) {
+        if (!waiting[lane] || lanes_[lane].held > 0 || !has_slot(lane, now)) continue;
+        if (!next || (is_fair_turn && read(lane) < read(*next))) next = lane;
+    }
+    return next;
 }
 
-void Deliveries::begin(std::uint64_t seq, Timestamp happened_at) {
-    assert(takes_new() && seq > read_ && !messages_.contains(seq));
-    read_ = seq;
-    messages_[seq] = {.happened_at = happened_at, .is_under_way = true};
-    ++new_under_way_;
+// One slot is kept for more urgent lanes, which then needn't wait for a slow response.
+bool Deliveries::has_slot(NoticeLane lane, Time now) const {
+    if (is_gone_ || now < paused_until_) return false;
+    if (under_way() >= (is_probing_ ? 1 : messages_under_way_max)) return false;
+    if (lane == NoticeLane::status) return true;
+    if (lane == NoticeLane::access && lanes_[lane].under_way == 0) return true;
+    return under_way_from(NoticeLane::access) + 1 < messages_under_way_max;
+}
+
+std::size_t Deliveries::under_way_from(NoticeLane first) const {
+    std::size_t count = retries_under_way_;
+    for (const NoticeLane lane : notice_lanes)
+        if (lane >= first) count += lanes_[lane].under_way;
+    return count;
+}
+
+void Deliveries::begin(NoticeLane lane, std::uint64_t seq, Timestamp happened_at) {
+    assert(seq > read(lane) && !messages_.contains(seq));
+    lanes_[lane].read = seq;
+    messages_[seq] = {.lane = lane, .happened_at = happened_at, .is_under_way = true};
+    ++lanes_[lane].under_way;
+    ++begun_;
 }
 
 std::optional<Deliveries::Retry> Deliveries::take_retry(Time now) {
+    if (is_gone_ || now < paused_until_) return {};
     if (!round_ && next_round_ && *next_round_ <= now) begin_round();
     if (!round_) return {};
     Round& round = *round_;
-    const bool has_slot =
-        retries_under_way_ < retries_under_way_max && under_way() < messages_under_way_max;
+    const bool has_room =
+        retries_under_way_ < retries_under_way_max && has_slot(NoticeLane::routine, now);
     const bool is_in_doubt =
         !round.has_reached && round.failures + retries_under_way_ >= failures_before_ping;
     if (!round.waiting.empty() && !is_in_doubt) {
-        if (!has_slot) return {};
-        const std::uint64_t seq = round.waiting.front();
-        round.waiting.pop_front();
+        if (!has_room) return {};
+        const std::uint64_t seq = take_waiting(round);
         messages_.at(seq).is_under_way = true;
         ++retries_under_way_;
         return Retry{.is_ping = false, .seq = seq};
@@ -66,10 +101,20 @@ std::optional<Deliveries::Retry> Deliveries::take_retry(Time now) {
         end_round(now);
         return {};
     }
-    if (!has_slot) return {};
+    if (!has_room) return {};
     round.has_pinged = true;
     ++retries_under_way_;
     return Retry{.is_ping = true, .seq = 0};
+}
+
+std::uint64_t Deliveries::take_waiting(Round& round) {
+    const auto lane_of = [this](std::uint64_t seq) { return messages_.at(seq).lane; };
+    const auto next = ++retried_ % fair_turn_every == 0
+                          ? round.waiting.begin()
+                          : std::ranges::min_element(round.waiting, {}, lane_of);
+    const std::uint64_t seq = *next;
+    round.waiting.erase(next);
+    return seq;
 }
 
 // Held messages first, because new ones wait for them; then the longest untried.
@@ -77,7 +122,7 @@ void Deliveries::begin_round() {
     next_round_.reset();
     std::deque<std::uint64_t> waiting;
     for (const auto& [seq, message] : messages_)
-        if (message.place != MessagePlace::first_attempt) waiting.push_back(seq);
+        if (!message.is_under_way) waiting.push_back(seq);
     std::ranges::stable_sort(waiting, {}, [this](std::uint64_t seq) {
         const Message& message = messages_.at(seq);
         return std::tuple(message.place, message.tried_at);
@@ -99,10 +144,10 @@ void Deliveries::end_round(Time now) {
             hopeless.push_back(seq);
     }
     for (const std::uint64_t seq : hopeless) give_up(seq);
-    if (aside_ + held_ == 0) {
+    if (!has_failed_messages()) {
         next_round_.reset();
     } else if (!next_round_) {
-        next_round_ = now + round_delays[std::min(rounds_, round_delays.size() - 1)];
+        next_round_ = now + with_jitter(round_delays[std::min(rounds_, round_delays.size() - 1)]);
     }
 }
 
@@ -115,30 +160,61 @@ void Deliveries::end(std::uint64_t seq, const Attempt& attempt, Time now) {
         round_->has_reached |= attempt.is_delivered();
         round_->failures += is_retry && !attempt.is_delivered() ? 1U : 0U;
     }
-    --(is_retry ? retries_under_way_ : new_under_way_);
+    --(is_retry ? retries_under_way_ : lanes_[message.lane].under_way);
     message.is_under_way = false;
     // Retries get through: the others needn't wait long.
     if (is_retry && attempt.is_delivered()) rounds_ = 0;
-    if (attempt.is_delivered()) return forget(found);
-    message.attempts += 1;
-    message.last = attempt;
-    message.tried_at = now;
-    if (!is_retry) set_aside(message, now);
+    if (attempt.is_delivered()) {
+        forget(found);
+    } else {
+        message.attempts += 1;
+        message.last = attempt;
+        message.tried_at = now;
+        if (!is_retry) set_aside(message, now);
+    }
+    heed(attempt, now);
 }
 
-void Deliveries::end_ping(bool is_delivered) {
-    assert(round_ && retries_under_way_ > 0);
+void Deliveries::end_ping(const Attempt& attempt, Time now) {
+    assert(retries_under_way_ > 0);
     --retries_under_way_;
-    if (round_) round_->has_reached |= is_delivered;
+    if (round_) round_->has_reached |= attempt.is_delivered();
+    heed(attempt, now);
+}
+
+void Deliveries::heed(const Attempt& attempt, Time now) {
+    is_gone_ |= attempt.says_gone();
+    // A response that arrives during a pause answers a request from before it.
+    const bool is_paused = now < paused_until_;
+    if (!is_paused) {
+        is_probing_ = attempt.asks_for_pause();
+        pauses_ = is_probing_ ? pauses_ + 1 : 0;
+    }
+    if (!attempt.asks_for_pause()) return;
+    const Duration asked = attempt.retry_after.value_or(guessed_pause(pauses_ - 1));
+    const Duration pause = with_jitter(std::clamp(asked, receiver_pause_min, receiver_pause_max));
+    const Time from = std::max(paused_until_, now);
+    paused_until_ = std::max(from, now + std::min(pause, receiver_pause_max));
+    // A pause doesn't count against a message, and its round gives none up.
+    for (auto& [seq, message] : messages_) message.failing_since += paused_until_ - from;
+    round_.reset();
+    rounds_ = 0;
+    next_round_ = paused_until_;
+}
+
+// Senders that failed at the same moment should not all come back at the same moment.
+Duration Deliveries::with_jitter(Duration delay) const {
+    return delay + jitter_(delay / 5);
 }
 
 void Deliveries::set_aside(Message& message, Time now) {
     message.place = MessagePlace::held;
     message.failing_since = now;
-    ++held_;
-    move_held_aside();
+    ++lanes_[message.lane].held;
+    move_held_aside(message.lane);
     rounds_ = 0;
-    next_round_ = std::min(next_round_.value_or(Time::max()), now + round_delays.front());
+    next_round_ =
+        std::min(next_round_.value_or(Time::max()), now + with_jitter(round_delays.front()));
 }
 
 void Deliveries::give_up(std::uint64_t seq) {
@@ -150,37 +226,54 @@ void Deliveries::give_up(std::uint64_t seq) {
 }
 
 void Deliveries::forget(Messages::iterator message) {
-    if (message->second.place == MessagePlace::aside) --aside_;
-    if (message->second.place == MessagePlace::held) --held_;
+    const NoticeLane lane = message->second.lane;
+    if (message->second.place == MessagePlace::aside) --lanes_[lane].aside;
+    if (message->second.place == MessagePlace::held) --lanes_[lane].held;
     messages_.erase(message);
-    move_held_aside();
+    move_held_aside(lane);
 }
 
-void Deliveries::move_held_aside() {
+void Deliveries::move_held_aside(NoticeLane lane) {
+    Lane& counts = lanes_[lane];
     for (auto& [seq, message] : messages_) {
-        if (held_ == 0 || aside_ >= messages_aside_max) return;
-        if (message.place != MessagePlace::held) continue;
+        if (counts.held == 0 || counts.aside >= messages_aside_max) return;
+        if (message.lane != lane || message.place != MessagePlace::held) continue;
         message.place = MessagePlace::aside;
-        --held_;
-        ++aside_;
+        --counts.held;
+        ++counts.aside;
     }
 }
 
 void Deliveries::retry_now(Time now) {
-    if (aside_ + held_ > 0) next_round_ = now;
+    if (std::exchange(is_gone_, false)) {
+        round_.reset();
+        for (auto& [seq, message] : messages_) message.failing_since = now;
+    }
+    paused_until_ = {};
+    if (has_failed_messages()) next_round_ = now;
+}
+
+bool Deliveries::has_failed_messages() const {
+    return std::ranges::any_of(lanes_.all, [](const Lane& lane) { return lane.aside > 0; });
+}
+
+bool Deliveries::is_blocked() const {
+    return std::ranges::any_of(lanes_.all, [](const Lane& lane) { return lane.held > 0; });
 }
 
 std::uint64_t Deliveries::cursor() const {
+    const std::uint64_t slowest = std::ranges::min(lanes_.all, {}, &Lane::read).read;
     for (const auto& [seq, message] : messages_)
-        if (message.place != MessagePlace::aside) return seq - 1;
-    return read_;
+        if (message.place != MessagePlace::aside) return std::min(seq - 1, slowest);
+    return slowest;
 }
 
 // Those behind the cursor are left out: the next leader reads them again anyway.
 std::vector<std::uint64_t> Deliveries::aside() const {
     std::vector<std::uint64_t> seqs;
+    const std::uint64_t last = cursor();
     for (const auto& [seq, message] : messages_) {
-        if (message.place != MessagePlace::aside) break;
+        if (seq > last) break;
         seqs.push_back(seq);
     }
     return seqs;

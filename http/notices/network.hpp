@@ -31,6 +31,16 @@ public:
     virtual void cancel() = 0;
 };
 
+// One way to reach a receiver. Only requests with equal paths share a connection.
+struct SendPath {
+    ServerUrl receiver;  // its host is for TLS
+    // What is connected to: the receiver, or the proxy that gets `tunnel_request` first.
+    Address address;
+    std::uint16_t port = 0;
+    std::string tunnel_request{};
+    friend bool operator==(const SendPath&, const SendPath&) = default;
+};
+
 // Lives on the sender's thread.
 class Connector {
 public:
@@ -43,12 +53,15 @@ public:
         SendError error = SendError::none;
         int status = 0;
         bool was_connected = false;  // else another address may be tried
+        std::string cause{};
+        std::optional<Duration> retry_after{};
     };
-    // Sends `request` to exactly this address; the URL's host is for TLS. The arguments last until
-    // it returns.
+    // The arguments last until it returns.
     virtual boost::asio::awaitable<Outcome> post(
-        const Address& address, const WebhookUrl& url, const std::string& request,
+        const SendPath& path, const std::string& request,
         std::chrono::steady_clock::time_point deadline) = 0;
+    // Whether a connection on this path is open, and waits for a request.
+    virtual bool has_idle(const SendPath& path) const = 0;
     // Ends all calls, and fails those to come.
     virtual void cancel() = 0;
 };

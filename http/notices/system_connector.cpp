@@ -1,101 +1,26 @@
-// One request on one connection, with or without TLS.
+// Keeps connections to receivers open, and uses them again.
 
-#include "http/client/client_messages.hpp"
 #include "http/notices/network.hpp"
-#include "replication/net/ledger_coroutines.hpp"
+#include "http/notices/receiver_link.hpp"
 #include "replication/net/tls_identity.hpp"
 
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/ssl/stream.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
-#include <boost/asio/write.hpp>
-#include <openssl/x509v3.h>
 
 #include <algorithm>
-#include <array>
-#include <optional>
-#include <set>
+#include <map>
 #include <utility>
+#include <vector>
 
 namespace keyledger { inline namespace http {
 
 namespace {
 
 namespace asio = boost::asio;
-using asio::ip::tcp;
 using std::chrono::steady_clock;
 
-constexpr std::chrono::seconds connect_time_max{5};
-// The status decides. The body is read only so that the receiver sees an orderly end.
-constexpr std::chrono::seconds drain_time_max{1};
-constexpr std::size_t read_bytes_max = 64 * 1024;
-
-// A socket that is closed at a deadline.
-struct TimedSocket : std::enable_shared_from_this<TimedSocket> {
-    explicit TimedSocket(const asio::any_io_executor& executor)
-        : socket(executor), timer(executor) {}
-
-    void close_at(steady_clock::time_point deadline) {
-        timer.expires_at(deadline);
-        timer.async_wait([weak = weak_from_this()](const boost::system::error_code&) {
-            const auto self = weak.lock();
-            if (self && self->timer.expiry() <= steady_clock::now()) self->time_out();
-        });
-    }
-
-    void time_out() {
-        has_timed_out = true;
-        boost::system::error_code ignored;
-        socket.close(ignored);
-    }
-
-    SendError or_timeout(SendError error) const {
-        return has_timed_out ? SendError::timeout : error;
-    }
-
-    tcp::socket socket;
-    asio::steady_timer timer;
-    bool has_timed_out = false;
-};
-
-tcp::endpoint endpoint_of(const Address& address, std::uint16_t port) {
-    const asio::ip::address_v6 any(address.bytes);
-    if (any.is_v4_mapped()) return {asio::ip::make_address_v4(asio::ip::v4_mapped, any), port};
-    return {any, port};
-}
-
-bool expect_host(SSL& tls, const std::string& host) {
-    if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(&tls), host.c_str()) == 1) return true;
-    SSL_set_hostflags(&tls, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
-    return SSL_set_tlsext_host_name(&tls, host.c_str()) == 1 &&
-           SSL_set1_host(&tls, host.c_str()) == 1;
-}
-
-template <class Stream>
-asio::awaitable<Connector::Outcome> send_and_read(Stream& stream, TimedSocket& timed,
-                                                  const std::string& request) {
-    // If this fails, an answer may have come all the same.
-    co_await asio::async_write(stream, asio::buffer(request), as_tuple);
-    AnswerReader reader({}, read_bytes_max);
-    std::array<char, 4096> buffer{};
-    std::size_t total = 0;
-    while (!reader.done() && total < read_bytes_max) {
-        const auto read = co_await stream.async_read_some(asio::buffer(buffer), as_tuple);
-        const std::size_t bytes = std::get<1>(read);
-        const bool had_status = reader.answer().status != 0;
-        total += bytes;
-        if (bytes == 0 || !reader.put({buffer.data(), bytes})) break;
-        if (!had_status && reader.answer().status != 0)
-            timed.close_at(std::min(timed.timer.expiry(), steady_clock::now() + drain_time_max));
-    }
-    const int status = reader.answer().status;
-    SendError error = status / 100 == 2 ? SendError::none : SendError::bad_status;
-    if (status == 0)
-        error = timed.or_timeout(total == 0 ? SendError::connection_failed
-                                            : SendError::invalid_response);
-    co_return Connector::Outcome{error, status, true};
-}
+// Many servers close an idle connection after 5 s.
+constexpr std::chrono::seconds link_idle_time_max{4};
+constexpr std::chrono::seconds first_reply_wait_max{1};
 
 class SystemConnector final : public Connector {
 public:
@@ -106,43 +31,69 @@ public:
         return authority.empty() ? std::string() : use_authority(context, "notices.ca", authority);
     }
 
-    asio::awaitable<Outcome> post(const Address& address, const WebhookUrl& url,
-                                  const std::string& request,
+    asio::awaitable<Outcome> post(const SendPath& path, const std::string& request,
                                   steady_clock::time_point deadline) override {
-        if (is_cancelled_) co_return Outcome{SendError::timeout, 0, false};
+        Outcome outcome{SendError::timeout, 0, false};
+        SharedLink link = take_idle(path);
+        if (link) {
+            busy_[link] = steady_clock::time_point::max();
+            outcome = co_await link->post(request, deadline);
+            release(link);
+            // The receiver may have closed the connection just as the request went out.
+            const bool was_stale = outcome.status == 0 || outcome.status == 408;
+            if (!was_stale || steady_clock::now() >= deadline) co_return outcome;
+        }
+        if (is_cancelled_) co_return outcome;
+        if (path.receiver.scheme == UrlScheme::https) trust_system();
         const asio::any_io_executor executor = co_await asio::this_coro::executor;
-        const auto timed = std::make_shared<TimedSocket>(executor);
-        open_.insert(timed);
-        const Outcome outcome = co_await call(*timed, address, url, request, deadline);
-        open_.erase(timed);
+        link = std::make_shared<ReceiverLink>(executor, path);
+        busy_[link] = steady_clock::now() + first_reply_wait_max;
+        outcome = co_await link->open(tls_, deadline);
+        if (outcome.error == SendError::none)
+            outcome = co_await link->post(request, deadline);
+        else
+            link->close();
+        release(link);
         co_return outcome;
+    }
+
+    bool has_idle(const SendPath& path) const override {
+        return std::ranges::any_of(
+            idle_, [&](const SharedLink& link) { return link->is_open() && link->path() == path; });
     }
 
     void cancel() override {
         is_cancelled_ = true;
-        for (const auto& timed : open_) timed->time_out();
+        idle_.clear();
+        for (const auto& busy : busy_) busy.first->close();
     }
 
 private:
-    asio::awaitable<Outcome> call(TimedSocket& timed, const Address& address, const WebhookUrl& url,
-                                  const std::string& request, steady_clock::time_point deadline) {
-        timed.close_at(std::min(deadline, steady_clock::now() + connect_time_max));
-        const tcp::endpoint endpoint = endpoint_of(address, url.port);
-        const auto connected = co_await timed.socket.async_connect(endpoint, as_tuple);
-        if (std::get<0>(connected))
-            co_return Outcome{timed.or_timeout(SendError::connection_failed), 0, false};
-        timed.close_at(deadline);
-        if (!url.has_tls()) co_return co_await send_and_read(timed.socket, timed, request);
+    using SharedLink = std::shared_ptr<ReceiverLink>;
 
-        trust_system();
-        asio::ssl::stream<tcp::socket&> stream(timed.socket, tls_);
-        if (!expect_host(*stream.native_handle(), url.server.host))
-            co_return Outcome{SendError::tls_failed, 0, true};
-        const auto shaken =
-            co_await stream.async_handshake(asio::ssl::stream_base::client, as_tuple);
-        if (std::get<0>(shaken))
-            co_return Outcome{timed.or_timeout(SendError::tls_failed), 0, true};
-        co_return co_await send_and_read(stream, timed, request);
+    // Takes the newest, so that connections that are no longer needed run out.
+    SharedLink take_idle(const SendPath& path) {
+        std::erase_if(idle_, [&](const SharedLink& link) {
+            return !link->is_open() || (link->path() == path && !link->is_quiet());
+        });
+        const auto found = std::ranges::find(idle_, path, &ReceiverLink::path);
+        if (found == idle_.end()) return nullptr;
+        SharedLink link = std::move(*found);
+        idle_.erase(found);
+        return link;
+    }
+
+    // A receiver with one thread serves no other connection while this one is open. So it is not
+    // kept once another has waited long for its first response.
+    void release(const SharedLink& link) {
+        busy_.erase(link);
+        const auto now = steady_clock::now();
+        auto kept_until = now + link_idle_time_max;
+        for (const auto& [other, overdue_at] : busy_)
+            if (other->path() == link->path()) kept_until = std::min(kept_until, overdue_at);
+        if (!link->is_open() || kept_until <= now) return;
+        link->close_at(kept_until);
+        idle_.insert(idle_.begin(), link);
     }
 
     // Not before it is needed: the system's bundle takes time and memory at every start.
@@ -152,7 +103,8 @@ private:
     }
 
     asio::ssl::context tls_{asio::ssl::context::tls_client};
-    std::set<std::shared_ptr<TimedSocket>> open_;
+    std::map<SharedLink, steady_clock::time_point> busy_;  // and when its first response is overdue
+    std::vector<SharedLink> idle_;
     bool trusts_system_ = false;
     bool is_cancelled_ = false;
 };

@@ -2,16 +2,14 @@
 // name server delays only the webhooks that use it.
 
 #include "http/notices/network.hpp"
+#include "http/notices/own_address.hpp"
 #include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <ifaddrs.h>
 #include <netdb.h>
-#include <netinet/in.h>
 
 #include <algorithm>
-#include <cstring>
 #include <functional>
 #include <map>
 #include <mutex>
@@ -29,21 +27,6 @@ namespace asio = boost::asio;
 constexpr std::chrono::seconds look_up_time_max{5};
 // The hosts of all webhooks and of a large cluster.
 constexpr std::size_t look_ups_max = 200;
-
-std::optional<Address> address_in(const sockaddr* socket) {
-    Address address;
-    if (socket && socket->sa_family == AF_INET6) {
-        std::memcpy(address.bytes.data(), &reinterpret_cast<const sockaddr_in6*>(socket)->sin6_addr,
-                    sizeof(in6_addr));
-        return address;
-    }
-    if (!socket || socket->sa_family != AF_INET) return {};
-    const auto mapped = address.bytes.size() - sizeof(in_addr);
-    address.bytes[mapped - 2] = address.bytes[mapped - 1] = 0xff;
-    std::memcpy(address.bytes.data() + mapped,
-                &reinterpret_cast<const sockaddr_in*>(socket)->sin_addr, sizeof(in_addr));
-    return address;
-}
 
 std::vector<Address> look_up(const std::string& host, int flags) {
     addrinfo hints{};
@@ -76,17 +59,7 @@ public:
         co_return running->addresses;
     }
 
-    bool is_own(const Address& address) const override {
-        static const std::optional<AddressRange> loopback = parse_range("127.0.0.0/8");
-        if (loopback && contains(*loopback, address)) return true;
-        ifaddrs* all = nullptr;
-        if (::getifaddrs(&all) != 0) return true;  // in doubt, it isn't called
-        bool found = false;
-        for (const ifaddrs* one = all; one; one = one->ifa_next)
-            found |= address_in(one->ifa_addr) == address;
-        ::freeifaddrs(all);
-        return found;
-    }
+    bool is_own(const Address& address) const override { return is_own_address(address); }
 
     void cancel() override {
         is_cancelled_ = true;

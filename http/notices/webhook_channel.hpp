@@ -57,8 +57,12 @@ public:
     WebhookStatus status() const;
 
 private:
-    bool begin_new(const std::optional<Digest>& secret);
-    void begin_retries(const Digest& secret);
+    // Takes on the webhook's newest settings. False if it was removed or restarted.
+    bool follow_settings();
+    // Looks for the lane's next notice, unless one is waiting. True if there is more to read.
+    bool read_ahead(NoticeLane lane);
+    void begin_new(const WebhookCredentials& credentials);
+    void begin_retries(const WebhookCredentials& credentials);
     // Without a seq it is a ping.
     void send(Parcel parcel, std::optional<std::uint64_t> seq);
     void end(std::optional<std::uint64_t> seq, const Attempt& attempt);
@@ -67,6 +71,7 @@ private:
     const ChannelParts& parts_;
     Webhook webhook_;
     Deliveries deliveries_;
+    PerLane<std::optional<Notice>> waiting_;
     WebhookStatus status_;  // what `deliveries_` doesn't know
     bool is_draining_ = false, is_closed_ = false;
     bool is_failing_ = false;  // and the log has said so
@@ -74,10 +79,11 @@ private:
     std::optional<Deliveries::Time> stated_at_;
     Deliveries::Time opened_at_ = std::chrono::steady_clock::now();
     bool has_changed_ = false;
+    bool is_stated_gone_ = deliveries_.is_gone();
     std::vector<std::uint64_t> unstated_given_up_;
 };
 
 // A message of type `ping`, with a new id.
-Parcel ping_for(const Webhook& webhook, const Digest& secret, Timestamp now);
+Parcel ping_for(const Webhook& webhook, const WebhookCredentials& credentials, Timestamp now);
 
 }}  // namespace keyledger::http

@@ -1,5 +1,6 @@
 #include "http/notices/webhook_handlers.hpp"
 
+#include "http/notices/sealed_headers.hpp"
 #include "http/notices/signature.hpp"
 #include "http/notices/webhook_body.hpp"
 #include "http/notices/webhook_json.hpp"
@@ -29,11 +30,24 @@ std::optional<std::uint64_t> matching_revision(const Request& request, const Web
     return webhook.revision;
 }
 
+std::uint64_t new_secret_id(Random& random) {
+    Digest bytes{};
+    random.fill(bytes);
+    return load_u64(ledger::view_of(bytes)) | 1U;  // 0 is the first secret's
+}
+
 }  // namespace
 
 bool WebhookHandlers::has_sender(Exchange& exchange) const {
     if (!sender_) answer_unavailable(exchange, ApiError::unavailable);
     return sender_ != nullptr;
+}
+
+std::shared_ptr<const HeldKeys> WebhookHandlers::signing_keys(Exchange& exchange) const {
+    auto keys = sender_->keys().load();
+    if (keys->signing) return keys;
+    answer_unavailable(exchange, ApiError::unavailable);
+    return nullptr;
 }
 
 std::optional<Webhook> WebhookHandlers::webhook_in_path(Exchange& exchange,
@@ -55,7 +69,7 @@ void WebhookHandlers::write_members(JsonWriter& writer, const Webhook& webhook) 
 }
 
 asio::awaitable<void> WebhookHandlers::answer_webhook(Exchange& exchange, int status, WebhookId id,
-                                                      ShowSecret secret) {
+                                                      const WebhookSet* issued) {
     const auto all = door_.tables().webhooks();
     const auto found = all->find(id);
     if (found == all->end()) {
@@ -67,11 +81,14 @@ asio::awaitable<void> WebhookHandlers::answer_webhook(Exchange& exchange, int st
     JsonWriter writer(body);
     const auto write = [&] { write_members(writer.begin_object(), webhook); };
     co_await door_.history_thread().once(write);
-    if (secret == ShowSecret::yes) {
+    if (issued) {
         const auto derived = secret_of(webhook, *sender_->keys().load(), door_.now());
-        writer.field("secret", derived ? std::optional(to_text(*derived)) : std::nullopt);
-        append_header(exchange.response.headers, "Location", "/v1/webhooks/" + ledger::to_text(id));
+        // A repeated request must not reveal a secret that has replaced its own.
+        const bool is_shown = derived && issued->secret_id == webhook.secret_id;
+        writer.field("secret", is_shown ? std::optional(to_text(*derived)) : std::nullopt);
     }
+    if (status == 201)
+        append_header(exchange.response.headers, "Location", "/v1/webhooks/" + ledger::to_text(id));
     writer.end_object();
     append_header(exchange.response.headers, "ETag", etag_of(webhook.revision));
     append_header(exchange.response.headers, "Cache-Control", "no-store");
@@ -83,27 +100,30 @@ asio::awaitable<void> WebhookHandlers::create(Exchange& exchange, const Caller& 
     if (!door_.has_type(exchange, BodyType::json)) co_return;
     Parsed<WebhookBody> body = parse_new_webhook(exchange.request.body, plain_http_for(*sender_));
     if (answer_faults(exchange, body)) co_return;
-    const auto keys = sender_->keys().load();
-    if (!keys->signing) {
-        answer_unavailable(exchange, ApiError::unavailable);
-        co_return;
-    }
+    const auto keys = signing_keys(exchange);
+    if (!keys) co_return;
     WebhookSet set;
     set.webhook.uuid = mint_uuid7(door_.now(), door_.random());
     set.of_workspace = body->workspace.value_or(caller.authority.bound_workspace.value_or(""));
-    set.url = body->url.value_or("");
+    set.url = url_with_headers(set.webhook, body->url.value_or(""),
+                               body->headers.value_or(std::vector<HttpHeader>()),
+                               keys->signing->current, door_.random());
     set.types = body->types.value_or(all_notice_types);
     set.log_key = keys->signing->current.verifier().key_id();
     Command command = CreateWebhook{std::move(set)};
     Remarks remarks = std::move(body->remarks);
     const auto receipt =
         co_await door_.submit(exchange, caller, std::move(command), std::move(remarks));
-    if (!receipt) co_return;
+    if (receipt) co_await answer_with_secret(exchange, 201, receipt->first_seq);
+}
+
+asio::awaitable<void> WebhookHandlers::answer_with_secret(Exchange& exchange, int status,
+                                                          std::uint64_t seq) {
     // The event has the id, of a repeated request too.
-    const std::optional<PastEvent> made = door_.history().event(receipt->first_seq);
+    const std::optional<PastEvent> made = door_.history().event(seq);
     const auto* const stated = made ? std::get_if<WebhookSet>(&made->event.body) : nullptr;
     if (stated)
-        co_await answer_webhook(exchange, 201, stated->webhook, ShowSecret::yes);
+        co_await answer_webhook(exchange, status, stated->webhook, stated);
     else
         answer_problem(exchange, ApiError::internal);
 }
@@ -132,7 +152,7 @@ asio::awaitable<void> WebhookHandlers::list(Exchange& exchange, const Caller& ca
 asio::awaitable<void> WebhookHandlers::show(Exchange& exchange, const Caller& caller) {
     if (!has_no_query(exchange)) co_return;
     const std::optional<Webhook> webhook = webhook_in_path(exchange, caller);
-    if (webhook) co_await answer_webhook(exchange, 200, webhook->id, ShowSecret::no);
+    if (webhook) co_await answer_webhook(exchange, 200, webhook->id);
 }
 
 asio::awaitable<void> WebhookHandlers::change(Exchange& exchange, const Caller& caller) {
@@ -142,13 +162,49 @@ asio::awaitable<void> WebhookHandlers::change(Exchange& exchange, const Caller& 
     Parsed<WebhookBody> body = parse_webhook_patch(
         exchange.request.body, *webhook, door_.tables().applied(), plain_http_for(*sender_));
     if (answer_faults(exchange, body)) co_return;
-    Command command = ChangeWebhook{webhook->id, body->url, body->types, body->after};
+    ChangeWebhook changes{webhook->id, body->url, body->types, body->after};
+    if (body->headers) {
+        const auto keys = signing_keys(exchange);
+        if (!keys) co_return;
+        const std::string url = body->url.value_or(std::string(without_headers(webhook->url)));
+        changes.url = url_with_headers(webhook->id, url, *body->headers, keys->signing->current,
+                                       door_.random());
+        if (!body->url) changes.url_before = webhook->url;
+    }
+    Command command = std::move(changes);
     Remarks remarks = std::move(body->remarks);
     const auto revision =
         body->revision ? body->revision : matching_revision(exchange.request, *webhook);
     const auto receipt =
         co_await door_.submit(exchange, caller, std::move(command), std::move(remarks), revision);
-    if (receipt) co_await answer_webhook(exchange, 200, webhook->id, ShowSecret::no);
+    if (receipt) co_await answer_webhook(exchange, 200, webhook->id);
+}
+
+asio::awaitable<void> WebhookHandlers::rotate(Exchange& exchange, const Caller& caller) {
+    if (!has_sender(exchange)) co_return;
+    const std::optional<Webhook> webhook = webhook_in_path(exchange, caller);
+    if (!webhook || !door_.has_type(exchange, BodyType::json)) co_return;
+    Parsed<RotateBody> body = parse_webhook_rotation(exchange.request.body);
+    if (answer_faults(exchange, body)) co_return;
+    const auto keys = signing_keys(exchange);
+    if (!keys) co_return;
+    const SignerKey& key = keys->signing->current;
+    ChangeWebhook changes;
+    changes.webhook = webhook->id;
+    changes.secret = {key.verifier().key_id(), new_secret_id(door_.random()), body->grace};
+    // The headers move to a new signing key together with the secret.
+    const auto headers = opened_headers(*webhook, *keys);
+    if (headers && webhook->log_key != key.verifier().key_id()) {
+        changes.url = url_with_headers(webhook->id, without_headers(webhook->url), *headers, key,
+                                       door_.random());
+        changes.url_before = webhook->url;
+    }
+    Command command = std::move(changes);
+    Remarks remarks = std::move(body->remarks);
+    const auto revision = matching_revision(exchange.request, *webhook);
+    const auto receipt =
+        co_await door_.submit(exchange, caller, std::move(command), std::move(remarks), revision);
+    if (receipt) co_await answer_with_secret(exchange, 200, receipt->first_seq);
 }
 
 // Whether it exists is left to the ledger: a repeated request is answered like the first.

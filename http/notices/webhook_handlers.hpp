@@ -4,6 +4,7 @@
 #include "http/door/admin_door.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/webhook.hpp"
+#include "replication/commit/log_keys.hpp"
 
 #include <chrono>
 #include <deque>
@@ -29,6 +30,7 @@ public:
     boost::asio::awaitable<void> list(Exchange& exchange, const Caller& caller);
     boost::asio::awaitable<void> show(Exchange& exchange, const Caller& caller);
     boost::asio::awaitable<void> change(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<void> rotate(Exchange& exchange, const Caller& caller);
     boost::asio::awaitable<void> remove(Exchange& exchange, const Caller& caller);
     boost::asio::awaitable<void> test(Exchange& exchange, const Caller& caller);
 
@@ -37,9 +39,13 @@ private:
     bool has_sender(Exchange& exchange) const;
     // Nothing, and 404 is answered, if the caller can't see it.
     std::optional<Webhook> webhook_in_path(Exchange& exchange, const Caller& caller) const;
-    enum class ShowSecret : std::uint8_t { no, yes };
+    // Null, and 503 is answered, if this node has no signing key.
+    std::shared_ptr<const HeldKeys> signing_keys(Exchange& exchange) const;
+    // With `issued`, the response has the secret that this event set.
     boost::asio::awaitable<void> answer_webhook(Exchange& exchange, int status, WebhookId id,
-                                                ShowSecret secret);
+                                                const WebhookSet* issued = nullptr);
+    boost::asio::awaitable<void> answer_with_secret(Exchange& exchange, int status,
+                                                    std::uint64_t seq);
     void write_members(JsonWriter& writer, const Webhook& webhook) const;
     // Nothing if the caller may test now; else for how many seconds it may not.
     std::optional<std::uint64_t> take_test(const KeyId& caller);

@@ -188,10 +188,13 @@ asio::awaitable<std::optional<Attempt>> WebhookSender::test(Webhook webhook) {
 
 asio::awaitable<Attempt> WebhookSender::ping(Webhook webhook) {
     const Timestamp now = clock_.now();
-    const auto secret = secret_of(webhook, *keys_.load(), now);
-    if (!secret) co_return Attempt{SendError::secret_missing, 0, now, {}};
-    Parcel parcel = ping_for(webhook, secret->bytes, now);
-    const Attempt attempt = co_await courier_->send(std::move(parcel));
+    const auto credentials = credentials_for(webhook, *keys_.load(), now);
+    Attempt attempt{SendError::secret_missing, 0, now, {}};
+    if (!credentials) co_return attempt;
+    Parcel parcel = ping_for(webhook, *credentials, now);
+    attempt = co_await courier_->send(std::move(parcel));
+    // A node that has just begun to lead may not have opened the channel yet.
+    if (!is_ending_) follow_webhooks();
     const auto open = channels_.find(webhook.id);
     if (attempt.is_delivered() && open != channels_.end()) open->second->retry_now();
     co_return attempt;

@@ -25,6 +25,8 @@ struct WebhookStatus {
     std::optional<Attempt> last_attempt;
     bool is_blocked = false;
     bool lacks_secret = false;
+    bool is_gone = false;
+    std::optional<Timestamp> paused_until;
     // Since this node began to lead.
     std::uint64_t delivered = 0, failures = 0, given_up = 0;
 };

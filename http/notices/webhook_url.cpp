@@ -18,10 +18,15 @@ std::optional<WebhookUrl> parse_webhook_url(std::string_view text) {
     std::optional<ServerUrl> server = parse_server_url(origin);
     if (!server || server->scheme == UrlScheme::unix_socket) return {};
     WebhookUrl url{.server = std::move(*server), .port = 0, .target = std::string(rest)};
-    const std::string& port = url.server.port;
-    std::from_chars(port.data(), port.data() + port.size(), url.port);
+    url.port = port_number_of(url.server);
     if (!rest.starts_with('/')) url.target.insert(0, "/");
     return url;
+}
+
+std::uint16_t port_number_of(const ServerUrl& server) {
+    std::uint16_t port = 0;
+    std::from_chars(server.port.data(), server.port.data() + server.port.size(), port);
+    return port;
 }
 
 bool has_allowed_port(const WebhookUrl& url) {

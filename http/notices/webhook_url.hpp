@@ -22,6 +22,8 @@ struct WebhookUrl {
 // ASCII.
 std::optional<WebhookUrl> parse_webhook_url(std::string_view text);
 
+std::uint16_t port_number_of(const ServerUrl& server);
+
 // Other ports below 1024 belong to services that don't speak HTTP, such as mail.
 bool has_allowed_port(const WebhookUrl& url);
 

@@ -16,7 +16,8 @@ Draft webhook_event(std::string_view workspace, StreamKind stream, EventBody bod
             .body = std::move(body)};
 }
 
-Decision webhook_decision(const WebhookSet& set) {
+Decision webhook_decision(WebhookSet set) {
+    set.has_headers = !sealed_headers_in(set.url.value).empty();
     Decision decision;
     decision.events.push_back(webhook_event(set.of_workspace, StreamKind::ledger, set));
     return decision;
@@ -49,16 +50,28 @@ Result<Decision> decision_on(const Circumstances& given, const CreateWebhook& co
 
 Result<Decision> decision_on(const Circumstances& given, const ChangeWebhook& command) {
     const Webhook& now = *TRY(webhook_to_change(given, command.webhook));
+    if (command.url_before && *command.url_before != now.url)
+        return Rejection{Refusal::stale_revision};
     WebhookSet set{.webhook = now.id,
                    .of_workspace = now.workspace,
                    .url = command.url.value_or(now.url),
                    .types = command.types.value_or(now.types),
                    .log_key = now.log_key,
-                   .after = {}};
+                   .after = {},
+                   .secret_id = now.secret_id,
+                   .older_secret = now.older_secret};
     assert(set.types != 0);
     // Events that don't exist yet can't be skipped.
     if (command.after) set.after = std::min(*command.after, given.state.next_seq());
-    if (!set.after && set.url.value == now.url && set.types == now.types) return Decision{};
+    if (const auto& secret = command.secret) {
+        set.log_key = secret->log_key;
+        set.secret_id = secret->secret_id;
+        set.older_secret.reset();
+        if (secret->grace > Duration::zero())
+            set.older_secret = {now.log_key, now.secret_id, given.now + secret->grace};
+    }
+    if (!set.after && !command.secret && set.url.value == now.url && set.types == now.types)
+        return Decision{};
     return webhook_decision(set);
 }
 
@@ -73,9 +86,16 @@ Result<Decision> decision_on(const Circumstances& given, const RemoveWebhook& co
 Result<Decision> decision_on(const Circumstances& given, const RaiseNotices& command) {
     Decision decision;
     if (given.state.webhooks().empty()) return decision;
-    for (const NoticeRaised& notice : command.notices)
-        if (const KeyState* key = given.state.key(notice.of_key))
+    for (const NoticeRaised& notice : command.notices) {
+        const KeyState* key = given.state.key(notice.of_key);
+        if (!key) continue;
+        // A credit has overtaken this notice, which would then suppress the next true one.
+        const bool is_refilled = notice.type == NoticeType::quota_reached &&
+                                 notice.subject.level == 100 &&
+                                 given.state.use(key->id).credits > 0;
+        if (!is_refilled)
             decision.events.push_back(webhook_event(key->workspace, StreamKind::audit, notice));
+    }
     return decision;
 }
 

@@ -65,6 +65,14 @@ std::string_view origin_of_url(std::string_view url) {
     return url.substr(0, url.find_first_of("/?#", scheme_end + behind_scheme.size()));
 }
 
+std::string_view without_headers(std::string_view url) {
+    return url.substr(0, url.find('#'));
+}
+
+std::string_view sealed_headers_in(std::string_view url) {
+    return url.substr(std::min(without_headers(url).size() + 1, url.size()));
+}
+
 void evolve(Webhooks& webhooks, const Envelope& envelope, const WebhookSet& set) {
     if (set.types == 0) {
         webhooks.erase(set.webhook);
@@ -80,6 +88,8 @@ void evolve(Webhooks& webhooks, const Envelope& envelope, const WebhookSet& set)
     webhook.url = set.url.value;
     webhook.types = set.types;
     webhook.log_key = set.log_key;
+    webhook.secret_id = set.secret_id;
+    webhook.older_secret = set.older_secret;
     webhook.revision += 1;
     webhook.changed_at = envelope.time;
     if (!set.after) return;

@@ -26,6 +26,9 @@ void write_webhook_members(JsonWriter& writer, const WebhookSet& set) {
     write_text_or_null(writer.key("url"), origin_of_url(set.url.value));
     write_texts(writer.key("types"), notice_type_names(set.types));
     writer.field("after", set.after);
+    if (set.secret_id != 0) writer.field("secretId", std::to_string(set.secret_id));
+    if (set.older_secret) writer.field("olderSecretValidUntil", set.older_secret->valid_until);
+    if (set.has_headers) writer.field("hasHeaders", true);
 }
 
 void write_notice_members(JsonWriter& writer, const NoticeRaised& raised) {
@@ -37,7 +40,9 @@ void write_notice_members(JsonWriter& writer, const NoticeRaised& raised) {
 
 void write_delivery_members(JsonWriter& writer, const DeliveriesStated& stated) {
     writer.field("webhookId", ledger::to_text(stated.webhook)).field("cursor", stated.cursor);
-    write_seq_list(writer.key("aside"), stated.aside);
+    std::vector<std::uint64_t> aside = stated.aside;
+    if (std::erase(aside, receiver_gone_mark) > 0) writer.field("gone", true);
+    write_seq_list(writer.key("aside"), aside);
     write_seq_list(writer.key("givenUp"), stated.given_up);
 }
 

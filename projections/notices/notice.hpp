@@ -3,6 +3,7 @@
 
 #include "ledger/rules/webhook.hpp"
 #include "projections/history/history.hpp"
+#include "projections/notices/notice_lane.hpp"
 #include "projections/tables/tables.hpp"
 
 #include <cstdint>
@@ -23,6 +24,13 @@ struct Notice {
 
 // Sessions of the console are keys too, but cause no notices.
 bool causes_notices(const KeyState& key);
+
+// What the event alone says about its notice, which is much cheaper than building it.
+struct NoticeOutline {
+    NoticeLane lane = NoticeLane::routine;
+    NoticeTypes types = 0;  // that it may have; 0 if it is certainly no notice
+};
+NoticeOutline notice_outline_of(const Event& event);
 
 // Nothing if the event isn't a notice. It is applied to `tables`. A notice depends on the events up
 // to its own alone, and on no erasable value: every node builds the same bytes, at any time. Any

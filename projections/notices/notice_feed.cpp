@@ -12,22 +12,32 @@ namespace keyledger { inline namespace projections {
 
 namespace {
 
-// Each webhook may be at a page of its own.
-constexpr std::size_t feed_pages_max = webhooks_max + 1;
+// Each lane of each webhook may be at a page of its own.
+constexpr std::size_t feed_pages_max = webhooks_max * notice_lanes.size() + 1;
 
 }  // namespace
 
-NoticeFeed::Step NoticeFeed::next(const Webhook& webhook, std::uint64_t after) {
+NoticeFeed::Step NoticeFeed::next(const Webhook& webhook, NoticeLane lane, std::uint64_t after) {
     const std::uint64_t newest = tables_.applied(), first = after + 1;
     Step step{.notice = {}, .read = after, .fault = {}};
     if (first > newest) return step;
     Page& page = page_of(first);
     step.fault = read_on(page, std::min((first / page_events + 1) * page_events, newest + 1));
     if (step.fault) return step;
-    const auto found = std::find_if(
-        std::ranges::lower_bound(page.notices, first, {}, &Notice::seq), page.notices.end(),
-        [&](const Notice& notice) { return webhook.wants(notice.type, notice.workspace); });
-    if (found != page.notices.end()) step.notice = *found;
+    auto one = std::ranges::lower_bound(page.candidates, first, {}, &Candidate::seq);
+    for (; one != page.candidates.end() && !step.notice; ++one) {
+        if (one->outline.lane != lane || (one->outline.types & webhook.types) == 0) continue;
+        if (!webhook.workspace.empty() && webhook.workspace != one->workspace) continue;
+        const std::optional<PastEvent> past = history_.event(one->seq);
+        if (!past) {
+            // Reading the page again tells a removed event from a damaged one.
+            page = {};
+            return step;
+        }
+        std::optional<Notice> notice = notice_of(past->event, tables_, history_);
+        if (notice && webhook.wants(notice->type, notice->workspace))
+            step.notice = std::move(notice);
+    }
     step.read = step.notice ? step.notice->seq : page.end - 1;
     return step;
 }
@@ -54,8 +64,8 @@ std::optional<LogFault> NoticeFeed::read_on(Page& page, std::uint64_t until) {
         if (!event)
             return cursor->fault().value_or(
                 LogFault{"event seq=" + std::to_string(page.end) + " can't be read back"});
-        if (auto notice = notice_of(*event, tables_, history_))
-            page.notices.push_back(std::move(*notice));
+        if (const NoticeOutline outline = notice_outline_of(*event); outline.types != 0)
+            page.candidates.push_back({page.end, outline, event->envelope.workspace});
     }
     return {};
 }

@@ -11,8 +11,8 @@
 
 namespace keyledger { inline namespace projections {
 
-// Reads the log in pages, and keeps the recent ones: webhooks that are at about the same place read
-// each event once. Lives on one thread. Both arguments outlive it.
+// Reads the log in pages, and keeps outlines of the recent ones, which lanes and webhooks at about
+// the same place share. Lives on one thread. Both arguments outlive it.
 class NoticeFeed {
 public:
     static constexpr std::uint64_t page_events = 512;
@@ -24,13 +24,18 @@ public:
         std::uint64_t read = 0;  // the notice's seq; else there is none up to this event
         std::optional<LogFault> fault;
     };
-    // The webhook's first notice behind the event `after`. Reads one page at most.
-    Step next(const Webhook& webhook, std::uint64_t after);
+    // The webhook's first notice in the lane behind the event `after`. Reads one page at most.
+    Step next(const Webhook& webhook, NoticeLane lane, std::uint64_t after);
 
 private:
+    struct Candidate {
+        std::uint64_t seq = 0;
+        NoticeOutline outline;
+        std::string workspace;
+    };
     struct Page {
         std::uint64_t end = 0;  // behind the last event that was read
-        std::deque<Notice> notices;
+        std::deque<Candidate> candidates;
         std::uint64_t used = 0;  // `steps_` when it was last needed
     };
     Page& page_of(std::uint64_t seq);

@@ -41,6 +41,28 @@ class Webhooks(BrowserCase):
         body = {"name": "Other", "environment": "admin", "scopes": scopes, **fields}
         return self.root.post("/v1/workspaces/system/keys", body).json["token"]
 
+    def test_set_credentials_and_replace_the_secret(self):
+        page = self.signed_in(f"#/webhooks/{self.webhook()}")
+        press(page, "Edit")
+        page.get_by_label("Set headers and credentials").check()
+        page.get_by_label("Header 1").fill("X-One: a:b")
+        page.get_by_label("User name").fill("ana")
+        page.get_by_label("Password").fill("hush")
+        self.assert_accessible(page)
+        press(page, "Save changes")
+        expect(page.get_by_text("X-One, Authorization")).to_be_visible()
+        press(page, "Replace secret…")
+        press(page, "Replace secret")
+        secret = page.get_by_label("The new secret").inner_text()
+        press(page, "I have stored the secret")
+        expect(page.get_by_text("The old secret ends")).to_be_visible()
+        press(page, "Send a test")
+        expect(page.locator(".banner.good")).to_be_visible()
+        (message,) = self.receiver.messages()
+        self.assertTrue(message.is_signed_with(secret))
+        self.assertEqual(message.headers["x-one"], "a:b")
+        self.assertEqual(message.headers["authorization"], "Basic YW5hOmh1c2g=")
+
     def test_create_test_change_and_remove(self):
         page = self.signed_in("#/webhooks")
         expect(page.get_by_text("No webhook yet")).to_be_visible()

@@ -3,6 +3,7 @@
 #include "http/notices/courier.hpp"
 
 #include "http/notices/address_rules.hpp"
+#include "http/notices/own_address.hpp"
 #include "http/notices/signature.hpp"
 #include "tests/support/test_clock.hpp"
 
@@ -25,11 +26,14 @@ struct FakeNetwork final : Resolver, Connector {
         co_return addresses;
     }
     bool is_own(const Address& address) const override { return to_text(address) == "10.0.0.1"; }
+    bool has_idle(const SendPath&) const override { return false; }
     void cancel() override {}
     boost::asio::awaitable<Connector::Outcome> post(
-        const Address& address, const WebhookUrl&, const std::string& bytes,
+        const SendPath& path, const std::string& bytes,
         std::chrono::steady_clock::time_point) override {
-        called.push_back(to_text(address));
+        const std::string& tunnel = path.tunnel_request;
+        called.push_back(tunnel.empty() ? to_text(path.address)
+                                        : tunnel.substr(0, tunnel.find(" HTTP")));
         request = bytes;
         co_return outcome;
     }
@@ -37,10 +41,10 @@ struct FakeNetwork final : Resolver, Connector {
     // To a URL whose host is a.example, which has these addresses.
     Attempt send(const std::string& url, AddressTexts addresses) {
         names["a.example"] = std::move(addresses);
-        Courier courier(*this, *this, clock, {allowed, [this] { return listeners; }});
+        Courier courier(*this, *this, clock, {allowed, [this] { return listeners; }, proxy});
         boost::asio::io_context context;
         std::optional<Attempt> attempt;
-        boost::asio::co_spawn(context, courier.send({url, {}, "evt_1", "{}"}),
+        boost::asio::co_spawn(context, courier.send({url, {.secrets = {"secret"}}, "evt_1", "{}"}),
                               [&](const std::exception_ptr& thrown, const Attempt& ended) {
                                   if (!thrown) attempt = ended;
                               });
@@ -52,6 +56,7 @@ struct FakeNetwork final : Resolver, Connector {
     std::map<std::string, AddressTexts> names;
     std::vector<AddressRange> allowed;
     std::vector<OwnListener> listeners;
+    ProxyRules proxy;
     Connector::Outcome outcome{SendError::none, 204, true};
     AddressTexts looked_up, called;
     std::string request;
@@ -98,8 +103,7 @@ TEST_CASE("a message goes signed to the address that was checked, after a single
     CHECK(network.called == AddressTexts{public_v4});
     CHECK(network.request.starts_with("POST /in?a=b HTTP/1.1\r\nHost: a.example:8443\r\n"));
     CHECK(network.request.ends_with("Content-Length: 2\r\n\r\n{}"));
-    const std::string secret(32, '\0');
-    for (const auto& [name, value] : signature_headers(secret, "evt_1", attempt.time, "{}"))
+    for (const auto& [name, value] : signature_headers({"secret"}, "evt_1", attempt.time, "{}"))
         CHECK_THAT(network.request, Catch::Contains("\r\n" + name + ": " + value + "\r\n"));
 }
 
@@ -140,6 +144,42 @@ TEST_CASE("the cluster's own listeners are never called, but other ports of thei
     network.send("http://a.example:7420", {"10.0.0.2", "10.0.0.3"});
     network.send("http://a.example:9000", {"10.0.0.1"});
     CHECK(network.called == AddressTexts{"10.0.0.3", "10.0.0.1"});
+}
+
+TEST_CASE("a proxy is asked only for allowed addresses and trusted names") {
+    FakeNetwork network;
+    network.proxy.server = parse_server_url("http://proxy:3128");
+    network.names["proxy"] = {"10.0.0.9"};
+    const auto called = [&](AddressTexts addresses, const char* url = "https://a.example") {
+        network.called.clear();
+        network.send(url, std::move(addresses));
+        return network.called.empty() ? "nothing" : network.called.front();
+    };
+    CHECK(called({"10.0.0.2", public_v6}) == "CONNECT [" + public_v6 + "]:443");
+    network.proxy.by_name = {"ample"};
+    CHECK(called({}) == "nothing");
+    network.proxy.by_name = {"*.EXAMPLE"};
+    CHECK(called({}) == "CONNECT a.example:443");
+    CHECK(called({}, "http://a.example") == "nothing");
+    CHECK(called({"10.0.0.2"}) == "nothing");
+    CHECK(called({"10.0.0.2", public_v4}) == "CONNECT " + public_v4 + ":443");
+    for (const char* exception : {"a.example", ".example", "93.184.0.0/16", "*"}) {
+        network.proxy.direct = {exception};
+        CHECK(called({"10.0.0.2", public_v4}) == public_v4);
+    }
+    network.proxy.direct.clear();
+    network.names["proxy"].clear();
+    CHECK(called({public_v4}) == "nothing");
+}
+
+TEST_CASE("if the interfaces can't be listed, binding tells whether an address is our own") {
+    const Address address = parse_address("10.0.0.2").value();
+    const auto no_list = [] { return std::optional<std::vector<Address>>(); };
+    const auto empty_list = [] { return std::optional(std::vector<Address>()); };
+    CHECK_FALSE(is_own_address(address, no_list, [](const Address&) { return EADDRNOTAVAIL; }));
+    CHECK(is_own_address(address, no_list, [](const Address&) { return 0; }));
+    CHECK(is_own_address(address, no_list, [](const Address&) { return EMFILE; }));
+    CHECK_FALSE(is_own_address(address, empty_list, [](const Address&) { return 0; }));
 }
 
 }}  // namespace keyledger

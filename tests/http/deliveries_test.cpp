@@ -12,6 +12,10 @@ namespace keyledger { namespace {
 using namespace std::chrono_literals;
 using MessageSeqs = std::vector<std::uint64_t>;
 
+Duration no_jitter(Duration) {
+    return {};
+}
+
 // Drives Deliveries as a WebhookChannel does, in simulated time. The messages are 1 to `written`.
 struct SimulatedWebhook {
     static constexpr std::uint64_t ping = 0;
@@ -27,19 +31,33 @@ struct SimulatedWebhook {
 
     // A new leader goes on from that statement; what was under way never arrives.
     void fail_over(std::uint64_t cursor, const MessageSeqs& aside) {
-        std::map<std::uint64_t, Timestamp> times;
-        for (const std::uint64_t seq : aside) times[seq] = {};
-        deliveries = Deliveries(cursor, times, now);
+        Deliveries::Messages messages;
+        for (const std::uint64_t seq : aside) messages[seq].lane = lane_of(seq);
+        deliveries = Deliveries(cursor, messages, now, no_jitter);
         under_way.clear();
     }
 
+    void begin_new() {
+        for (;;) {
+            PerLane<bool> waiting;
+            for (const NoticeLane lane : notice_lanes) {
+                std::uint64_t read = deliveries.read(lane);
+                while (read < written && lane_of(read + 1) != lane) ++read;
+                deliveries.pass(lane, read);
+                waiting[lane] = read < written;
+            }
+            const auto lane = deliveries.next_lane(waiting, now);
+            if (!lane) return;
+            deliveries.begin(*lane, deliveries.read(*lane) + 1, {});
+            under_way.emplace(now + latency(), deliveries.read(*lane));
+        }
+    }
+
     void begin_what_is_due() {
+        if (deliveries.prefers_new()) begin_new();
         while (const auto retry = deliveries.take_retry(now))
             under_way.emplace(now + latency(), retry->is_ping ? ping : retry->seq);
-        while (deliveries.takes_new() && deliveries.read() < written) {
-            deliveries.begin(deliveries.read() + 1, {});
-            under_way.emplace(now + latency(), deliveries.read());
-        }
+        begin_new();
         for (const std::uint64_t seq : deliveries.take_given_up()) given_up.push_back(seq);
         if (under_way.size() > messages_under_way_max) FAIL("too many are under way");
     }
@@ -47,9 +65,9 @@ struct SimulatedWebhook {
     void answer(std::uint64_t seq) {
         ++calls;
         const bool is_taken = takes(seq);
-        if (seq == ping) return deliveries.end_ping(is_taken);
+        if (seq == ping) return deliveries.end_ping(is_taken ? Attempt{} : refusal, now);
         if (is_taken && !arrived.insert(seq).second) ++repeats;
-        deliveries.end(seq, {.error = is_taken ? SendError::none : SendError::bad_status}, now);
+        deliveries.end(seq, is_taken ? Attempt{} : refusal, now);
     }
 
     bool is_done() const {
@@ -59,9 +77,11 @@ struct SimulatedWebhook {
     std::uint64_t written = 0;
     std::function<bool(std::uint64_t)> takes;
     std::function<Duration()> latency = [] { return 20ms; };
+    std::function<NoticeLane(std::uint64_t)> lane_of = [](auto) { return NoticeLane::routine; };
+    Attempt refusal{SendError::bad_status, 500};
 
     Deliveries::Time now{};
-    Deliveries deliveries{0, {}, now};
+    Deliveries deliveries{0, {}, now, no_jitter};
     std::multimap<Deliveries::Time, std::uint64_t> under_way;  // by when they are answered
     std::set<std::uint64_t> arrived;
     MessageSeqs given_up;
@@ -69,10 +89,10 @@ struct SimulatedWebhook {
 };
 
 TEST_CASE("the cursor waits for the oldest message that is under way") {
-    Deliveries deliveries(10, {}, {});
-    deliveries.begin(12, {});
-    deliveries.begin(15, {});
-    deliveries.pass(20);
+    Deliveries deliveries(10, {}, {}, no_jitter);
+    deliveries.begin(NoticeLane::routine, 12, {});
+    deliveries.begin(NoticeLane::status, 15, {});
+    for (const NoticeLane lane : notice_lanes) deliveries.pass(lane, 20);
     deliveries.end(15, {.error = SendError::timeout}, {});
     CHECK(deliveries.cursor() == 11);
     CHECK(deliveries.aside().empty());
@@ -165,8 +185,68 @@ TEST_CASE("an outage of 4 days costs few calls, and no message") {
     CHECK(webhook.is_done());
 }
 
+TEST_CASE("an urgent message overtakes a backlog, even one that the endpoint refuses") {
+    const bool takes_bulk = GENERATE(true, false);
+    SimulatedWebhook webhook;
+    webhook.written = 10'000;
+    webhook.lane_of = [](auto seq) {
+        return seq > 10'000 ? NoticeLane::status : NoticeLane::expiry;
+    };
+    webhook.takes = [&](std::uint64_t seq) { return takes_bulk || seq > 10'000; };
+    webhook.run_for(2s);
+    webhook.written += 1;
+    webhook.run_for(21ms);
+    CHECK(webhook.arrived.contains(10'001));
+    CHECK(webhook.deliveries.cursor() < 1000);
+}
+
+TEST_CASE("a flood of urgent messages starves no other lane") {
+    SimulatedWebhook webhook;
+    webhook.written = 10'000;
+    webhook.lane_of = [](auto seq) { return seq > 10 ? NoticeLane::status : NoticeLane::expiry; };
+    webhook.takes = [](std::uint64_t) { return true; };
+    webhook.run_for(1s);
+    CHECK(webhook.deliveries.cursor() > 300);
+}
+
+TEST_CASE("an endpoint that asks for pauses gets one call after each, and loses nothing") {
+    SimulatedWebhook webhook;
+    webhook.written = 1000;
+    webhook.refusal = {.error = SendError::bad_status, .status = 429, .retry_after = 120s};
+    webhook.takes = [](std::uint64_t) { return false; };
+    webhook.run_for(119s);
+    CHECK(webhook.calls == 7);
+    webhook.run_for(5min);
+    CHECK(webhook.calls == 10);
+    webhook.refusal.retry_after = 24h;
+    webhook.run_for(std::chrono::days(4));
+    CHECK(webhook.calls == 10 + 4 * 24);
+    webhook.refusal.retry_after = 1s;
+    webhook.takes = [&](std::uint64_t) { return webhook.calls % 20 != 0; };
+    webhook.run_for(3h);
+    CHECK(webhook.arrived.size() == 1000);
+    CHECK(webhook.repeats == 0);
+}
+
+TEST_CASE("one message that always causes a pause doesn't stop the others") {
+    SimulatedWebhook webhook;
+    webhook.written = 100;
+    webhook.refusal = {.error = SendError::bad_status, .status = 503, .retry_after = 1s};
+    webhook.takes = [](std::uint64_t seq) { return seq != 1; };
+    webhook.run_for(2min);
+    CHECK(webhook.arrived.size() == 99);
+}
+
+TEST_CASE("jitter lengthens retries and pauses by up to a fifth") {
+    Deliveries deliveries(0, {}, {}, [](Duration most) { return most; });
+    deliveries.begin(NoticeLane::routine, 1, {});
+    deliveries.end(1, {SendError::bad_status, GENERATE(429, 500)}, {});
+    CHECK_FALSE(deliveries.take_retry(Deliveries::Time(5999ms)));
+    CHECK(deliveries.take_retry(Deliveries::Time(6s)));
+}
+
 TEST_CASE("a retry whose event is gone is given up, and its round goes on") {
-    Deliveries deliveries(9, {{4, {}}, {6, {}}}, {});
+    Deliveries deliveries(9, {{4, {}}, {6, {}}}, {}, no_jitter);
     deliveries.give_up(deliveries.take_retry({}).value().seq);
     CHECK(deliveries.take_retry({}).value().seq == 6);
     CHECK(deliveries.under_way() == 1);
@@ -179,12 +259,14 @@ TEST_CASE("every message arrives, whenever leaders change and whichever statemen
     std::mt19937_64 engine(seed);
     SimulatedWebhook webhook;
     int percent_taken = 0;
+    webhook.lane_of = [](std::uint64_t seq) { return notice_lanes[seq % 7 % 4]; };
     webhook.takes = [&](std::uint64_t) { return draw(engine, 0, 99) < percent_taken; };
     webhook.latency = [&] { return Duration(draw(engine, 1, draw(engine, 0, 50) ? 50 : 15'000)); };
     std::uint64_t cursor = 0;
     MessageSeqs aside;
     for (int step = 0; step < 400; ++step) {
         if (draw(engine, 0, 9) == 0) percent_taken = 50 * draw(engine, 0, 2);
+        webhook.refusal.status = draw(engine, 0, 9) == 0 ? 429 : 500;
         webhook.written += draw<std::uint64_t>(engine, 0, 60);
         webhook.run_for(Duration(draw(engine, 1, draw(engine, 0, 3) ? 500 : 60'000)));
         if (draw(engine, 0, 2) == 0) {

@@ -1,6 +1,7 @@
 // A webhook's URL, secret and signatures, the bodies that set it, and its receiver's answers.
 
 #include "http/client/client_messages.hpp"
+#include "http/notices/reply_reader.hpp"
 #include "http/notices/signature.hpp"
 #include "http/notices/webhook_body.hpp"
 #include "http/notices/webhook_url.hpp"
@@ -19,7 +20,7 @@ TEST_CASE("signatures are those of the Standard Webhooks libraries") {
         {"webhook-timestamp", "1614265330"},
         {"webhook-signature", "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE="}};
     const Timestamp time(Duration(1'614'265'330'999));
-    CHECK((signature_headers(secret, id, time, R"({"test": 2432232314})") == expected));
+    CHECK((signature_headers({secret}, id, time, R"({"test": 2432232314})") == expected));
 }
 
 TEST_CASE("each webhook has its own secret, as long as its key of the log is held") {
@@ -101,6 +102,37 @@ TEST_CASE("a webhook that is sent back as it was shown keeps its whole URL") {
           sorted({{"/url", FieldProblem::cannot_be_null},
                   {"/workspace", FieldProblem::fixed_at_creation}}));
     CHECK(blames_of(patch(R"({"after":10})")).at(0).first == "/after");
+}
+
+TEST_CASE("Retry-After is read as seconds, and in each form of date") {
+    const auto wait = [](const char* field) {
+        HttpAnswer head;
+        head.headers = {{"retry-after", field}};
+        return retry_after_of(head, parse_rfc3339("2026-11-06T08:00:00Z").value());
+    };
+    for (const char* field : {"120", "120.0", "120, 120", "Fri, 06 Nov 2026 08:02:00 GMT",
+                              "Friday, 06-Nov-26 08:02:00 GMT", "Fri Nov  6 08:02:00 2026",
+                              "Fri, 6 Nov 2026 09:02:00 +0100", "2026-11-06T08:02:00Z"}) {
+        CAPTURE(field);
+        CHECK((wait(field) == std::chrono::minutes(2)));
+    }
+    CHECK((wait("Thu, 01 Jan 1970 00:00:00 GMT") == Duration::zero()));
+    for (const char* field : {"", "soon", "-1", "nan", "2 minutes"}) CHECK_FALSE(wait(field));
+}
+
+TEST_CASE("a connection is kept only if the response ends where it says") {
+    const auto is_kept = [](std::string_view text) {
+        ReplyReader reader;
+        for (const char c : text) reader.put({&c, 1});
+        return reader.keeps_connection();
+    };
+    CHECK(is_kept("HTTP/1.1 204\n\n"));
+    CHECK(is_kept("HTTP/1.1 500\ncontent-length : 2\n\nno"));
+    CHECK(is_kept("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n"));
+    CHECK_FALSE(is_kept("HTTP/1.0 204\n\n"));
+    CHECK_FALSE(is_kept("HTTP/1.1 204\nConnection: close\n\n"));
+    CHECK_FALSE(is_kept("HTTP/1.1 200\n\n"));
+    CHECK_FALSE(is_kept("HTTP/1.1 200\nContent-Length: 1\n\nok"));
 }
 
 TEST_CASE("interim answers are skipped, however the bytes are cut") {

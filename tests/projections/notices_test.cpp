@@ -29,12 +29,16 @@ std::string notice_body_at(const WebhookHistory& ledger, std::uint64_t seq) {
 
 std::vector<std::uint64_t> fed_seqs(NoticeFeed& feed, const Webhook& webhook, std::uint64_t after) {
     std::vector<std::uint64_t> seqs;
-    for (;;) {
-        const NoticeFeed::Step step = feed.next(webhook, after);
-        REQUIRE_FALSE(step.fault);
-        if (step.notice) seqs.push_back(step.notice->seq);
-        if (std::exchange(after, step.read) == step.read) return seqs;
+    for (const NoticeLane lane : notice_lanes) {
+        for (std::uint64_t read = after;;) {
+            const NoticeFeed::Step step = feed.next(webhook, lane, read);
+            REQUIRE_FALSE(step.fault);
+            if (step.notice) seqs.push_back(step.notice->seq);
+            if (std::exchange(read, step.read) == step.read) break;
+        }
     }
+    std::ranges::sort(seqs);
+    return seqs;
 }
 
 TEST_CASE("webhooks come back from a snapshot") {
@@ -186,7 +190,7 @@ TEST_CASE("the feed passes over removed events, but not over damaged ones") {
 
     AlteredLog damaged(ledger.log, newest, StoredEvent{"not a leaf", ""});
     const History damaged_history(damaged, ledger.tables.use_tail());
-    const auto step = NoticeFeed(ledger.tables, damaged_history).next(webhook, newest - 1);
+    const auto step = NoticeFeed(ledger.tables, damaged_history).next(webhook, {}, newest - 1);
     CHECK(step.fault);
     CHECK(step.read == newest - 1);
 }

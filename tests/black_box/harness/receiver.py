@@ -33,7 +33,7 @@ class Message(collections.namedtuple("Message", "path headers body status")):
         key = base64.b64decode(secret.removeprefix("whsec_"))
         signed = f"{self.id}.{self.headers['webhook-timestamp']}.".encode() + self.body
         mac = base64.b64encode(hmac.new(key, signed, hashlib.sha256).digest()).decode()
-        return self.headers["webhook-signature"] == f"v1,{mac}"
+        return f"v1,{mac}" in self.headers["webhook-signature"].split(" ")
 
 
 class Listener(http.server.ThreadingHTTPServer):
@@ -49,7 +49,8 @@ class Receiver:
     It may be replaced at any time, and may block: `closing` is set when the receiver ends.
     """
 
-    def __init__(self, answer=lambda message: 200, certificate=None, key=None):
+    def __init__(self, answer=lambda message: 200, certificate=None, key=None, keeps_alive=False):
+        self.callers = set()  # the address and port of each connection
         self.answer = answer
         self.closing = threading.Event()
         self._messages = []
@@ -57,6 +58,8 @@ class Receiver:
         receiver = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
+            protocol_version = "HTTP/1.1" if keeps_alive else "HTTP/1.0"
+
             def do_POST(self):
                 receiver._take(self)
 
@@ -74,6 +77,7 @@ class Receiver:
         threading.Thread(target=self._listener.serve_forever, args=(0.02,), daemon=True).start()
 
     def _take(self, request):
+        self.callers.add(request.client_address)
         length = int(request.headers["Content-Length"])
         body = request.rfile.read(length)
         if len(body) < length:

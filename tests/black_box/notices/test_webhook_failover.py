@@ -23,7 +23,7 @@ class Failover(unittest.TestCase):
         self.receiver = self.enterContext(Receiver())
         self.cluster = Cluster(3, 0, [*ALLOW_LOOPBACK, "--election-timeout", "1s"])
         self.addCleanup(self.cluster.close)
-        self.cluster.wait_for_format(3)
+        self.cluster.wait_for_format(4)
 
     def root(self):
         return self.cluster.wait_for_leader().root()
@@ -66,9 +66,28 @@ class Failover(unittest.TestCase):
         eventually(lambda: self.cluster.has(3), 20, "all nodes")
         last = messages[-1].json["seq"]
         eventually(lambda: self.root().get(path).json["cursor"] >= last, 20, "the cursor")
-        self.cluster.wait_for_leader().stop()
+        stopped = self.cluster.wait_for_leader()
+        stopped.stop()
         before = len(self.receiver.messages())
         body = {"name": "new", "environment": "live", "scopes": []}
         aged.ok(self.root().post("/v1/workspaces/aged/keys", body))
         self.receiver.wait_for(NOTICES + 1, 20)
         self.assertEqual([m.type for m in self.receiver.messages()[before:]], ["api_key.created"])
+
+        stopped.start()
+        eventually(lambda: self.cluster.has(3), 20, "all nodes")
+        self.check_that_410_and_credentials_survive_the_leader(path, body)
+
+    def check_that_410_and_credentials_survive_the_leader(self, path, new_key):
+        aged.ok(self.root().patch(path, {"headers": {"X-Api-Key": "hush"}}))
+        rotated = aged.ok(self.root().post(f"{path}:rotate"))
+        self.receiver.answer = lambda _: 410
+        aged.ok(self.root().post("/v1/workspaces/aged/keys", new_key))
+        eventually(lambda: self.root().get(path).json["state"] == "gone", 20, "410")
+        self.receiver.answer = lambda _: 200
+        self.cluster.wait_for_leader().stop()
+        self.assertEqual(self.root().get(path).json["state"], "gone")
+        aged.ok(self.root().post(f"{path}:test"))
+        message = self.receiver.wait_for(NOTICES + 2, 20)[-1]
+        self.assertTrue(message.is_signed_with(rotated["secret"]))
+        self.assertEqual(message.headers["x-api-key"], "hush")

@@ -287,6 +287,7 @@ class Administration(WebhookCase):
             path = f"/v1/webhooks/{other['id']}"
             for method, suffix in (("GET", ""), ("PATCH", ""), ("DELETE", ""), ("POST", ":test")):
                 self.problem(bound.request(method, path + suffix), 404)
+            self.problem(bound.post(f"{path}:rotate"), 404)
         self.expect(bound.delete(f"/v1/webhooks/{own['id']}"), 204)
 
     def test_limits(self):
@@ -321,19 +322,20 @@ class OwnServer(unittest.TestCase):
         trusted, unknown = Certificates(directory, "trusted"), Certificates(directory, "unknown")
         server = self.served("--notices-ca", trusted.authority)
         root = server.client(server.root_token)
-        for authority, name, host, error in (
+        for authority, name, host, cause in (
             (trusted, "DNS:localhost", "localhost", None),
             (trusted, "IP:127.0.0.1", "127.0.0.1", None),
-            (trusted, "DNS:other.example", "localhost", "tls_failed"),
-            (trusted, "DNS:localhost", "127.0.0.1", "tls_failed"),
-            (unknown, "DNS:localhost", "localhost", "tls_failed"),
+            (trusted, "DNS:other.example", "localhost", "hostname mismatch"),
+            (trusted, "DNS:localhost", "127.0.0.1", "IP address mismatch"),
+            (unknown, "DNS:localhost", "localhost", "unable to get local issuer certificate"),
         ):
             certificate, key = authority.signed("receiver", "-addext", f"subjectAltName={name}")
             with Receiver(certificate=certificate, key=key) as receiver:
                 made = root.post("/v1/webhooks", {"url": f"https://{host}:{receiver.port}"}).json
                 attempt = root.post(f"/v1/webhooks/{made['id']}:test").json
-                self.assertEqual(attempt["error"], error, (name, host))
-                self.assertEqual(len(receiver.messages()), 0 if error else 1)
+                self.assertEqual(attempt["error"], cause and "tls_failed", (name, host))
+                self.assertEqual(attempt["cause"], cause)
+                self.assertEqual(len(receiver.messages()), 0 if cause else 1)
 
     def test_a_restored_ledger_keeps_its_webhooks_and_says_so(self):
         server = self.served()

@@ -17,6 +17,7 @@ SOMETIMES = {
     "keyledger_certificate_end_timestamp_seconds",
     "keyledger_cluster_other_ledger",
     "keyledger_notices_behind_seconds",
+    "keyledger_notices_gone",
     "keyledger_notices_secret_missing",
     "keyledger_notices_sent_total",
     "keyledger_witness_up_to_date",

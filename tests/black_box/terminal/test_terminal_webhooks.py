@@ -262,7 +262,7 @@ class RotatedLogKey(WebhookCase):
         self.assertIn("stop sending now", self.rotate("0s"))
         eventually(lambda: self.show(made)["state"] == "secret_missing")
         (line,) = self.doctor()
-        self.assertRegex(line, rf"^fail .*{made['id']} .* sends nothing.*create a new webhook")
+        self.assertRegex(line, rf"^fail .*{made['id']} .* sends nothing.*webhooks rotate")
         self.assertIn("(secret_missing)", self.ping(made, ERROR).stderr)
 
 

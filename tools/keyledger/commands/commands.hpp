@@ -53,6 +53,7 @@ ExitCode create_webhook(Api& api);
 ExitCode list_webhooks(Api& api);
 ExitCode show_webhook(Api& api);
 ExitCode change_webhook(Api& api);
+ExitCode rotate_webhook(Api& api);
 ExitCode remove_webhook(Api& api);
 ExitCode test_webhook(Api& api);
 

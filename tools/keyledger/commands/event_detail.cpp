@@ -108,6 +108,8 @@ std::string webhook_detail(const JsonValue& data) {
     out += "; types: " + notice_types_text(data);
     if (const auto after = number_at(data, "after"))
         out += "; sends after event " + std::to_string(*after);
+    if (data.find("hasHeaders")) out += "; with headers";
+    append(out, "; secret ID ", text_at(data, "secretId"));
     return out;
 }
 
@@ -132,6 +134,7 @@ std::string deliveries_detail(const JsonValue& data) {
         out += "; " + std::to_string(aside) + " set aside";
     if (const std::size_t given_up = items_at(data, "givenUp").size(); given_up > 0)
         out += "; " + std::to_string(given_up) + " given up";
+    if (data.find("gone")) out += "; stopped by a 410";
     return out;
 }
 

@@ -35,8 +35,11 @@ constexpr KnownFault known_delivery_faults[] = {
     {"invalid_response", "the receiver's answer is not valid HTTP",
      "check the scheme and port of the URL"},
     {"secret_missing", "the leader lacks the signing key that the webhook's secret is derived from",
-     "create a new webhook, give the receiver its secret, and remove this one. In a trial copy "
-     "made with `restore --origin` this is intended"},
+     "run `keyledger webhooks rotate`, give the receiver the new secret, and set the headers again "
+     "if it had any. In a trial copy made with `restore --origin` this is intended"},
+    {"proxy_failed", "the server can't reach the receiver through the proxy",
+     "check notices.proxy; 407 means wrong notices.proxy_credentials, and a proxy that allows only "
+     "certain names needs notices.proxy_by_name"},
 };
 
 std::string status_advice(std::uint64_t status) {
@@ -45,10 +48,18 @@ std::string status_advice(std::uint64_t status) {
                "--to`";
     if (status == 400 || status == 401 || status == 403)
         return "check that the receiver has this webhook's secret, verifies the raw body, and has "
-               "the right time";
-    if (status == 404 || status == 405 || status == 410)
+               "the right time; and whether it needs headers or Basic credentials";
+    if (status == 410)
+        return "410 tells the server to stop; a successful test or a new URL resumes delivery";
+    if (status == 429)
+        return "the receiver limits its rate; notices wait as long as it asks, up to an hour";
+    if (status == 404 || status == 405)
         return "check the path of the URL, and that it accepts POST";
     return "only 2xx counts as delivered: see the receiver's log";
+}
+
+std::string cause_suffix(const JsonValue& attempt) {
+    return text_at(attempt, "cause").empty() ? "" : ": " + cell_text(attempt.find("cause"));
 }
 
 std::string behind_cell(const JsonValue& webhook) {
@@ -118,6 +129,12 @@ std::string webhook_text(const JsonValue& webhook) {
         {"changed", cell_text(webhook.find("changedAt"))},
         {"revision", cell_text(webhook.find("revision"))},
     };
+    if (!items_at(webhook, "headerNames").empty())
+        table.rows.push_back({"headers", cell_text(webhook.find("headerNames"))});
+    for (const auto& [title, member] :
+         {std::pair("paused until", "pausedUntil"), {"old secret ends", "olderSecretValidUntil"}})
+        if (!text_at(webhook, member).empty())
+            table.rows.push_back({title, cell_text(webhook.find(member))});
     return table_text(table, 0) +
            failed_notices_text("Set aside, and still retried", items_at(webhook, "aside"),
                                aside_columns) +
@@ -129,7 +146,7 @@ std::string attempt_text(const JsonValue& attempt) {
     std::string text = error.empty() ? "delivered" : error;
     if (const auto status = number_at(attempt, "status"))
         text += ", status " + std::to_string(*status);
-    return text + ", " + cell_text(attempt.find("ms")) + " ms";
+    return text + ", " + cell_text(attempt.find("ms")) + " ms" + cause_suffix(attempt);
 }
 
 DeliveryFault delivery_fault(const JsonValue& attempt) {
@@ -138,7 +155,8 @@ DeliveryFault delivery_fault(const JsonValue& attempt) {
         return {"the receiver answered with status " + std::to_string(*status),
                 status_advice(*status)};
     for (const KnownFault& known : known_delivery_faults)
-        if (known.error == error) return {std::string(known.what), std::string(known.advice)};
+        if (known.error == error)
+            return {std::string(known.what) + cause_suffix(attempt), std::string(known.advice)};
     return {"the attempt failed", "see the server's log"};
 }
 

@@ -3,6 +3,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/rules/webhook.hpp"
 #include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/commands/webhook_headers.hpp"
 #include "tools/keyledger/commands/webhook_text.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
@@ -24,8 +25,10 @@ std::string webhook_path(const Api& api) {
     return std::string(webhooks_path) + "/" + url_encoded(api.line().arguments.front());
 }
 
-// Adds the URL of --to or --to-file, if there is one. It is never repeated in a message.
+// Adds the headers, and the URL of --to or --to-file. They are never repeated in a message.
 std::optional<ExitCode> add_receiver(const Api& api, RequestBody& body) {
+    if (const std::string problem = add_webhook_headers(api, body); !problem.empty())
+        return api.fail(problem, ExitCode::usage);
     const std::optional<std::string> file = api.line().value("to-file");
     std::optional<std::string> url = api.line().value("to");
     if (url && file) return api.fail("--to and --to-file exclude each other", ExitCode::usage);
@@ -80,6 +83,22 @@ std::string webhook_and_secret(const JsonValue& webhook) {
            cell_text(webhook.find("id")) + "\n";
 }
 
+ExitCode show_new_webhook_secret(Api& api, const HttpCall& call) {
+    if (api.prints_curl()) return api.print_curl(call);
+    const Understood made = api.understand(api.ask(call), {"id", "secret"});
+    if (!made.value) return made.exit_code;
+    const std::string secret = text_at(*made.value, "secret");
+    if (secret.empty() || !may_be_token(secret)) {
+        return api.fail(
+            "the server's response does not contain a valid secret; get one with `keyledger "
+            "webhooks rotate " +
+                cell_text(made.value->find("id")) + "`",
+            ExitCode::error);
+    }
+    if (!api.line().has("quiet")) return api.show(*made.value, webhook_and_secret);
+    return print_all(secret + "\n") ? ExitCode::success : ExitCode::error;
+}
+
 }  // namespace
 
 ExitCode create_webhook(Api& api) {
@@ -98,17 +117,7 @@ ExitCode create_webhook(Api& api) {
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     const HttpCall call = api.call("POST", webhooks_path, body.text());
-    if (api.prints_curl()) return api.print_curl(call);
-    const Understood made = api.understand(api.ask(call), {"id", "secret"});
-    if (!made.value) return made.exit_code;
-    const std::string secret = text_at(*made.value, "secret");
-    if (secret.empty() || !may_be_token(secret)) {
-        return api.fail("the server's response does not contain a valid secret; remove " +
-                            cell_text(made.value->find("id")) + " and create another webhook",
-                        ExitCode::error);
-    }
-    if (!line.has("quiet")) return api.show(*made.value, webhook_and_secret);
-    return print_all(secret + "\n") ? ExitCode::success : ExitCode::error;
+    return show_new_webhook_secret(api, call);
 }
 
 ExitCode list_webhooks(Api& api) {
@@ -137,11 +146,19 @@ ExitCode change_webhook(Api& api) {
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     if (!has_change) {
-        return api.fail("nothing to change; use --to, --to-file, --types or --after",
-                        ExitCode::usage);
+        return api.fail("nothing to change; see `keyledger help webhooks change`", ExitCode::usage);
     }
     return api.show(api.call("PATCH", webhook_path(api), body.text()), webhook_members,
                     webhook_text);
+}
+
+ExitCode rotate_webhook(Api& api) {
+    RequestBody body(api.line());
+    body.text("grace", "grace");
+    body.remarks();
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    return show_new_webhook_secret(api,
+                                   api.call("POST", webhook_path(api) + ":rotate", body.text()));
 }
 
 ExitCode remove_webhook(Api& api) {

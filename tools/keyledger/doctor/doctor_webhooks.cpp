@@ -18,7 +18,8 @@ std::string latest_error(const JsonValue& webhook) {
     if ((!attempt || text_at(*attempt, "error").empty()) && !aside.empty())
         attempt = last_attempt_of(aside.front());
     if (!attempt || text_at(*attempt, "error").empty()) return {};
-    return ": " + delivery_fault(*attempt).what;
+    const std::string pause = text_at(webhook, "pausedUntil");
+    return ": " + delivery_fault(*attempt).what + (pause.empty() ? "" : "; paused until " + pause);
 }
 
 void judge_webhook(const JsonValue& webhook, std::vector<Finding>& findings) {
@@ -33,6 +34,10 @@ void judge_webhook(const JsonValue& webhook, std::vector<Finding>& findings) {
         const DeliveryFault fault = delivery_fault(attempt);
         findings.push_back(
             {Health::fail, "webhook", name + " sends nothing: " + fault.what, fault.advice});
+    } else if (state == "gone") {
+        findings.push_back({Health::fail, "webhook",
+                            name + " sends nothing: the receiver answered 410 Gone",
+                            test + "; or change the webhook's URL, or remove it"});
     } else if (state == "blocked") {
         findings.push_back({Health::warn, "webhook",
                             name + " is blocked, and " + behind + latest_error(webhook),
@@ -46,8 +51,8 @@ void judge_webhook(const JsonValue& webhook, std::vector<Finding>& findings) {
         findings.push_back(
             {Health::warn, "webhook",
              "the secret of " + name + " expires at " + end + ", since the signing key was rotated",
-             "before then, create a new webhook, give the receiver its secret, and remove this "
-             "one"});
+             "before then, run `keyledger webhooks rotate " + id +
+                 "`, and give the receiver the new secret"});
     }
 }
 

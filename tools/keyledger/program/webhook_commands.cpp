@@ -11,6 +11,10 @@ namespace webhook_commands {
 constexpr CommandFlag to = {"to", "URL", "URL of the receiver"};
 constexpr CommandFlag to_file = {
     "to-file", "FILE", "File with the receiver's URL, if it holds a secret; - is standard input"};
+constexpr CommandFlag headers_file = {
+    "headers-file", "FILE", "File with headers, one NAME: VALUE a line; - is standard input"};
+constexpr CommandFlag basic_auth_file = {
+    "basic-auth-file", "FILE", "File with USER:PASSWORD for the receiver; - is standard input"};
 constexpr CommandFlag if_match = {"if-match", "REVISION",
                                   "Proceed only if the webhook is still at this revision"};
 constexpr CommandFlag yes = {"yes", "", "Skip the confirmation; required without a terminal"};
@@ -18,6 +22,8 @@ constexpr CommandFlag yes = {"yes", "", "Skip the confirmation; required without
 constexpr CommandFlag create_flags[] = {
     to,
     to_file,
+    headers_file,
+    basic_auth_file,
     {"workspace", "SLUG", "Send only the notices of this workspace [all]"},
     {"types", "LIST", "Send only these types of notices, comma-separated [all]"},
     {"quiet", "", "Print only the signing secret"},
@@ -25,8 +31,16 @@ constexpr CommandFlag create_flags[] = {
 constexpr CommandFlag change_flags[] = {
     to,
     to_file,
+    headers_file,
+    basic_auth_file,
+    {"no-headers", "", "Remove the headers and Basic credentials"},
     {"types", "LIST", "The new list of types, comma-separated, or all"},
     {"after", "SEQ|now", "Continue after this event: send notices again, or skip them"},
+    if_match,
+};
+constexpr CommandFlag rotate_flags[] = {
+    {"grace", "DURATION", "How long the old secret signs too, at most 30d [24h]"},
+    {"quiet", "", "Print only the new secret"},
     if_match,
 };
 constexpr CommandFlag remove_flags[] = {yes, if_match};
@@ -62,6 +76,7 @@ constexpr CommandRow rows[] = {
               "  ok              no notice is waiting for another attempt\n"
               "  retrying        some notices failed and were set aside; newer ones are sent\n"
               "  blocked         so many failed that newer ones wait\n"
+              "  gone            the receiver answered 410; notices wait for a successful test\n"
               "  secret_missing  the leader lacks the log key that the secret is derived from\n",
      .example = "keyledger webhooks list\n",
      .client = ClientUse::reads},
@@ -77,8 +92,8 @@ constexpr CommandRow rows[] = {
      .words = "webhooks change",
      .summary = "Change a webhook, send notices again, or skip them",
      .about =
-         "What you leave out stays as it is, and so does the secret. To replace a secret, create\n"
-         "a second webhook and remove the first.\n\n"
+         "What you leave out stays as it is. Headers and Basic credentials are replaced together,\n"
+         "and a new URL needs them again, or --no-headers.\n\n"
          "--after continues with the first notice after that event, and forgets those that were\n"
          "set aside. An earlier event sends notices again, with the same webhook-id; `now` skips\n"
          "all that are waiting.\n",
@@ -87,6 +102,15 @@ constexpr CommandRow rows[] = {
                 "keyledger webhooks change wh_01J00000000000000000000000 --after 48210\n"
                 "keyledger webhooks change wh_01J00000000000000000000000 --after now\n",
      .flags = change_flags,
+     .argument = "WEBHOOK",
+     .client = ClientUse::commands},
+    {.run = via_api<rotate_webhook>,
+     .words = "webhooks rotate",
+     .summary = "Replace a webhook's signing secret and show the new one, once",
+     .about = "During the grace period each request has two signatures, so the receiver may have\n"
+              "either secret. Any secret before these two ends at once.\n",
+     .example = "keyledger webhooks rotate wh_01J00000000000000000000000 --grace 7d\n",
+     .flags = rotate_flags,
      .argument = "WEBHOOK",
      .client = ClientUse::commands},
     {.run = via_api<remove_webhook>,
@@ -114,10 +138,11 @@ constexpr CommandRow rows[] = {
          "replaced ends alone. The reason of a revocation names --source, the file and the line.\n"
          "Asks for confirmation.\n\n"
          "Needs only the scope keys:verify, because it sends the tokens themselves, along with\n"
-         "every word that could be an imported token. `tokens revoke` sends only digests, and\n"
+         "every word that could be an imported token. `tokens revoke` prefers digests, and\n"
          "needs keys:write.\n\n"
          "Exit code 0 also if the file has no tokens; 1 if a token with a valid checksum matches\n"
-         "no key; 5 if the last administrator key was kept.\n",
+         "no key, or if the file has masked findings, is cut off, or is not text; 5 if the last\n"
+         "administrator key was kept.\n",
      .example = "keyledger leaks report build.log --source 'CI logs'\n"
                 "keyledger leaks report - --source gitleaks --yes < findings.json\n",
      .flags = report_flags,

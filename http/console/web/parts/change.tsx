@@ -125,6 +125,7 @@ export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
     case 'NoticeRaised':
       return noticeRaised(data);
     case 'DeliveriesStated':
+      if (data.gone) return `${text.webhookStates.gone} (410)`;
       return deliveries(data);
     default:
       return text.eventTypes[type] ?? type;

@@ -15,12 +15,13 @@ import { announce } from '../store';
 import * as text from '../text';
 import { duration, exact, fill, number } from '../text/formats';
 import type { Attempt, UndeliveredNotice, Webhook } from '../types';
-import { allTypes, RemoveWebhook, SendAgain, WebhookForm } from './webhook_dialogs';
+import { allTypes, RemoveWebhook, ReplaceSecret, SendAgain, WebhookForm } from './webhook_dialogs';
 
-const looks = { ok: 'active', retrying: 'expiring', blocked: 'revoked', secret_missing: 'revoked' };
+const looks: Partial<Record<Webhook['state'], string>> = { ok: 'active', retrying: 'expiring' };
 
 export function State({ of }: { of: Webhook }): ReactElement {
-  return <span className={`status ${looks[of.state]}`}>{text.webhookStates[of.state]}</span>;
+  const look = looks[of.state] ?? 'revoked';
+  return <span className={`status ${look}`}>{text.webhookStates[of.state]}</span>;
 }
 
 export function wantedBy({ types }: Webhook): string {
@@ -28,8 +29,9 @@ export function wantedBy({ types }: Webhook): string {
   return types.map((type) => text.noticeTypes[type] ?? type).join(', ');
 }
 
-function outcomeOf({ error, status, ms }: Attempt): ReactNode {
-  return fill(error ? text.attemptErrors[error] ?? error : text.attemptDelivered, { status, ms });
+function outcomeOf({ error, status, ms, cause }: Attempt): ReactNode {
+  const words = error ? text.attemptErrors[error] ?? error : text.attemptDelivered;
+  return fill(cause ? `${words} ({cause})` : words, { status, ms, cause });
 }
 
 function noticeOf({ type }: UndeliveredNotice): string {
@@ -37,7 +39,7 @@ function noticeOf({ type }: UndeliveredNotice): string {
 }
 
 // A number: the event to send again from. 0: none is chosen yet.
-type Open = 'edit' | 'remove' | number | null;
+type Open = 'edit' | 'rotate' | 'remove' | number | null;
 
 export function WebhookScreen({ id }: { id: string }): ReactElement {
   const path = `webhooks/${encodeURIComponent(id)}`;
@@ -86,6 +88,7 @@ export function WebhookScreen({ id }: { id: string }): ReactElement {
           {open === 'edit' && (
             <WebhookForm {...{ item, onClose }} onSaved={() => announce(text.webhookSaved)} />
           )}
+          {open === 'rotate' && <ReplaceSecret {...{ item, onClose }} />}
           {open === 'remove' && <RemoveWebhook {...{ item, onClose }} />}
           {typeof open === 'number' && <SendAgain {...{ item, onClose }} from={open} />}
         </>
@@ -112,6 +115,9 @@ function Actions({ busy, test, setOpen }: ActionProperties): ReactElement {
       <button type="button" onClick={() => setOpen(0)}>
         {text.webhookAgain}…
       </button>
+      <button type="button" onClick={() => setOpen('rotate')}>
+        {text.webhookRotate}…
+      </button>
       <button type="button" className="danger" onClick={() => setOpen('remove')}>
         {text.clusterRemove}
       </button>
@@ -126,6 +132,7 @@ interface DetailProperties {
 
 function Details({ item, onSendAgain }: DetailProperties): ReactElement {
   const { aside, givenUp, lastAttempt, secretExpiresAt, behindSeconds } = item;
+  const { headerNames, pausedUntil, olderSecretValidUntil } = item;
   const help = text.webhookStateHelp[item.state];
   const sendAgain = ({ seq, type }: UndeliveredNotice): ReactNode =>
     type &&
@@ -173,6 +180,9 @@ function Details({ item, onSendAgain }: DetailProperties): ReactElement {
           of={[
             [text.keysWorkspace, item.workspace ?? text.adminsEverywhere],
             [text.webhookNotices, wantedBy(item)],
+            !!headerNames?.length && [text.webhookHeaders, headerNames.join(', ')],
+            !!pausedUntil && [text.webhookPaused, exact(pausedUntil)],
+            !!olderSecretValidUntil && [text.dialogsGrace, exact(olderSecretValidUntil)],
             [text.webhookCursor, number(item.cursor)],
             behindSeconds > 0 && [text.webhookBehind, duration(1000 * behindSeconds)],
             [text.eventTypes.KeyCreated, <When at={item.createdAt} />],

@@ -1,8 +1,9 @@
-// Creating a webhook, changing it, sending its notices again, and removing it.
+// Creating a webhook, changing it or its secret, sending its notices again, and removing it.
 
 import { useEffect, useState, type ReactElement } from 'react';
 import { Ask, Reason } from '../parts/ask';
-import { expecting, TextField } from '../parts/fields';
+import { expecting, Segments, TextField } from '../parts/fields';
+import { Once } from '../parts/once';
 import { SelectField } from '../parts/select';
 import { useWriting } from '../reading';
 import { address, go } from '../routes';
@@ -12,6 +13,7 @@ import * as text from '../text';
 import { fill } from '../text/formats';
 import type { NoticeType, SavedWebhook, Webhook } from '../types';
 import { readWorkspaces, workspaces } from '../workspaces';
+import { HeaderFields, headerMembers, noHeaders } from './webhook_headers';
 
 export const allTypes = Object.keys(text.noticeTypes) as NoticeType[];
 
@@ -26,9 +28,9 @@ function useChange<Fields>(item: Webhook | undefined, fields: Fields) {
   const [revision] = useState(item?.revision);
   const writing = useWriting();
   const change = (part: Partial<typeof form>): void => setForm((old) => ({ ...old, ...part }));
-  const submit = (method: 'POST' | 'PATCH' | 'DELETE', members?: object) => {
+  const submit = (method: 'POST' | 'PATCH' | 'DELETE', members?: object, action = '') => {
     const body = { ...members, reason: form.reason.trim() || undefined };
-    const path = item ? `webhooks/${item.id}` : 'webhooks';
+    const path = item ? `webhooks/${item.id}${action}` : 'webhooks';
     return writing.write<SavedWebhook>(path, { method, body, revision });
   };
   return { form, writing, submit, field: { form, change, problem: writing.problem } };
@@ -42,7 +44,7 @@ interface FormProperties {
 
 export function WebhookForm({ item, onClose, onSaved }: FormProperties): ReactElement {
   const all = useShared(workspaces);
-  const fields = { url: '', workspace: '', types: item?.types ?? allTypes };
+  const fields = { url: '', workspace: '', types: item?.types ?? allTypes, ...noHeaders };
   const { form, writing, submit, field } = useChange(item, fields);
   useEffect(() => {
     if (!workspaces.value && may('workspaces:read')) readWorkspaces().catch(() => undefined);
@@ -52,6 +54,7 @@ export function WebhookForm({ item, onClose, onSaved }: FormProperties): ReactEl
       url: form.url.trim() || undefined,
       workspace: form.workspace || undefined,
       types: form.types,
+      ...headerMembers(form),
     });
     if (!answer) return;
     onClose();
@@ -86,6 +89,7 @@ export function WebhookForm({ item, onClose, onSaved }: FormProperties): ReactEl
         />
       )}
       <TypeChoice chosen={form.types} onChoose={(types) => field.change({ types })} />
+      <HeaderFields {...field} />
       <Reason {...field} />
     </Ask>
   );
@@ -149,6 +153,51 @@ export function SendAgain({ item, onClose, from }: Properties & { from: number }
         label={text.webhookAgainFrom}
         required
         autoFocus
+      />
+      <Reason {...field} />
+    </Ask>
+  );
+}
+
+export function NewSecret(properties: { secret: string; onDone: () => void }): ReactElement {
+  return (
+    <Once
+      {...properties}
+      words={[
+        text.webhookSecret,
+        text.webhookSecretHelp,
+        text.webhookSecretLabel,
+        text.webhookSecretDone,
+      ]}
+    />
+  );
+}
+
+export function ReplaceSecret({ item, onClose }: Properties): ReactElement {
+  const { form, writing, submit, field } = useChange(item, { grace: '24h' });
+  const [secret, setSecret] = useState<string | null>();
+  const send = async (): Promise<void> => {
+    setSecret((await submit('POST', { grace: form.grace }, ':rotate'))?.body.secret);
+  };
+  if (secret) return <NewSecret secret={secret} onDone={onClose} />;
+  return (
+    <Ask
+      title={text.webhookRotate}
+      label={text.webhookRotate}
+      load={onClose}
+      {...{ writing, send, onClose }}
+    >
+      <p>{text.webhookRotateHelp}</p>
+      <Segments
+        legend={text.dialogsGrace}
+        value={form.grace}
+        options={[
+          { value: '0s', label: text.timeNow },
+          { value: '1h', label: text.dialogsHour },
+          { value: '24h', label: text.keyDay },
+          { value: '7d', label: text.keyWeek },
+        ]}
+        onChange={(grace) => field.change({ grace })}
       />
       <Reason {...field} />
     </Ask>

@@ -2,7 +2,6 @@
 
 import { useState, type ReactElement } from 'react';
 import { Icon } from '../parts/icons';
-import { Once } from '../parts/once';
 import { Table } from '../parts/table';
 import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
@@ -13,7 +12,7 @@ import { may } from '../session';
 import * as text from '../text';
 import type { Page, SavedWebhook, Webhook } from '../types';
 import { State, WebhookScreen, wantedBy } from './webhook';
-import { WebhookForm } from './webhook_dialogs';
+import { NewSecret, WebhookForm } from './webhook_dialogs';
 
 export function Webhooks({ id }: ScreenProperties): ReactElement {
   return id ? <WebhookScreen id={id} /> : <WebhookList />;
@@ -50,18 +49,7 @@ function WebhookList(): ReactElement {
           onSaved={(next) => (next.secret ? setMade : show)(next)}
         />
       )}
-      {made?.secret && (
-        <Once
-          secret={made.secret}
-          words={[
-            text.webhookSecret,
-            text.webhookSecretHelp,
-            text.webhookSecretLabel,
-            text.webhookSecretDone,
-          ]}
-          onDone={() => show(made)}
-        />
-      )}
+      {made?.secret && <NewSecret secret={made.secret} onDone={() => show(made)} />}
     </main>
   );
 }

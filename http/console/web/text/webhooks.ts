@@ -28,12 +28,24 @@ export const noticeTypes = say<Record<NoticeType, string>>(
   },
 );
 export const webhookStates = say<Record<WebhookState, string>>(
-  { ok: 'Active', retrying: 'Retrying', blocked: 'Blocked', secret_missing: 'Secret missing' },
-  { ok: 'Activo', retrying: 'Reintentando', blocked: 'Bloqueado', secret_missing: 'Sin secreto' },
+  {
+    ok: 'Active',
+    retrying: 'Retrying',
+    blocked: 'Blocked',
+    secret_missing: 'Secret missing',
+    gone: 'Stopped',
+  },
+  {
+    ok: 'Activo',
+    retrying: 'Reintentando',
+    blocked: 'Bloqueado',
+    secret_missing: 'Sin secreto',
+    gone: 'Detenido',
+  },
 );
 const secretMissing = say(
-  'The server lacks the signing key for this secret. Restore log.key, or create a new webhook.',
-  'Al servidor le falta la clave de firma de este secreto. Restaurar log.key o crear otro webhook.',
+  'The server lacks the signing key. Restore log.key, or replace the secret and any headers.',
+  'Al servidor le falta la clave de firma. Restaurar log.key o cambiar secreto y cabeceras.',
 );
 export const webhookStateHelp: Partial<Record<WebhookState, string>> = {
   retrying: say(
@@ -43,6 +55,10 @@ export const webhookStateHelp: Partial<Record<WebhookState, string>> = {
   blocked: say(
     'Too many notices have failed. New ones wait until the receiver accepts these.',
     'Han fallado demasiados avisos. Los nuevos esperan hasta que el receptor los acepte.',
+  ),
+  gone: say(
+    'The receiver answered 410. Notices wait for a successful test or a new URL.',
+    'El receptor respondió 410. Los avisos esperan una prueba correcta o una URL nueva.',
   ),
   secret_missing: secretMissing,
 };
@@ -57,6 +73,7 @@ export const attemptErrors: Record<AttemptError, string> = {
       tls_failed: 'TLS failed. Check the certificate; a private CA must be in notices.ca.',
       timeout: 'The receiver did not answer in time.',
       invalid_response: 'The answer is not valid HTTP.',
+      proxy_failed: 'The proxy failed. Check notices.proxy.',
     },
     {
       bad_status: 'El receptor respondió {status}. Solo vale 2xx; no se siguen redirecciones.',
@@ -67,6 +84,7 @@ export const attemptErrors: Record<AttemptError, string> = {
       tls_failed: 'Falló TLS. Revisar el certificado; una CA privada debe estar en notices.ca.',
       timeout: 'El receptor no respondió a tiempo.',
       invalid_response: 'La respuesta no es HTTP válido.',
+      proxy_failed: 'Falló el proxy. Revisar notices.proxy.',
     },
   ),
   secret_missing: secretMissing,
@@ -101,9 +119,28 @@ export const webhookSecretHelp = say(
 export const webhookSecretLabel = say('The new secret', 'El nuevo secreto');
 export const webhookSecretDone = say('I have stored the secret', 'El secreto está guardado');
 export const webhookSecretEnds = say(
-  'The signing key was replaced. Create a new webhook before {time}.',
-  'Se cambió la clave de firma. Hay que crear otro webhook antes del {time}.',
+  'The signing key was replaced. Replace the secret before {time}.',
+  'Se cambió la clave de firma. Hay que cambiar el secreto antes del {time}.',
 );
+export const webhookRotate = say('Replace secret', 'Cambiar secreto');
+export const webhookRotateHelp = say(
+  'Until the old secret ends, notices are signed with both.',
+  'Hasta que termine el secreto anterior, los avisos se firman con ambos.',
+);
+export const webhookPaused = say('Paused until', 'En pausa hasta');
+export const webhookHeaders = say('Headers', 'Cabeceras');
+export const webhookHeadersSet = say(
+  'Set headers and credentials',
+  'Definir cabeceras y credenciales',
+);
+export const webhookHeadersHelp = say(
+  'They replace all earlier ones, and are never shown again.',
+  'Sustituyen a todas las anteriores y no se vuelven a mostrar.',
+);
+export const webhookHeader = say('Header', 'Cabecera');
+export const webhookHeaderForm = say('Name: value', 'Nombre: valor');
+export const webhookUser = say('User name (Basic)', 'Usuario (Basic)');
+export const webhookPassword = say('Password', 'Contraseña');
 export const webhookTest = say('Send a test', 'Enviar una prueba');
 export const webhookTested = say('Test:', 'Prueba:');
 export const webhookLast = say('Last attempt', 'Último intento');

@@ -1,0 +1,83 @@
+#include "tools/keyledger/commands/webhook_headers.hpp"
+
+#include "http/wire/allowed_characters.hpp"
+#include "ledger/base/bytes.hpp"
+#include "tools/keyledger/input/read_file.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+constexpr std::size_t headers_file_bytes_max = 64 * 1024;
+
+// Each line of a file that isn't blank, cut at its first colon.
+struct ColonLines {
+    std::vector<HttpHeader> lines{};
+    std::string problem{};
+};
+
+ColonLines read_colon_lines(const std::string& path, const std::string& form) {
+    const FileText file = path == "-" ? read_descriptor(STDIN_FILENO, headers_file_bytes_max)
+                                      : read_file(path, headers_file_bytes_max);
+    if (!file.problem.empty()) return {.problem = "can't be read: " + file.problem};
+    if (!is_utf8(file.text)) return {.problem = "is not UTF-8"};
+    ColonLines read;
+    std::string_view rest = file.text;
+    for (std::size_t number = 1; !rest.empty(); ++number) {
+        const std::size_t end = std::min(rest.find_first_of("\r\n"), rest.size());
+        const std::string line(trimmed(rest.substr(0, end)));
+        rest.remove_prefix(std::min(end + (rest.substr(end, 2) == "\r\n" ? 2 : 1), rest.size()));
+        if (line.empty()) continue;
+        const std::size_t colon = line.find(':');
+        if (colon == line.npos)
+            return {.problem = "line " + std::to_string(number) + " is not " + form};
+        read.lines.push_back({line.substr(0, colon), line.substr(colon + 1)});
+    }
+    if (read.lines.empty()) read.problem = "is empty";
+    return read;
+}
+
+}  // namespace
+
+std::string add_webhook_headers(const Api& api, RequestBody& body) {
+    const auto headers_file = api.line().value("headers-file");
+    const auto basic_file = api.line().value("basic-auth-file");
+    if (api.line().has("no-headers")) {
+        if (headers_file || basic_file)
+            return "--no-headers excludes --headers-file and --basic-auth-file";
+        body.set("headers", JsonValue{});
+    }
+    if ((headers_file || basic_file) && api.prints_curl())
+        return "--curl would print the credentials; add `headers` or `basicAuth` to its body "
+               "yourself";
+    if (headers_file) {
+        const ColonLines read = read_colon_lines(*headers_file, "NAME: VALUE");
+        if (!read.problem.empty()) return "--headers-file: " + read.problem;
+        JsonValue headers = json_object();
+        for (const HttpHeader& line : read.lines) {
+            const std::string name(trimmed(line.name));
+            if (headers.find(name)) return "--headers-file: names a header twice";
+            add_member(headers, name, json_text(std::string(trimmed(line.value))));
+        }
+        body.set("headers", std::move(headers));
+    }
+    if (basic_file) {
+        const ColonLines read = read_colon_lines(*basic_file, "USER:PASSWORD");
+        if (!read.problem.empty()) return "--basic-auth-file: " + read.problem;
+        if (read.lines.size() > 1) return "--basic-auth-file: has more than one line";
+        JsonValue basic = json_object();
+        add_member(basic, "username", json_text(read.lines.front().name));
+        add_member(basic, "password", json_text(read.lines.front().value));
+        body.set("basicAuth", std::move(basic));
+    }
+    return {};
+}
+
+}}  // namespace keyledger::tools
