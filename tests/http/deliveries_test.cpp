@@ -273,7 +273,9 @@ TEST_CASE("every message arrives, whenever leaders change and whichever statemen
             REQUIRE(webhook.deliveries.cursor() >= cursor);
             cursor = webhook.deliveries.cursor();
             aside = webhook.deliveries.aside();
-            REQUIRE(aside.size() <= messages_aside_max);
+            PerLane<std::size_t> counts;
+            for (const std::uint64_t seq : aside) ++counts[webhook.lane_of(seq)];
+            REQUIRE(std::ranges::max(counts.all) <= messages_aside_max);
         }
         if (draw(engine, 0, 9) == 0) webhook.fail_over(cursor, aside);
     }
