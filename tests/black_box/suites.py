@@ -57,6 +57,7 @@ ASAN = (
     "keys",
     "leaks",
     "leased_quotas",
+    "old_hashes",
     "portal",
     "portal_limits",
     "proofs",
@@ -68,6 +69,9 @@ ASAN = (
     "transport",
     "usage",
     "verify_precedence",
+    "webhook_credentials",
+    "webhook_delivery",
+    "webhook_proxy",
     "webhooks",
     "workspaces",
 )
@@ -79,6 +83,7 @@ TSAN = (
     "feed",
     "idempotency",
     "keys",
+    "old_hashes",
     "programs",
     "quotas",
     "rate_windows",
@@ -88,8 +93,20 @@ TSAN = (
 )
 
 # Too slow under a sanitizer for every run.
-SLOW_ASAN = budget((), ("cluster_life", "crash_test", "joining", "retention_cluster"))
-SLOW_TSAN = budget((), ("cluster_life", "large_flush", "leased_quotas"))
+SLOW_ASAN = budget(
+    (),
+    (
+        "cluster_life",
+        "crash_test",
+        "erasure_reach",
+        "joining",
+        "keys_compare",
+        "retention_cluster",
+        "terminal_migrating",
+        "terminal_scanners",
+    ),
+)
+SLOW_TSAN = budget((), ("cluster_life", "large_flush", "leased_quotas", "webhook_delivery"))
 
 # The files to run (none means all), and those to leave out.
 SUITES = {

@@ -98,7 +98,7 @@ class Errors(unittest.TestCase):
         description = (ROOT / "http" / "openapi.yaml").read_text()
         denials = re.search(r"DenialCode:.*?enum: \[(.*?)\]", description, re.DOTALL)[1]
         rules = re.search(r"The rule that rejected.*?enum: \[(.*?)\]", description, re.DOTALL)[1]
-        codes = re.search(r"Errors of the API: (.*?)\. For\s+denials", description, re.DOTALL)[1]
+        codes = re.search(r"Errors of the API: (.*?)\.\s+For\s+denials", description, re.DOTALL)[1]
         for heading, text in (("Denials", denials), ("Rules", rules), ("API errors", codes)):
             self.assertEqual(self.named(heading), set(re.findall(r"\w+", text)), heading)
 
