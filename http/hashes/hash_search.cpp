@@ -15,6 +15,13 @@ std::optional<Digest> HashSearch::find(std::string_view token,
     if (token.size() > token_bytes_max) return {};
     std::optional<ApiError> doubt;
     std::vector<HashAttempt> slow;
+    // An import can't see that two hashes are of one token. The first key keeps the token, so that
+    // importing it again doesn't undo a revocation.
+    std::optional<Digest> fast;
+    const auto place = [&](const Digest& stand_in) {
+        const KeyEntry* key = hashes_.tables.find_digest(stand_in);
+        return key ? std::optional(key->id) : std::nullopt;
+    };
     for (HashCandidate& candidate : hashes_.tables.old_hashes().candidates(token, workspace)) {
         const std::optional<HashInput> input = hash_input(candidate.recipe, token);
         if (!input) continue;
@@ -24,7 +31,7 @@ std::optional<Digest> HashSearch::find(std::string_view token,
                             input->identifies_token,
                             sha256({ledger::view_of(candidate.stand_in), input->text})});
         } else if (const auto proof = fast_proof(candidate.recipe, input->text)) {
-            return accept(token, *proof, input->identifies_token);
+            if (!fast || place(stand_in_of(*proof)) < place(stand_in_of(*fast))) fast = proof;
         } else if (lacks_pepper(candidate, now)) {
             doubt = ApiError::pepper_missing;
         }
@@ -32,9 +39,22 @@ std::optional<Digest> HashSearch::find(std::string_view token,
     // The key may have left the index since the caller looked. It then has its SHA-256.
     if (const Digest digest = digest_of_token(token); hashes_.tables.find_digest(digest))
         return digest;
+    if (const KeyEntry* found = fast ? hashes_.tables.find_digest(stand_in_of(*fast)) : nullptr) {
+        // The slow hashes of other workspaces must not delay this key.
+        std::erase_if(slow, [&](const HashAttempt& attempt) {
+            const KeyEntry* key = hashes_.tables.find_digest(attempt.hash.stand_in);
+            return !key || found->id < key->id || key->workspace.slug != found->workspace.slug;
+        });
+    }
+    // Every node tries them in one order, however it has loaded its keys: longest prefix first.
+    std::ranges::sort(slow, {}, [&](const HashAttempt& attempt) {
+        return std::pair(-std::ssize(attempt.hash.recipe.prefix), place(attempt.hash.stand_in));
+    });
     using Kind = HashAnswer::Kind;
     const HashAnswer answer = hashes_.pool.ask(std::move(slow));
     if (answer.kind == Kind::match) return accept(token, answer.proof, answer.identifies_token);
+    // Only bcrypt, which is slow, ignores a part of the token.
+    if (answer.kind == Kind::no_match && fast) return accept(token, *fast, true);
     if (answer.kind == Kind::queued && std::ranges::find(jobs_, answer.job) == jobs_.end())
         jobs_.push_back(answer.job);
     if (answer.kind != Kind::no_match) doubt = ApiError::hashing_busy;

@@ -13,6 +13,8 @@ from harness.cluster import Cluster
 from harness.program import eventually, tool
 from harness.public_libraries import run_with_libraries
 
+from keys.old_hash_steps import OldHashSteps, pbkdf2, sha512
+
 FORM = "application/x-www-form-urlencoded"
 GITHUB = "/v1/leaks/github"
 OAUTH_CLIENT = """
@@ -212,7 +214,7 @@ class NoHolders(LeakCase):
         self.assertEqual(self.code(key.token), "valid")
 
 
-class Github(LeakCase):
+class Github(OldHashSteps, LeakCase):
     @classmethod
     def setUpClass(cls):
         cls.directory = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
@@ -240,6 +242,15 @@ class Github(LeakCase):
             self.assertEqual(self.expect(self.signer.report(self.anonymous, body)), expected)
         self.assertEqual(self.code(key.token), "revoked")
         self.assertIn("GitHub secret scanning (content): https://github.example", self.reason(key))
+
+    def test_a_report_revokes_keys_that_still_have_an_old_hash(self):
+        tokens = [self.old_key(scheme).token for scheme in (pbkdf2, sha512)]
+        feedback = self.expect(self.signer.report(self.anonymous, matches(*tokens)))
+        self.assertEqual(
+            [(one["token_hash"], one["label"]) for one in feedback],
+            [(hashlib.sha256(token.encode()).hexdigest(), "true_positive") for token in tokens],
+        )
+        self.assertEqual([self.code(token) for token in tokens], ["revoked"] * 2)
 
     def test_nothing_else_is_read(self):
         key = self.key(self.home)

@@ -2,6 +2,7 @@
 
 import base64
 import hashlib
+import itertools
 import json
 import re
 import secrets
@@ -128,6 +129,16 @@ class FirstUse(OldHashSteps, LedgerCase):
                     self.expect(self.root.post("/v1/tokens:revoke", digests))
                     self.assertEqual(self.code(key.token), "revoked")
                     self.assertEqual(self.code(changed["token"]), "valid")
+
+    def test_a_revoked_token_does_not_come_back_under_another_old_hash(self):
+        def unhexed(token):
+            return "sha512-unhex:" + hashlib.sha512(bytes.fromhex(token)).hexdigest()
+
+        for first, second in itertools.permutations((pbkdf2, sha512, unhexed), 2):
+            key = self.old_key(first, secrets.token_hex(20))
+            self.act(key.id, "revoke", {})
+            self.old_key(second, key.token)
+            self.assertEqual(self.code(key.token), "revoked")
 
     def test_a_leaked_token_revokes_an_unused_key(self):
         for report in (
@@ -317,7 +328,7 @@ class OtherNodes(OldHashSteps, ClusterCase):
         self.expect(self.root.patch(f"/v1/workspaces/{self.home}", {"onStale": "serve"}))
         late = self.old_key()
         for node in self.cluster.followers():
-            key = self.old_key(quota={"limit": 1})
+            key = self.old_key(quota={"limit": 9}, remaining=1)
             self.cluster.wait_until_applied()
             self.assertEqual(self.code(node, key.token), "valid")
             self.wait_until_rehashed(key)
