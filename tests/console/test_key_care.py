@@ -31,6 +31,13 @@ class Care(BrowserCase):
         expect(names).to_have_text(["Stopped"])
         self.assert_quiet()
 
+    def test_an_unused_imported_key_shows_its_hash(self):
+        item = {"hash": "sha512:" + "ab" * 64, "name": "Moved", "environment": "live"}
+        items = [item | {"scopes": ["leads:read"]}]
+        made = self.root.post("/v1/workspaces/hostreach/keys:import", {"items": items})
+        page = self.signed_in(f"#/keys/{made.json['items'][0]['id']}")
+        expect(page.locator("aside", has_text="Imported hash")).to_contain_text("sha512")
+
     def test_an_old_secret_that_is_still_used_can_be_ended(self):
         key, old = self.key(name="Rotated")
         rotated = self.root.post(f"/v1/keys/{key['id']}:rotate", {"grace": "1h"})

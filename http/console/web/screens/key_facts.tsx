@@ -55,6 +55,7 @@ export function KeyFacts({ item, workspace, onOpen }: Properties): ReactElement 
             text.keyMetadata,
             <pre className="code">{JSON.stringify(item.metadata, null, 2)}</pre>,
           ],
+          !!item.oldHash && [text.keyOldHash, item.oldHash],
           isKey && [text.keysLastUsed, <When at={item.lastUsedAt} />],
           [text.keyCreated, <When at={item.createdAt} />],
           [text.keyId, <span className="mono">{item.id}</span>],

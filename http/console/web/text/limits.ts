@@ -45,6 +45,7 @@ export const accountsShared = say(
   (owner: string) => `Creada por el portal para las claves de ${owner}`,
 );
 export const accountsKeys = say('Show its keys', 'Mostrar sus claves');
+export const keyOldHash = say('Imported hash', 'Hash importado');
 export const keyOrigins = say('Allowed origins', 'Orígenes permitidos');
 export const keyOriginsHelp = say(
   'For a public key in web pages or apps. Set a rate limit too.',
