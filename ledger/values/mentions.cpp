@@ -14,13 +14,27 @@
 namespace keyledger { inline namespace ledger {
 namespace {
 
+// These stand for a space in file names, identifiers and URLs.
+constexpr std::string_view space_substitutes = "_+-.";
+
+// In lower case, and with one space for each run of white space.
 std::string search_form(std::string_view text) {
     const auto is_printable = [](char byte) { return byte >= ' ' && byte <= '~'; };
-    if (!std::ranges::all_of(text, is_printable)) return case_folded(tidied(text));
-    std::string lower(text);
-    for (char& byte : lower)
+    std::string form(text);
+    if (!std::ranges::all_of(text, is_printable)) form = case_folded(tidied(text));
+    for (char& byte : form) {
         if (byte >= 'A' && byte <= 'Z') byte = static_cast<char>(byte - 'A' + 'a');
-    return lower;
+        if (byte >= '\t' && byte <= '\r') byte = ' ';
+    }
+    const auto are_spaces = [](char one, char next) { return one == ' ' && next == ' '; };
+    form.erase(std::unique(form.begin(), form.end(), are_spaces), form.end());
+    return form;
+}
+
+std::string with_spaces_restored(std::string_view text) {
+    std::string spaced(text);
+    for (const char substitute : space_substitutes) std::ranges::replace(spaced, substitute, ' ');
+    return spaced;
 }
 
 // Takes `prefix` and so many bytes in hexadecimal off the front of the text, if they are there.
@@ -81,6 +95,78 @@ Mention mention_between(std::string_view text, std::size_t begin, std::size_t en
     return is_part ? Mention::possible : Mention::certain;
 }
 
+// The spaces and punctuation that begin at `at`. U+2000 to U+203F has dashes and apostrophes.
+std::string_view word_gap_at(std::string_view text, std::size_t at) {
+    std::size_t end = at;
+    while (end < text.size()) {
+        const auto byte = static_cast<unsigned char>(text[end]);
+        if (byte < 0x80 && std::isalnum(byte) == 0)
+            ++end;
+        else if (text.substr(end).starts_with("\xE2\x80"))
+            end += 3;
+        else
+            break;
+    }
+    return text.substr(at, end - at);
+}
+
+// What it means that a text has `found` in place of the gap at `at` between two words of the term.
+Mention mention_across_gap(std::string_view term, std::size_t at, std::string_view found) {
+    const std::string_view gap = word_gap_at(term, at);
+    if (found == gap) return Mention::certain;
+    const auto is_digit = [](char byte) { return byte >= '0' && byte <= '9'; };
+    const bool is_in_number = is_digit(term[at - 1]) && is_digit(term[at + gap.size()]);
+    // Punctuation tells identifiers apart: "a.b@x.org" and "a_b@x.org" may be two people.
+    if (term.find(' ') == std::string_view::npos)
+        return is_in_number && found.empty() ? Mention::none : Mention::possible;
+    if (is_in_number || found.empty()) return Mention::possible;
+    // "Ann, Lee" and "Ann/Lee" may be two people as well.
+    const bool is_space =
+        found == " " || found.find_first_not_of(space_substitutes) == std::string_view::npos;
+    return is_space ? Mention::certain : Mention::possible;
+}
+
+struct TermMatch {
+    Mention mention = Mention::none;
+    std::size_t begin = 0;
+    bool is_literal = false;
+};
+
+TermMatch match_term_at(std::string_view text, std::size_t begin, std::string_view term) {
+    Mention mention = Mention::certain;
+    std::size_t end = begin;
+    for (std::size_t at = 0; at < term.size();) {
+        const std::string_view piece =
+            term.substr(at, std::max<std::size_t>(1, word_gap_at(term, at).size()));
+        if (at > 0 && at + piece.size() < term.size() && piece == word_gap_at(term, at)) {
+            const std::string_view found = word_gap_at(text, end);
+            mention = std::min(mention, mention_across_gap(term, at, found));
+            end += found.size();
+        } else if (text.substr(end).starts_with(piece)) {
+            end += piece.size();
+        } else {
+            return {};
+        }
+        at += piece.size();
+    }
+    return {std::min(mention, mention_between(text, begin, end)), begin,
+            text.substr(begin, end - begin) == term};
+}
+
+// Where the text has the term's words, whatever separates them. Both are in search form.
+std::vector<TermMatch> matches_of_term(std::string_view text, std::string_view term) {
+    std::size_t length = 1;
+    while (length < term.size() && word_gap_at(term, length).empty()) ++length;
+    const std::string_view first_word = term.substr(0, length);
+    std::vector<TermMatch> matches;
+    for (std::size_t at = text.find(first_word); at != std::string_view::npos;
+         at = text.find(first_word, at + 1)) {
+        const TermMatch match = match_term_at(text, at, term);
+        if (match.mention != Mention::none) matches.push_back(match);
+    }
+    return matches;
+}
+
 bool is_word_or_number(std::string_view text) {
     const auto letter = [](unsigned char byte) { return byte >= 0x80 || std::isalpha(byte) != 0; };
     const auto digit = [](unsigned char byte) { return std::isdigit(byte) != 0; };
@@ -99,23 +185,31 @@ Mentions::Mentions(std::string_view owner, const std::vector<std::string>& texts
     std::erase_if(terms_, [](const Term& term) { return term.folded.empty(); });
     for (const Term& term : terms_)
         if (const auto address = parse_address(term.given)) addresses_.push_back(to_text(*address));
+    // Lists of people put the last name first: "Lovelace, Ada".
+    for (const Term& term : std::vector<Term>(terms_)) {
+        const std::size_t space = term.folded.rfind(' ');
+        if (space == std::string::npos) continue;
+        const std::string turned =
+            term.folded.substr(space + 1) + ' ' + term.folded.substr(0, space);
+        terms_.push_back({turned, turned, Mention::possible});
+    }
 }
 
 void Mentions::tell_apart_from(std::string_view other_owner) {
-    if (terms_.empty()) return;
-    const Term& owner = terms_.front();
-    if (!owner.is_owner || owner.strongest != Mention::certain) return;
     const std::string other = search_form(other_owner);
-    if (other == owner.folded) {
-        if (tidied(other_owner) != owner.given) has_owner_in_other_case_ = true;
-        return;
-    }
-    for (std::size_t at = other.find(owner.folded); at != std::string::npos;
-         at = other.find(owner.folded, at + 1)) {
-        if (mention_between(other, at, at + owner.folded.size()) != Mention::certain) continue;
-        if (tidied(other_owner) == owner.given) return;
-        longer_owners_.insert(other);
-        longer_shapes_.emplace(at, other.size());
+    for (const Term& term : terms_) {
+        if (term.strongest != Mention::certain) continue;
+        for (const TermMatch& match : matches_of_term(other, term.folded)) {
+            if (match.mention != Mention::certain) continue;
+            const Term& first = terms_.front();
+            if (first.is_owner && other == first.folded) {
+                if (tidied(other_owner) != first.given) has_owner_in_other_case_ = true;
+                return;
+            }
+            if (first.is_owner && tidied(other_owner) == first.given) return;
+            longer_owners_.insert(other);
+            longer_shapes_.emplace(match.begin, other.size());
+        }
     }
 }
 
@@ -124,7 +218,9 @@ bool Mentions::is_in_longer_owner(std::string_view folded, std::size_t at) const
         if (shape.first > at) return false;
         const std::size_t begin = at - shape.first;
         const std::string_view name = folded.substr(begin, shape.second);
-        return name.size() == shape.second && longer_owners_.contains(name) &&
+        return name.size() == shape.second &&
+               (longer_owners_.contains(name) ||
+                longer_owners_.contains(with_spaces_restored(name))) &&
                mention_between(folded, begin, begin + name.size()) != Mention::none;
     });
 }
@@ -137,7 +233,9 @@ Mention Mentions::in(std::string_view text) const {
     if (terms_.empty()) return Mention::none;
     const Mention found = in_plain(text);
     if (text.find_first_of("\\%") == std::string_view::npos) return found;
-    return std::max(found, in_plain(without_escapes(text)));
+    // A URL inside of a URL is escaped twice.
+    const std::string plain = without_escapes(text);
+    return std::max({found, in_plain(plain), in_plain(without_escapes(plain))});
 }
 
 Mention Mentions::in_plain(std::string_view text) const {
@@ -146,12 +244,13 @@ Mention Mentions::in_plain(std::string_view text) const {
     for (const Term& term : terms_) {
         const bool has_other_case =
             has_owner_in_other_case_ && text.find(term.given) == std::string_view::npos;
-        for (std::size_t at = folded.find(term.folded); at != std::string::npos;
-             at = folded.find(term.folded, at + 1)) {
-            const Mention here = mention_between(folded, at, at + term.folded.size());
-            const bool is_other =
-                term.is_owner && (has_other_case || is_in_longer_owner(folded, at));
-            found = std::max(found, std::min(here, is_other ? Mention::possible : term.strongest));
+        for (const TermMatch& match : matches_of_term(folded, term.folded)) {
+            // Only the very text that the caller chose overrules another owner's name.
+            const bool is_chosen = !term.is_owner && match.is_literal;
+            const bool is_other = (term.is_owner && has_other_case) ||
+                                  (!is_chosen && is_in_longer_owner(folded, match.begin));
+            const Mention strongest = is_other ? Mention::possible : term.strongest;
+            found = std::max(found, std::min(match.mention, strongest));
         }
     }
     return found;
@@ -168,7 +267,12 @@ std::string Mentions::redacted(std::string text) const {
             at += blank.size() - 1;
         }
     }
-    return in(text) == Mention::certain ? std::string(blank) : text;
+    // Nobody is told about doubtful mentions in this text, so only a common word may stay.
+    Mentions distinctive = *this;
+    std::erase_if(distinctive.terms_, [](const Term& term) {
+        return term.is_owner && term.strongest != Mention::certain;
+    });
+    return distinctive.in(text) == Mention::none ? text : std::string(blank);
 }
 
 }}  // namespace keyledger::ledger

@@ -64,7 +64,7 @@ bool ErasureSearch::step() {
             stage_ = Stage::owners;
             break;
         case Stage::owners:
-            if (!subject_.owner.empty() && next_keys(&ErasureSearch::look_at_owner)) return true;
+            if (next_keys(&ErasureSearch::look_at_owner)) return true;
             stage_ = Stage::keys;
             break;
         case Stage::keys:
@@ -114,7 +114,7 @@ void ErasureSearch::look_at_key(const KeyState& key) {
     const std::optional<Resource>& resource = key.settings.resource;
     if (is_sign_in(key)) {
         if (is_own_session(key)) credentials_.add(ErasedKey{.key = key.id});
-    } else if (resource && mentions_.in(resource->id) == Mention::certain) {
+    } else if (resource && mentions_.in(resource->id) != Mention::none) {
         leave({WhyLeft::permanent, key.seq, to_text(key.id), "resource"});
     }
     if (subject_.owner.empty()) return;

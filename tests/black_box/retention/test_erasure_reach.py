@@ -1,6 +1,7 @@
 """An erasure reaches every kind of record, spares what others need, and says what it leaves."""
 
 import json
+import re
 
 from audit.auditor import run_script
 from harness.cluster_cases import ClusterCase
@@ -30,6 +31,9 @@ class OtherRecords(BackupCase, TerminalCase):
     def account(self, **fields):
         body = {"name": "Team", "environment": "live", "quota": {"limit": 50}} | fields
         return self.expect(self.root.post(f"/v1/workspaces/{self.home}/accounts", body), 201)["id"]
+
+    def names(self, keys):
+        return [self.document(key.id)["name"] for key in keys]
 
     def patch(self, key_id, **fields):
         self.expect(self.root.patch(f"/v1/keys/{key_id}", fields))
@@ -91,6 +95,19 @@ class OtherRecords(BackupCase, TerminalCase):
             ({"mentions": ["770077"]}, "ticket 770077", (1, 0)),
             ({"mentions": ["José Ruiz"]}, "“JOSE\u0301\u00a0RUIZ”", (1, 0)),
             ({"mentions": ["Zoë"]}, json.dumps("to\nZoë"), (1, 0)),
+            ({"owner": "Al Six"}, "AL.SIX", (1, 0)),
+            ({"owner": "Al  Seven"}, "al-seven", (1, 0)),
+            ({"owner": "Al Eight"}, json.dumps("Al\r\n\tEight"), (1, 0)),
+            ({"owner": "Al Nine"}, "/?next=%3Fq%3DAl%2520Nine", (1, 0)),
+            ({"owner": "Jean-Luc Ten"}, "jean_luc__ten", (1, 0)),
+            ({"owner": "Al Eleven"}, "AlEleven", (0, 1)),
+            ({"owner": "Al Twelve"}, "Twelve, Al", (0, 1)),
+            ({"owner": "Al Moor"}, "Al, Moor", (0, 1)),
+            ({"owner": "Al Reed"}, "mary_al_reed", (0, 1)),
+            ({"owner": "Al Wood"}, "Al_Woods", (0, 0)),
+            ({"owner": "a.b@six.example"}, "a_b@six.example", (0, 1)),
+            ({"owner": "unit-1-2"}, "unit-12", (0, 0)),
+            ({"mentions": ["+1 555 0100"]}, "+1-555-0100", (0, 1)),
             ({"mentions": ["Ren"]}, "René", (0, 0)),
             ({"mentions": ["李明"]}, "退款给李明了", (1, 0)),
         ):
@@ -100,16 +117,47 @@ class OtherRecords(BackupCase, TerminalCase):
                 self.assertEqual((found["values"], found["remainingCount"]), expected)
 
     def test_an_owner_with_a_similar_name_loses_nothing(self):
-        for owner, other in (("Ann Lee", "Mary Ann Lee"), ("cus_Ab1", "cus_aB1")):
+        for owner, other in (
+            ("Ann Lee", "Mary Ann Lee"),
+            ("cus_Ab1", "cus_aB1"),
+            ("Jo Ott", "jo.ott"),
+        ):
             with self.subTest(other):
                 key = self.key(self.home, owner=other, name=f"for {other}", metadata={"of": other})
                 self.key(self.home, reason=f"from {other} to {owner}")
                 self.expect(self.root.post("/v1/sessions", {"person": other}), 201)
-                erased = self.one("erase", "--owner", owner)
+                erased = json.loads(self.cli("erase", "--owner", owner, status=CONFLICT).stdout)
                 self.assertEqual(erased["values"], 1)
                 self.assertEqual(self.document(key.id)["name"], f"for {other}")
                 self.assertIn(("other_owner", key.id, "owner"), self.left(erased))
                 self.assertIn(("uncertain", key.id, "name"), self.left(erased))
+
+    def test_other_separators_match_and_the_advice_erases_the_rest(self):
+        names = ("key_ada@example.com", "Ada_Lovelace", "Ada+Lovelace", "Ada  Lovelace", "Adam")
+        keys = [self.key(self.home, owner="bob", name=name) for name in names]
+        erase = ("erase", "--owner", "ada@example.com", "--mention", "Ada Lovelace", "--revoke")
+        for outcome in ("the erasure was recorded", "nothing was erased"):
+            said = self.cli(*erase, "-o", "table", status=CONFLICT)
+            self.assertIn(outcome, said.stderr)
+            self.assertEqual(self.names(keys), [names[0], None, None, None, "Adam"])
+        seq = re.search(rf"event (\d+) {keys[0].id} name \(uncertain", said.stdout)[1]
+        read = re.search("`keyledger (.*)`", said.stdout)[1].replace("EVENT", seq)
+        self.assertIn(names[0], self.cli(*read.split()).stdout)
+        erased = self.one(*erase, "--mention", names[0], "--reason", "for AdaLovelace")
+        self.assertEqual((erased["remaining"], self.names(keys)), ([], [None] * 4 + ["Adam"]))
+        self.assertEqual(self.erase(mentions=["Ada Lovelace"])["remaining"], [])
+        self.assertEqual({self.verify(key.token)["owner"] for key in keys}, {"bob"})
+
+    def test_a_mention_spares_an_owner_who_is_spelled_with_other_separators(self):
+        key = self.key(self.home, owner="kim.roe", name="for kim.roe")
+        self.cli("erase", "--mention", "Kim Roe", status=CONFLICT)
+        self.assertEqual(self.names([key]), ["for kim.roe"])
+
+    def test_a_common_word_that_remains_is_no_failure(self):
+        self.key(self.home, owner="sales")
+        key = self.key(self.home, name="sales report")
+        erased = self.one("erase", "--owner", "sales", "--revoke")
+        self.assertEqual(self.left(erased), [("uncertain", key.id, "name")])
 
     def test_an_administrator_takes_only_their_own_addresses_along(self):
         admin = self.server.client(self.admin(["workspaces:write"], owner="dora").token)

@@ -1,6 +1,7 @@
 // `keyledger erase` and `keyledger erasures list`: personal data that goes for good.
 
 #include "ledger/rules/erasure.hpp"
+#include "ledger/values/mentions.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -35,10 +36,26 @@ std::string erased_beside_keys(const JsonValue& erasure) {
 std::string advice_on_remaining(const std::string& why) {
     if (why == "in_use") return "in use: change it, then erase again";
     if (why == "upgrade_unfinished") return "needs format 4";
-    if (why == "other_owner") return "another owner: see --owner";
+    if (why == "other_owner") return "another owner: if it is the person, erase that --owner too";
     if (why == "shared_account") return "shared account: see --account";
     if (why == "permanent") return "can't be erased";
-    return why == "uncertain" ? "may name the person: see --mention" : why;
+    return why == "uncertain" ? "uncertain: may mean somebody else" : why;
+}
+
+bool has_remaining(const JsonValue& erasure, std::string_view why) {
+    return std::ranges::any_of(items_at(erasure, "remaining"),
+                               [&](const JsonValue& left) { return text_at(left, "why") == why; });
+}
+
+constexpr std::string_view advice_on_uncertain =
+    "Read an uncertain value with `keyledger events --from EVENT --limit 1 -o json`.\n"
+    "If it means the person, erase again and give --mention the name as it is spelled there,\n"
+    "with all that is joined to it: for 'old key_jo@x.org', use --mention 'key_jo@x.org'.\n";
+
+// An owner such as "42" or "support" turns up in many texts that are about something else.
+bool seeks_distinctive_name(const CommandLine& line) {
+    const std::string owner = line.value("owner").value_or("");
+    return line.has("mention") || Mentions(owner, {}).in(owner) == Mention::certain;
 }
 
 // What the server has found and left.
@@ -55,6 +72,7 @@ std::string remaining_text(const JsonValue& erasure) {
             if (left.find(member)) text += ' ' + cell_text(left.find(member));
         text += " (" + advice_on_remaining(cell_text(left.find("why"))) + ")\n";
     }
+    if (has_remaining(erasure, "uncertain")) text += advice_on_uncertain;
     return text;
 }
 
@@ -113,10 +131,7 @@ ExitCode show_new_erasure(const Api& api, const std::string& subject, const Json
     if (!has_erased && remaining.empty())
         return api.fail("the ledger has no personal data of " + subject, ExitCode::not_found);
     const ExitCode shown = api.show(erasure, has_erased ? erasure_text : remaining_text);
-    const auto is_left = [&](std::string_view why) {
-        return std::ranges::any_of(
-            remaining, [&](const JsonValue& left) { return text_at(left, "why") == why; });
-    };
+    const auto is_left = [&](std::string_view why) { return has_remaining(erasure, why); };
     if (is_left("upgrade_unfinished"))
         return api.fail(
             "some values can't be erased until all nodes read format 4: then erase again, "
@@ -126,6 +141,14 @@ ExitCode show_new_erasure(const Api& api, const std::string& subject, const Json
         return api.fail(
             "values that name the person are still in use: change them, and erase again",
             ExitCode::conflict);
+    if (seeks_distinctive_name(api.line()) &&
+        (is_left("uncertain") || is_left("other_owner") || is_left("permanent"))) {
+        std::string message = has_erased ? "the erasure was recorded" : "nothing was erased";
+        message += ", but the listed values remain and may name the person";
+        if (is_left("uncertain"))
+            message += ": to erase an uncertain one, give --mention its whole text";
+        return api.fail(message, ExitCode::conflict);
+    }
     return has_erased ? shown : api.fail("nothing was erased", ExitCode::not_found);
 }
 

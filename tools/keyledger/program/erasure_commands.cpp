@@ -30,8 +30,8 @@ constexpr CommandRow rows[] = {
          "Erases the owner, names, metadata, reasons and addresses of all keys that the owner has\n"
          "or had, of accounts that nobody else used, and other texts that name the owner. All\n"
          "events remain, and so do their proofs. Asks for confirmation on a terminal.\n\n"
-         "The output lists what remains. The exit code is 5 if a value that names the person is\n"
-         "still in use: change it, and erase again.\n\n"
+         "The output lists what remains, and what to do about it. The exit code is 5 if a value\n"
+         "remains that is likely to name the person.\n\n"
          "If the owner has keys that still work, --revoke or --keep is required. Every node then\n"
          "deletes the data from its files; `erasures list` shows when all have finished. The data\n"
          "remains in old backups and in log files.\n",
