@@ -28,7 +28,8 @@ ReadTable read_table(const std::string& bytes, JsonValue defaults = json_object(
     const TemporaryDirectory directory;
     InputFile file(directory.write("keys.csv", bytes));
     TextFile text(file);
-    ImportFormat format({.defaults = std::move(defaults)});
+    ImportFormat format({.defaults = std::move(defaults),
+                         .exported_at = parse_rfc3339("2026-06-01T00:00:00Z").value()});
     ReadTable table;
     table.first = read_first(file, text, format, encoding);
     if (!table.first.problem.empty()) return table;

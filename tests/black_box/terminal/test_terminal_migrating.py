@@ -114,13 +114,60 @@ class Migrating(TerminalCase):
         self.move(as_csv(rows[:1]), *SCOPES)
         self.assertEqual(self.code(self.a), "valid")
 
+    def test_harmless_names_need_no_flag_in_any_spelling(self):
+        names = ["KEYID", "datecreated", "LASTUSEDIP", "notes2", "key_last4", "Unnamed: 0", "__v"]
+        columns = dict.fromkeys([*names, "create_time", "last_update", "times_used"], 1)
+        self.move(self.one_key(**columns, client={"active": True}, activated_at=PAST), *SCOPES)
+        self.assertEqual(self.code(self.a), "valid")
+
+    def test_a_restriction_behind_a_familiar_name_stops_the_import(self):
+        for name in ("project_id", "organizationId", "tenant_id", "team_uuid"):
+            self.stops(self.one_key(**{name: 7}), f"column {name} ")
+        self.stops(self.one_key(deleted_by=7), "leave the row out")
+        self.stops(self.one_key(create_project=False), "column create_project is not understood")
+        self.stops(self.one_key(client={"disabled": True}), "column client is not understood")
+        self.stops(self.one_key(tags=[{"expires": PAST}]), "column tags is not understood")
+        self.stops(self.one_key(activated_at="2099-01-01"), "--column notBefore=activated_at")
+        self.stops(self.one_key(activated_at="0000-00-00 00:00:00"), "is not understood")
+
+    def test_a_table_that_only_resembles_a_product_must_say_what_it_holds(self):
+        self.stops(f"key,reference_id\n{self.a},7\n", "--tokens")
+        self.stops(f"token,key_alias\n{secrets.token_urlsafe(32)},n\n", "--tokens")
+        self.stops(f"key,consumer_id\n{self.a}{self.b},7\n", "--tokens")
+
     def test_ended_keys_stay_ended(self):
         marks = {"deleted_at_m": 1760000000000, "revoked_ts": 1760000000, "discarded_at": PAST}
         marks |= {"is_valid": False, "gone": 1, "expire_ts": 1760000000}
-        rows = table(" ".join(marks), *({"hash": sha256(self.a), n: v} for n, v in marks.items()))
+        rows = table(" ".join(marks), *({"hash": sha256(self.b), n: v} for n, v in marks.items()))
+        rows[-1] |= {"hash": sha256(self.a), "is_valid": True}
         result = self.move(as_csv(rows), *SCOPES, "--column", "revoked=gone")
         self.assertIn("5 keys were left out", result.stderr)
         self.assertEqual(self.code(self.a), "expired")
+
+    def test_an_empty_state_among_others_stops_the_import(self):
+        for name, value in (("is_active", "t"), ("enabled", "f"), ("status", "active")):
+            text = f"hash,{name}\n{sha256(self.a)},NULL\n{sha256(self.b)},{value}\n"
+            self.stops(text, f":2: column {name} is empty here")
+        self.move(f"hash,status\n{sha256(self.a)},\n{sha256(self.b)},revoked\n", *SCOPES)
+        self.assertEqual([self.code(self.a), self.code(self.b)], ["valid", "malformed"])
+
+    def test_an_ended_key_that_works_here_is_no_success(self):
+        ended = self.one_key(revoked=1)
+        self.stops(ended + f"{sha256(self.a)},0\n", ":2: marks a key as ended")
+        self.move(self.one_key(revoked=0), *SCOPES)
+        key = self.keys()[0]["id"]
+        errors = self.move(ended, *SCOPES, "--skip-existing", status=CONFLICT).stderr
+        self.assertIn(f":2: has ended, but works here as {key}", errors)
+        self.act(key, "rotate", {"grace": "0s"})
+        self.assertIn("1 key was left out", self.move(ended, *SCOPES).stderr)
+
+    def test_only_a_mapping_makes_tokens_of_a_column_named_hash(self):
+        self.stops(f"hash\n{self.a}\n", "--column token=hash", "--tokens")
+        self.move(f"hash\n{self.a}\n", *SCOPES, "--tokens", "--column", "token=hash")
+        self.assertEqual(self.code(self.a), "valid")
+
+    def test_an_environment_of_the_file_that_is_refused_is_named(self):
+        self.stops(self.one_key(environment="qa"), "the file's qa overrides --environment")
 
     def test_unclear_values_stop_the_import(self):
         self.stops(self.one_key(expires="#####"), "is not a date")
@@ -128,6 +175,8 @@ class Migrating(TerminalCase):
         self.stops(self.one_key(expires="2099-01-01", valid_until=PAST), "are both expiresAt")
         self.stops(self.one_key(rate_limit=5), "has no window")
         self.stops(self.one_key(quota=5.0, usage_count=5), "--column used=NAME")
+        self.stops(self.one_key(quota=5, spend=5), "map it to used")
+        self.stops(self.one_key(max_budget=1, quota_used=100), "map it to spend")
         self.stops(self.one_key(remaining=-1), "is not a whole number")
         self.stops(self.one_key(permissions={"admin": False}), "is not a list")
         self.stops(self.one_key(allowedIps="nowhere"), ":2: /allowedIps/0", "--dry-run")

@@ -41,7 +41,8 @@ constexpr std::pair<std::string_view, ColumnKind> other_fields[] = {
     {"status", ColumnKind::standing},
 };
 
-constexpr WordList counter_columns = " usagecount usecount requestcount totalrequests ";
+constexpr WordList counter_columns =
+    " usagecount usecount requestcount totalrequests timesused callcount hitcount accesscount ";
 constexpr WordList secret_columns = " token key apikey apitoken accesstoken secret ";
 
 // The column names that are accepted besides a member's own, as `plain_word` makes them.
@@ -288,7 +289,8 @@ Standing standing_of(ColumnKind kind, std::string_view cell) {
     if (is_true || is_false) return is_true == is_of_working ? Standing::works : Standing::ended;
     const Standing said = standing_in_word(word);
     if (said != Standing::unclear) return said;
-    if (is_of_working) return is_time(cell) ? Standing::works : Standing::unclear;
+    if (is_of_working)
+        return is_time(cell) && !is_zero_date(cell) ? Standing::works : Standing::unclear;
     if (is_no_time(cell)) return Standing::works;
     return is_time(cell) && kind == ColumnKind::ended ? Standing::ended : Standing::unclear;
 }

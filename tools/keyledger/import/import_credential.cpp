@@ -70,12 +70,21 @@ void add_other_hash(RowParts& parts, std::string_view hash, bool skips_prefix, I
     if (skips_prefix) key.add_value("hashSkipsPrefix", json_truth(true));
 }
 
-bool could_be_either(const RowCell& cell, const RowCell& prefix) {
+bool could_be_either(const RowCell& cell, const RowCell& prefix, const ImportSource& source) {
     if (cell.column->is_chosen) return false;
     const ColumnKind kind = cell.column->use.kind;
-    if (kind == ColumnKind::token) return read_foreign_digest(cell.text).problem.empty();
+    if (kind == ColumnKind::token)
+        return read_foreign_digest(cell.text).problem.empty() || is_bare_sha512(cell.text);
     if (kind == ColumnKind::secret)
         return !names_its_algorithm(cell.text) && sanctum_secret(cell.text).empty();
+    // A table may only resemble a product's, so the value must have that product's encoding too.
+    if (source.credential == "key" || source.credential == "token") {
+        constexpr std::size_t base64_size = 43, hex_size = 64;
+        const std::size_t size = source.name == "better-auth" ? base64_size : hex_size;
+        if (without_binary_mark(cell.text).size() != size && !names_its_algorithm(cell.text) &&
+            sanctum_secret(cell.text).empty())
+            return true;
+    }
     // better-auth can be told not to hash its keys.
     constexpr std::size_t prefix_bytes_min = 6;
     return prefix.text.size() >= prefix_bytes_min && cell.text.starts_with(prefix.text) &&
@@ -94,7 +103,12 @@ RowCell credential_in(RowParts& parts) {
 
 void add_credential(RowParts& parts, const ImportPlan& plan, ImportItem& key) {
     const RowCell cell = credential_in(parts), prefix = parts[ColumnKind::prefix];
-    if (could_be_either(cell, prefix)) {
+    if (plan.choices().has_tokens && !cell.column->is_chosen) {
+        return refuse_credential(
+            parts, "is named like a hash: leave out --tokens, or confirm with --column token=" +
+                       log_value(cell.column->name));
+    }
+    if (could_be_either(cell, prefix, plan.source())) {
         return refuse_credential(parts,
                                  "could hold tokens in the clear or their hashes: say which, with "
                                  "--tokens or with --hash, such as --hash sha256");

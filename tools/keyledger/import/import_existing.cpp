@@ -28,6 +28,20 @@ std::optional<std::size_t> item_of(std::string_view pointer) {
     return is_whole ? std::optional(index) : std::nullopt;
 }
 
+// One item for each digest, or none if the server can't be asked.
+std::vector<JsonValue> found_for_digests(Api& api, const std::vector<std::string>& digests) {
+    HttpCall call;
+    call.method = "POST";
+    call.target = "/v1/tokens:find";
+    call.headers = {{"Content-Type", "application/json"}};
+    call.body = "{\"digests\":" + to_json(json_array(digests)) + "}";
+    const HttpAnswer answer = api.ask_patiently(call);
+    const JsonValue found = parse_answer(answer.body).value_or(JsonValue{});
+    const JsonValue* const items = found.find("items");
+    if (answer.status != 200 || !items || items->items.size() != digests.size()) return {};
+    return items->items;
+}
+
 }  // namespace
 
 std::vector<std::size_t> existing_in(const HttpAnswer& answer) {
@@ -48,21 +62,38 @@ std::vector<std::size_t> existing_in(const HttpAnswer& answer) {
 }
 
 std::vector<std::size_t> existing_of(Api& api, const std::vector<std::string>& digests) {
-    HttpCall call;
-    call.method = "POST";
-    call.target = "/v1/tokens:find";
-    call.headers = {{"Content-Type", "application/json"}};
-    call.body = "{\"digests\":" + to_json(json_array(digests)) + "}";
-    const HttpAnswer answer = api.ask_patiently(call);
-    const JsonValue found = parse_answer(answer.body).value_or(JsonValue{});
-    const JsonValue* const items = found.find("items");
-    if (answer.status != 200 || !items || items->items.size() != digests.size()) return {};
+    const std::vector<JsonValue> found = found_for_digests(api, digests);
     std::vector<std::size_t> places;
-    for (std::size_t i = 0; i < digests.size(); ++i) {
-        const JsonValue* const key = items->items[i].find("key");
+    for (std::size_t i = 0; i < found.size(); ++i) {
+        const JsonValue* const key = found[i].find("key");
         if (key && key->kind == JsonKind::object) places.push_back(i);
     }
     return places;
+}
+
+std::optional<std::multimap<std::uint64_t, std::string>> ended_keys_that_work(
+    Api& api, const ImportPlan& plan) {
+    constexpr std::size_t digests_per_call = 1000;  // the response has a whole key for each
+    std::multimap<std::uint64_t, std::string> working;
+    for (auto row = plan.ended().begin(); row != plan.ended().end();) {
+        std::vector<std::string> digests;
+        std::vector<std::uint64_t> lines;
+        for (; row != plan.ended().end() && digests.size() < digests_per_call; ++row) {
+            if (row->second.digest.empty()) continue;
+            digests.push_back(row->second.digest);
+            lines.push_back(row->second.line);
+        }
+        if (digests.empty()) break;
+        const std::vector<JsonValue> found = found_for_digests(api, digests);
+        if (found.empty()) return std::nullopt;
+        for (std::size_t i = 0; i < found.size(); ++i) {
+            const JsonValue* const key = found[i].find("key");
+            if (key && key->kind == JsonKind::object &&
+                !is_one_of(" revoked suspended expired ", text_at(found[i], "tokenStatus")))
+                working.emplace(lines[i], text_at(*key, "id"));
+        }
+    }
+    return working;
 }
 
 std::vector<std::size_t> repeated_in(const std::vector<std::string>& digests) {

@@ -2,8 +2,12 @@
 // Which keys of an import are there already, so that it can go on without them.
 
 #include "tools/keyledger/api/api.hpp"
+#include "tools/keyledger/import/import_plan.hpp"
 
 #include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,6 +20,11 @@ std::vector<std::size_t> existing_in(const HttpAnswer& answer);
 // The places of those of `digests` that a key has, rising; no more than a call's items. None where
 // the server can't be asked: that wants the scope keys:read, and sees what the caller may see.
 std::vector<std::size_t> existing_of(Api& api, const std::vector<std::string>& digests);
+
+// The IDs of keys that the file marks as ended, but the server doesn't, by their lines. Nothing if
+// the server can't be asked.
+std::optional<std::multimap<std::uint64_t, std::string>> ended_keys_that_work(
+    Api& api, const ImportPlan& plan);
 
 // The places of those of `digests` that stand before in the list, in any case, rising. What is
 // empty repeats nothing.

@@ -3,34 +3,40 @@
 #include "ledger/base/characters.hpp"
 #include "tools/keyledger/import/import_columns.hpp"
 
+#include <algorithm>
+#include <optional>
 #include <string>
-#include <vector>
+#include <utility>
 
 namespace keyledger { inline namespace tools {
 
 namespace {
 
 constexpr WordList harmless_names =
-    " statusdate last4 lastfour lastchars "
-    "firstname lastname costcenter costcentre lockversion ";
+    " statusdate firstname lastname costcenter costcentre lockversion rowversion etag "
+    "unnamed0 createat updateat createby updateby ";
 
 // Something that has happened to the key, and the words that can go with it.
 constexpr WordList past_words =
-    " created creation create creator inserted issued added generated imported updated update "
+    " created creation creator author inserted issued added generated imported exported updated "
+    "registered modification "
     "modified changed edited erstellt angelegt geandert ersteller erstelldatum erstellungsdatum "
     "creado creada creacion actualizado modificado cree creee modifie creato creazione "
     "modificato criado criacao atualizado aangemaakt gewijzigd ";
 constexpr WordList last_words = " last first zuletzt letzte letzter ultimo ultima derniere laatst ";
 constexpr WordList words_after_last =
-    " used use seen access accessed active activity request login verified rotated ip benutzt "
+    " 4 four 8 eight chars update usage "
+    "used use seen access accessed active activity request login verified rotated ip benutzt "
     "verwendet nutzung zugriff uso acceso utilisation utilizzo gebruikt ";
 constexpr WordList circumstance_words =
-    " at on by from date time datetime timestamp ts m ms utc ip address agent am von datum el en "
+    " at on by via from date time datetime timestamp ts m ms utc ip address agent am von datum el "
+    "en "
     "por fecha le par il da data em op door ";
 
 // Something that labels the key, and the words that can go with it.
 constexpr WordList label_words =
-    " id uuid guid pk nr number row index name username alias title label labels tag tags "
+    " nickname id uid ulid uuid guid pk nr number row index name username alias title label labels "
+    "tag tags "
     "description desc note notes comment comments remark remarks memo purpose hint preview masked "
     "suffix email mail phone contact team department company customer client organization "
     "organisation org project app application ticket notiz notizen bemerkung bemerkungen "
@@ -38,54 +44,62 @@ constexpr WordList label_words =
     "observaciones observacoes departamento equipo empresa cliente remarque remarques "
     "commentaire equipe commento opmerking opmerkingen afdeling klant ";
 constexpr WordList neutral_words =
-    " key token user owner consumer display full internal external legacy old custom de di of ";
+    " apikey friendly key token user owner consumer display full internal external legacy old "
+    "custom de di of ";
 
-// "lastUsed_at" has the words last, used and at.
-std::vector<std::string> words_of_name(std::string_view name) {
-    constexpr CharacterSet letters = letters_digits_and("");
-    std::vector<std::string> words(1);
-    char previous = ' ';
-    for (const char c : name) {
-        const bool is_mark = static_cast<unsigned char>(c) < 0x80U && !is_in(letters, c);
-        if (is_mark || (c >= 'A' && c <= 'Z' && previous >= 'a' && previous <= 'z'))
-            words.emplace_back();
-        if (!is_mark) words.back() += c;
-        previous = c;
+// These are times. Otherwise "create" and "update" may be permissions, as in create_project.
+constexpr WordList past_phrases = " createtime createdate updatetime updatedate ";
+
+struct WordsSeen {
+    bool is_past = false, is_label = false, has_circumstance = false, ends_in_last = false;
+};
+
+std::optional<WordsSeen> with_word(WordsSeen seen, std::string_view word) {
+    const bool follows_last = std::exchange(seen.ends_in_last, false);
+    if (is_one_of(past_words, word) || is_one_of(past_phrases, word) ||
+        (follows_last && is_one_of(words_after_last, word))) {
+        seen.is_past = true;
+        return seen;
     }
-    for (std::string& word : words) word = plain_word(word);
-    std::erase(words, "");
-    return words;
+    if (follows_last) return std::nullopt;
+    if (is_one_of(last_words, word))
+        seen.ends_in_last = true;
+    else if (is_one_of(label_words, word))
+        seen.is_label = true;
+    else if (is_one_of(circumstance_words, word))
+        seen.has_circumstance = true;
+    else if (!is_one_of(neutral_words, word) && !(word.size() == 1 && is_digit(word[0])))
+        return std::nullopt;
+    return seen;
+}
+
+// Databases fold lastUsedAt to one case, so every way to divide a name into words is tried.
+bool has_harmless_words(std::string_view rest, WordsSeen seen) {
+    if (rest.empty())
+        return !seen.ends_in_last && (seen.is_past || (seen.is_label && !seen.has_circumstance));
+    for (std::size_t size = rest.size(); size > 0; --size) {
+        const std::optional<WordsSeen> next = with_word(seen, rest.substr(0, size));
+        if (next && has_harmless_words(rest.substr(size), *next)) return true;
+    }
+    return false;
+}
+
+// The old system may have confined the key to the record that such a column refers to.
+bool is_id_of_tenant(std::string_view name) {
+    constexpr std::string_view tenants[] = {"project", "org", "team", "company", "app"};
+    return name.ends_with("id") &&
+           std::ranges::any_of(tenants, [&](auto word) { return name.find(word) != name.npos; });
 }
 
 }  // namespace
 
 bool is_harmless_column(std::string_view name) {
-    // PostgreSQL folds createdAt to lower case, which hides its words.
-    constexpr WordList folded = " createdat createdby updatedat updatedby lastused lastusedat ";
+    constexpr std::size_t letters_max = 40;  // bounds the search
     const std::string whole = plain_word(name);
-    if (is_one_of(harmless_names, whole) || is_one_of(folded, whole)) return true;
-    const std::vector<std::string> words = words_of_name(name);
-    bool is_past = false, is_label = false, has_circumstance = false;
-    for (std::size_t i = 0; i < words.size(); ++i) {
-        const std::string& word = words[i];
-        const std::string next = i + 1 < words.size() ? words[i + 1] : "";
-        if (is_one_of(last_words, word) &&
-            (is_one_of(words_after_last, next) || is_one_of(past_words, next))) {
-            is_past = true;
-            ++i;
-        } else if (is_one_of(past_words, word)) {
-            // Alone, "create" and "update" may be permissions.
-            is_past =
-                is_past || !is_one_of(" create update ", word) || next == "time" || next == "date";
-        } else if (is_one_of(label_words, word)) {
-            is_label = true;
-        } else if (is_one_of(circumstance_words, word)) {
-            has_circumstance = true;
-        } else if (!is_one_of(neutral_words, word) && word + next != "apikey") {
-            return false;
-        }
-    }
-    return is_past || (is_label && !has_circumstance);
+    if (is_id_of_tenant(whole)) return false;
+    // Mongoose counts the changes of a document in __v.
+    return name == "__v" || is_one_of(harmless_names, whole) ||
+           (whole.size() <= letters_max && has_harmless_words(whole, {}));
 }
 
 }}  // namespace keyledger::tools

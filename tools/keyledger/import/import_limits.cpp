@@ -64,6 +64,10 @@ public:
         std::uint64_t remaining = left && !is_refill_due(quota) ? units(left) : limit;
         if (const RowCell used = parts_[budget ? ColumnKind::spend : ColumnKind::used])
             remaining = std::min(remaining, limit - std::min(limit, units(used)));
+        else if (const RowCell other = parts_[budget ? ColumnKind::used : ColumnKind::spend])
+            parts_.refuse(other, "may be the use of the quota in another unit: map it to " +
+                                     std::string(budget ? "spend" : "used") +
+                                     " with --column, or use --ignore-column");
         else if (const RowCell counter = parts_[ColumnKind::counter]; counter && !left)
             parts_.refuse(
                 counter,

@@ -43,7 +43,8 @@ ImportColumn ImportPlan::named(std::string_view name) const {
     }
     if (holds_credential(column.use) && (choices_.has_tokens || !choices_.hash.empty())) {
         column.use.kind = choices_.has_tokens ? ColumnKind::token : ColumnKind::digest;
-        column.is_chosen = true;
+        // Whoever has seen a hash could use it as the token, so only --column overrules its name.
+        column.is_chosen |= !choices_.has_tokens || use_of_column(name).kind != ColumnKind::digest;
     }
     return column;
 }
@@ -100,6 +101,14 @@ ImportColumn& ImportPlan::add(const std::string& name) {
     return *(by_name_[name] = &columns_.emplace_back(std::move(column)));
 }
 
+void ImportPlan::add_working(std::string_view credential) {
+    working_.push_back(std::hash<std::string_view>{}(credential));
+}
+
+void ImportPlan::add_ended(std::string_view credential, EndedRow row) {
+    ended_.try_emplace(std::hash<std::string_view>{}(credential), std::move(row));
+}
+
 std::vector<std::string> ImportPlan::ignored() const {
     std::vector<std::string> names;
     for (const ImportColumn& column : columns_) {
@@ -142,6 +151,17 @@ std::string ImportPlan::problem() const {
         if (column.stops_at > 0) return std::to_string(column.stops_at) + ": " + stopping_columns();
         if (const DayOrders::Unsettled date = column.dates.unsettled(); date.line > 0)
             return std::to_string(date.line) + ": " + unsettled_date(column, date.text, date.time);
+        if (column.needs_value && column.empty_at > 0) {
+            return std::to_string(column.empty_at) + ": column " + log_value(column.name) +
+                   " is empty here but not in other rows, so the key may have ended: write active "
+                   "or revoked";
+        }
+    }
+    for (const std::size_t credential : working_) {
+        if (const auto row = ended_.find(credential); row != ended_.end()) {
+            return std::to_string(row->second.line) +
+                   ": marks a key as ended that works in another row: remove the row that is wrong";
+        }
     }
     return {};
 }

@@ -41,6 +41,15 @@ struct ImportColumn {
     DayOrders dates = {};
     std::string group = {};      // the first value of a ColumnKind::group
     std::uint64_t stops_at = 0;  // the first line in which it stops the import
+    // In a column such as `enabled` or `status`:
+    std::uint64_t empty_at = 0;  // the first line of an imported key that has no value
+    bool needs_value = false;    // other rows show that an empty cell isn't how it marks good keys
+};
+
+// A row that is left out because its key has ended.
+struct EndedRow {
+    std::uint64_t line = 0;
+    std::string digest;  // empty if the row has none that can be read
 };
 
 // `column expires: "03/04/2027" `, the beginning of a message.
@@ -72,6 +81,11 @@ public:
     // Adds the column if it is new, as a member of JSON may be in any record.
     ImportColumn& column(const std::string& name);
 
+    // The first reading notes each row by the text of its hash or token.
+    void add_working(std::string_view credential);
+    void add_ended(std::string_view credential, EndedRow row);
+    const std::map<std::size_t, EndedRow>& ended() const { return ended_; }
+
     // What was assumed, for people.
     void add_notice(std::string notice) { notices_.insert(std::move(notice)); }
     const std::set<std::string>& notices() const { return notices_; }
@@ -93,6 +107,9 @@ private:
     std::map<std::string, ImportColumn*> by_name_;
     std::map<std::string, ColumnUse> uses_;  // so that a name is not analyzed for each record
     std::set<std::string> notices_;
+    // Both hold only std::hash of the text, to keep large files small.
+    std::deque<std::size_t> working_;
+    std::map<std::size_t, EndedRow> ended_;
 };
 
 }}  // namespace keyledger::tools

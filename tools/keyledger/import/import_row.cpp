@@ -1,5 +1,6 @@
 #include "tools/keyledger/import/import_row.hpp"
 
+#include "ledger/base/characters.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/moment.hpp"
 #include "tools/keyledger/import/import_credential.hpp"
@@ -21,13 +22,37 @@ bool is_empty_value(std::string_view cell) {
 
 std::string unclear_state(const ImportColumn& column, std::string_view cell) {
     const ColumnKind kind = column.use.kind;
-    const std::string_view remedy = kind == ColumnKind::trace      ? "empty the cell"
-                                    : kind == ColumnKind::standing ? "write active or revoked"
-                                                                   : "write true or false";
+    const std::string_view remedy =
+        kind == ColumnKind::trace      ? "map the column that shows the state, or leave the row out"
+        : kind == ColumnKind::standing ? "write active or revoked"
+                                       : "write true or false";
     return shown_cell(column, cell) +
            "is not understood, and a revoked key must not be imported as valid: " +
            std::string(remedy) +
            ", or use --ignore-column if it does not show whether the key is revoked";
+}
+
+// Whether a member of the value, at any depth, has the name of a state, an expiry or a limit.
+bool has_restricting_member(const JsonValue& value) {
+    return std::ranges::any_of(value.items, [](const JsonValue& member) {
+        const ColumnUse use = use_of_column(member.name);
+        const std::string text = member.kind == JsonKind::string ? member.text : to_json(member);
+        if (is_empty_value(text)) return false;
+        if (says_standing(use.kind)) return standing_of(use.kind, text) != Standing::works;
+        return use.form == MemberForm::time || use.form == MemberForm::list ||
+               use.kind == ColumnKind::rate || use.kind == ColumnKind::quota ||
+               use.kind == ColumnKind::remaining || use.kind == ColumnKind::budget ||
+               has_restricting_member(member);
+    });
+}
+
+// A column such as `client` can hold a whole record of another table.
+bool hides_restriction(const RowCell& cell) {
+    if (!cell.text.starts_with('{') && !cell.text.starts_with('[')) return false;
+    if (cell.text.find(':') == cell.text.npos) return false;
+    FaultList faults;
+    const std::optional<JsonValue> value = parse_json(cell.text, faults);
+    return value && has_restricting_member(*value);
 }
 
 class KeyRowReader {
@@ -39,6 +64,7 @@ public:
         for (std::size_t i = 0; i < row.texts.size(); ++i) collect({row.columns[i], row.texts[i]});
         const RowCell credential = credential_in(parts_);
         if (!credential) return {.problem = "has no digest"};
+        if (place_.is_first_reading) plan_.add_working(credential.text);
         // Members keep the order of their columns, so that a repeated import has the same requests.
         for (std::size_t i = 0; i < row.texts.size(); ++i) {
             const RowCell cell{row.columns[i], row.texts[i]};
@@ -51,17 +77,39 @@ public:
         return {.item = key_.finish(), .lacks_scopes = lacks_scopes_, .values = key_.values()};
     }
 
+    // Nothing in the row of an ended key has to be valid.
+    void note_ended(const RowCells& row) {
+        for (std::size_t i = 0; i < row.texts.size(); ++i) {
+            const ColumnUse& use = row.columns[i]->use;
+            if (holds_credential(use) || use.kind == ColumnKind::prefix ||
+                use.kind == ColumnKind::skips_prefix)
+                collect_part({row.columns[i], row.texts[i]});
+        }
+        const RowCell credential = credential_in(parts_);
+        if (!credential) return;
+        ImportItem key(false);
+        add_credential(parts_, plan_, key);
+        FaultList faults;
+        const JsonValue item = parse_json(key.finish(), faults).value_or(json_object());
+        plan_.add_ended(credential.text, {place_.line, digest_of_item(item)});
+    }
+
 private:
     void collect(const RowCell& cell) {
         ImportColumn& column = *cell.column;
         const ColumnKind kind = column.use.kind;
         const bool is_known_source = !plan_.source().name.empty();
+        if (!cell && column.empty_at == 0) column.empty_at = place_.line;
         if (kind == ColumnKind::unknown) {
             // In an unknown column, false may be what ends the key.
             if (!is_empty_value(cell.text)) stop_at(column);
         } else if (kind == ColumnKind::feature) {
             if (cell && standing_of(ColumnKind::working, cell.text) != Standing::ended)
                 stop_at(column);
+        } else if (kind == ColumnKind::working) {
+            refuse_later_start(cell);
+        } else if (kind == ColumnKind::harmless) {
+            if (hides_restriction(cell)) stop_at(column);
         } else if (kind == ColumnKind::group) {
             if (column.group.empty()) column.group = cell.text;
             if (cell && column.group != cell.text) stop_at(column);
@@ -72,6 +120,17 @@ private:
             if (column.use.member == "scopes" && (cell || is_known_source)) may_lack_scopes_ = true;
         } else if (kind >= ColumnKind::digest && !says_standing(kind)) {
             collect_part(cell);
+        }
+    }
+
+    // A time in a column such as activated_at says that the key works, but only once it has come.
+    void refuse_later_start(const RowCell& cell) {
+        if (cell.text.size() <= 1 || std::ranges::none_of(cell.text, is_digit)) return;
+        const ForeignTime time = read_foreign_time(cell.text, DayOrder::unknown);
+        const auto start = parse_time(std::max(time.text, time.or_else), {}, TimeRole::future);
+        if (start && *start > plan_.choices().exported_at) {
+            parts_.refuse(cell, "may be in the future: use --column notBefore=" +
+                                    log_value(cell.column->name));
         }
     }
 
@@ -265,10 +324,17 @@ ImportRow read_import_row(ImportPlan& plan, const RowCells& row, const RowPlace&
         if (!says_standing(kind)) continue;
         const Standing standing = standing_of(kind, row.texts[i]);
         if (standing == Standing::ended) is_ended = true;
+        // A spreadsheet may give a status only to the keys that have ended.
+        if (!row.texts[i].empty() &&
+            (kind == ColumnKind::working ||
+             (kind == ColumnKind::standing && standing == Standing::works)))
+            row.columns[i]->needs_value =
+                plan.source().name != "better-auth";  // it only rejects false
         if (standing != Standing::unclear) continue;
         doubt = unclear_state(*row.columns[i], row.texts[i]);
         if (kind != ColumnKind::trace) return {.problem = doubt};
     }
+    if (is_ended && place.is_first_reading) KeyRowReader(plan, place).note_ended(row);
     if (is_ended) return {.is_ended = true};
     if (!doubt.empty()) return {.problem = doubt};
     return KeyRowReader(plan, place).read(row);

@@ -62,7 +62,10 @@ constexpr std::pair<WordList, std::string_view> column_advice[] = {
      "salt, such as pbkdf2_sha256$ROUNDS$SALT$HASH, or issue new keys"},
     {" forworkspaceid ", "these are root keys of Unkey itself: leave their rows out"},
     {" pendingmigrationid ", "these keys still have the hash of an earlier system"},
-    {" teamid organizationid orgid projectid agentid budgetid objectpermissionid accessgroupids "
+    {" teamid organizationid orgid projectid tenantid appid ",
+     "it may confine the key, or refer to shared limits: keep it as the owner or in the metadata, "
+     "or create accounts and put their IDs into a column named account"},
+    {" agentid budgetid objectpermissionid accessgroupids "
      "sharedlimits ",
      "it refers to limits in another table: create accounts with those limits, and put their IDs "
      "into a column named account"},

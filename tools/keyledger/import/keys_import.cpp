@@ -63,7 +63,8 @@ public:
             more = !part.is_last;
         }
         if (!state_file_.empty()) ::unlink(state_file_.c_str());
-        return report();
+        const ExitCode reported = report();
+        return refused_as_still_working().value_or(reported);
     }
 
 private:
@@ -106,6 +107,21 @@ private:
                              ": in this workspace, a key without scopes has full access; use "
                              "--scopes, or --all to confirm",
                          ExitCode::conflict);
+    }
+
+    // An import never revokes, so an earlier one may have left a key that has ended since.
+    std::optional<ExitCode> refused_as_still_working() {
+        const auto working = ended_keys_that_work(api_, format_.plan());
+        if (!working)
+            print_error(
+                "could not check whether a key that was left out works here; that needs keys:read");
+        if (!working || working->empty()) return std::nullopt;
+        for (const auto& [line, id] : *working)
+            print_error(name_ + ":" + std::to_string(line) + ": has ended, but works here as " +
+                        log_value(id));
+        return api_.fail(
+            "the import is complete, but it never ends a key: revoke or suspend those above",
+            ExitCode::conflict);
     }
 
     ExitCode fail(const std::string& what) {
@@ -227,11 +243,19 @@ private:
         if (error != std::errc() || index >= left.size()) return std::string(pointer);
         pointer.remove_prefix(static_cast<std::size_t>(end - pointer.data()));
         return name_ + ":" + std::to_string(part.lines[left[index]]) +
-               (pointer.empty() ? "" : ": " + std::string(pointer) + instead_of(pointer));
+               (pointer.empty()
+                    ? ""
+                    : ": " + std::string(pointer) + instead_of(pointer, part.item(left[index])));
     }
 
     // The flag that says for all keys what a table may have no column for.
-    std::string instead_of(std::string_view pointer) const {
+    std::string instead_of(std::string_view pointer, std::string_view item) const {
+        if (pointer == "/environment" && api_.line().has("environment")) {
+            const std::string own =
+                text_at(parse_answer(item).value_or(JsonValue{}), "environment");
+            if (own != api_.line().value("environment"))
+                return " (the file's " + log_value(own) + " overrides --environment)";
+        }
         for (const char* const flag : {"scopes", "environment"})
             if (pointer == std::string("/") + flag && !api_.line().has(flag))
                 return " (or --" + std::string(flag) + ")";
@@ -241,6 +265,7 @@ private:
     ExitCode say_how_far(ExitCode failed) {
         std::string how_far = grouped(state_.keys + state_.skipped) + " keys from the first " +
                               grouped(state_.lines) + " lines are imported";
+        if (state_.lines == 0) how_far = "0 keys are imported";
         if (!state_file_.empty() && state_.offset > 0) how_far += "; use --resume to continue";
         return api_.fail(how_far, failed);
     }
@@ -260,7 +285,10 @@ private:
         for (const std::string& name : format_.plan().ignored())
             columns += (columns.empty() ? "" : ", ") + log_value(name);
         if (!columns.empty()) print_error("ignored columns: " + columns);
-        if (ended_ > 0) {
+        if (ended_ == 1) {
+            print_error(
+                "1 key was left out, because the file marks it as revoked, disabled or suspended");
+        } else if (ended_ > 1) {
             print_error(grouped(ended_) +
                         " keys were left out, because the file marks them as revoked, disabled or "
                         "suspended");
@@ -298,9 +326,10 @@ ExitCode import_keys(Api& api) {
     if (!problem.empty()) return api.fail(problem, ExitCode::usage);
     if (!api.prints_curl()) return Import(api, std::move(choices)).run();
     if (choices.changes_columns() || choices.is_dry_run) {
-        return api.fail("--curl sends the file as it is, so it can't be combined with --column, "
-                        "--ignore-column, --tokens, --hash or --dry-run",
-                        ExitCode::usage);
+        return api.fail(
+            "--curl sends the file as it is, so it can't be combined with --column, "
+            "--ignore-column, --tokens, --hash or --dry-run",
+            ExitCode::usage);
     }
     // One call: the file's first ten thousand lines.
     HttpCall call = api.call(
