@@ -844,6 +844,8 @@ paths:
           $ref: '#/components/responses/IdempotencyMismatch'
         '429':
           $ref: '#/components/responses/TooManyRequests'
+        '500':
+          $ref: '#/components/responses/PepperMissing'
         '503':
           $ref: '#/components/responses/Unavailable'
 
@@ -856,7 +858,8 @@ paths:
         Scope `keys:verify`. For secret scanners. If a token is the current one of its key, the key is revoked.
         If it was replaced and is still within its grace period, only the token ends. The reason of each change
         is `leak reported by SOURCE: PLACE`, without any tokens that these contain. A report can be repeated
-        safely. At most 10,000 items and 8 MiB for each request.
+        safely. At most 10,000 items and 8 MiB for each request. Bad characters in an item are read as spaces. If
+        an item is invalid in another way, the other tokens are revoked, and the response is 400.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -893,6 +896,8 @@ paths:
           $ref: '#/components/responses/IdempotencyMismatch'
         '429':
           $ref: '#/components/responses/TooManyRequests'
+        '500':
+          $ref: '#/components/responses/PepperMissing'
         '503':
           $ref: '#/components/responses/Unavailable'
 
@@ -938,6 +943,8 @@ paths:
           $ref: '#/components/responses/TooLarge'
         '429':
           $ref: '#/components/responses/TooManyRequests'
+        '500':
+          $ref: '#/components/responses/PepperMissing'
         '503':
           $ref: '#/components/responses/Unavailable'
 
@@ -983,6 +990,8 @@ paths:
           $ref: '#/components/responses/TooLarge'
         '429':
           $ref: '#/components/responses/TooManyRequests'
+        '500':
+          $ref: '#/components/responses/PepperMissing'
         '503':
           $ref: '#/components/responses/Unavailable'
 
@@ -1025,6 +1034,8 @@ paths:
           $ref: '#/components/responses/UnsupportedMediaType'
         '429':
           $ref: '#/components/responses/TooManyRequests'
+        '500':
+          $ref: '#/components/responses/PepperMissing'
 
   /v1/keys/{id}:
     parameters:
@@ -3023,6 +3034,8 @@ paths:
           $ref: '#/components/responses/IdempotencyMismatch'
         '429':
           $ref: '#/components/responses/TooManyRequests'
+        '500':
+          $ref: '#/components/responses/PepperMissing'
         '503':
           $ref: '#/components/responses/Unavailable'
   /v1/authorize/{workspace}:
@@ -3064,6 +3077,8 @@ paths:
           $ref: '#/components/responses/NotFound'
         '429':
           $ref: '#/components/responses/Denied429'
+        '500':
+          $ref: '#/components/responses/PepperMissing'
         '503':
           $ref: '#/components/responses/Unavailable'
   /v1/authorize/{workspace}/{scopes}:
@@ -3092,6 +3107,8 @@ paths:
           $ref: '#/components/responses/NotFound'
         '429':
           $ref: '#/components/responses/Denied429'
+        '500':
+          $ref: '#/components/responses/PepperMissing'
         '503':
           $ref: '#/components/responses/Unavailable'
   /v1/authorize/{workspace}/{scopes}/{kind}/{id}:
@@ -3132,6 +3149,8 @@ paths:
           $ref: '#/components/responses/NotFound'
         '429':
           $ref: '#/components/responses/Denied429'
+        '500':
+          $ref: '#/components/responses/PepperMissing'
         '503':
           $ref: '#/components/responses/Unavailable'
   /v1/ext-authz/{workspace}/{scopes}/_/{path}:
@@ -3166,6 +3185,8 @@ paths:
           $ref: '#/components/responses/NotFound'
         '429':
           $ref: '#/components/responses/Denied429'
+        '500':
+          $ref: '#/components/responses/PepperMissing'
         '503':
           $ref: '#/components/responses/Unavailable'
   /v1/errors/{workspace}/{code}:
@@ -3240,6 +3261,8 @@ paths:
           $ref: '#/components/responses/UnsupportedMediaType'
         '429':
           $ref: '#/components/responses/TooManyRequests'
+        '500':
+          $ref: '#/components/responses/PepperMissing'
         '503':
           $ref: '#/components/responses/Unavailable'
   /v1/me:
@@ -3272,6 +3295,8 @@ paths:
           $ref: '#/components/responses/Forbidden'
         '429':
           $ref: '#/components/responses/TooManyRequests'
+        '500':
+          $ref: '#/components/responses/PepperMissing'
 
   /checkpoint:
     get:
@@ -4562,6 +4587,22 @@ components:
           $ref: '#/components/headers/CacheControl'
         Retry-After:
           $ref: '#/components/headers/RetryAfter'
+      content:
+        application/problem+json:
+          schema:
+            $ref: '#/components/schemas/Problem'
+    PepperMissing:
+      description: |
+        `pepper_missing`: the token may belong to a key that was imported with HMAC-SHA-256, and this node's
+        `import.pepper_file` lacks the pepper. Deny the request. A request to revoke tokens has revoked those
+        that it did find. Any other code means an internal error.
+      headers:
+        X-Request-Id:
+          $ref: '#/components/headers/RequestId'
+        X-Ledger-Seq:
+          $ref: '#/components/headers/LedgerSeq'
+        Cache-Control:
+          $ref: '#/components/headers/CacheControl'
       content:
         application/problem+json:
           schema:
@@ -7664,7 +7705,8 @@ components:
             - `other_owner`: the name of another owner contains the person's. If it is theirs, erase it too
             - `shared_account`: other keys have used this account too. `account` erases it anyway
             - `permanent`: the key's resource names the person, and can't be erased
-            - `uncertain`: the text may mean something else. `mentions` erases it
+            - `uncertain`: the text may mean something else. To erase it, put the name in `mentions` as the event
+              spells it, with all that is joined to it, such as `key_ada@example.com`
         seq:
           type: integer
           description: The event with the value, or the record's newest event.
