@@ -152,6 +152,30 @@ class Scanners(LeakCase):
         self.assertNotIn(key.id, str(said(bound, *leaks)))
         self.assertEqual(self.code(key.token), "valid")
 
+    def test_bad_characters_hide_no_token(self):
+        for bad in (rb"\ud800", rb"\udc00\ud800", b"\xff", b"\xe2\x82", b"\0\n", rb"\x", rb"\u1"):
+            for path, layout in (
+                ("/v1/leaks", b'{"items":[{"token":"%s"},{"token":"%s"}]}'),
+                ("/v1/tokens:revoke", b'{"tokens":["%s","%s"]}'),
+            ):
+                body = layout % (bad, self.key(self.home).token.encode() + bad)
+                items = self.expect(self.root.post(path, body))["items"]
+                self.assertEqual([item["result"] for item in items], ["unknown", "revoked"])
+        key = self.key(self.home)
+        place = r"é😀\ud83d\ude00\ud83d!"
+        body = f'{{"items":[{{"token":"{key.token}","place":"{place}"}}]}}'
+        self.expect(self.root.post("/v1/leaks", body.encode()))
+        self.assertEqual(self.reason(key), "leak reported: é😀😀 !")
+
+    def test_an_invalid_item_is_refused_after_the_others_are_revoked(self):
+        for bad in ("", 1, "a" * 9000):
+            key = self.key(self.home)
+            body = {"items": [{"token": bad}, {"token": key.token}]}
+            self.problem(self.root.post("/v1/leaks", body | {"dryRun": True}), 400)
+            self.assertEqual(self.code(key.token), "valid")
+            self.blames(self.root.post("/v1/leaks", body), "/items/0/token")
+            self.assertEqual(self.code(key.token), "revoked")
+
     def test_bad_bodies(self):
         for body, pointer in (
             ({}, "/items"),
