@@ -47,4 +47,8 @@ private:
     bool is_damaged_ = false;
 };
 
+// Puts a space in the place of each bad byte, bad escape and lone surrogate in the strings of a
+// body's lists. A space keeps the tokens on both sides apart, and offsets stay the same.
+std::string with_readable_items(std::string_view body);
+
 }}  // namespace keyledger::http

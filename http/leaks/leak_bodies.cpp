@@ -64,6 +64,8 @@ void read_leak_items(const std::vector<JsonValue>& items, const Place& place, Fa
                      std::string_view source, const TokenLookup& lookup, LeakReport& report) {
     RevokeDigests& into = report.command;
     RevokeDigests further;
+    const bool is_rest_valid = notes.list.empty();
+    bool has_known = false;
     for (std::size_t i = 0; i < items.size(); ++i) {
         const Place item(place, i);
         const Members members(items[i], item, notes, {"token", "place"});
@@ -77,12 +79,14 @@ void read_leak_items(const std::vector<JsonValue>& items, const Place& place, Fa
             add_leak(into, digest_of_token(token->text), {});
             continue;
         }
+        has_known = true;
         const std::string reason = leak_reason(source, where, lookup);
         for (const Digest& digest : found)
             add_leak(&digest == found.data() ? into : further, digest, reason);
     }
     for (std::size_t i = 0; i < further.digests.size(); ++i)
         add_leak(into, further.digests[i], std::move(further.reasons[i]));
+    if (is_rest_valid && has_known) std::swap(report.item_faults, notes.list);
 }
 
 struct GithubItem {
@@ -124,8 +128,9 @@ std::string leak_reason(std::string_view source, std::string_view place,
 }
 
 Parsed<LeakReport> parse_leak_report(std::string_view body, const TokenLookup& lookup) {
+    const std::string readable = with_readable_items(body);
     return read_body<LeakReport>(
-        body, [&](const JsonValue& json, FaultNotes& notes, LeakReport& into) {
+        readable, [&](const JsonValue& json, FaultNotes& notes, LeakReport& into) {
             const Place root;
             const Members members(json, root, notes, {"items", "source", "force"});
             const std::string_view source =

@@ -29,6 +29,7 @@ struct LeakReport {
     RevokeDigests command;
     bool force = false;
     std::vector<TokenRemains> remains;  // of each item
+    FaultList item_faults{};            // reported after the tokens of the other items are revoked
 };
 Parsed<LeakReport> parse_leak_report(std::string_view body, const TokenLookup& lookup);
 

@@ -125,6 +125,10 @@ asio::awaitable<void> LeakHandlers::report(Exchange& exchange, const Caller& cal
     const auto receipt =
         co_await door_.submit(exchange, caller, std::move(command), std::move(remarks));
     if (!receipt) co_return;
+    if (!(*body)->item_faults.empty()) {
+        answer_faults(exchange, Parsed<LeakReport>(std::move((*body)->item_faults)));
+        co_return;
+    }
     std::vector<DigestResult> results;
     const auto find = [&] { results = revocation_results(door_, digests, caller, *receipt); };
     co_await door_.history_thread().once(find);

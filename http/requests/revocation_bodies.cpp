@@ -1,5 +1,6 @@
 // The bodies of an incident: which keys to revoke, or in which texts their tokens leaked.
 
+#include "http/json/loose_json.hpp"
 #include "http/requests/bodies.hpp"
 #include "http/requests/field_reader.hpp"
 #include "ledger/values/secret.hpp"
@@ -136,8 +137,9 @@ Parsed<RevokeKeysBody> parse_revoke_keys(std::string_view body) {
 }
 
 Parsed<RevokeTokensBody> parse_revoke_tokens(std::string_view body, const TokenLookup& lookup) {
+    const std::string readable = with_readable_items(body);
     return read_body<RevokeTokensBody>(
-        body, [&](const JsonValue& json, FaultNotes& notes, RevokeTokensBody& into) {
+        readable, [&](const JsonValue& json, FaultNotes& notes, RevokeTokensBody& into) {
             const Place root;
             const Members members(json, root, notes, {"tokens", "digests", "reason", "force"});
             read_remarks(members, notes, into.remarks);
@@ -149,8 +151,9 @@ Parsed<RevokeTokensBody> parse_revoke_tokens(std::string_view body, const TokenL
 
 Parsed<std::vector<Digest>> parse_find_tokens(std::string_view body, const TokenLookup& lookup,
                                               std::vector<TokenRemains>* remains) {
+    const std::string readable = with_readable_items(body);
     return read_body<std::vector<Digest>>(
-        body, [&](const JsonValue& json, FaultNotes& notes, std::vector<Digest>& into) {
+        readable, [&](const JsonValue& json, FaultNotes& notes, std::vector<Digest>& into) {
             const Place root;
             const Members members(json, root, notes, {"tokens", "digests"});
             if (json.kind != JsonKind::object) return;
