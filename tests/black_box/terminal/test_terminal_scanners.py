@@ -86,6 +86,57 @@ class Scanners(TerminalCase):
         log = "[INFO] run_all_tests...\n**********\nAuthorization: ***\npassword=[REDACTED]\n{\n"
         self.assertIn("found no tokens", self.read(REPORT, log).stderr)
 
+    def test_a_document_without_tokens_fails_unless_it_is_a_known_clean_report(self):
+        unknown = "not a known scanner's clean report"
+        semgrep = '{"results":[{"check_id":"x","extra":{"lines":"requires login"}}],"errors":[]}'
+        for content, cause in (
+            (semgrep, "lack their secrets"),
+            ('[{"number":1,"secret_type":"shop_key"}]', "lack their secrets"),
+            ('{"message":"Bad credentials","status":"401"}', unknown),
+            ('[]\n{"message":"rate limit"}', unknown),
+            ('{"timestamp":1,"status":500}', unknown),
+            ('{"hit":1}\n{"hit":2}', unknown),
+            ('{"runs":[]}', unknown),
+            ('{\n"files": [\n"production.env"\n]\n}', unknown),
+            ("\n<html>\n<h1>502 Bad Gateway</h1>\n</html>", unknown),
+            ("<testsuites>\n<failure>a key</failure>\n</testsuites>", unknown),
+            ("file,line,kind\n.env,1,key\n", unknown),
+            ("---\nfindings:\n- file: .env\n", unknown),
+            ('{"results":[],"errors":[{"message":"bad rule"}]}', "scan failed"),
+            ('{"level":"error","logger":"trufflehog","error":"no clone"}', "scan failed"),
+            ('{"verified_secrets":0,"unverified_secrets":2}', "doesn't show"),
+            ("9:00AM FTL unable to load config\n", "scan failed"),
+            ("Error: Invalid API key.\n", "error message"),
+        ):
+            with self.subTest(content):
+                self.assertIn(cause, self.read(REPORT, content, ERROR).stderr)
+        self.assertIn(unknown, self.read(FIND, '[]\n{"message":"no"}', ERROR).stderr)
+
+    def test_logs_source_code_and_documents_with_tokens_succeed(self):
+        for content in (
+            '{"results":[],"errors":[]}',
+            '{"level":"info","msg":"started"}',
+            '{"time":1,"check_id":"a"}\n{"time":2,"error":"timeout"}',
+            "<34>Oct 11 host su: failed\n",
+            "ERROR no database\nError: timeout\n",
+            "int main()\n{\n    return 0;\n}\n",
+            "<?php\necho 1;\n",
+            'package.json:{"name": "shop"}',
+        ):
+            with self.subTest(content):
+                self.read(REPORT, content)
+        for layout in ('{"key": "%s"}', "<html>%s</html>"):
+            key = self.key(self.home)
+            self.read(REPORT, layout % key.token)
+            self.assertEqual(self.code(key.token), "revoked")
+
+    def test_no_scope_is_blamed_where_none_would_help(self):
+        lead = self.key(self.home).token.rsplit("_", 2)[0]
+        for rest, cause in (("••••••abcd", "so is its hint"), ("00000000_***", "no working key")):
+            said = self.read(REPORT, f"KEY={lead}_{rest}", ERROR).stderr
+            self.assertIn(cause, said)
+            self.assertNotIn("keys:read", said)
+
     def test_a_long_report_on_one_line(self):
         found = ["q" * 70_000, *["a b"] * 3000]
         self.read(REPORT, reports.gitlab(found))

@@ -79,7 +79,12 @@ public:
         if (!stream_.end()) return ExitCode::error;
         if (!file.problem().empty())
             return api_.fail("the file can't be read: " + file.problem(), ExitCode::error);
-        return judge(masked.finish(api_, text.report()));
+        std::optional<ExitCode> unread = masked.finish(api_, text.report());
+        // Any word on a line of its own gets a result, so those don't count as tokens.
+        const bool has_token = kept_.size() > counts_["unknown"] || has_minted_;
+        if (const auto doubt = text.report().doubt(); doubt && !unread && !has_token)
+            unread = api_.fail(*doubt, ExitCode::error);
+        return judge(unread);
     }
 
 private:
@@ -100,6 +105,7 @@ private:
         if (line.form == LineForm::malformed &&
             (line.words.empty() || line.words.front().starts_with("sha256:")))
             return malformed_.add(line.number);
+        has_minted_ |= !line.minted.empty();
         for (std::string& token : line.minted) {
             if (sent_.insert(digest_of_token(token)).second)
                 suspects_.push_back({std::move(token), line.number, Kind::minted});
@@ -224,6 +230,7 @@ private:
     std::set<std::string> kept_;                   // the digests of all results
     std::map<std::string, std::uint64_t> counts_;  // by result
     LineNumbers malformed_, digests_, shapeless_;
+    bool has_minted_ = false;
 
     // Of the part that is being read or sent.
     std::vector<Suspect> suspects_;

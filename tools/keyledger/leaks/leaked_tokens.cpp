@@ -90,6 +90,7 @@ public:
             return judged == ExitCode::success ? unread.value_or(judged) : judged;
         }
         if (unread) return *unread;
+        if (const auto doubt = text.report().doubt()) return api_.fail(*doubt, ExitCode::error);
         if (!text.report().is_clean()) return judge();
         print_error("the report has no findings");
         return ExitCode::success;

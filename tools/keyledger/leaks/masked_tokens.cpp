@@ -5,6 +5,16 @@
 #include <algorithm>
 
 namespace keyledger { inline namespace tools {
+namespace {
+
+std::string_view why_no_key_matches(std::string_view hint) {
+    if (hint.empty()) return "so is its hint, which would name its key; pass the original file";
+    if (hint.size() == hint_characters) return "no working key was found by its hint";
+    return "no working key was found by the start of its hint (if your key lacks the scope "
+           "keys:read, try one that has it)";
+}
+
+}  // namespace
 
 std::optional<ExitCode> MaskedTokens::add(const LeakedLine& line) {
     constexpr std::size_t stubs_per_call = 2'000;
@@ -46,20 +56,17 @@ std::optional<ExitCode> MaskedTokens::finish(const Api& api, ScannerReport& repo
         if (!clear_hints_.contains(entry.second.hint)) tokens.push_back(entry.second);
     }
     std::ranges::stable_sort(tokens, {}, &Masked::line);
-    LineNumbers unmatched;
+    std::map<std::string_view, LineNumbers> unmatched;  // by the reason
     for (const Masked& token : tokens) {
         if (token.keys.empty()) {
-            unmatched.add(token.line);
+            unmatched[why_no_key_matches(token.hint)].add(token.line);
             continue;
         }
         problems.push_back("line " + std::to_string(token.line) +
                            ": a token is masked or cut off; its hint matches " + token.keys);
     }
-    if (unmatched.count() > 0) {
-        problems.push_back(unmatched.text() +
-                           ": a token is masked, and no working key was found by its hint (a "
-                           "search by part of a hint needs the scope keys:read)");
-    }
+    for (const auto& [why, lines] : unmatched)
+        problems.push_back(lines.text() + ": a token is masked, and " + std::string(why));
     for (const std::string& problem : problems)
         failed = api.fail(problem, failed.value_or(ExitCode::error));
     return failed;

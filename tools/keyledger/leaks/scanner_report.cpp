@@ -20,13 +20,14 @@ constexpr std::string_view excerpt_names[] = {"match", "snippet"};
 // The members that make an object a finding: of Gitleaks and Trivy, TruffleHog, detect-secrets.
 constexpr std::string_view finding_names[] = {"RuleID", "DetectorName", "hashed_secret"};
 constexpr std::string_view list_names[] = {"vulnerabilities", "findings", "leaks"};
-// The top-level members of SARIF, Trivy, detect-secrets, GitLab, ggshield and TruffleHog's summary.
-constexpr std::string_view report_names[] = {"runs",
-                                             "ArtifactName",
-                                             "plugins_used",
-                                             "vulnerabilities",
-                                             "total_incidents",
-                                             "verified_secrets"};
+// The top-level members of Trivy and detect-secrets, and the totals of ggshield and TruffleHog.
+constexpr std::string_view report_names[] = {"ArtifactName", "plugins_used"};
+constexpr std::string_view total_names[] = {"total_incidents", "verified_secrets",
+                                            "unverified_secrets"};
+constexpr std::string_view log_names[] = {"level",      "levelname", "msg",        "time",
+                                          "ts",         "timestamp", "@timestamp", "@t",
+                                          "time_local", "__CURSOR"};
+constexpr std::string_view routine_levels[] = {"trace", "debug", "info", "warn", "warning"};
 constexpr std::string_view report_columns[] = {"RuleID", "rule", "file", "path", "DetectorName"};
 
 // What scanners print on a terminal.
@@ -38,6 +39,24 @@ constexpr std::string_view secretless_phrases[] = {"Secret Type: ", "\"hashed_se
                                                    "::Found verified ", "::Found unverified "};
 constexpr std::string_view secret_labels[] = {
     "Secret:     ", "Raw result: ", "\"Secret\":", "&#34;Secret&#34;:", "&quot;Secret&quot;:"};
+
+// Gitleaks and Trivy print these when they give up, sometimes followed by "no leaks found".
+constexpr std::string_view failure_phrases[] = {"AM FTL ",
+                                                "PM FTL ",
+                                                "mFTL\x1b[0m",
+                                                "found in partial scan",
+                                                "failed to scan Git repository",
+                                                "[git] fatal: ",
+                                                "\tFatal error\t"};
+// How the output of a failed command begins. A longer text that begins like this is a log.
+constexpr std::string_view error_openings[] = {
+    "Error: ", "error: ",   "fatal: ", "panic: ",  "Usage:",       "usage: ",   "Traceback (",
+    "curl: (", "gh: ",      "jq: ",    "docker: ", "bash: ",       "sh: ",      "trufflehog: ",
+    "HTTP/",   "Not Found", "404: ",   "404 page", "Unauthorized", "Forbidden", "Bad Gateway"};
+constexpr std::uint64_t error_lines_max = 60;
+constexpr std::string_view yaml_openings[] = {
+    "results:", "findings:", "vulnerabilities:", "errors:"};
+constexpr std::string_view source_tags[] = {"<?php", "<?=", "<template", "<script", "<!--"};
 
 constexpr std::pair<std::string_view, std::string_view> packings[] = {
     {"\x1f\x8b", "gzip"}, {"PK\x03\x04", "zip"}, {"\x28\xb5\x2f\xfd", "zstd"}, {"\3757zXZ", "xz"},
@@ -59,6 +78,25 @@ bool begins_json(std::string_view line) {
     if (!line.starts_with('{') && !line.starts_with('[')) return false;
     const std::string_view rest = without_blanks(line.substr(1));
     return rest.empty() || rest.find_first_of(line.front() == '{' ? "\"}" : "\"{]") == 0;
+}
+
+bool begins_with_one_of(std::string_view text, Names openings) {
+    return std::ranges::any_of(openings, [&](auto one) { return text.starts_with(one); });
+}
+
+// Three or more names. Sentences have a space after a comma, and lines of logs have numbers.
+bool is_table_header(std::string_view line) {
+    constexpr CharacterSet header_characters = letters_digits_and("_- \",;\t");
+    const auto separates = [&](char c) { return std::ranges::count(line, c) >= 2; };
+    return are_all_in(header_characters, line) && line.find(", ") == line.npos &&
+           line.find("; ") == line.npos && line.find_first_of("0123456789") == line.npos &&
+           std::ranges::any_of(std::string_view(",;\t"), separates);
+}
+
+std::uint32_t leading_count(std::string_view text) {
+    std::uint32_t count = 0;
+    std::from_chars(text.data(), text.data() + text.size(), count);
+    return count;
 }
 
 bool has_minted_token(std::string_view text) {
@@ -84,6 +122,7 @@ void ScannerReport::read(std::string_view piece, std::uint64_t line) {
     if (begins_line && table_) end_row(*table_);
     line_ = line;
     note_binary(piece);
+    if (opening_ == Opening::none) opening_ = opening_of(without_blanks(piece));
     if (table_) return read_row(piece, *table_);
     if (begins_line) is_json_line_ = json_.depth() > 0 || begins_json(piece);
     if (is_json_line_) json_.read(piece);
@@ -107,14 +146,84 @@ void ScannerReport::note_binary(std::string_view piece) {
         binary_line_ = line_;
 }
 
-void ScannerReport::take_json(const JsonPart& part) {
-    // Gitleaks writes "[]" when it finds nothing.
-    if (++json_parts_ == 2 && part.text == "]" && !has_prose_) is_report_ = true;
-    if (part.depth >= containers_max) return;
-    if (part.depth == 1 && is_named_as(part.name, report_names)) {
-        is_report_ = true;
-        is_sarif_ |= part.name == "runs";
+ScannerReport::Opening ScannerReport::opening_of(std::string_view line) {
+    if (line.empty() || line == "---") return Opening::none;
+    if (begins_json(line) || line == "null") return Opening::json;
+    // Syslog begins with a number in angle brackets.
+    if (line.starts_with('<') && line.find_first_of("0123456789<% ", 1) != 1 &&
+        !begins_with_one_of(line, source_tags))
+        return Opening::markup;
+    if (begins_with_one_of(line, error_openings) || line.ends_with(": command not found"))
+        return Opening::error;
+    if (begins_with_one_of(line, yaml_openings)) return Opening::yaml;
+    return is_table_header(line) ? Opening::table : Opening::text;
+}
+
+void ScannerReport::note_record(const JsonPart& part) {
+    const std::string_view name = part.name, text = part.text;
+    ++record_.parts;
+    if (part.kind == JsonPart::Kind::close) {
+        if (part.depth == 0) end_record(part);
+        return;
     }
+    const bool opens = part.kind == JsonPart::Kind::open;
+    if (part.depth == 1) {
+        const bool is_array = opens && text == "[", is_total = is_named_as(name, total_names);
+        record_.member = name;
+        record_.is_known |=
+            is_total || is_named_as(name, report_names) || (is_array && name == "vulnerabilities");
+        record_.lists_results |= is_array && name == "results";
+        record_.lists_errors |= is_array && name == "errors";
+        record_.is_logged |= is_named_as(name, log_names);
+        record_.is_routine |= name == "level" && is_named_as(text, routine_levels);
+        record_.is_of_trufflehog |= name == "logger" && text == "trufflehog";
+        // Totals may count duplicates that aren't listed.
+        if (is_total && announced_ == 0 && leading_count(text) > 0) announced_ = 1;
+    }
+    if (record_.member == "runs" && part.depth == 3 && name == "results" && opens)
+        record_.is_known = is_sarif_ = true;
+    record_.has_results |= record_.member == "results" && part.depth > 1;
+    record_.has_error |= (record_.member == "error" || record_.member == "errors") && !opens &&
+                         !text.empty() && text != "null" && text != "false" && text != "0";
+    is_report_ |= record_.is_known;
+}
+
+void ScannerReport::end_record(const JsonPart& last) {
+    Record record = std::exchange(record_, {});
+    // These are what Gitleaks and Semgrep write when they find nothing.
+    record.is_known |= record.parts == 2 && last.text == "]" && !has_prose_;
+    record.is_known |= record.lists_results && record.lists_errors && !record.has_results;
+    is_report_ |= record.is_known;
+    has_failed_ |= record.has_error && (record.is_known || record.is_of_trufflehog);
+    has_routine_record_ |= record.is_routine;
+    awaits_summary_ |= record.is_of_trufflehog;
+    if (!record.is_known) ++(record.is_logged ? log_records_ : unknown_records_);
+}
+
+std::optional<std::string> ScannerReport::doubt() const {
+    const auto unknown = [](const std::string& format) {
+        return "the file is " + format +
+               " without tokens, but not a known scanner's clean report; "
+               "it may be an error response, or list findings without their secrets";
+    };
+    if (awaits_summary_ && !is_report_) return "the scanner's log ends before the scan finished";
+    // An error response may have a timestamp too, but it is a single record.
+    const bool is_log =
+        log_records_ > unknown_records_ && (log_records_ > 1 || has_routine_record_);
+    if (opening_ == Opening::json && !is_log && (!is_report_ || unknown_records_ > 0))
+        return unknown("JSON");
+    if (opening_ == Opening::markup && (!is_junit_ || test_failures_ > shown_))
+        return unknown("HTML or XML");
+    if (opening_ == Opening::table && !table_) return unknown("a table");
+    if (opening_ == Opening::yaml) return unknown("YAML");
+    if (opening_ == Opening::error && !is_report_ && line_ <= error_lines_max)
+        return "the file has no tokens and looks like an error message; check that the scan ran";
+    return std::nullopt;
+}
+
+void ScannerReport::take_json(const JsonPart& part) {
+    if (part.depth >= containers_max) return;
+    note_record(part);
     // ggshield lists the files that it couldn't scan.
     is_ggshield_ |= part.name == "total_incidents";
     has_errors_ |= part.name == "errors";
@@ -124,6 +233,7 @@ void ScannerReport::take_json(const JsonPart& part) {
     if (part.kind == JsonPart::Kind::open)
         open_.push_back({.is_snippet = part.name == "snippet",
                          .lists_findings = is_list,
+                         .lists_notifications = part.name == "toolExecutionNotifications",
                          .finding_line = is_finding ? line_ : 0});
     else if (part.kind == JsonPart::Kind::close)
         close_container();
@@ -136,16 +246,26 @@ void ScannerReport::take_member(const JsonPart& part, Container& object) {
     has_failed_ |= name == "executionSuccessful" && text == "false";
     has_failed_ |= is_report_ && part.depth == 2 && name == "status" && text == "failure";
     if (part.kind != JsonPart::Kind::string || text.empty()) return;
+    has_failed_ |= name == "level" && text == "error" && open_.size() > 1 &&
+                   open_[open_.size() - 2].lists_notifications;
+    // Semgrep puts this in the place of an excerpt.
+    if (text == "requires login") return;
+    // Logs use the names of Semgrep's findings and GitHub's alerts too, but in other places.
+    const bool is_result = record_.member == "results";
+    const bool names_finding = std::ranges::count(finding_names, name) > 0 ||
+                               (is_result && name == "check_id") ||
+                               (record_.member.empty() && name == "secret_type");
     if (is_sarif_ && name == "ruleId") {
         // SARIF has one list for secrets and for vulnerable packages.
         if (text.starts_with("CVE-") || text.starts_with("GHSA-")) object.finding_line = 0;
-    } else if (std::ranges::count(finding_names, name) > 0) {
+    } else if (names_finding) {
         object.finding_line = line_;
-        is_report_ = true;
+        record_.is_known = is_report_ = true;
     } else if (is_named_as(name, secret_names) || (name.empty() && is_masked_word(text))) {
         object.has_secret = object.is_settled = true;
         count_secret(text);
-    } else if (is_named_as(name, excerpt_names) || object.is_snippet) {
+    } else if (is_named_as(name, excerpt_names) || object.is_snippet ||
+               (is_result && name == "lines")) {
         object.is_settled = true;
         if (has_mask(text)) object.masked_excerpt_line = line_;
     } else if ((object.finding_line > 0 || (is_sarif_ && name == "text")) && !has_mask(text) &&
@@ -213,6 +333,9 @@ void ScannerReport::end_row(Table& table) {
 
 void ScannerReport::read_prose(std::string_view line) {
     if (line.starts_with("<testsuites")) is_in_xml_ = !line.ends_with("/>");
+    is_junit_ |= line.find("<testsuites") != line.npos;
+    if (is_junit_ && (line.find("<failure") != line.npos || line.find("<error") != line.npos))
+        ++test_failures_;
     if (line.ends_with("</testsuites>")) is_in_xml_ = false;
     for (const std::string_view label : secret_labels) {
         for (std::size_t at = line.find(label); at != line.npos; at = line.find(label, at + 1)) {
@@ -223,11 +346,9 @@ void ScannerReport::read_prose(std::string_view line) {
     }
     // Without --verbose, Gitleaks prints only this.
     constexpr std::string_view summary = "leaks found: ";
-    if (const std::size_t at = line.find(summary); at != line.npos) {
-        std::uint32_t count = 0;
-        std::from_chars(line.data() + at + summary.size(), line.data() + line.size(), count);
-        announced_ += count;
-    }
+    if (const std::size_t at = line.find(summary); at != line.npos)
+        announced_ += leading_count(line.substr(at + summary.size()));
+    has_failed_ |= has_phrase(line, failure_phrases);
     if (has_phrase(line, starred_headings)) {
         stars_are_masks_ = is_report_ = true;
         ++shown_;
