@@ -164,13 +164,15 @@ TEST_CASE("an answer is given even where its node does not come to show it") {
     nodes.follower.release();
 }
 
-TEST_CASE("a body that was not kept, since its sender was unknown here, is asked for again") {
+TEST_CASE("an unknown sender's body goes to the leader, or is asked for again if it wasn't kept") {
     Pair nodes;
     nodes.follower.hold();
     const std::string token = nodes.leader.make_key(
         "system", R"("name": "new", "environment": "admin", "scopes": ["workspaces:write"])");
     const std::string headers = "Authorization: Bearer " + token + "\r\n";
-    const Answer early = nodes.follower.ask_bare("PATCH /v1/workspaces/acme", "{}", headers);
+    CHECK(nodes.follower.ask_bare("PATCH /v1/workspaces/acme", "{}", headers).status == 200);
+    const std::string large = "{}" + std::string(1024 * 1024, ' ');
+    const Answer early = nodes.follower.ask_bare("PATCH /v1/workspaces/acme", large, headers);
     CHECK(early.status == 503);
     CHECK(early.has("Retry-After: 1"));
     nodes.follower.release();
