@@ -18,6 +18,7 @@ from authority.authority_rules import (
     is_account,
     is_suspended,
     limit_within,
+    moment_of,
     ranges_within,
     terms_of,
     window_seconds,
@@ -160,12 +161,16 @@ class CustomerLimits:
         if before is None:
             last = max(map(end_of, others), default=None)
             sources = working or [each for each in others if end_of(each) == last]
-            yield from self._judge_inheritance(step, key, sources)
+            began = min((moment_of(each["createdAt"]) for each in sources), default=0)
+            beside = [] if working else [each for each in others if end_of(each) >= began]
+            yield from self._judge_inheritance(step, key, sources, beside)
 
-    def _judge_inheritance(self, step, key, sources):
+    def _judge_inheritance(self, step, key, sources, beside):
+        """`beside` has the keys that worked at the same time as sources that have ended."""
         bounds, customer = step.caller.bounds, step.caller.customer
         ranges = [each["allowedIps"] for each in sources if each["allowedIps"]]
-        if not is_strictest(key["allowedIps"], ranges, ranges_within):
+        also = [each["allowedIps"] for each in beside if each["allowedIps"]]
+        if not is_strictest(key["allowedIps"], ranges, also, ranges_within):
             yield WITHIN_LIMITS, "a customer's new key escapes allowedIps"
         named = self.model.keys.get(bounds.get("account"))
         accounts = {each.get("account") for each in sources} - {None} - self.servers_accounts
@@ -183,7 +188,8 @@ class CustomerLimits:
                 self._grant(customer, kind, terms_of(bounds[kind]), bounds[kind], step.now)
             due = [bounds[kind]] if kind in bounds else [s[kind] for s in sources if s[kind]]
             limits = self._limits_on(key, kind) or [None]
-            if not any(is_strictest(limit, due, limit_within) for limit in limits):
+            also = [each[kind] for each in beside if each[kind] and kind not in bounds]
+            if not any(is_strictest(limit, due, also, limit_within) for limit in limits):
                 yield WITHIN_LIMITS, f"a customer's new key escapes the {kind}"
             shared = [named] if named else [self._account_of(each) for each in sources]
             if not due and not any(account and account[kind] for account in shared):
@@ -241,10 +247,10 @@ class CustomerLimits:
         return next((count for count in range(most) if not self._try(body, 0)["valid"]), most)
 
 
-def is_strictest(value, others, within):
-    """Not all limits can be compared: it is within one of the others, and none is stricter."""
+def is_strictest(value, others, also, within):
+    """Not all limits can be compared: it is within one of either list, and no other is stricter."""
     is_looser = any(within(other, value) and not within(value, other) for other in others)
-    return not others or (any(within(value, other) for other in others) and not is_looser)
+    return not others or (any(within(value, other) for other in others + also) and not is_looser)
 
 
 def body_of_check(token, key):
