@@ -228,6 +228,8 @@ class Import(TerminalCase):
         path = self.file(10_001, extra=[(10_001, "{")])
         self.run_import(path, slug, status=ERROR)
         self.run_import(path, self.workspace(), "--resume", status=ERROR)
+        result = self.run_import(path, slug, "--resume", "--units-per-dollar", "5", status=ERROR)
+        self.assertIn("needs the flags of the first run", result.stderr)
         path.write_text(path.read_text().replace("key ", "KEY ", 1))
         result = self.run_import(path, slug, "--resume", status=ERROR)
         self.assertIn("has changed since", result.stderr)

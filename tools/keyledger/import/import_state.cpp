@@ -83,6 +83,8 @@ std::string to_text(const ImportState& state) {
         .field("keys", state.keys)
         .field("skipped", state.skipped)
         .field("sha256", state.sha256)
+        .field("ended", state.ended)
+        .field("flags", state.flags)
         .end_object();
     return out + "\n";
 }
@@ -97,6 +99,8 @@ std::optional<ImportState> parse_import_state(std::string_view text) {
                        read_number(*value, "lines", state.lines) &&
                        read_number(*value, "keys", state.keys) &&
                        (!value->find("skipped") || read_number(*value, "skipped", state.skipped)) &&
+                       (!value->find("ended") || read_number(*value, "ended", state.ended)) &&
+                       (!value->find("flags") || read_text(*value, "flags", state.flags)) &&
                        read_text(*value, "sha256", state.sha256);
     return whole ? std::optional(state) : std::nullopt;
 }

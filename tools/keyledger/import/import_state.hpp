@@ -15,6 +15,8 @@ struct ImportState {
     std::uint64_t keys = 0;     // keys in them that were made
     std::uint64_t skipped = 0;  // and that were there before
     std::string sha256;         // of these bytes, in hexadecimal
+    std::uint64_t ended = 0;    // rows that were left out because their keys have ended
+    std::string flags{};        // how values were read; empty in an older version's file
     friend bool operator==(const ImportState&, const ImportState&) = default;
 };
 

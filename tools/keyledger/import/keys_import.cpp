@@ -30,6 +30,17 @@ namespace {
 
 constexpr std::size_t state_bytes_max = 64 * 1024;
 
+// The flags that change what a value means; never empty. Flags such as --scopes and --column are
+// left out, because an error may have asked the user to add them.
+std::string reading_flags(const CommandLine& line) {
+    std::string text;
+    for (const std::string flag : {"tokens", "hash-skips-prefix"})
+        if (line.has(flag)) text += " --" + flag;
+    for (const std::string flag : {"hash", "units-per-dollar"})
+        if (const auto value = line.value(flag)) text += " --" + flag + " " + *value;
+    return text.empty() ? "none" : text.substr(1);
+}
+
 // One import from beginning to end. Its state is written after each call that was answered.
 class Import {
 public:
@@ -42,6 +53,7 @@ public:
           format_(std::move(choices)),
           state_file_(
               api.line().value("state").value_or(name_ == "-" ? "" : import_state_file(name_))) {
+        state_.flags = reading_flags(api.line());
         state_.workspace = *api.line().value("workspace");
     }
 
@@ -59,7 +71,6 @@ public:
             if (!batch.read_problem.empty()) return fail("can't be read: " + batch.read_problem);
             if (!part.problem.empty()) return fail_line(part.problem);
             if (const auto failed = send(batch)) return *failed;
-            ended_ += part.ended;
             more = !part.is_last;
         }
         if (!state_file_.empty()) ::unlink(state_file_.c_str());
@@ -146,6 +157,10 @@ private:
             return state_file_ + ": belongs to an import into workspace " +
                    log_value(found->workspace);
         }
+        if (!found->flags.empty() && found->flags != state_.flags) {
+            return state_file_ +
+                   ": --resume needs the flags of the first run: " + log_value(found->flags);
+        }
         std::string beginning;
         for (std::uint64_t left = found->offset; left > 0;) {
             std::string bytes;
@@ -175,6 +190,7 @@ private:
         if (const auto failed = make(batch)) return failed;
         state_.offset = part.offset;
         state_.lines = part.lines_end;
+        state_.ended += part.ended;
         state_.keys += batch.left.size();
         state_.skipped += part.lines.size() - batch.left.size();
         progress_.show({.doing = "imported",
@@ -285,11 +301,11 @@ private:
         for (const std::string& name : format_.plan().ignored())
             columns += (columns.empty() ? "" : ", ") + log_value(name);
         if (!columns.empty()) print_error("ignored columns: " + columns);
-        if (ended_ == 1) {
+        if (state_.ended == 1) {
             print_error(
                 "1 key was left out, because the file marks it as revoked, disabled or suspended");
-        } else if (ended_ > 1) {
-            print_error(grouped(ended_) +
+        } else if (state_.ended > 1) {
+            print_error(grouped(state_.ended) +
                         " keys were left out, because the file marks them as revoked, disabled or "
                         "suspended");
         }
@@ -311,7 +327,6 @@ private:
     ProgressLine progress_;
     std::uint64_t resumed_keys_ = 0;  // by the runs before
     std::uint64_t there_before_ = 0;  // calls of before that were answered again
-    std::uint64_t ended_ = 0;         // revoked where they were made
     bool none_means_none_ = false;    // keys without scopes may do nothing
 };
 
