@@ -105,8 +105,8 @@ void ImportPlan::add_working(std::string_view credential) {
     working_.push_back(std::hash<std::string_view>{}(credential));
 }
 
-void ImportPlan::add_ended(std::string_view credential, EndedRow row) {
-    ended_.try_emplace(std::hash<std::string_view>{}(credential), std::move(row));
+void ImportPlan::add_ended(std::string_view credential, const EndedRow& row) {
+    ended_.try_emplace(std::hash<std::string_view>{}(credential), row);
 }
 
 std::vector<std::string> ImportPlan::ignored() const {

@@ -83,7 +83,7 @@ public:
 
     // The first reading notes each row by the text of its hash or token.
     void add_working(std::string_view credential);
-    void add_ended(std::string_view credential, EndedRow row);
+    void add_ended(std::string_view credential, const EndedRow& row);
     const std::map<std::size_t, EndedRow>& ended() const { return ended_; }
 
     // What was assumed, for people.
