@@ -87,7 +87,9 @@ TEST_CASE("the codes of the API have the statuses that are published") {
                                                              {"outcome_unknown", 503},
                                                              {"version_not_supported", 505},
                                                              {"details_removed", 410},
-                                                             {"disk_low", 507}};
+                                                             {"disk_low", 507},
+                                                             {"hashing_busy", 429},
+                                                             {"pepper_missing", 500}};
     REQUIRE(published.size() == api_errors_count);
     for (std::size_t i = 0; i < api_errors_count; ++i) {
         const auto error = static_cast<ApiError>(i);

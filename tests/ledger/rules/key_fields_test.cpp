@@ -23,6 +23,8 @@ KeySettings settings_with_only(std::uint32_t which) {
         else
             value.resize(1);
     });
+    // Any origin but a web page's needs a newer format than the field does.
+    for (std::string& origin : settings.allowed_origins) origin = "https://example.com";
     return settings;
 }
 
