@@ -75,6 +75,8 @@ TEST_CASE("the codes of the API have the statuses that are published") {
                                                              {"expectation_failed", 417},
                                                              {"idempotency_mismatch", 422},
                                                              {"too_many_requests", 429},
+                                                             {"hashing_busy", 429},
+                                                             {"pepper_missing", 500},
                                                              {"headers_too_large", 431},
                                                              {"internal", 500},
                                                              {"not_implemented", 501},
@@ -87,9 +89,7 @@ TEST_CASE("the codes of the API have the statuses that are published") {
                                                              {"outcome_unknown", 503},
                                                              {"version_not_supported", 505},
                                                              {"details_removed", 410},
-                                                             {"disk_low", 507},
-                                                             {"hashing_busy", 429},
-                                                             {"pepper_missing", 500}};
+                                                             {"disk_low", 507}};
     REQUIRE(published.size() == api_errors_count);
     for (std::size_t i = 0; i < api_errors_count; ++i) {
         const auto error = static_cast<ApiError>(i);
