@@ -161,12 +161,14 @@ class CustomerLimits:
         if before is None:
             last = max(map(end_of, others), default=None)
             sources = working or [each for each in others if end_of(each) == last]
-            began = min((moment_of(each["createdAt"]) for each in sources), default=0)
-            beside = [] if working else [each for each in others if end_of(each) >= began]
+            beside = [] if working else ended_last(others)
+            here = [each for each in others if each["environment"] == key["environment"]]
+            if all(has_ended(each, step.now) for each in here):
+                beside += ended_last(here)
             yield from self._judge_inheritance(step, key, sources, beside)
 
     def _judge_inheritance(self, step, key, sources, beside):
-        """`beside` has the keys that worked at the same time as sources that have ended."""
+        """`beside` has the ended keys whose limits may be inherited too, unless they are looser."""
         bounds, customer = step.caller.bounds, step.caller.customer
         ranges = [each["allowedIps"] for each in sources if each["allowedIps"]]
         also = [each["allowedIps"] for each in beside if each["allowedIps"]]
@@ -245,6 +247,13 @@ class CustomerLimits:
     def _use_rate_limit(self, body, everything):
         most = CHECKS_MAX if everything else 1
         return next((count for count in range(most) if not self._try(body, 0)["valid"]), most)
+
+
+def ended_last(keys):
+    """The keys that ended last, and those that worked at the same time."""
+    last = max(map(end_of, keys), default=None)
+    began = min((moment_of(key["createdAt"]) for key in keys if end_of(key) == last), default=0)
+    return [key for key in keys if end_of(key) >= began]
 
 
 def is_strictest(value, others, also, within):
