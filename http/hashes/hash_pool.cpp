@@ -20,7 +20,7 @@ namespace asio = boost::asio;
 constexpr std::size_t cores_per_hash_worker = 4, hash_workers_max = 4;
 constexpr std::size_t hash_jobs_max = 1024, shared_hash_jobs_max = 64, spare_jobs_per_prefix = 3;
 constexpr std::size_t wrong_attempts_kept = 32'768;
-// Above this, prefixes take turns: an old flood must not put one last for ever.
+// The count is capped, so that a past flood does not starve a prefix permanently.
 constexpr std::uint32_t wrong_tokens_counted = 8;
 // A second of hashing uses up four seconds of the budget, and four can be saved up.
 constexpr int hash_rest_factor = 4;

@@ -32,7 +32,7 @@ bool is_current_url(const Tables& tables, const Event& event, const PersonalValu
 }
 
 // An owner's keys must stay erasable while some node can't read the erasure of single values.
-// Whoever asks for such values explicitly is refused instead.
+// A request that names mentions or a webhook is rejected instead.
 bool must_leave_single_values(const Tables& tables, const ErasureSubject& subject) {
     return subject.mentions.empty() && !subject.webhook &&
            read_by_all(*tables.formats(), *tables.nodes()) < erased_values_format;

@@ -43,7 +43,7 @@ ImportColumn ImportPlan::named(std::string_view name) const {
     }
     if (holds_credential(column.use) && (choices_.has_tokens || !choices_.hash.empty())) {
         column.use.kind = choices_.has_tokens ? ColumnKind::token : ColumnKind::digest;
-        // Whoever has seen a hash could use it as the token, so only --column overrules its name.
+        // Importing a hash as a token makes the hash a credential, so that requires --column.
         column.is_chosen |= !choices_.has_tokens || use_of_column(name).kind != ColumnKind::digest;
     }
     return column;
