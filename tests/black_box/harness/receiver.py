@@ -100,6 +100,10 @@ class Receiver:
         with self._changed:
             return list(self._messages)
 
+    def pings(self):
+        """The test messages so far, without the notices that may arrive among them."""
+        return [message for message in self.messages() if message.type == "ping"]
+
     def accepted(self):
         """The notices that were answered with 2xx, in the order of their seq."""
         taken = (m for m in self.messages() if m.status in range(200, 300) and m.type != "ping")

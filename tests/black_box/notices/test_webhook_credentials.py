@@ -25,7 +25,7 @@ print(json.dumps([accepts(secret) for secret in given["secrets"]]))
 class Credentials(WebhookCase, TerminalCase):
     def sent(self, webhook):
         self.assertTrue(self.ping(webhook)["delivered"])
-        return self.receiver.messages()[-1]
+        return self.receiver.pings()[-1]
 
     def rotate(self, webhook, **body):
         return self.expect(self.root.post(f"/v1/webhooks/{webhook['id']}:rotate", body))

@@ -83,7 +83,7 @@ class Webhooks(WebhookCase):
             secret = self.cli(*arguments, "--quiet", text_in=text).stdout
             self.assertRegex(secret, r"^whsec_\S+\n$")
             self.assertNotIn("s3cret", self.ping(self.many("webhooks", "list")[-1]).stdout)
-            ping = self.receiver.messages()[-1]
+            ping = self.receiver.pings()[-1]
             self.assertEqual(ping.path, "/hook/s3cret?k=s3cret")
             self.assertTrue(ping.is_signed_with(secret.strip()))
         self.assertNotIn("s3cret", self.cli("webhooks", "list").stdout)
@@ -150,7 +150,7 @@ class Webhooks(WebhookCase):
         self.assertEqual(len(self.one(*change, "--types", "all")["types"]), 9)
         self.cli(*change, "--types", "all", "--if-match", made["revision"], status=CONFLICT)
         self.ping(made)
-        (ping,) = self.receiver.messages()
+        (ping,) = self.receiver.pings()
         self.assertEqual(ping.path, "/")
         self.assertTrue(ping.is_signed_with(made["secret"]))
 
