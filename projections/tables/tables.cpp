@@ -325,6 +325,7 @@ void Tables::apply(const Event& event, const Digest& leaf) {
                        apply_life_cycle(event, e.key, leaf);
                    },
                    [&](const LogKeyRotated& e) { log_key_ = e.after; },
+                   [&](const StreamHeadsSealed& e) { sealed_at_ = e.at_seq; },
                    [&](const WebhookSet& e) { apply_webhook(envelope, e); },
                    [&](const EventRemoved&) {
                        if (envelope.stream.kind == StreamKind::uses)
@@ -339,8 +340,8 @@ void Tables::apply(const Event& event, const Digest& leaf) {
                    },
                    [&](const OfOneKey auto& e) { apply_life_cycle(event, e.key, leaf); },
                    // These change no key and no workspace.
-                   [](const OneOf<UsageGap, HistoryRead, StreamHeadsSealed, TablesDigest,
-                                  NoticeRaised, DeliveriesStated> auto&) {},
+                   [](const OneOf<UsageGap, HistoryRead, TablesDigest, NoticeRaised,
+                                  DeliveriesStated> auto&) {},
                },
                event.body);
     end_event(envelope, leaf);

@@ -173,6 +173,8 @@ public:
     const QuotaLeases& quota_leases(const KeyId& id) const;
     // The verifier key that the ledger names last; empty: none.
     const std::string& log_key() const { return log_key_; }
+    // The `at_seq` of the last seal that this process has applied, or 0. Snapshots don't keep it.
+    std::uint64_t sealed_at() const { return sealed_at_; }
     // Whether what the tables show of the key holds that event already: it came from a snapshot.
     bool holds(const KeyEntry& entry, std::uint64_t seq) const {
         return !loaded_seqs_.empty() && seq <= loaded_seq(entry);
@@ -298,6 +300,7 @@ private:
     std::map<std::uint64_t, NodeRun> runs_;
     std::map<KeyId, QuotaLeases> quota_leases_;  // of keys that any node holds units of
     std::string log_key_;
+    std::uint64_t sealed_at_ = 0;
     MissingDetails missing_ = MissingDetails::none;
     // Up to which event the snapshot's record of each key held all, until the newest of them was
     // applied.

@@ -41,6 +41,13 @@ bool waits_for_room(const Command& command, DiskLevel level) {
     return std::holds_alternative<UseKey>(command) && level >= DiskLevel::exhausted;
 }
 
+// A seal from an earlier term of this leader may be older than one that another leader has written
+// since. Verifiers reject a ledger whose seals go backward.
+bool is_overtaken(const Command& command, const Tables& tables) {
+    const auto* seal = std::get_if<SealStreamHeads>(&command);
+    return seal != nullptr && seal->heads.at_seq < tables.sealed_at();
+}
+
 constexpr std::chrono::milliseconds retell_after{50};
 constexpr std::chrono::milliseconds count_rows_every{50};
 
@@ -117,6 +124,10 @@ std::vector<Submitted> Sequencer::decide(std::vector<Waiting>& turn) {
         const bool is_client = turn[answers.size()].asker == Asker::client;
         if (is_client && waits_for_room(next.command, disk.level)) {
             answers.emplace_back(Unavailable::queue_full);
+            continue;
+        }
+        if (is_overtaken(next.command, tables_)) {
+            answers.emplace_back(Unavailable::not_leading);
             continue;
         }
         Result<Receipt> receipt =

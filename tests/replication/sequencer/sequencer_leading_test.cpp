@@ -115,6 +115,26 @@ TEST_CASE("who does not lead refuses clients, and says its own once it leads") {
     CHECK(std::holds_alternative<LedgerStarted>(events_of(log).back().body));
 }
 
+TEST_CASE("a seal that waited for leadership is dropped if another leader has sealed more") {
+    Started given;
+    const auto seal_of_all = [&] {
+        return SealStreamHeads{
+            {.root = leaf_hash("heads"), .keys = 1, .at_seq = given.log.next_seq() - 1}};
+    };
+    given.running->commits.lead(false);
+    std::optional<Submitted> answer;
+    given.running->sequencer->submit_own(seal_of_all(), [&](const Submitted& it) { answer = it; });
+    given.running->run_ready();
+    given.apply_from_elsewhere(new_key(2));
+    const bool overtaken = GENERATE(true, false);
+    if (overtaken) given.apply_from_elsewhere(seal_of_all());
+    const std::uint64_t before = given.log.next_seq();
+    given.running->commits.lead(true);
+    REQUIRE(given.running->run_until([&] { return answer.has_value(); }));
+    CHECK(is(*answer, Unavailable::not_leading) == overtaken);
+    CHECK(given.log.next_seq() == (overtaken ? before : before + 1));
+}
+
 TEST_CASE("what the node itself says is said again where nobody knows what came of it") {
     Started given;
     given.running->commits.outcome = CommitOutcome::unknown;
