@@ -7,6 +7,7 @@
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/unicode.hpp"
 #include "projections/export/value_json.hpp"
+#include "projections/tables/key_search.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
@@ -63,10 +64,11 @@ std::uint64_t living_keys_of(const Tables& tables, const std::string& workspace,
     if (!owner) return 0;
     const ReadGuard reading = tables.read();
     const WorkspaceEntry* entry = tables.find_workspace(workspace);
+    if (!entry) return 0;
     std::uint64_t count = 0;
     KeyState key;
-    for (std::size_t i = 0; entry && i < entry->keys.size(); ++i) {
-        entry->keys[i]->read(key);
+    for (const std::size_t place : places_with(tables, *entry, owner_term(*owner))) {
+        entry->keys[place]->read(key);
         if (!key.revoked_at && tidied(key.settings.owner) == *owner) ++count;
     }
     return count;

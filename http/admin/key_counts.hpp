@@ -8,8 +8,7 @@
 
 namespace keyledger { inline namespace http {
 
-// Reads all keys of the workspace, which must exist, on the history thread. Leaves out sessions of
-// the web console.
+// The workspace must exist.
 boost::asio::awaitable<KeyCounts> count_keys(const AdminDoor& door, std::string workspace);
 
 }}  // namespace keyledger::http

@@ -1,25 +1,22 @@
 #include "http/admin/key_list_handler.hpp"
 
-#include "http/admin/owned_keys.hpp"
 #include "http/door/paging.hpp"
 #include "http/responses/documents.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/unicode.hpp"
-#include "ledger/rules/sign_in.hpp"
 #include "ledger/values/scope.hpp"
 #include "ledger/values/secret.hpp"
 #include "projections/history/forged_keys.hpp"
 #include "projections/history/pinned_uses.hpp"
 #include "projections/history/secret_use_search.hpp"
 #include "projections/indexes/index_rows.hpp"
+#include "projections/tables/key_search.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
 #include <algorithm>
 #include <memory>
-#include <numeric>
 #include <set>
-#include <span>
 #include <utility>
 #include <vector>
 
@@ -30,12 +27,8 @@ namespace asio = boost::asio;
 namespace {
 
 struct KeyFilter {
-    std::vector<std::size_t> statuses;  // of KeyStatus; none: any
+    StatusFilter status;
     std::optional<std::string> environment, owner, scope, text;
-    std::optional<Timestamp> unused_since, expires_before, rotated_before;
-    bool sessions = false;  // those alone; else they are left out
-    bool accounts = false;  // likewise
-    std::optional<bool> old_hash;
     std::optional<KeyId> account;
     const Authority* customer = nullptr;     // only the keys within its bounds
     std::optional<std::set<KeyId>> forged;  // those alone, sessions or not
@@ -44,12 +37,6 @@ struct KeyFilter {
 // `part` is folded already.
 bool holds(std::string_view text, std::string_view part) {
     return folded_without_marks(text).find(part) != std::string::npos;
-}
-
-bool has_status(const KeyFilter& filter, KeyStatus status) {
-    return filter.statuses.empty() ||
-           std::ranges::find(filter.statuses, static_cast<std::size_t>(status)) !=
-               filter.statuses.end();
 }
 
 // What a key keeps of its token, where `text` begins as the workspace's tokens do: that is what
@@ -70,29 +57,14 @@ bool grants(const KeyState& key, const WorkspaceDocument& workspace, std::string
 bool matches(const KeyFilter& filter, const KeyState& key, const KeyUse& use,
              const WorkspaceDocument& workspace, Timestamp now) {
     const KeySettings& settings = key.settings;
-    if (filter.forged ? !filter.forged->contains(key.id) : is_sign_in(key) != filter.sessions)
-        return false;
+    if (!filter.status.matches(key, use, now)) return false;
+    if (filter.forged && !filter.forged->contains(key.id)) return false;
     if (filter.customer && sight_of(*filter.customer, workspace, key) != Sight::visible)
         return false;
-    if (key.is_account() != filter.accounts) return false;
     if (filter.account && settings.account != filter.account) return false;
-    if (filter.old_hash && has_old_hash(key, now) != *filter.old_hash) return false;
-    if (!has_status(filter, status_of(key, now))) return false;
     if (filter.environment && key.environment != *filter.environment) return false;
     if (filter.owner && tidied(settings.owner) != *filter.owner) return false;
     if (filter.scope && !grants(key, workspace, *filter.scope)) return false;
-    // A key that is newer has had no time to be used.
-    if (filter.unused_since && use.last_used_at.value_or(key.created_at) >= *filter.unused_since) {
-        return false;
-    }
-    if (filter.expires_before &&
-        !(settings.expires_at && *settings.expires_at < *filter.expires_before)) {
-        return false;
-    }
-    if (filter.rotated_before &&
-        token_rotated_at(key).value_or(key.created_at) >= *filter.rotated_before) {
-        return false;
-    }
     if (!filter.text) return true;
     const std::string_view quoted = quoted_hint(*filter.text, workspace);
     return holds(settings.name, *filter.text) || holds(settings.owner, *filter.text) ||
@@ -106,8 +78,9 @@ constexpr std::size_t filter_bytes_max = 256;
 
 KeyFilter read_filter(QueryReader& query, Timestamp now) {
     KeyFilter filter;
-    filter.statuses =
-        query.words("status", {"active", "suspended", "expired", "revoked", "pending"});
+    for (const std::size_t status :
+         query.words("status", {"active", "suspended", "expired", "revoked", "pending"}))
+        filter.status.statuses.push_back(static_cast<KeyStatus>(status));
     filter.environment = query.text("environment", filter_bytes_max);
     filter.owner = query.text("owner", filter_bytes_max);
     if (filter.owner) filter.owner = tidied(*filter.owner);
@@ -116,12 +89,13 @@ KeyFilter read_filter(QueryReader& query, Timestamp now) {
         query.add_fault("scope", FieldProblem::not_a_scope);
     filter.text = query.text("q", filter_bytes_max);
     if (filter.text) filter.text = folded_without_marks(*filter.text);
-    filter.unused_since = query.time("unusedSince", now, TimeRole::past);
-    filter.expires_before = query.time("expiresBefore", now, TimeRole::future);
-    filter.rotated_before = query.time("rotatedBefore", now, TimeRole::past);
-    filter.old_hash = query.boolean("oldHash");
-    filter.sessions = query.boolean("sessions").value_or(false);
+    filter.status.unused_since = query.time("unusedSince", now, TimeRole::past);
+    filter.status.expires_before = query.time("expiresBefore", now, TimeRole::future);
+    filter.status.rotated_before = query.time("rotatedBefore", now, TimeRole::past);
+    filter.status.has_old_hash = query.boolean("oldHash");
+    filter.status.is_session = query.boolean("sessions").value_or(false);
     if (query.boolean("forged").value_or(false)) filter.forged.emplace();
+    if (filter.forged) filter.status.is_session.reset();
     if (const std::optional<std::string> account = query.text("account", filter_bytes_max)) {
         filter.account = parse_key_id(*account);
         if (!filter.account) query.add_fault("account", FieldProblem::not_a_key_id);
@@ -129,57 +103,46 @@ KeyFilter read_filter(QueryReader& query, Timestamp now) {
     return filter;
 }
 
+std::vector<Term> terms_of(const KeyFilter& filter) {
+    std::vector<Term> terms;
+    if (filter.owner) terms.push_back(owner_term(*filter.owner));
+    if (filter.account) terms.push_back(account_term(*filter.account));
+    if (filter.scope) terms.push_back(scope_term(*filter.scope));
+    if (filter.environment) terms.push_back({TermField::environment, {*filter.environment}});
+    return terms;
+}
+
 struct Listing {
     const KeyFilter& filter;
-    std::uint64_t seq;  // all of the page is read as of this event
-    bool in_the_past;   // asked for: then uses are read as of it too
-    Timestamp then;
-    WorkspaceDocument workspace;
-    KeyOrder order;
+    const WorkspaceEntry& entry;
+    KeyQuery query;  // all of the page is read as of its moment; in the past, the uses too
+    WorkspaceDocument workspace{};
     // In WorkspaceEntry::keys: of the next key, or with the newest first, the end of what is left.
     std::size_t position;
     std::size_t left;
     KeyReader reader = KeyReader::administrator;
     std::size_t past_keys = 0;  // read from the history for this page
     std::shared_ptr<PinnedUses> pinned{};
+    enum class Stage : std::uint8_t { indexing, pinning, reading } stage = Stage::indexing;
+    bool has_more = false;
 };
-
-// The next `count` places in WorkspaceEntry::keys where a key of the list may stand.
-std::vector<std::size_t> next_places(const AdminDoor& door, const WorkspaceEntry& entry,
-                                     const Listing& listing, std::size_t count) {
-    const std::optional<std::string>& owner = listing.filter.owner;
-    // The index knows who owns a key now, not who owned it.
-    if (owner && !owner->empty() && !listing.in_the_past) {
-        OwnerIndex& owners = door.tables().owners();
-        while (!owners.read_on(entry, keys_per_slice)) continue;  // only keys that have just come
-        return owners.places(entry, *owner, listing.order, listing.position, count);
-    }
-    const std::size_t total = entry.keys.size();
-    const std::size_t position = std::min(listing.position, total);
-    const bool newest_first = listing.order == KeyOrder::newest;
-    std::vector<std::size_t> places(std::min(count, newest_first ? position : total - position));
-    std::iota(places.begin(), places.end(), newest_first ? position - places.size() : position);
-    if (newest_first) std::ranges::reverse(places);
-    return places;
-}
 
 // Shows the key if the filter leaves it. Its secrets' uses are those up to the event `until`.
 void list_key(const AdminDoor& door, const KeyState& state, const KeyUse& use, std::uint64_t until,
               Listing& listing, JsonWriter& writer) {
-    if (!matches(listing.filter, state, use, listing.workspace, listing.then)) return;
+    if (!matches(listing.filter, state, use, listing.workspace, listing.query.moment.at)) return;
     const SecretTimes secrets =
         secret_times_as_of(door.history(), door.tables().secret_uses(), PastKey{state, use}, until);
     const KeyUse shown = door.past().use_for(listing.reader, state, use);
-    write_key_members(writer.begin_object(), state, shown, listing.then, secrets, listing.reader);
+    write_key_members(writer.begin_object(), state, shown, listing.query.moment.at, secrets,
+                      listing.reader);
     writer.end_object();
     --listing.left;
 }
 
 // Where the keys of the list's owner stand, in rising order.
 std::vector<std::size_t> own_places(const AdminDoor& door, const Listing& listing) {
-    const ReadGuard reading = door.tables().read();
-    const WorkspaceEntry& entry = *door.tables().find_workspace(listing.workspace.slug);
-    return door.tables().owners().places(entry, *listing.filter.owner, KeyOrder::oldest, 0, no_end);
+    return places_with(door.tables(), listing.entry, owner_term(*listing.filter.owner));
 }
 
 // A place among all keys of the workspace would tell customers how many there are. So their cursor
@@ -192,60 +155,63 @@ std::size_t cursor_at(const std::vector<std::size_t>& own, std::size_t place) {
     return static_cast<std::size_t>(std::ranges::lower_bound(own, place) - own.begin());
 }
 
+// Rules keys out by their present state, because reading the history costs much more.
+bool may_have_matched(const Listing& listing, const KeyState& key) {
+    const StatusTree::Moment& moment = listing.query.moment;
+    if (key.seq <= moment.seq) {  // only its uses are newer
+        const KeyUse long_unused{.last_used_at = Timestamp::min()};
+        return matches(listing.filter, key, long_unused, listing.workspace, moment.at);
+    }
+    const bool wants_revoked = listing.filter.status.statuses == std::vector{KeyStatus::revoked};
+    return !wants_revoked || (key.revoked_at && *key.revoked_at <= moment.at);
+}
+
 // Goes on for a slice, or until nothing is left to show. Returns whether there may be more keys.
-bool list_slice(const AdminDoor& door, std::string_view slug, Listing& listing,
-                JsonWriter& writer) {
-    const ReadGuard reading = door.tables().read();
-    const WorkspaceEntry& entry = *door.tables().find_workspace(slug);
-    // One more place than the slice has: if it is there, others follow.
-    const std::vector<std::size_t> places = next_places(door, entry, listing, keys_per_slice + 1);
-    const bool newest_first = listing.order == KeyOrder::newest;
+bool list_slice(const AdminDoor& door, Listing& listing, JsonWriter& writer) {
+    const std::uint64_t seq = listing.query.moment.seq;
+    KeySearch search(door.tables(), listing.entry, listing.query, listing.position);
     std::size_t past_keys = 0;
     KeyState state;
-    for (const std::size_t place :
-         std::span(places).first(std::min(places.size(), keys_per_slice))) {
+    while (const std::optional<std::size_t> place = search.next()) {
         if (listing.left == 0) return true;
-        const KeyEntry& slot = *entry.keys[place];
+        const KeyEntry& slot = *listing.entry.keys[*place];
         slot.read(state);
         const KeyUse use = slot.use();
-        const bool is_later = state.created_seq > listing.seq;
-        if (is_later && !newest_first) return false;  // and so are all that follow
         // Where no event has spoken of the key since, it stands as it stood.
-        const std::uint64_t last_seq = listing.in_the_past ? use.last_seq : state.seq;
-        if (!is_later && last_seq <= listing.seq) {
+        if (state.seq <= seq && (!listing.query.is_past || use.last_seq <= seq)) {
             list_key(door, state, use, no_end, listing, writer);
-        } else if (const KeyUse* pinned = listing.pinned ? listing.pinned->find(place) : nullptr;
-                   pinned && state.seq <= listing.seq) {
-            list_key(door, state, *pinned, listing.seq, listing, writer);
-        } else if (!is_later) {
+        } else if (const KeyUse* pinned = listing.pinned ? listing.pinned->find(*place) : nullptr;
+                   pinned && state.seq <= seq) {
+            list_key(door, state, *pinned, seq, listing, writer);
+        } else if (may_have_matched(listing, state)) {
             if (past_keys++ == past_keys_per_slice) return true;
             ++listing.past_keys;
-            if (const auto past = door.history().key_at(slot.id, listing.seq))
-                list_key(door, past->state, past->use, listing.seq, listing, writer);
+            if (const auto past = door.history().key_at(slot.id, seq))
+                list_key(door, past->state, past->use, seq, listing, writer);
         }
-        listing.position = newest_first ? place : place + 1;
+        listing.position = listing.query.order == KeyOrder::newest ? *place : *place + 1;
     }
-    return places.size() > keys_per_slice;
+    // A full page ends at its last key, so that every node gives the same cursor.
+    if (listing.left > 0) listing.position = search.rest().value_or(listing.position);
+    return search.rest().has_value();
 }
 
 // For a client that reads all keys as of an event, which shows at its second page. While another
-// list has pinned its uses, this one does without.
-asio::awaitable<void> pin_uses(const AdminDoor& door, const std::string& slug, Listing& listing) {
+// list has pinned its uses, this one does without. Returns whether there is more to pin.
+bool pin_uses(const AdminDoor& door, Listing& listing) {
     constexpr std::size_t long_page = 500;
-    if (!listing.in_the_past || listing.order != KeyOrder::oldest || listing.filter.owner ||
+    const KeyQuery& query = listing.query;
+    if (!query.is_past || query.order != KeyOrder::oldest || listing.filter.owner ||
         listing.position == 0 || listing.left < long_page)
-        co_return;
-    HistoryThread& thread = door.history_thread();
-    const auto pin = [&] {
-        std::shared_ptr<PinnedUses> uses = thread.pinned();
-        if (uses && !uses->is_for(slug, listing.seq)) return false;
-        if (!uses || listing.position > uses->end())
-            uses = std::make_shared<PinnedUses>(slug, listing.seq, listing.position);
-        thread.pin(uses);
-        listing.pinned = uses;
-        return uses->copy_more(door.tables(), keys_per_slice);
-    };
-    co_await thread.run(pin);
+        return false;
+    const std::string& slug = listing.entry.slug;
+    std::shared_ptr<PinnedUses> uses = door.history_thread().pinned();
+    if (uses && !uses->is_for(slug, query.moment.seq)) return false;
+    if (!uses || listing.position > uses->end())
+        uses = std::make_shared<PinnedUses>(slug, query.moment.seq, listing.position);
+    door.history_thread().pin(uses);
+    listing.pinned = uses;
+    return uses->copy_more(door.tables(), keys_per_slice);
 }
 
 asio::awaitable<void> find_forged(const AdminDoor& door, std::set<KeyId>& forged) {
@@ -255,19 +221,51 @@ asio::awaitable<void> find_forged(const AdminDoor& door, std::set<KeyId>& forged
     forged = search.found();
 }
 
-std::optional<WorkspaceState> workspace_then(const AdminDoor& door, std::string_view slug,
-                                             const AsOf& then, bool in_the_past) {
-    return in_the_past ? door.history().workspace_at(slug, then.seq) : door.workspace_now(slug);
+// Chooses the event that the page is read as of. False if the workspace didn't exist then.
+bool choose_moment(const AdminDoor& door, const std::optional<AskedMoment>& as_of,
+                   Listing& listing) {
+    const std::optional<AsOf> then = door.past().as_of(as_of);
+    if (!then) return false;
+    listing.query.moment = {.now = as_of ? door.now() : then->at, .at = then->at, .seq = then->seq};
+    std::optional<WorkspaceState> workspace = door.workspace_now(listing.entry.slug);
+    if (as_of && workspace->seq > then->seq)
+        workspace = door.history().workspace_at(listing.entry.slug, then->seq);
+    if (workspace) listing.workspace = std::move(workspace->document);
+    return workspace.has_value();
+}
+
+// One turn on the history thread; returns whether another is needed. Most pages take only one.
+bool fill_page(const AdminDoor& door, const std::optional<AskedMoment>& as_of, Listing& listing,
+               JsonWriter& writer) {
+    if (listing.stage == Listing::Stage::indexing) {
+        // Before the moment is chosen: the index then knows every value that a key has had since.
+        if (!index_terms(door.tables(), listing.entry, listing.query.terms)) return true;
+        if (!choose_moment(door, as_of, listing)) return false;
+        if (listing.filter.customer && listing.position != 0)
+            listing.position = place_behind(own_places(door, listing), listing.position);
+        // A cursor names no end at 0, since nothing is left there.
+        else if (listing.query.order == KeyOrder::newest && listing.position == 0)
+            listing.position = no_end;
+        listing.stage = Listing::Stage::pinning;
+    }
+    if (listing.stage == Listing::Stage::pinning && pin_uses(door, listing)) return true;
+    listing.stage = Listing::Stage::reading;
+    listing.has_more = list_slice(door, listing, writer);
+    if (!listing.has_more && listing.pinned) door.history_thread().pin(nullptr);
+    // A page may be short, or empty, and still say where the next one begins.
+    return listing.has_more && listing.left > 0 && listing.past_keys < past_keys_per_page_max;
 }
 
 void note_past_list(const AdminDoor& door, Exchange& exchange, const Caller& caller,
                     const QueryReader& query, const Listing& listing) {
     const auto retention = door.tables().retention();
-    tell_removed_details(exchange, listing.seq, retention->removal(Details::uses).until);
+    const std::uint64_t seq = listing.query.moment.seq;
+    const bool of_accounts = listing.filter.status.is_account == true;
+    tell_removed_details(exchange, seq, retention->removal(Details::uses).until);
     door.note_read(caller, query,
-                   {.route = listing.filter.accounts ? "/v1/workspaces/{workspace}/accounts"
-                                                     : "/v1/workspaces/{workspace}/keys",
-                    .until = listing.seq,
+                   {.route = of_accounts ? "/v1/workspaces/{workspace}/accounts"
+                                         : "/v1/workspaces/{workspace}/keys",
+                    .until = seq,
                     .of_workspace = exchange.captures.front(),
                     .events = 0});
 }
@@ -285,7 +283,7 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, const Calle
     const Page page = read_page(query);
     const std::optional<AskedMoment> as_of = query.moment("asOf", now);
     KeyFilter filter = read_filter(query, now);
-    filter.accounts = listed == Listed::accounts;
+    filter.status.is_account = listed == Listed::accounts;
     const bool newest_first = query.word("order", {"oldest", "newest"}) == 1;
     const bool is_customer = caller.portal != nullptr;
     if (is_customer) {
@@ -296,46 +294,26 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, const Calle
     if (answer_faults(exchange, query)) co_return;
     if (filter.forged && exchange.captures.front() == system_slug)
         co_await find_forged(door, *filter.forged);
-    // Before the page's event is chosen: the index then knows every owner that a key has had since.
-    if (filter.owner && !as_of) co_await index_owners(door, exchange.captures.front());
-    // All of the page is read as of one event.
-    std::optional<AsOf> then;
-    std::optional<WorkspaceState> workspace;
-    const auto find_workspace = [&] {
-        then = door.past().as_of(as_of);
-        if (then) {
-            workspace = workspace_then(door, exchange.captures.front(), *then, as_of.has_value());
-        }
-    };
-    co_await door.history_thread().once(find_workspace);
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().key("items").begin_array();
     Listing listing{.filter = filter,
-                    .seq = then ? then->seq : 0,
-                    .in_the_past = as_of.has_value(),
-                    .then = then ? then->at : now,
-                    .workspace = workspace ? workspace->document : WorkspaceDocument{},
-                    .order = newest_first ? KeyOrder::newest : KeyOrder::oldest,
-                    // A cursor names no end at 0, since nothing is left there.
-                    .position = newest_first && page.position == 0 ? no_end : page.position,
+                    .entry = door.tables().workspace(exchange.captures.front()),
+                    .query = {.status = filter.status,
+                              .terms = terms_of(filter),
+                              .moment = {.seq = 0},
+                              .is_past = as_of.has_value(),
+                              .order = newest_first ? KeyOrder::newest : KeyOrder::oldest},
+                    .position = page.position,
                     .left = page.limit,
                     .reader = is_customer ? KeyReader::customer : KeyReader::administrator};
-    if (is_customer && page.position != 0)
-        listing.position = place_behind(own_places(door, listing), page.position);
-    bool more = workspace.has_value();
-    if (more) co_await pin_uses(door, exchange.captures.front(), listing);
-    // A page may be short, or empty, and still say where the next one begins.
-    const auto list_more = [&] {
-        more = more && list_slice(door, exchange.captures.front(), listing, writer);
-        if (!more && listing.pinned) door.history_thread().pin(nullptr);
-        return more && listing.left > 0 && listing.past_keys < past_keys_per_page_max;
-    };
-    co_await door.history_thread().run(list_more);
+    const auto list_more = [&] { return fill_page(door, as_of, listing, writer); };
+    if (!filter.forged || !filter.forged->empty() || as_of)
+        co_await door.history_thread().run(list_more);
     writer.end_array();
     std::size_t next = listing.position;
-    if (more && is_customer) next = cursor_at(own_places(door, listing), next);
-    write_next_cursor(writer, more ? std::optional(next) : std::nullopt);
+    if (listing.has_more && is_customer) next = cursor_at(own_places(door, listing), next);
+    write_next_cursor(writer, listing.has_more ? std::optional(next) : std::nullopt);
     writer.end_object();
     if (as_of) note_past_list(door, exchange, caller, query, listing);
     answer_json(exchange, 200, std::move(body));

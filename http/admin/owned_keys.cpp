@@ -1,6 +1,6 @@
 #include "http/admin/owned_keys.hpp"
 
-#include "http/admin/key_list_handler.hpp"
+#include "projections/tables/key_search.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
@@ -8,9 +8,7 @@ namespace keyledger { inline namespace http {
 
 boost::asio::awaitable<void> index_owners(const AdminDoor& door, std::string_view workspace) {
     const auto read_more = [&] {
-        const ReadGuard reading = door.tables().read();
-        const WorkspaceEntry& entry = *door.tables().find_workspace(workspace);
-        return !door.tables().owners().read_on(entry, keys_per_slice);
+        return !index_terms(door.tables(), door.tables().workspace(workspace), {owner_term("")});
     };
     co_await door.history_thread().run(read_more);
 }

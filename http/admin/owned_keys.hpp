@@ -7,7 +7,7 @@
 
 namespace keyledger { inline namespace http {
 
-// Fills OwnerIndex for a workspace that exists. Call it before a command that looks at one owner's
+// Indexes the owners in an existing workspace. Call it before a command that looks at one owner's
 // keys: else the ledger thread reads all keys of the workspace at once, and writes wait meanwhile.
 boost::asio::awaitable<void> index_owners(const AdminDoor& door, std::string_view workspace);
 

@@ -3,9 +3,9 @@
 #include "http/door/paging.hpp"
 #include "http/responses/usage_json.hpp"
 #include "ledger/base/json_writer.hpp"
-#include "ledger/rules/sign_in.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/history/use_groups.hpp"
+#include "projections/tables/key_search.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
@@ -106,19 +106,26 @@ void write_groups(JsonWriter& writer, const UseGroups& groups, UseGrouping group
     writer.end_array();
 }
 
-// Sessions of the web console are no keys that anybody has made.
-std::vector<KeyId> keys_at(const Tables& tables, const std::string& workspace, std::size_t place) {
-    std::vector<KeyId> ids;
-    const ReadGuard reading = tables.read();
-    const auto& keys = tables.find_workspace(workspace)->keys;
-    const std::size_t end = std::min(keys.size(), place + keys_per_turn);
-    KeyState key;
-    for (; place < end; ++place) {
-        keys[place]->read(key);
-        // An account's rows repeat the cost of its keys.
-        if (!is_sign_in(key) && !key.is_account()) ids.push_back(key.id);
+// Adds the usage of some keys from `place` on, and returns where to go on. Console sessions are no
+// keys that anybody has made, and an account's rows repeat the cost of its keys.
+std::optional<std::size_t> add_usage_of_keys(std::map<Timestamp, UsageCounts>& sums,
+                                             const AdminDoor& door, const WorkspaceEntry& workspace,
+                                             const UsageQuestion& question, std::size_t place) {
+    const Timestamp now = door.now();
+    const KeyQuery query{.status = {.is_account = false, .is_session = false},
+                         .moment = {.now = now, .at = now}};
+    std::vector<KeyId> keys;
+    std::optional<std::size_t> next;
+    {
+        KeySearch search(door.tables(), workspace, query, place);
+        for (next = search.next(); next && keys.size() < keys_per_turn; next = search.next()) {
+            const KeyState key = workspace.keys[*next]->state();
+            if (query.status.matches(key, {}, now)) keys.push_back(key.id);
+        }
+        if (!next) next = search.rest();
     }
-    return ids;
+    door.history().add_usage(sums, keys, question.width, question.since, question.until);
+    return next;
 }
 
 }  // namespace
@@ -168,13 +175,12 @@ asio::awaitable<void> show_workspace_usage(AdminDoor& door, Exchange& exchange,
     const UsageQuestion question = read_question(query, door.now());
     if (answer_faults(exchange, query)) co_return;
     std::map<Timestamp, UsageCounts> sums;
+    const WorkspaceEntry& entry = door.tables().workspace(workspace);
     std::size_t place = 0;
     const auto count_more = [&] {
-        const std::vector<KeyId> keys = keys_at(door.tables(), workspace, place);
-        door.history().add_usage(sums, keys, question.width, question.since, question.until);
-        place += keys_per_turn;
-        const ReadGuard reading = door.tables().read();
-        return place < door.tables().find_workspace(workspace)->keys.size();
+        const auto next = add_usage_of_keys(sums, door, entry, question, place);
+        place = next.value_or(place);
+        return next.has_value();
     };
     co_await door.history_thread().run(count_more);
     std::string body;

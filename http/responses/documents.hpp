@@ -6,19 +6,13 @@
 #include "ledger/proof/merkle_tree.hpp"
 #include "ledger/rules/key_state.hpp"
 #include "ledger/rules/workspace.hpp"
+#include "projections/tables/key_counts.hpp"
 #include "projections/tables/secret_uses.hpp"
 
 #include <cstdint>
 #include <string>
 
 namespace keyledger { inline namespace http {
-
-// How many keys a workspace has of each kind. The last two are active keys.
-struct KeyCounts {
-    std::uint64_t active = 0, suspended = 0, expired = 0, revoked = 0, pending = 0;
-    std::uint64_t expiring = 0;  // within 7 days
-    std::uint64_t unused = 0;    // for 90 days, and older than that
-};
 
 // Its document, and `revision`, `seq`, `createdAt` and `changedAt`; with counts, `keyCounts` too.
 void append_workspace(std::string& out, const WorkspaceState& workspace,

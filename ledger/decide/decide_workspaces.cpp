@@ -109,7 +109,10 @@ Result<Decision> decision_on(const Circumstances& given, const ChangeWorkspace& 
         return Rejection{Refusal::workspace_reserved};
     }
     TRY(require_room(after));
-    if (after.environments != before.environments) {
+    const auto is_removed = [&](const Environment& environment) {
+        return !find_environment(after, environment.name);
+    };
+    if (std::ranges::any_of(before.environments, is_removed)) {
         TRY(require_environments_of_keys(given, after));
     }
     WorkspaceChanged changed{before, after};

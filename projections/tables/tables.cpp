@@ -78,6 +78,23 @@ WorkspaceEntry::~WorkspaceEntry() {
     delete state.load();
 }
 
+std::size_t keys_created_by(const WorkspaceEntry& workspace, std::uint64_t seq) {
+    std::size_t low = 0, high = workspace.keys.size();
+    // The newest key is tried first, because most questions are about the present.
+    for (std::size_t place = high - 1; low < high; place = low + (high - low) / 2) {
+        const KeyEntry& key = *workspace.keys[place];
+        if (key.record().creation(key.id).seq <= seq)
+            low = place + 1;
+        else
+            high = place;
+    }
+    return low;
+}
+
+std::size_t place_of_key(const KeyEntry& key) {
+    return keys_created_by(key.workspace, key.record().creation(key.id).seq) - 1;
+}
+
 Tables::Tables() = default;
 Tables::~Tables() = default;
 
@@ -106,11 +123,15 @@ void Tables::set_state(KeyEntry& entry, const KeyState& state) {
     origins_.add(state);
     if (entry.record().has_allowed_origins()) origins_.remove(entry.state());
     reclaimer_.retire(entry.record_.exchange(KeyRecord::make(state, grants_)));
+    terms_.note_change(entry);
+    entry.workspace.statuses.note_change(entry);
 }
 
 void Tables::set_use(KeyEntry& entry, const KeyUse& use) {
     const bool is_unused = use.total == 0 && use == unused(entry.record());
     const PackedUse* old = entry.use_.exchange(is_unused ? nullptr : new PackedUse(use));
+    const std::optional<Timestamp> used_before = old ? old->unpacked().last_used_at : std::nullopt;
+    if (use.last_used_at != used_before) entry.workspace.statuses.note_use(entry, used_before);
     if (old) reclaimer_.retire(old);
 }
 
@@ -148,8 +169,6 @@ void Tables::apply_life_cycle(const Event& event, const KeyId& id, const Digest&
     }
     if (const auto* rehashed = std::get_if<KeyRehashed>(&event.body))
         now.secrets.push_back(hash_of(rehashed->digest));
-    const auto* changed = std::get_if<KeyChanged>(&event.body);
-    now.has_new_owner |= changed && changed->has(Setting::owner);
     evolve(now.use, now.state, event);
     evolve(now.state, event, leaf);
 }
@@ -166,7 +185,6 @@ void Tables::show_changed() {
         by_digest_.insert(secret, number_of(entry));
     // An old hash leaves its index only once the token's SHA-256 can be found.
     if (imported) old_hashes_.update(&*imported, changing_->state);
-    if (changing_->has_new_owner) owners_.note_change(entry);
     changing_.reset();
 }
 
@@ -461,6 +479,13 @@ const WorkspaceEntry* Tables::find_workspace(std::string_view slug) const {
         const WorkspaceEntry& entry = workspaces_[number];
         return entry.slug == slug ? &entry : nullptr;
     });
+}
+
+const WorkspaceEntry& Tables::workspace(std::string_view slug) const {
+    const ReadGuard reading = read();
+    const WorkspaceEntry* entry = find_workspace(slug);
+    assert(entry);
+    return *entry;
 }
 
 std::size_t Tables::number_of(const KeyEntry& entry) const {

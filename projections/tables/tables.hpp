@@ -19,11 +19,12 @@
 #include "projections/tables/number_index.hpp"
 #include "projections/tables/old_hash_index.hpp"
 #include "projections/tables/origin_index.hpp"
-#include "projections/tables/owner_index.hpp"
 #include "projections/tables/packed_use.hpp"
 #include "projections/tables/rate_cell.hpp"
 #include "projections/tables/reclaimer.hpp"
 #include "projections/tables/secret_uses.hpp"
+#include "projections/tables/status_tree.hpp"
+#include "projections/tables/term_index.hpp"
 
 #include <array>
 #include <atomic>
@@ -79,9 +80,15 @@ struct WorkspaceEntry {
     const Grants& grants;      // of the keys of all workspaces
     std::atomic<const WorkspaceState*> state;
     GrowingArray<const KeyEntry*> keys;  // in the order of their creation
+    mutable StatusTree statuses{*this};  // filled by the threads that read it
 
     std::uint64_t loaded_seq = 0;
 };
+
+// How many keys the workspace had after the event `seq`.
+std::size_t keys_created_by(const WorkspaceEntry& workspace, std::uint64_t seq);
+// Its position in WorkspaceEntry::keys.
+std::size_t place_of_key(const KeyEntry& key);
 
 // Where a stream ends: what its next event will name.
 struct StreamHead {
@@ -124,6 +131,8 @@ public:
     // The key one of whose secrets, ended or not, has that digest or stand-in.
     const KeyEntry* find_digest(const Digest& digest) const;
     const WorkspaceEntry* find_workspace(std::string_view slug) const;
+    // For one that is known to exist. Needs no ReadGuard.
+    const WorkspaceEntry& workspace(std::string_view slug) const;
     const GrowingArray<WorkspaceEntry>& workspaces() const { return workspaces_; }
     // Likewise, over all workspaces in the order of their creation.
     const GrowingArray<KeyEntry>& keys() const { return keys_; }
@@ -154,7 +163,7 @@ public:
     const OriginIndex& origins() const { return origins_; }
     const OldHashIndex& old_hashes() const { return old_hashes_; }
     // Filled on demand, by the thread that needs it.
-    OwnerIndex& owners() const { return owners_; }
+    TermIndex& terms() const { return terms_; }
 
     // --- the ledger thread ---
     // `event` is the one at next_seq(); anything else is a bug. Shows what a command does to a key
@@ -272,7 +281,7 @@ private:
     NumberIndex by_slug_{reclaimer_, 64};
     UseTail use_tail_;
     SecretUses secret_uses_;
-    mutable OwnerIndex owners_;
+    mutable TermIndex terms_;
     OriginIndex origins_;
     OldHashIndex old_hashes_;
     std::atomic<std::uint64_t> applied_{0};
@@ -292,7 +301,6 @@ private:
         KeyState state;
         KeyUse use;
         std::vector<std::uint64_t> secrets;  // hashes of the new ones' digests
-        bool has_new_owner = false;
     };
     std::optional<Changing> changing_;
     OwnRun own_;

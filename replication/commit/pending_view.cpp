@@ -7,6 +7,7 @@
 #include "ledger/rules/overloaded.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "ledger/values/calendar.hpp"
+#include "projections/tables/key_search.hpp"
 
 #include <cassert>
 #include <limits>
@@ -300,11 +301,8 @@ void PendingView::each_key_of_owner(std::string_view workspace, std::string_view
     const auto visit_owned = [&](const KeyState& key) {
         if (key.workspace == workspace && tidied(key.settings.owner) == owner) visit(key);
     };
-    constexpr std::size_t all = std::numeric_limits<std::size_t>::max();
-    tables_.owners().read_on(*entry, all);
     KeyState room;
-    for (const std::size_t place :
-         tables_.owners().places(*entry, owner, KeyOrder::oldest, 0, all)) {
+    for (const std::size_t place : places_with(tables_, *entry, owner_term(owner))) {
         const KeyEntry& committed = *entry->keys[place];
         if (!moved_.contains(committed.id)) visit_owned(latest(committed, room));
     }

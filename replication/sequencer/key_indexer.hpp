@@ -1,0 +1,24 @@
+#pragma once
+// Builds the indexes of keys after a start and keeps them current, so that neither the start nor a
+// request has to. Answers don't depend on it: a request does whatever work is left.
+
+#include "ledger/base/clock.hpp"
+
+#include <thread>
+
+namespace keyledger { inline namespace projections {
+class Tables;
+}}  // namespace keyledger::projections
+
+namespace keyledger { inline namespace replication {
+
+// Runs a thread until it is destroyed. The arguments outlive it.
+class KeyIndexer {
+public:
+    KeyIndexer(const Tables& tables, const Clock& clock);
+
+private:
+    std::jthread thread_;
+};
+
+}}  // namespace keyledger::replication
