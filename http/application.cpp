@@ -2,6 +2,7 @@
 
 #include "http/forward/leader.hpp"
 #include "http/requests/field_reader.hpp"
+#include "http/responses/transport_answer.hpp"
 #include "http/server/server.hpp"
 #include "http/wire/media_type.hpp"
 #include "ledger/base/json_writer.hpp"
@@ -69,7 +70,8 @@ BodyAllowance Application::allow_body(const Request& request) {
     const Routed routed = route(request.method, request.path);
     if (routed.body == BodyRead::signed_report) return handlers_.leaks.allow_github_body(request);
     const std::size_t allowed = body_bytes_max(routed, request);
-    if (allowed > 0 || routed.body == BodyRead::nothing) return {.bytes_max = allowed};
+    if (allowed > 0) return {.bytes_max = allowed, .budget = &body_memory_.for_arriving(routed)};
+    if (routed.body == BodyRead::nothing) return {};
     // The sender's key may be so new that only the leader knows it, or this node once it has caught
     // up. Such bodies are kept as long as a small budget lasts.
     const bool may_be_behind = cluster_ && (!cluster_->leads() || header(request, at_least_header));
@@ -87,6 +89,7 @@ std::size_t Application::body_bytes_max(const Routed& routed, const Request& req
 
 std::size_t Application::limit_of(BodyRead body) const {
     if (body == BodyRead::token_form) return revocation_form_bytes_max;
+    if (body == BodyRead::signed_report) return github_report_bytes_max;
     return body == BodyRead::import ? limits_.import_bytes_max : limits_.body_bytes_max;
 }
 
@@ -203,6 +206,7 @@ asio::awaitable<void> Application::answer_later(Waiting waiting) {
     Exchange& now = waiting.exchange;
     now.captures = routed.captures;
     if (const Route* const row = routed.row) {
+        if (row->changes()) adopt_trace_id(now);
         // These two rules are checked before forwarding, by the settings of the node that was
         // asked.
         if (row->access.who == AccessRule::Who::token_holder && !self_revocation_) {
@@ -228,6 +232,12 @@ asio::awaitable<void> Application::answer_later(Waiting waiting) {
 
 // Hands the request to the leader. Returns false if this node has to answer after all.
 asio::awaitable<bool> Application::forward(const Route& row, Exchange& exchange) {
+    const auto room = body_memory_.reserve(BodyMemory::Work::forward, row, exchange.request);
+    if (!room) {
+        answer_transport_fault(exchange, TransportFault::no_room_for_body);
+        finish(exchange);
+        co_return true;
+    }
     const auto why = co_await answer_by_leader(exchange, row.dispatch.deadline);
     if (!why && is_unknown_to_leader(row, exchange, tables_)) {
         exchange.response = Response{};
@@ -247,20 +257,24 @@ asio::awaitable<bool> Application::forward(const Route& row, Exchange& exchange)
     const bool leads_now = *why == Unavailable::not_leading && cluster_->leads();
     if (!row.changes() || leads_now) co_return false;
     if (row.dispatch.if_outcome_unknown && *why == Unavailable::outcome_unknown)
-        co_await run(row.access, *row.dispatch.if_outcome_unknown, exchange);
+        co_await run(row, *row.dispatch.if_outcome_unknown, exchange);
     else
         answer_unavailable(exchange, *why);
     finish(exchange);
     co_return true;
 }
 
-asio::awaitable<void> Application::run(const AccessRule& rule, Handler handler,
-                                       Exchange& exchange) {
+asio::awaitable<void> Application::run(const Route& row, Handler handler, Exchange& exchange) {
+    const AccessRule& rule = row.access;
     std::optional<Caller> caller;
     if (rule.needs_caller(exchange.request)) {
         caller = co_await authenticator_.require(rule, exchange);
         if (!caller) co_return;
     }
+    const auto room = body_memory_.reserve(BodyMemory::Work::handle, row, exchange.request);
+    // The handler for an unknown outcome must run: a refusal would say that nothing was changed.
+    if (!room && !row.dispatch.if_outcome_unknown)
+        co_return answer_transport_fault(exchange, TransportFault::no_room_for_body);
     Later later = handler(handlers_, exchange, caller ? &*caller : nullptr);
     if (later) co_await std::move(*later);
 }
@@ -282,7 +296,7 @@ asio::awaitable<void> Application::answer_here(Waiting& waiting) {
             }
             break;
         case Routed::Kind::row:
-            co_await run(routed.row->access, routed.row->handler, exchange);
+            co_await run(*routed.row, routed.row->handler, exchange);
             break;
         default:
             answer_unrouted(routed, exchange);
@@ -292,12 +306,9 @@ asio::awaitable<void> Application::answer_here(Waiting& waiting) {
 
 void Application::refuse(TransportFault fault, const Request& request, Response& response) {
     Exchange now = exchange(request, response);
-    response.body.clear();
-    response.status = append_problem(response.body, {now.locale(), now.request_id}, fault);
-    response.content_type = problem_content_type;
-    append_header(response.headers, "Cache-Control", "no-store");
-    append_header(response.headers, "Vary", "Accept-Language");
-    if (fault == TransportFault::overloaded) append_header(response.headers, "Retry-After", "1");
+    const bool is_too_large = fault == TransportFault::body_too_large;
+    const std::size_t limit = is_too_large ? limit_of(route(request.method, request.path).body) : 0;
+    answer_transport_fault(now, fault, limit);
     finish(now);
 }
 

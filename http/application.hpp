@@ -1,6 +1,7 @@
 #pragma once
 // The server's own side of HTTP: from a request to the handler that answers it.
 
+#include "http/body_memory.hpp"
 #include "http/handlers.hpp"
 #include "http/router.hpp"
 #include "http/server/body_budget.hpp"
@@ -21,6 +22,7 @@ namespace keyledger { inline namespace http {
 struct ApplicationLimits {
     std::size_t body_bytes_max = 1024 * 1024;
     std::size_t import_bytes_max = 8 * 1024 * 1024;
+    std::size_t bodies_bytes_max = std::size_t{256} * 1024 * 1024;
 };
 
 // One for all HTTP threads. What it is made of outlives it.
@@ -34,6 +36,8 @@ public:
     BodyAllowance allow_body(const Request& request) override;
     Later answer(const Request& request, Response& response) override;
     void refuse(TransportFault fault, const Request& request, Response& response) override;
+
+    std::size_t reserved_body_bytes() const { return body_memory_.used(); }
 
     // Before the server starts: what /metrics shows. Called on HTTP threads.
     void set_metrics(std::function<std::string()> page) {
@@ -80,7 +84,7 @@ private:
     bool answer_now(Waiting& waiting);
     boost::asio::awaitable<void> answer_later(Waiting waiting);
     boost::asio::awaitable<bool> forward(const Route& row, Exchange& exchange);
-    boost::asio::awaitable<void> run(const AccessRule& rule, Handler handler, Exchange& exchange);
+    boost::asio::awaitable<void> run(const Route& row, Handler handler, Exchange& exchange);
     boost::asio::awaitable<bool> reach(Exchange& exchange);
     std::size_t body_bytes_max(const Routed& routed, const Request& request) const;
     std::size_t limit_of(BodyRead body) const;
@@ -94,6 +98,7 @@ private:
     const Authenticator& authenticator_;
     Handlers handlers_;
     ApplicationLimits limits_;
+    BodyMemory body_memory_{limits_.bodies_bytes_max};
     BodyBudget unknown_senders_{std::size_t{32} * 1024 * 1024};
     bool self_revocation_ = true;
     Cluster* cluster_ = nullptr;

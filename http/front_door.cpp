@@ -1,6 +1,7 @@
 #include "http/front_door.hpp"
 
 #include "http/responses/exchange.hpp"
+#include "http/responses/transport_answer.hpp"
 #include "ledger/base/json_writer.hpp"
 
 #include <string>
@@ -74,8 +75,7 @@ Service::Later FrontDoor::answer(const Request& request, Response& response) {
 void FrontDoor::refuse(TransportFault fault, const Request& request, Response& response) {
     if (Service* const application = inside()) return application->refuse(fault, request, response);
     Exchange now = exchange_of(request, response);
-    response.body.clear();
-    answer_problem(now, error_of(fault));
+    answer_transport_fault(now, fault);
     finish(now);
 }
 

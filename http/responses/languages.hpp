@@ -30,4 +30,8 @@ std::string_view spanish_title(ApiError error);
 std::string_view spanish_title(Outcome outcome);
 std::string_view spanish_more(bool at_least);
 
+// Follows the text of document_too_large, for a workspace that would fit with fewer scopes.
+std::string_view english_scopes_that_fit();
+std::string_view spanish_scopes_that_fit();
+
 }}  // namespace keyledger::http

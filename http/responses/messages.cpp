@@ -2,6 +2,7 @@
 
 #include "http/responses/languages.hpp"
 #include "http/wire/allowed_characters.hpp"
+#include "http/wire/header_parser.hpp"
 #include "http/wire/message.hpp"
 
 #include <array>
@@ -75,15 +76,20 @@ std::string filled_in(std::string_view text, std::span<const std::string> argume
 }
 
 std::string text_of(Locale locale, Refusal refusal, std::span<const std::string> arguments) {
-    return filled_in(locale == Locale::es ? spanish(refusal) : english(refusal), arguments);
+    std::string text(locale == Locale::es ? spanish(refusal) : english(refusal));
+    if (refusal == Refusal::document_too_large && arguments.size() > 1)
+        text += locale == Locale::es ? spanish_scopes_that_fit() : english_scopes_that_fit();
+    return filled_in(text, arguments);
 }
 
 std::string text_of(Locale locale, FieldProblem problem, std::span<const std::string> arguments) {
     return filled_in(locale == Locale::es ? spanish(problem) : english(problem), arguments);
 }
 
-std::string_view text_of(Locale locale, TransportFault fault) {
-    return locale == Locale::es ? spanish(fault) : english(fault);
+std::string text_of(Locale locale, TransportFault fault, std::size_t body_bytes_max) {
+    const std::array limits{std::to_string(body_bytes_max), std::to_string(target_bytes_max),
+                            std::to_string(header_bytes_max), std::to_string(header_fields_max)};
+    return filled_in(locale == Locale::es ? spanish(fault) : english(fault), limits);
 }
 
 std::string_view text_of(Locale locale, ApiError error) {

@@ -21,7 +21,7 @@ enum class ApiError : std::uint8_t;  // http/responses/problem.hpp
 // before it too.
 std::string text_of(Locale locale, Refusal refusal, std::span<const std::string> arguments);
 std::string text_of(Locale locale, FieldProblem problem, std::span<const std::string> arguments);
-std::string_view text_of(Locale locale, TransportFault fault);
+std::string text_of(Locale locale, TransportFault fault, std::size_t body_bytes_max = 0);
 std::string_view text_of(Locale locale, ApiError error);
 // What a denial says where the workspace has no text of its own. One text for all that is wrong
 // with a credential: who has none that works needs to know no more.

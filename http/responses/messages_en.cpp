@@ -20,8 +20,8 @@ std::string_view english(Refusal refusal) {
         case Refusal::environment_in_use:
             return "An environment that still has keys can't be removed: {0}";
         case Refusal::document_too_large:
-            return "The key or workspace is too large. Size of its texts and lists, and the limit, "
-                   "in bytes: {0}";
+            return "The key, workspace or portal link is too large. Size of its texts and lists, "
+                   "and the limit, in bytes: {0}";
         case Refusal::digest_taken:
             return "A key with this digest already exists.";
         case Refusal::key_revoked:
@@ -112,11 +112,12 @@ std::string_view english(TransportFault fault) {
         case TransportFault::malformed:
             return "The request is not valid HTTP/1.1.";
         case TransportFault::headers_too_large:
-            return "The request headers are too large.";
+            return "The request headers are too large; the limit is {3} fields, and {2} bytes "
+                   "with the request line.";
         case TransportFault::target_too_long:
-            return "The request URL is too long.";
+            return "The request URL is too long; the limit is {1} bytes.";
         case TransportFault::body_too_large:
-            return "The request body is too large.";
+            return "The request body is too large; the limit is {0} bytes.";
         case TransportFault::too_slow:
             return "The request took too long to arrive.";
         case TransportFault::unsupported_version:
@@ -125,6 +126,9 @@ std::string_view english(TransportFault fault) {
             return "The only supported Transfer-Encoding is chunked.";
         case TransportFault::expectation_failed:
             return "The only supported Expect value is 100-continue.";
+        case TransportFault::no_room_for_body:
+            return "Other requests are using the memory for bodies (limits.bodies_bytes_max). "
+                   "Try again shortly.";
         case TransportFault::overloaded:
             return "Too many open connections. Try again shortly.";
     }
@@ -163,7 +167,7 @@ std::string_view english(ApiError error) {
         case ApiError::precondition_failed:
             return "The revision in If-Match is out of date. Read the resource again, then retry.";
         case ApiError::too_large:
-            return "The request, or the response to it, is too large.";
+            return "The response would be too large; the limit is 32 MiB. Split the request.";
         case ApiError::target_too_long:
             return "The request URL is too long.";
         case ApiError::unsupported_media_type:
@@ -211,6 +215,9 @@ std::string_view english(ApiError error) {
                    "still votes. Keep it running, and repeat the request.";
         case ApiError::version_not_supported:
             return "Only HTTP/1.1 and HTTP/1.0 are supported.";
+        case ApiError::proof_expired:
+            return "This proof can't be continued: the retention rule has removed events that it "
+                   "needs, or the ledger was restored. Start again without `cursor`.";
         case ApiError::details_removed:
             return "The details of this event were removed by the retention rule. `removedBy` is "
                    "the event "
@@ -250,6 +257,10 @@ std::string_view english(Outcome outcome) {
             return "The quota of this API key is used up";
     }
     return "";
+}
+
+std::string_view english_scopes_that_fit() {
+    return ". Only the first {1} of these scopes fit; shorter names and descriptions make room.";
 }
 
 }}  // namespace keyledger::http

@@ -20,8 +20,8 @@ std::string_view spanish(Refusal refusal) {
         case Refusal::environment_in_use:
             return "No se puede eliminar un entorno que todavía tiene claves: {0}";
         case Refusal::document_too_large:
-            return "La clave o el espacio de trabajo es demasiado grande. Tamaño de sus textos y "
-                   "listas, y límite, en bytes: {0}";
+            return "La clave, el espacio de trabajo o el enlace del portal es demasiado grande. "
+                   "Tamaño de sus textos y listas, y límite, en bytes: {0}";
         case Refusal::digest_taken:
             return "Ya existe una clave con este hash (digest).";
         case Refusal::key_revoked:
@@ -117,11 +117,12 @@ std::string_view spanish(TransportFault fault) {
         case TransportFault::malformed:
             return "La solicitud no es HTTP/1.1 válido.";
         case TransportFault::headers_too_large:
-            return "Los encabezados de la solicitud son demasiado grandes.";
+            return "Los encabezados de la solicitud son demasiado grandes; el límite es de {3} "
+                   "campos, y de {2} bytes con la línea de solicitud.";
         case TransportFault::target_too_long:
-            return "La URL de la solicitud es demasiado larga.";
+            return "La URL de la solicitud es demasiado larga; el límite es de {1} bytes.";
         case TransportFault::body_too_large:
-            return "El cuerpo de la solicitud es demasiado grande.";
+            return "El cuerpo de la solicitud es demasiado grande; el límite es de {0} bytes.";
         case TransportFault::too_slow:
             return "La solicitud tardó demasiado en llegar.";
         case TransportFault::unsupported_version:
@@ -130,6 +131,9 @@ std::string_view spanish(TransportFault fault) {
             return "El único Transfer-Encoding admitido es chunked.";
         case TransportFault::expectation_failed:
             return "El único valor admitido de Expect es 100-continue.";
+        case TransportFault::no_room_for_body:
+            return "Otras solicitudes ocupan la memoria para cuerpos (limits.bodies_bytes_max). "
+                   "Inténtelo de nuevo en unos instantes.";
         case TransportFault::overloaded:
             return "Hay demasiadas conexiones abiertas. Inténtelo de nuevo en unos instantes.";
     }
@@ -168,7 +172,8 @@ std::string_view spanish(ApiError error) {
             return "La revisión indicada en If-Match ya no es la actual. Vuelva a leer el recurso "
                    "y repita la solicitud.";
         case ApiError::too_large:
-            return "La solicitud, o la respuesta a ella, es demasiado grande.";
+            return "La respuesta sería demasiado grande; el límite es de 32 MiB. Divida la "
+                   "solicitud.";
         case ApiError::target_too_long:
             return "La URL de la solicitud es demasiado larga.";
         case ApiError::unsupported_media_type:
@@ -217,6 +222,9 @@ std::string_view spanish(ApiError error) {
                    "así que el nodo sigue votando. Manténgalo activo y repita la solicitud.";
         case ApiError::version_not_supported:
             return "Solo se admiten HTTP/1.1 y HTTP/1.0.";
+        case ApiError::proof_expired:
+            return "Esta prueba no puede continuar: la regla de conservación eliminó eventos que "
+                   "necesita, o se restauró el registro. Empiece de nuevo sin `cursor`.";
         case ApiError::details_removed:
             return "Los detalles de este evento se eliminaron según la regla de conservación. "
                    "`removedBy` es "
@@ -256,6 +264,10 @@ std::string_view spanish(Outcome outcome) {
             return "La cuota de esta API key se agotó";
     }
     return "";
+}
+
+std::string_view spanish_scopes_that_fit() {
+    return ". Solo caben los primeros {1} de estos permisos; acorte sus nombres o descripciones.";
 }
 
 }}  // namespace keyledger::http

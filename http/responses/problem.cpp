@@ -71,10 +71,11 @@ int append_problem(std::string& out, const ProblemContext& context, const Reject
     return status_of(error);
 }
 
-int append_problem(std::string& out, const ProblemContext& context, TransportFault fault) {
+int append_problem(std::string& out, const ProblemContext& context, TransportFault fault,
+                   std::size_t body_bytes_max) {
     const ApiError error = error_of(fault);
     JsonWriter writer(out);
-    write_head(writer, context, error, text_of(context.locale, fault));
+    write_head(writer, context, error, text_of(context.locale, fault, body_bytes_max));
     writer.end_object();
     return status_of(error);
 }

@@ -52,6 +52,7 @@ enum class ApiError : std::uint8_t {
     node_still_votes,  // its removal is in the ledger, and no majority has agreed to it yet
     version_not_supported,
     details_removed,  // by the rule for retention
+    proof_expired,
     disk_low,
 };
 inline constexpr std::size_t api_errors_count = static_cast<std::size_t>(ApiError::disk_low) + 1;
@@ -74,7 +75,8 @@ struct ProblemContext {
 // Appends the document, and returns its status.
 int append_problem(std::string& out, const ProblemContext& context, ApiError error);
 int append_problem(std::string& out, const ProblemContext& context, const Rejection& rejection);
-int append_problem(std::string& out, const ProblemContext& context, TransportFault fault);
+int append_problem(std::string& out, const ProblemContext& context, TransportFault fault,
+                   std::size_t body_bytes_max = 0);
 // An event whose details were removed by a rule: which event says so, if that is known here, and
 // when the removed one was.
 struct RemovedDetails {

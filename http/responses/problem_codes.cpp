@@ -26,6 +26,7 @@ int status_of(ApiError error) {
         case ApiError::no_such_voter:
         case ApiError::clock_off:
             return 409;
+        case ApiError::proof_expired:
         case ApiError::details_removed:
             return 410;
         case ApiError::precondition_failed:
@@ -127,6 +128,8 @@ std::string_view to_text(ApiError error) {
             return "version_not_supported";
         case ApiError::details_removed:
             return "details_removed";
+        case ApiError::proof_expired:
+            return "proof_expired";
         case ApiError::disk_low:
             return "disk_low";
     }
@@ -207,6 +210,7 @@ ApiError error_of(TransportFault fault) {
             return ApiError::not_implemented;
         case TransportFault::expectation_failed:
             return ApiError::expectation_failed;
+        case TransportFault::no_room_for_body:
         case TransportFault::overloaded:
             return ApiError::unavailable;
     }

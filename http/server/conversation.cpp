@@ -45,6 +45,7 @@ Conversation::Step Conversation::answer_what_is_there() {
     for (;;) {
         switch (reader_.advance()) {
             case ReadState::need_bytes:
+                if (!reserve_body()) return answer_fault(TransportFault::no_room_for_body);
                 if (reader_.take_continue()) {
                     output_.append(continue_text);
                     whole_answers_ = output_.size();
@@ -69,6 +70,25 @@ Conversation::Step Conversation::answer_what_is_there() {
                 return answer_fault(reader_.fault());
         }
     }
+}
+
+// Returns false if the budget has no room for the body that is arriving.
+bool Conversation::reserve_body() {
+    const std::size_t needed = reader_.body_memory();
+    if (needed <= kept_body_bytes_max || needed <= reserved_bytes_ || !allowance_.budget)
+        return true;
+    reserved_.reset();
+    reserved_ = allowance_.budget->reserve(needed);
+    reserved_bytes_ = needed;
+    return reserved_ != nullptr;
+}
+
+// A closing connection can linger for a long time, so the buffer goes with its reservation.
+void Conversation::release_body() {
+    reader_.drop_body();
+    allowance_.slot.reset();
+    reserved_.reset();
+    reserved_bytes_ = 0;
 }
 
 Conversation::Step Conversation::answered(std::exception_ptr failure, Serving serving) {
@@ -108,7 +128,7 @@ Conversation::Step Conversation::end_stream() {
 Conversation::Step Conversation::next_request() {
     if (response_.body.capacity() > kept_answer_bytes_max) std::string().swap(response_.body);
     response_.clear();
-    if (allowance_.slot) allowance_.slot.reset();
+    release_body();
     if (form_.close) return Step::close;
     reader_.next_request();
     return Step::send;
@@ -121,7 +141,7 @@ Conversation::Step Conversation::refuse(TransportFault fault, std::chrono::sys_s
 
 Conversation::Step Conversation::answer_fault(TransportFault fault) {
     counts_.faults.add(1);
-    allowance_.slot.reset();
+    release_body();
     // Called for the session too, outside of the places that catch.
     try {
         response_.clear();
@@ -139,6 +159,7 @@ Conversation::Step Conversation::answer_fault(TransportFault fault) {
 // What stands in the output of an answer that was not finished is taken back.
 Conversation::Step Conversation::fail(const char* what) {
     log_.error("request_handler_failed error=\"{}\"", what);
+    release_body();
     output_.resize(whole_answers_);
     response_.clear();
     response_.status = 500;

@@ -77,6 +77,8 @@ public:
 
 private:
     Step answer_what_is_there();
+    bool reserve_body();
+    void release_body();
     Step answer_fault(TransportFault fault);
     Step give_answer();
     Step next_request();
@@ -89,6 +91,8 @@ private:
 
     RequestReader reader_;
     BodyAllowance allowance_;
+    std::shared_ptr<const void> reserved_;  // of the allowance's budget
+    std::size_t reserved_bytes_ = 0;
     Response response_;
     Service::Later later_;  // fills in response_
     AnswerForm form_;       // of the answer that is being given

@@ -1,6 +1,7 @@
 #pragma once
 // What a session asks for each request. The transport knows nothing of routes, keys or JSON.
 
+#include "http/server/body_budget.hpp"
 #include "http/wire/message.hpp"
 #include "http/wire/transport_fault.hpp"
 
@@ -20,6 +21,8 @@ struct BodyAllowance {
     // Where only a few such bodies may be in memory at once: held until the request is answered.
     std::shared_ptr<const void> slot{};
     std::chrono::milliseconds slot_time_max{};  // for the whole request to arrive
+    // Pays for a body larger than kept_body_bytes_max. Null: the service has another bound.
+    const BodyBudget* budget = nullptr;
 };
 
 // One for the whole server; called on every HTTP thread at once.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstring>
 #include <utility>
 
@@ -16,10 +17,11 @@ constexpr std::array<char, body_slack> no_bytes{};
 
 }  // namespace
 
-void BodyBuffer::append(std::string_view piece) {
+void BodyBuffer::append(std::string_view piece, std::size_t bytes_max) {
     if (piece.empty()) return;
     if (piece.size() > capacity_ - size_) {
-        capacity_ = std::max({size_ + piece.size(), 2 * capacity_, first_capacity});
+        const std::size_t needed = size_ + piece.size();
+        capacity_ = std::max({needed, std::min(std::bit_ceil(needed), bytes_max), first_capacity});
         auto grown = std::make_unique_for_overwrite<char[]>(capacity_ + body_slack);
         if (size_ > 0) std::memcpy(grown.get(), bytes_.get(), size_);
         bytes_ = std::move(grown);

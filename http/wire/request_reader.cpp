@@ -213,7 +213,8 @@ void RequestReader::read_chunked_body() {
 }
 
 void RequestReader::take_body(std::string_view piece) {
-    if (!request_.body_discarded) body_.append(piece);
+    if (!request_.body_discarded)
+        body_.append(piece, parts_.framing.content_length.value_or(body_limit_));
     body_bytes_ += piece.size();
 }
 
@@ -226,6 +227,25 @@ void RequestReader::fail(TransportFault fault) {
     state_ = State::faulty;
     fault_ = fault;
     keep_alive_ = false;
+    if (fault == TransportFault::target_too_long || fault == TransportFault::headers_too_large)
+        salvage_language();
+}
+
+// An oversized header isn't parsed to its end, but the refusal should be in the client's language.
+void RequestReader::salvage_language() {
+    constexpr std::string_view name = "Accept-Language";
+    const bool is_whole = header_end_ != 0;
+    Request& request = is_whole ? request_ : unread_;
+    std::string_view rest(input_.get() + begin_, (is_whole ? header_end_ : line_) - begin_);
+    for (std::size_t end = 0; (end = rest.find("\r\n")) != rest.npos; rest.remove_prefix(end + 2)) {
+        const std::string_view line = rest.substr(0, end);
+        const std::size_t colon = line.find(':');
+        if (colon == line.npos || !equal_ignoring_case(line.substr(0, colon), name)) continue;
+        const std::size_t last = std::min(request.headers.size(), header_fields_max - 1);
+        parts_.fields[last] = {name, trimmed(line.substr(colon + 1))};
+        request.headers = {parts_.fields.data(), last + 1};
+        return;
+    }
 }
 
 bool RequestReader::take_continue() {
@@ -237,16 +257,19 @@ bool RequestReader::take_continue() {
     return waits;
 }
 
+void RequestReader::drop_body() {
+    if (body_bytes_ == 0) return;
+    body_bytes_ = 0;
+    body_.clear();
+    request_.body = body_.whole();
+}
+
 void RequestReader::next_request() {
     assert(state_ == State::complete);
     begin_ = line_ = scanned_ = taken_;
     header_end_ = 0;
     empty_line_skipped_ = false;
-    if (body_bytes_ > 0) {
-        body_bytes_ = 0;
-        body_.clear();
-        request_.body = body_.whole();
-    }
+    drop_body();
     chunks_ = {};
     request_.body_discarded = false;
     keep_alive_ = false;

@@ -70,6 +70,13 @@ public:
     bool idle() const { return state_ == State::header && begin_ == end_ && !empty_line_skipped_; }
     // Of the body of the request that is being read, without the chunks' framing.
     std::uint64_t body_bytes() const { return body_bytes_; }
+    // The memory that this body needs: its announced length, or its buffer so far if it is chunked.
+    std::size_t body_memory() const {
+        if (state_ != State::body || request_.body_discarded) return 0;
+        return parts_.framing.content_length.value_or(body_.capacity());
+    }
+    // Frees the body of a request that is answered or refused.
+    void drop_body();
 
 private:
     enum class State : std::uint8_t { header, limit, body, complete, faulty };
@@ -90,6 +97,7 @@ private:
     void take_body(std::string_view piece);
     void complete();
     void fail(TransportFault fault);
+    void salvage_language();
 
     std::unique_ptr<char[]> input_;
     std::size_t begin_ = 0;       // of the request that is being read

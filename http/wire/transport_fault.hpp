@@ -15,6 +15,7 @@ enum class TransportFault : std::uint8_t {
     unsupported_version,   // 505
     unsupported_encoding,  // 501: a Transfer-Encoding other than chunked
     expectation_failed,    // 417: an Expect other than 100-continue
+    no_room_for_body,      // 503 with Retry-After: other bodies have used up the budget
     overloaded,            // 503 with Retry-After: too many connections
 };
 

@@ -19,14 +19,17 @@ std::size_t stored_bytes(const std::vector<std::pair<std::string, std::string>>&
     return bytes;
 }
 
+std::size_t stored_bytes(const ScopeEntry& scope) {
+    return stored_bytes(scope.name) + stored_bytes(scope.description);
+}
+
 std::size_t stored_bytes(const WorkspaceDocument& document) {
     constexpr std::size_t numbers_and_lists = 6 * word_bytes, rate_limit = 3 * word_bytes;
     std::size_t bytes = numbers_and_lists + stored_bytes(document.slug) +
                         stored_bytes(document.name) + stored_bytes(document.prefix);
     for (const Environment& environment : document.environments)
         bytes += stored_bytes(environment.name) + stored_bytes(environment.tag) + rate_limit;
-    for (const ScopeEntry& scope : document.scopes)
-        bytes += stored_bytes(scope.name) + stored_bytes(scope.description);
+    for (const ScopeEntry& scope : document.scopes) bytes += stored_bytes(scope);
     if (const auto& errors = document.errors) {
         bytes += stored_bytes(errors->content_type) + stored_bytes(errors->body) +
                  stored_bytes(errors->messages) + stored_bytes(errors->names);
@@ -39,11 +42,16 @@ std::size_t stored_bytes(const WorkspaceDocument& document) {
 }
 
 Result<void> require_room(const WorkspaceDocument& document) {
-    const std::size_t bytes = stored_bytes(document);
+    std::size_t bytes = stored_bytes(document);
     if (bytes <= workspace_bytes_max) return {};
-    return Rejection{Refusal::document_too_large,
-                     "",
-                     {std::to_string(bytes) + " > " + std::to_string(workspace_bytes_max)}};
+    Rejection rejection{Refusal::document_too_large,
+                        "",
+                        {std::to_string(bytes) + " > " + std::to_string(workspace_bytes_max)}};
+    std::size_t fitting = document.scopes.size();
+    while (fitting > 0 && bytes > workspace_bytes_max)
+        bytes -= stored_bytes(document.scopes[--fitting]);
+    if (fitting > 0) rejection.arguments.push_back(std::to_string(fitting));
+    return rejection;
 }
 
 Draft on_ledger(const WorkspaceDocument& document, EventBody body) {

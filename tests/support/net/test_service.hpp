@@ -118,6 +118,7 @@ public:
             case TransportFault::expectation_failed:
                 response.status = 417;
                 break;
+            case TransportFault::no_room_for_body:
             case TransportFault::overloaded:
                 response.status = 503;
                 response.headers = "Retry-After: 1\r\n";
