@@ -129,6 +129,8 @@ add_library(http STATIC
     audit/audit_handlers.cpp
     admin/backup_handler.cpp
     admin/cluster_handlers.cpp
+    audit/event_format.cpp
+    audit/event_progress.cpp
     audit/event_query.cpp
     audit/event_stream.cpp
     admin/import_handler.cpp
@@ -149,6 +151,8 @@ add_library(http STATIC
     admin/key_list_handler.cpp
     audit/key_proof_handler.cpp
     audit/ledger_handlers.cpp
+    audit/proof_cursor.cpp
+    audit/proof_page.cpp
     admin/masked_texts.cpp
     admin/owned_keys.cpp
     door/paging.cpp
@@ -160,6 +164,7 @@ add_library(http STATIC
     door/stale_answers.cpp
     admin/workspace_handlers.cpp
     application.cpp
+    body_memory.cpp
     node_pages.cpp
     router.cpp
     routes.cpp
@@ -172,6 +177,7 @@ add_library(http STATIC
     verify/portal_sessions.cpp
     verify/check_reader.cpp
     responses/exchange.cpp
+    responses/transport_answer.cpp
     front_door.cpp
     forward/leader.cpp
     metrics_page.cpp

@@ -229,6 +229,14 @@ void add_retention(MetricsPage& page, const MetricsSources& sources) {
                static_cast<double>(sources.tables.summary_mismatches()));
 }
 
+void add_index(MetricsPage& page, const Tables& tables) {
+    const std::uint64_t events = tables.applied() + 1;
+    page.gauge("keyledger_index_pending_events",
+               "Number of events that this node has yet to add to its event index. Searches are "
+               "slower until it is 0.",
+               static_cast<double>(events - std::min(events, tables.event_index().end())));
+}
+
 void add_erasures(MetricsPage& page, const Tables& tables) {
     const auto state = tables.retention();
     const auto outstanding = std::ranges::count_if(
@@ -321,6 +329,7 @@ std::string metrics_page(const MetricsSources& sources) {
     add_backup(page, sources);
     add_retention(page, sources);
     add_erasures(page, sources.tables);
+    add_index(page, sources.tables);
     add_certificates(page, sources.certificates);
     add_witnesses(page, sources.witnesses);
     add_webhooks(page, sources.webhooks);
@@ -347,6 +356,8 @@ std::string metrics_page(const MetricsSources& sources) {
                  number(writer.snapshots.load()));
     page.gauge("keyledger_http_connections", "Number of open HTTP connections.",
                number(transport.connections_open));
+    page.gauge("keyledger_http_bodies_bytes", "Bytes of limits.bodies_bytes_max that are reserved.",
+               number(sources.reserved_body_bytes));
     page.counter("keyledger_http_connections_total", "Number of HTTP connections accepted.",
                  number(transport.connections_accepted));
     page.counter("keyledger_http_connections_refused_total",

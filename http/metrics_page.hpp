@@ -47,6 +47,7 @@ struct MetricsSources {
     std::optional<Timestamp> oldest_details = {};  // of checks that are still here
     WebhookStatuses webhooks = {};
     std::optional<Timestamp> newest_backup = {};  // that this node has sent
+    std::uint64_t reserved_body_bytes = 0;
 };
 
 // Text format 0.0.4. Never a key id as a label. Any thread.

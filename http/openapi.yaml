@@ -27,13 +27,16 @@ info:
     are RFC 3339 in UTC with milliseconds; requests also accept a date, or a relative time such as `30d`, `+7d`
     or `-2h`. A date is a day in UTC: it means the start of the day, or the whole day at the end of a range.
     Durations are a whole number and a unit: `0s`, `15m`, `24h`, `30d`.
+    The texts and lists of one key may take 24,576 bytes together, and a portal link's token 7,168, even if each
+    field is within its own limit. A large body gets 503 with `Retry-After` while others use up the memory for bodies.
 
     **Errors** of the API are RFC 9457 problem documents with a stable `code`, in English or Spanish depending
     on `Accept-Language`. Besides the errors that an operation lists, every operation can return 400
     (`invalid_request`, for malformed HTTP), 405 (with `Allow`), 408, 413, 414, 417, 431, 500, 501, 503 or 505.
 
     **Every response** has `X-Request-Id` (the request's own if it is 1 to 128 characters of `A-Za-z0-9._-`,
-    otherwise a new one) and `X-Ledger-Seq`, the newest event that the response is guaranteed to reflect; for a
+    otherwise the trace ID of a change's valid `traceparent`, or a new
+    one) and `X-Ledger-Seq`, the newest event that the response is guaranteed to reflect; for a
     write this is its own event. Any request can set `X-Ledger-At-Least: SEQ`: the node then answers only from a
     state that is at least this new, or returns 503 `stale` after a second. `X-Ledger-At-Least: latest` stands
     for everything that any node had confirmed before the request, as agreed by a majority of the cluster (a
@@ -1598,12 +1601,21 @@ paths:
         histories (`StreamHeadsSealed`), with the sealed state of this key and its own inclusion proof. Together
         they prove that no event of the key is missing up to the event `atSeq`; if the ID does not exist, its
         two neighbors prove that. They prove nothing about later events: `covers` requests a proof up to an
-        event that you know. A proof can't be combined with `limit` and `cursor`. For a history of more than
-        10,000 events the response is 413: use an export. The response is 202 until a checkpoint covers a
+        event that you know. A history of more than `limit` events or 16 MiB, and a range of time, come as
+        `KeyProofPage`: follow `nextCursor`, which holds all parameters but `proof` and `limit`. Only all pages
+        together are a proof. The response is 202 until a checkpoint covers a
         suitable seal. `keyledger audit verify --file` and `tools/verify_export.py` verify the proof. A key that
         is bound to a workspace gets it without checks, because one event contains the checks of several keys.
       parameters:
-        - $ref: '#/components/parameters/limitParam'
+        - name: limit
+          in: query
+          description: |
+            Maximum number of events to return. For a list, 100 by default and at most 1,000. For a proof,
+            10,000 by default.
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 10000
         - $ref: '#/components/parameters/cursorParam'
         - name: order
           in: query
@@ -1632,6 +1644,16 @@ paths:
             histories immediately if necessary: the response is 202 for about a second.
           schema:
             $ref: '#/components/schemas/Seq'
+        - name: since
+          in: query
+          description: Only for a proof with `uses`. Prove the checks from this time on, and all changes.
+          schema:
+            type: string
+        - name: until
+          in: query
+          description: Only for a proof with `uses`. Prove the checks before this time, and all changes.
+          schema:
+            type: string
       responses:
         '200':
           description: One page of the history, or the proof.
@@ -1648,6 +1670,7 @@ paths:
                 oneOf:
                   - $ref: '#/components/schemas/EventPage'
                   - $ref: '#/components/schemas/KeyProof'
+                  - $ref: '#/components/schemas/KeyProofPage'
         '202':
           description: No checkpoint covers a seal yet.
           headers:
@@ -1665,8 +1688,8 @@ paths:
           $ref: '#/components/responses/Forbidden'
         '404':
           $ref: '#/components/responses/NotFound'
-        '413':
-          $ref: '#/components/responses/TooLarge'
+        '410':
+          $ref: '#/components/responses/ProofExpired'
         '429':
           $ref: '#/components/responses/TooManyRequests'
   /v1/keys/{id}/usage:
@@ -1943,6 +1966,36 @@ paths:
           description: Keep the stream open and send new events.
           schema:
             type: boolean
+        - name: format
+          in: query
+          description: Write each event as an OCSF 1.8.0 document or as a CloudEvent 1.0.
+          schema:
+            type: string
+            enum: [ocsf, cloudevents]
+        - name: checks
+          in: query
+          description: Which checks to include. Only `all` includes charges and leases of quotas.
+          schema:
+            type: string
+            enum: [all, denied, none]
+            default: all
+        - name: personal
+          in: query
+          description: |
+            If false, names, owners, metadata, reasons, addresses, origins and resources are null, and each event
+            has `redacted: true`.
+          schema:
+            type: boolean
+            default: true
+        - name: progress
+          in: query
+          description: |
+            Only for NDJSON, oldest first. Adds lines `{"progress": {"next", "previousHash", "detailsFrom"}}`:
+            at the start, after each batch of events, and after a removal by the retention rule. `next` is the `from`
+            with which to resume, and `previousHash` the `leafHash` of the event before it. If `detailsFrom` is
+            greater than `next`, events between them may have been removed.
+          schema:
+            type: boolean
         - name: Last-Event-ID
           in: header
           description: Continue a stream of server-sent events after this seq. Ignored for other formats.
@@ -1967,10 +2020,14 @@ paths:
           content:
             application/json:
               schema:
-                $ref: '#/components/schemas/EventPage'
+                anyOf:
+                  - $ref: '#/components/schemas/EventPage'
+                  - $ref: '#/components/schemas/ExportedEventPage'
             application/x-ndjson:
               schema:
-                $ref: '#/components/schemas/Event'
+                anyOf:
+                  - $ref: '#/components/schemas/Event'
+                  - $ref: '#/components/schemas/ExportedEvent'
             text/event-stream:
               schema:
                 type: string
@@ -4302,7 +4359,7 @@ components:
 
   headers:
     RequestId:
-      description: '`X-Request-Id` of the request, or a new one.'
+      description: '`X-Request-Id` of the request, the trace ID of a change, or a new one.'
       required: true
       schema:
         type: string
@@ -4470,6 +4527,21 @@ components:
             $ref: '#/components/schemas/Problem'
     NotFound:
       description: The resource does not exist.
+      headers:
+        X-Request-Id:
+          $ref: '#/components/headers/RequestId'
+        X-Ledger-Seq:
+          $ref: '#/components/headers/LedgerSeq'
+        Cache-Control:
+          $ref: '#/components/headers/CacheControl'
+      content:
+        application/problem+json:
+          schema:
+            $ref: '#/components/schemas/Problem'
+    ProofExpired:
+      description: |
+        `proof_expired`: retention or a restore has removed events that the proof needs. Start again without
+        `cursor`.
       headers:
         X-Request-Id:
           $ref: '#/components/headers/RequestId'
@@ -5112,7 +5184,7 @@ components:
             Scopes that keys can have; if empty, any scope is allowed. All texts of a workspace can take up
             32,400 bytes, in words of 8 bytes: that is enough for 1,000 scopes with names of up to 15
             characters, or 800 of up to 23, and fewer with descriptions. A larger workspace is rejected with 400
-            `document_too_large` and its size.
+            `document_too_large`, its size, and the number of scopes that fit.
           maxItems: 1000
           items:
             $ref: '#/components/schemas/ScopeEntry'
@@ -6016,24 +6088,79 @@ components:
             before its `until`, and the seal proves how many there were.
           $ref: '#/components/schemas/ProvedEntry'
         seal:
-          allOf:
-            - $ref: '#/components/schemas/ProvedEntry'
-            - type: object
-              required: [atSeq, keys, heads]
-              properties:
-                atSeq:
-                  $ref: '#/components/schemas/Seq'
-                keys:
-                  description: Number of leaves in the tree.
-                  type: integer
-                heads:
-                  description: |
-                    The sealed state of the key or, if it does not exist, of its neighbors: two, or one at
-                    either end.
-                  type: array
-                  maxItems: 2
-                  items:
-                    $ref: '#/components/schemas/SealedHead'
+          $ref: '#/components/schemas/KeyProofSeal'
+    KeyProofSeal:
+      allOf:
+        - $ref: '#/components/schemas/ProvedEntry'
+        - type: object
+          required: [atSeq, keys, heads]
+          properties:
+            atSeq:
+              $ref: '#/components/schemas/Seq'
+            keys:
+              description: Number of leaves in the tree.
+              type: integer
+            heads:
+              description: |
+                The sealed state of the key or, if it does not exist, of its neighbors: two, or one at
+                either end.
+              type: array
+              maxItems: 2
+              items:
+                $ref: '#/components/schemas/SealedHead'
+    KeyProofPage:
+      type: object
+      required: [keyId, size, page, previous, items, leases, nextCursor]
+      properties:
+        keyId:
+          $ref: '#/components/schemas/KeyId'
+        size:
+          $ref: '#/components/schemas/Seq'
+        page:
+          type: integer
+          minimum: 1
+        previous:
+          description: In Base64, the digest of the page before; on page 1, the root of the checkpoint.
+          type: string
+        anchor:
+          $ref: '#/components/schemas/KeyProofAnchor'
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/ProvedEntry'
+        leases:
+          type: array
+          items:
+            $ref: '#/components/schemas/ProvedEntry'
+        nextCursor:
+          $ref: '#/components/schemas/NextCursor'
+    KeyProofAnchor:
+      description: Only on page 1. All pages are proved against it. The members are those of `KeyProof`.
+      type: object
+      required: [withUses, checkpoint, seal]
+      properties:
+        withUses:
+          type: boolean
+        checkpoint:
+          type: string
+        removal:
+          $ref: '#/components/schemas/ProvedEntry'
+        seal:
+          $ref: '#/components/schemas/KeyProofSeal'
+        range:
+          description: The proof has only the checks of this range, and the nearest event of checks on each side.
+          type: object
+          required: [since, until, horizon]
+          properties:
+            since:
+              type: [string, 'null']
+              format: date-time
+            until:
+              type: [string, 'null']
+              format: date-time
+            horizon:
+              description: The first event that the seal doesn't cover.
+              $ref: '#/components/schemas/ProvedEntry'
     ConsistencyProof:
       type: object
       required: [from, to, hashes]
@@ -6164,6 +6291,43 @@ components:
             - type: 'null'
         address:
           type: [string, 'null']
+    ExportedEvent:
+      description: An OCSF document, a CloudEvent, an event without personal data, or a progress line.
+      anyOf:
+        - type: object
+          required: [class_uid]
+          additionalProperties: true
+          properties:
+            class_uid:
+              type: integer
+        - type: object
+          required: [specversion]
+          additionalProperties: true
+          properties:
+            specversion:
+              type: string
+        - type: object
+          required: [redacted]
+          additionalProperties: true
+          properties:
+            redacted:
+              type: boolean
+        - type: object
+          required: [progress]
+          additionalProperties: true
+          properties:
+            progress:
+              type: object
+    ExportedEventPage:
+      type: object
+      required: [items, nextCursor]
+      properties:
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/ExportedEvent'
+        nextCursor:
+          $ref: '#/components/schemas/NextCursor'
     EventPage:
       type: object
       required: [items, nextCursor]
@@ -7942,7 +8106,7 @@ components:
             method_not_allowed, not_acceptable, timeout, conflict, precondition_failed, too_large,
             target_too_long, unsupported_media_type, expectation_failed, idempotency_mismatch,
             too_many_requests, headers_too_large, internal, not_implemented, unavailable, stale,
-            outcome_unknown, version_not_supported, details_removed, disk_low, hashing_busy, pepper_missing.
+            outcome_unknown, version_not_supported, details_removed, proof_expired, disk_low, hashing_busy, pepper_missing.
             For denials, the denial code.
         rule:
           type: string

@@ -72,6 +72,7 @@ add_library(ledger STATIC
     log/unfinished_directory.cpp
     log/usage_counts.cpp
     proof/checkpoint.cpp
+    proof/entry_base64.cpp
     proof/merkle_tree.cpp
     proof/receipt.cpp
     proof/saved_note.cpp
@@ -126,6 +127,7 @@ add_library(ledger STATIC
     values/scope.cpp
     values/secret.cpp
     values/token_finder.cpp
+    values/trace_context.cpp
     rules/webhook.cpp
     rules/workspace.cpp
     stored/erased_value.cpp

@@ -23,16 +23,21 @@ add_library(projections STATIC
     history/owner_times.cpp
     history/past_erasures.cpp
     history/erasure_search.cpp
+    indexes/event_index.cpp
+    indexes/index_cursor.cpp
     indexes/index_rows.cpp
+    indexes/index_segment.cpp
+    tables/former_values.cpp
+    tables/index_feed.cpp
     indexes/notice_rows.cpp
     notices/notice.cpp
     notices/notice_feed.cpp
     integrity/key_proof.cpp
     integrity/lost_totals.cpp
     tables/key_record.cpp
+    tables/key_search.cpp
     tables/old_hash_index.cpp
     tables/origin_index.cpp
-    tables/owner_index.cpp
     replay/plausible.cpp
     tables/rate_cell.cpp
     tables/reclaimer.cpp
@@ -47,8 +52,11 @@ add_library(projections STATIC
     history/use_groups.cpp
     replay/snapshot.cpp
     replay/snapshot_rows.cpp
+    replay/snapshot_scrubber.cpp
     integrity/stream_heads.cpp
+    tables/status_tree.cpp
     tables/tables.cpp
+    tables/term_index.cpp
     indexes/use_list.cpp
     indexes/use_tail.cpp
     integrity/verify.cpp

@@ -55,6 +55,7 @@ add_library(replication STATIC
     commit/growing_batch.cpp
     sequencer/flush_parts.cpp
     sequencer/head_sealer.cpp
+    sequencer/key_indexer.cpp
     commit/pending_view.cpp
     commit/recent_checkpoints.cpp
     sequencer/sequencer.cpp
@@ -62,6 +63,7 @@ add_library(replication STATIC
     sequencer/use_tallies.cpp
     commit/pending_flushes.cpp
     sequencer/use_indexer.cpp
+    sequencer/index_builder.cpp
     cluster/check_clock.cpp
     cluster/clock_keeper.cpp
     cluster/clock_watch.cpp

@@ -298,9 +298,10 @@ if(KEYLEDGER_TESTS)
         ledger/backup/backup_copy_test.cpp
         ledger/log/event_log_threads_test.cpp
         ledger/base/sha256_test.cpp
+        projections/event_index_test.cpp
         projections/growing_array_test.cpp
         projections/number_index_test.cpp
-        projections/owner_index_test.cpp
+        projections/key_search_test.cpp
         projections/rate_cell_test.cpp
         projections/read_ahead_test.cpp
         projections/reclaimer_test.cpp
@@ -470,6 +471,7 @@ if(KEYLEDGER_FUZZERS)
     add_fuzzer(fuzz_notes ledger)
     add_fuzzer(fuzz_peer_frame peer_format)
     add_fuzzer(fuzz_passed_request http_passed)
+    add_fuzzer(fuzz_proof_text tools_base)
     add_fuzzer(fuzz_request_reader http_messages)
     add_fuzzer(fuzz_text ledger)
     add_fuzzer(fuzz_token_finder tools_base)

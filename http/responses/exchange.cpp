@@ -5,6 +5,7 @@
 #include "ledger/base/random.hpp"
 #include "ledger/base/text.hpp"
 #include "ledger/values/identifiers.hpp"
+#include "ledger/values/trace_context.hpp"
 #include "replication/cluster/cluster.hpp"
 
 #include <algorithm>
@@ -93,6 +94,13 @@ std::string request_id_of(const Request& request) {
     const auto sent = header(request, "X-Request-Id");
     if (sent && is_request_id(*sent)) return std::string(*sent);
     return made_request_id();
+}
+
+void adopt_trace_id(Exchange& exchange) {
+    const Request& request = exchange.request;
+    if (header_count(request, "traceparent") != 1) return;
+    if (is_request_id(header(request, "X-Request-Id").value_or(""))) return;
+    if (const auto id = trace_id_in(*header(request, "traceparent"))) exchange.request_id = *id;
 }
 
 void answer_problem(Exchange& exchange, ApiError error) {

@@ -49,6 +49,8 @@ struct Exchange {
 
 // The client's X-Request-Id if it is well-formed ([A-Za-z0-9._-]{1,128}), else a new one.
 std::string request_id_of(const Request& request);
+// Replaces a new request ID with the trace ID of a valid `traceparent`.
+void adopt_trace_id(Exchange& exchange);
 
 // Answers that are problem documents. One of 403 has a challenge.
 void answer_problem(Exchange& exchange, ApiError error);

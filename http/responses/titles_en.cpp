@@ -65,6 +65,8 @@ std::string_view english_title(ApiError error) {
             return "Removal not confirmed";
         case ApiError::version_not_supported:
             return "Version not supported";
+        case ApiError::proof_expired:
+            return "Proof expired";
         case ApiError::details_removed:
             return "Details removed";
         case ApiError::disk_low:

@@ -65,6 +65,8 @@ std::string_view spanish_title(ApiError error) {
             return "Eliminación sin confirmar";
         case ApiError::version_not_supported:
             return "Versión no admitida";
+        case ApiError::proof_expired:
+            return "Prueba caducada";
         case ApiError::details_removed:
             return "Detalles eliminados";
         case ApiError::disk_low:

@@ -27,9 +27,10 @@ enum class Family : std::uint8_t {
     meta,
     tree,
     access,
-    raft
+    raft,
+    index  // named `default`: older programs open that one, and would refuse a new family
 };
-inline constexpr std::size_t families_count = 9;
+inline constexpr std::size_t families_count = 10;
 
 // One row to write beside the events. `usage` rows are added to what is there (usage_counts.hpp);
 // all others replace it.
@@ -148,6 +149,7 @@ public:
     virtual void set_ledger_time(Timestamp time) = 0;
     // The same for details that were removed, as RowTimes has them.
     virtual void set_details_from(Timestamp time, std::uint64_t seq) = 0;
+    virtual void set_reads_from(std::uint64_t /*seq*/) {}
 
     // Writes other bytes for events that are there, and the rows, at once; durable only with the
     // next append. Cursors that are open may see what was there before.
@@ -169,11 +171,10 @@ public:
             if (!item->personal.empty() && !visit(item->seq, item->personal)) break;
         return !cursor->fault();
     }
-    // Deletes from all files what was there before of the values of these events, and what was
-    // erased from these families. Waits for the disk; false if that has no room for it now. Any
-    // thread, one at a time.
-    virtual std::variant<bool, LogFault> purge(const std::vector<SeqRange>& events,
-                                               std::span<const Family> families) = 0;
+    // Removes from all files the replaced and deleted versions of erasable values, snapshots and
+    // Raft entries. Waits for the disk; false if that has no room for it now. Any thread, one at a
+    // time.
+    virtual std::variant<bool, LogFault> purge() = 0;
     // Names of files that are no part of the log any more, and may hold what was deleted from it:
     // they go once nobody reads them. Any thread.
     virtual std::vector<std::string> outdated_files() const = 0;

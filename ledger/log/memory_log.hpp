@@ -40,10 +40,7 @@ public:
         return true;
     }
     std::optional<std::uint64_t> next_personal(std::uint64_t seq) const override;
-    std::variant<bool, LogFault> purge(const std::vector<SeqRange>&,
-                                       std::span<const Family>) override {
-        return true;
-    }
+    std::variant<bool, LogFault> purge() override { return true; }
     std::vector<std::string> outdated_files() const override { return {}; }
 
     // Drops the family's expired rows now.

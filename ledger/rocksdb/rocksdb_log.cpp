@@ -252,6 +252,7 @@ std::optional<LogFault> RocksdbLog::clear(Family family) {
     if (auto fault = state_->write(nothing, synced_write(), "clear")) return fault;
     const auto place = static_cast<std::size_t>(column_of(family));
     rocksdb::DB& database = *state_->database;
+    if (family == Family::index) return state_->outcome(clear_default_column(database), "clear");
     rocksdb::ColumnFamilyHandle*& column = state_->columns[place];
     const rocksdb::ColumnFamilyDescriptor made_as = state_->families[place];
     if (auto fault = state_->outcome(database.DropColumnFamily(column), "clear")) return fault;
@@ -267,6 +268,10 @@ void RocksdbLog::set_ledger_time(Timestamp time) {
 
 void RocksdbLog::set_details_from(Timestamp time, std::uint64_t seq) {
     state_->ledger_time->set_details_from(time, seq);
+}
+
+void RocksdbLog::set_reads_from(std::uint64_t seq) {
+    state_->ledger_time->set_reads_from(seq);
 }
 
 std::optional<LogFault> RocksdbLog::replace(const std::vector<ReplacedEvent>& events,
@@ -301,9 +306,8 @@ bool RocksdbLog::each_personal(std::uint64_t from, const PersonalVisit& visit) c
     return found->status().ok();
 }
 
-std::variant<bool, LogFault> RocksdbLog::purge(const std::vector<SeqRange>& events,
-                                               std::span<const Family> families) {
-    return purge_files(*state_->database, state_->columns, events, families);
+std::variant<bool, LogFault> RocksdbLog::purge() {
+    return purge_files(*state_->database, state_->columns);
 }
 
 std::vector<std::string> RocksdbLog::outdated_files() const {

@@ -90,13 +90,13 @@ public:
     std::optional<LogFault> clear(Family family) override;
     void set_ledger_time(Timestamp time) override;
     void set_details_from(Timestamp time, std::uint64_t seq) override;
+    void set_reads_from(std::uint64_t seq) override;
     std::optional<LogFault> replace(const std::vector<ReplacedEvent>& events,
                                     const std::vector<Row>& rows) override;
     std::variant<bool, LogFault> compact_events(std::uint64_t from, std::uint64_t until) override;
     std::optional<std::uint64_t> next_personal(std::uint64_t seq) const override;
     bool each_personal(std::uint64_t from, const PersonalVisit& visit) const override;
-    std::variant<bool, LogFault> purge(const std::vector<SeqRange>& events,
-                                       std::span<const Family> families) override;
+    std::variant<bool, LogFault> purge() override;
     std::vector<std::string> outdated_files() const override;
 
     // To be called again and again, by one thread at a time, and not during `clear`.

@@ -160,6 +160,27 @@ bool wants_filter(Column column) {
     return column == Column::idempotency || column == Column::streams;
 }
 
+// New rows have ascending keys, so their files sink to level 2 without being rewritten. Level 1 is
+// kept empty: on the way through it, RocksDB cuts a file of scattered changes into pieces that skip
+// the unchanged files below (level_compaction_dynamic_file_size).
+void keep_files_small(rocksdb::ColumnFamilyOptions& family) {
+    constexpr std::size_t file_bytes = std::size_t{1} * 1024 * 1024;
+    constexpr std::size_t buffer_bytes = 2 * file_bytes;
+    family.write_buffer_size = std::min(family.write_buffer_size, buffer_bytes);
+    family.max_write_buffer_number = 2 * row_write_buffer_bytes / buffer_bytes;
+    family.target_file_size_base = file_bytes;
+    family.max_compaction_bytes = 2 * buffer_bytes;  // a larger file is split instead of moved
+    family.level0_file_num_compaction_trigger = 1;
+    family.level_compaction_dynamic_level_bytes = false;
+    family.max_bytes_for_level_base = 1;
+    family.max_bytes_for_level_multiplier = 1e15;
+    // Files that wait to be moved hardly overlap, so they are no reason to hold up commits.
+    family.level0_slowdown_writes_trigger = unreachable_file_count;
+    family.level0_stop_writes_trigger = unreachable_file_count;
+    family.soft_pending_compaction_bytes_limit = 0;
+    family.hard_pending_compaction_bytes_limit = 0;
+}
+
 rocksdb::ColumnFamilyOptions family_options(Column column, const OpenOptions& options,
                                             const std::shared_ptr<rocksdb::Cache>& cache,
                                             const std::shared_ptr<const LedgerTime>& ledger_time) {
@@ -169,6 +190,7 @@ rocksdb::ColumnFamilyOptions family_options(Column column, const OpenOptions& op
     family.write_buffer_size = column == Column::events
                                    ? options.write_buffer_bytes
                                    : std::min(options.write_buffer_bytes, row_write_buffer_bytes);
+    if (has_small_files(column)) keep_files_small(family);
     rocksdb::BlockBasedTableOptions table;
     table.block_cache = cache;
     table.no_block_cache = column == Column::snapshots;  // Read once, when the program starts.
@@ -196,6 +218,14 @@ rocksdb::ColumnFamilyOptions family_options(Column column, const OpenOptions& op
         family.compaction_filter_factory =
             std::make_shared<DropExpiredFactory>(Family::idempotency, ledger_time);
         family.periodic_compaction_seconds = day_seconds;
+    }
+    if (column == Column::index) {
+        family.compaction_filter_factory =
+            std::make_shared<DropExpiredFactory>(Family::index, ledger_time);
+        family.periodic_compaction_seconds = 7 * day_seconds;
+        // New files are small and overlap all others, so each compaction rewrites all of level 1.
+        family.target_file_size_base = written_out_bytes;
+        family.max_bytes_for_level_base = 4 * written_out_bytes;
     }
     if (column == Column::history) {
         family.compaction_filter_factory =
@@ -243,6 +273,10 @@ void LedgerTime::set_details_from(Timestamp time, std::uint64_t seq) {
     raise(uses_from_, seq);
 }
 
+void LedgerTime::set_reads_from(std::uint64_t seq) {
+    raise(reads_from_, seq);
+}
+
 Column column_of(Family family) {
     switch (family) {
         case Family::streams:
@@ -263,8 +297,10 @@ Column column_of(Family family) {
             return Column::access;
         case Family::raft:
             return Column::raft;
+        case Family::index:
+            break;
     }
-    return Column::unused;
+    return Column::index;
 }
 
 std::string_view name_of(Family family) {

@@ -20,10 +20,9 @@ struct WriteOptions;
 
 namespace keyledger { inline namespace ledger {
 
-// The column families, in the order they are opened in. RocksDB wants the first to exist; it is
-// empty.
+// The column families, in the order they are opened in. The first is RocksDB's default one.
 enum class Column : std::uint8_t {
-    unused,
+    index,
     events,
     personal,
     tree,
@@ -37,6 +36,13 @@ enum class Column : std::uint8_t {
     access,
 };
 inline constexpr std::size_t columns_count = 12;
+
+// An erasure rewrites each file of these columns that holds an erased value.
+constexpr bool has_small_files(Column column) {
+    return column == Column::personal || column == Column::snapshots;
+}
+// A number of files in level 0 at which writes never have to wait.
+inline constexpr int unreachable_file_count = 1 << 30;
 
 Column column_of(Family family);
 // Of the column family that it is.
@@ -54,14 +60,17 @@ inline constexpr std::size_t key_row_bytes = 24;
 class LedgerTime {
 public:
     explicit LedgerTime(Timestamp time = {}) : now_(time) {}
-    RowTimes load() const { return {now_.load(), details_from_.load(), uses_from_.load()}; }
-    // Neither goes back.
+    RowTimes load() const {
+        return {now_.load(), details_from_.load(), uses_from_.load(), reads_from_.load()};
+    }
+    // None of them goes back.
     void set_now(Timestamp time);
     void set_details_from(Timestamp time, std::uint64_t seq);
+    void set_reads_from(std::uint64_t seq);
 
 private:
     std::atomic<Timestamp> now_, details_from_{Timestamp{}};
-    std::atomic<std::uint64_t> uses_from_{0};
+    std::atomic<std::uint64_t> uses_from_{0}, reads_from_{0};
 };
 
 rocksdb::DBOptions database_options(const OpenOptions& options);

@@ -1,5 +1,7 @@
 #include "ledger/rocksdb/rocksdb_room.hpp"
 
+#include "ledger/rocksdb/rocksdb_options.hpp"
+
 #include <rocksdb/db.h>
 #include <rocksdb/options.h>
 #include <rocksdb/sst_file_manager.h>
@@ -26,7 +28,7 @@ void limit_compactions(rocksdb::DB& database, const DiskBytes& room) {
 void let_writes_wait(rocksdb::DB& database,
                      const std::vector<rocksdb::ColumnFamilyHandle*>& columns, bool may_wait) {
     const rocksdb::ColumnFamilyOptions usual;
-    constexpr int never = 1 << 30;  // files
+    constexpr int never = unreachable_file_count;
     const auto files = [&](int number) { return std::to_string(may_wait ? number : never); };
     const auto bytes = [&](std::uint64_t number) { return std::to_string(may_wait ? number : 0); };
     const std::unordered_map<std::string, std::string> changed{
@@ -35,7 +37,9 @@ void let_writes_wait(rocksdb::DB& database,
         {"soft_pending_compaction_bytes_limit", bytes(usual.soft_pending_compaction_bytes_limit)},
         {"hard_pending_compaction_bytes_limit", bytes(usual.hard_pending_compaction_bytes_limit)}};
     // It fails only where the options can't be saved, and they apply all the same.
-    for (rocksdb::ColumnFamilyHandle* column : columns) (void)database.SetOptions(column, changed);
+    for (std::size_t i = 0; i < columns.size(); ++i)
+        if (!has_small_files(static_cast<Column>(i)))
+            (void)database.SetOptions(columns[i], changed);
 }
 
 }}  // namespace keyledger::ledger

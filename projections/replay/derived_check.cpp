@@ -6,6 +6,7 @@
 #include "projections/indexes/index_rows.hpp"
 #include "projections/indexes/use_list.hpp"
 #include "projections/indexes/use_tail.hpp"
+#include "projections/tables/index_feed.hpp"
 #include "projections/tables/tables.hpp"
 
 #include <array>
@@ -36,6 +37,18 @@ public:
             add(hash_of(key, std::to_string(i)), counts->by_outcome[i]);
         }
         if (counts->cost > 0) add(hash_of(key, "cost"), counts->cost);
+    }
+    // A stored list may still name events that a rule has removed since.
+    void add_index_row(std::string_view key, std::string_view value, const RowTimes& times) {
+        if (const std::optional<std::uint64_t> from = listed_from(key, times)) {
+            std::string kept;
+            for (const std::uint64_t seq : listed_events(key, value))
+                if (seq >= *from) append_u64(kept, seq);
+            if (!kept.empty()) add(hash_of(key, kept), 1);
+        } else if (key != index_end_row) {
+            const bool is_sum = key.starts_with(static_cast<char>(IndexRow::sum));
+            add(is_sum ? Family::usage : Family::index, key, value, 0);
+        }
     }
     friend bool operator==(const RowSum&, const RowSum&) = default;
 
@@ -71,8 +84,9 @@ public:
 
     const RowSum& sum(Family family) { return sums_[family]; }
     void add(Family family, std::string_view key, std::string_view value) {
-        if (!is_expired(family, key, value, times_))
-            sums_[family].add(family, key, value, times_.uses_from);
+        if (is_expired(family, key, value, times_)) return;
+        if (family == Family::index) return sums_[family].add_index_row(key, value, times_);
+        sums_[family].add(family, key, value, times_.uses_from);
     }
     // All that the log holds of a family.
     void add_stored(Family family) {
@@ -133,10 +147,7 @@ public:
     std::optional<std::uint64_t> next_personal(std::uint64_t seq) const override {
         return log_.next_personal(seq);
     }
-    std::variant<bool, LogFault> purge(const std::vector<SeqRange>&,
-                                       std::span<const Family>) override {
-        return true;
-    }
+    std::variant<bool, LogFault> purge() override { return true; }
     std::vector<std::string> outdated_files() const override { return {}; }
 
 private:
@@ -171,9 +182,27 @@ std::string_view name_of(Family family) {
         case Family::snapshots:
         case Family::meta:
         case Family::raft:
+        case Family::index:
             break;
     }
     return "";
+}
+
+// Compares the event index as far as it is stored. `tables` have applied all events.
+bool matches_event_index(const EventLog& log, const Tables& tables, RowTimes times,
+                         const Progress& progress) {
+    times.reads_from = tables.retention()->removal(Details::reads).until;
+    SummingLog made(log, times), stored(log, times);
+    EventIndex index;
+    index.open(made, 0);
+    IndexFeed feed(log, tables, index);
+    const std::uint64_t end = stored_index_end(log);
+    while (feed.catch_up(end)) {
+        index.store_segment([&](const std::vector<Row>& rows) { return !made.put(rows); });
+        if (progress && index.end() % (16 * events_per_segment) == 0) progress(index.end(), end);
+    }
+    stored.add_stored(Family::index);
+    return stored.sum(Family::index) == made.sum(Family::index);
 }
 
 }  // namespace
@@ -205,6 +234,9 @@ std::optional<std::string> wrong_with_derived(EventLog& log, const Progress& pro
             return "the index " + std::string(name_of(family)) +
                    " does not match the events; recreate it with `keyledger serve --rebuild`";
     }
+    if (!matches_event_index(log, tables, times, progress))
+        return "the event index does not match the events; recreate it with "
+               "`keyledger serve --rebuild`";
     return {};
 }
 

@@ -211,8 +211,115 @@ void load_secret_uses(RecordReader& reader, SecretUses::OfKey& uses) {
     }
 }
 
-bool load_base_chunk(RecordReader& reader, Tables& tables) {
-    if (reader.number() != record_format_version) return false;
+// Reads all but the record, whose bytes it returns.
+std::string_view read_chunk_key(RecordReader& reader, Tables::LoadedKey& key) {
+    std::ranges::copy(reader.bytes(key.id.uuid.size()), key.id.uuid.begin());
+    key.workspace = reader.number();
+    const std::string_view record = reader.bytes(reader.number());
+    key.use = reader.use();
+    load_secret_uses(reader, key.secret_uses);
+    key.rate_bits = reader.number();
+    return record;
+}
+
+// A chunk as it was read ahead: what was made of its bytes, or these, where it is not one of keys.
+struct ReadChunk {
+    std::string bytes{};
+    bool is_of_keys = false;  // though it may hold nothing but grants
+    std::vector<std::string> grants{};
+    std::vector<Tables::LoadedKey> keys{};
+    bool is_right = true;
+};
+
+ReadChunk read_chunk(const EventLog& log, const EndChunk& end, std::uint64_t number) {
+    const auto bytes = stored_chunk(log, end, static_cast<std::uint32_t>(number));
+    ReadChunk chunk;
+    chunk.is_right = bytes.has_value();
+    if (!bytes) return chunk;
+    if (!bytes->starts_with('k')) {
+        chunk.bytes = *bytes;
+        return chunk;
+    }
+    chunk.is_of_keys = true;
+    RecordReader reader(std::string_view(*bytes).substr(1));
+    const std::uint64_t seq = reader.number();
+    chunk.grants.resize(reader.count());
+    for (std::string& grant : chunk.grants) reader.text(grant);
+    while (chunk.is_right && !reader.at_end()) {
+        Tables::LoadedKey& key = chunk.keys.emplace_back();
+        const std::string_view record = read_chunk_key(reader, key);
+        key.seq = seq;
+        chunk.is_right = !reader.failed() && key.take(record);
+    }
+    return chunk;
+}
+
+bool load_chunk(ReadChunk chunk, Tables& tables) {
+    if (!chunk.is_right) return false;
+    if (chunk.is_of_keys) {
+        for (const std::string& grant : chunk.grants)
+            if (!tables.load_grant(grant)) return false;
+        return tables.load_keys(chunk.keys);
+    }
+    if (const auto base = read_base_chunk(chunk.bytes)) {
+        tables.load_base(*base);
+        return true;
+    }
+    RecordReader reader(chunk.bytes);
+    if (reader.bytes(1) != "w") return false;
+    while (!reader.at_end() && !reader.failed()) tables.load_workspace(reader.workspace());
+    return !reader.failed();
+}
+
+bool load(const EventLog& log, const EndChunk& end, Tables& tables) {
+    PiecesAhead<ReadChunk> chunks(
+        end.chunks, [&](std::uint64_t number) { return read_chunk(log, end, number); });
+    while (std::optional<ReadChunk> chunk = chunks.next())
+        if (!load_chunk(std::move(*chunk), tables)) return false;
+    return true;
+}
+
+}  // namespace
+
+std::string base_chunk(const Tables::Base& base) {
+    std::string chunk = "b";
+    append_number(chunk, record_format_version);
+    append_number(chunk, base.next_seq);
+    append_signed(chunk, base.ledger_time.time_since_epoch().count());
+    for (const StreamHead& head : base.heads) {
+        append_number(chunk, head.revision);
+        chunk += view_of(head.leaf);
+    }
+    append_number(chunk, base.runs.size());
+    for (const auto& [node, run] : base.runs) {
+        append_number(chunk, node);
+        append_number(chunk, run.boot);
+        append_number(chunk, run.last_flush);
+        append_signed(chunk, run.last_counted.time_since_epoch().count());
+        append_number(chunk, run.stopped ? 1 : 0);
+    }
+    append_number(chunk, base.nodes.size());
+    for (const auto& [node, member] : base.nodes) {
+        append_number(chunk, node);
+        append_text(chunk, member.peer);
+        append_text(chunk, member.api);
+        append_number(chunk, member.edge ? 1 : 0);
+        append_number(chunk, member.removed ? 1 : 0);
+        append_text(chunk, member.cosigner);
+    }
+    append_formats(chunk, base.formats);
+    append_leases(chunk, base.quota_leases);
+    append_retention(chunk, base.retention);
+    append_number(chunk, static_cast<std::uint64_t>(base.missing));
+    append_number(chunk, base.summary_mismatches);
+    append_number(chunk, base.keys);
+    append_webhooks(chunk, base.webhooks);
+    return chunk;
+}
+
+std::optional<Tables::Base> read_base_chunk(std::string_view chunk) {
+    RecordReader reader(chunk);
+    if (reader.bytes(1) != "b" || reader.number() != record_format_version) return {};
     Tables::Base base;
     base.next_seq = reader.number();
     base.ledger_time = Timestamp(Duration(reader.signed_number()));
@@ -245,75 +352,24 @@ bool load_base_chunk(RecordReader& reader, Tables& tables) {
     base.missing = MissingDetails{static_cast<std::uint8_t>(reader.number(2))};
     base.summary_mismatches = reader.number();
     base.keys = reader.number(base.next_seq);  // each was created by an event
-    if (!load_webhooks(reader, base.webhooks) || reader.failed()) return false;
-    tables.load_base(base);
-    return true;
+    if (!load_webhooks(reader, base.webhooks) || reader.failed()) return {};
+    return base;
 }
 
-// A chunk as it was read ahead: what was made of its bytes, or these, where it is not one of keys.
-struct ReadChunk {
-    std::string bytes{};
-    bool is_of_keys = false;  // though it may hold nothing but grants
-    std::vector<std::string> grants{};
-    std::vector<Tables::LoadedKey> keys{};
-    bool is_right = true;
-};
-
-ReadChunk read_chunk(const EventLog& log, const EndChunk& end, std::uint64_t number) {
-    const std::string place = snapshot_row_key(end.snapshot, static_cast<std::uint32_t>(number));
-    const std::optional<std::string> row = log.row(Family::snapshots, place);
-    const auto bytes = row ? unsealed(*row, place, end.writing) : std::nullopt;
-    ReadChunk chunk;
-    chunk.is_right = bytes.has_value();
-    if (!bytes) return chunk;
-    if (!bytes->starts_with('k')) {
-        chunk.bytes = *bytes;
-        return chunk;
+std::optional<std::vector<ChunkRecord>> records_in_chunk(std::string_view chunk) {
+    std::vector<ChunkRecord> records;
+    RecordReader reader(chunk);
+    if (reader.bytes(1) != "k") return records;
+    reader.number();
+    for (std::size_t grants = reader.count(); grants > 0; --grants) reader.text();
+    Tables::LoadedKey key;
+    while (!reader.at_end() && !reader.failed()) {
+        const std::string_view record = read_chunk_key(reader, key);
+        records.push_back({key.id, record});
     }
-    chunk.is_of_keys = true;
-    RecordReader reader(bytes->substr(1));
-    const std::uint64_t seq = reader.number();
-    chunk.grants.resize(reader.count());
-    for (std::string& grant : chunk.grants) reader.text(grant);
-    while (chunk.is_right && !reader.at_end()) {
-        Tables::LoadedKey& key = chunk.keys.emplace_back();
-        const std::string_view uuid = reader.bytes(key.id.uuid.size());
-        std::copy(uuid.begin(), uuid.end(), key.id.uuid.begin());
-        key.workspace = reader.number();
-        const std::string_view record = reader.bytes(reader.number());
-        key.use = reader.use();
-        load_secret_uses(reader, key.secret_uses);
-        key.rate_bits = reader.number();
-        key.seq = seq;
-        chunk.is_right = !reader.failed() && key.take(record);
-    }
-    return chunk;
+    if (reader.failed()) return {};
+    return records;
 }
-
-bool load_chunk(ReadChunk chunk, Tables& tables) {
-    if (!chunk.is_right) return false;
-    if (chunk.is_of_keys) {
-        for (const std::string& grant : chunk.grants)
-            if (!tables.load_grant(grant)) return false;
-        return tables.load_keys(chunk.keys);
-    }
-    if (chunk.bytes.empty()) return false;
-    RecordReader reader(std::string_view(chunk.bytes).substr(1));
-    if (chunk.bytes[0] == 'b') return load_base_chunk(reader, tables);
-    if (chunk.bytes[0] != 'w') return false;
-    while (!reader.at_end() && !reader.failed()) tables.load_workspace(reader.workspace());
-    return !reader.failed();
-}
-
-bool load(const EventLog& log, const EndChunk& end, Tables& tables) {
-    PiecesAhead<ReadChunk> chunks(
-        end.chunks, [&](std::uint64_t number) { return read_chunk(log, end, number); });
-    while (std::optional<ReadChunk> chunk = chunks.next())
-        if (!load_chunk(std::move(*chunk), tables)) return false;
-    return true;
-}
-
-}  // namespace
 
 SnapshotWriter::SnapshotWriter(const Tables& tables)
     : tables_(tables),
@@ -321,42 +377,6 @@ SnapshotWriter::SnapshotWriter(const Tables& tables)
       workspaces_total_(tables.workspaces().size()),
       keys_total_(tables.keys().size()),
       writing_(draw_number()) {}
-
-std::string SnapshotWriter::base_chunk() const {
-    std::string chunk = "b";
-    append_number(chunk, record_format_version);
-    append_number(chunk, base_.next_seq);
-    append_signed(chunk, base_.ledger_time.time_since_epoch().count());
-    for (const StreamHead& head : base_.heads) {
-        append_number(chunk, head.revision);
-        chunk += view_of(head.leaf);
-    }
-    append_number(chunk, base_.runs.size());
-    for (const auto& [node, run] : base_.runs) {
-        append_number(chunk, node);
-        append_number(chunk, run.boot);
-        append_number(chunk, run.last_flush);
-        append_signed(chunk, run.last_counted.time_since_epoch().count());
-        append_number(chunk, run.stopped ? 1 : 0);
-    }
-    append_number(chunk, base_.nodes.size());
-    for (const auto& [node, member] : base_.nodes) {
-        append_number(chunk, node);
-        append_text(chunk, member.peer);
-        append_text(chunk, member.api);
-        append_number(chunk, member.edge ? 1 : 0);
-        append_number(chunk, member.removed ? 1 : 0);
-        append_text(chunk, member.cosigner);
-    }
-    append_formats(chunk, base_.formats);
-    append_leases(chunk, base_.quota_leases);
-    append_retention(chunk, base_.retention);
-    append_number(chunk, static_cast<std::uint64_t>(base_.missing));
-    append_number(chunk, base_.summary_mismatches);
-    append_number(chunk, base_.keys);
-    append_webhooks(chunk, base_.webhooks);
-    return chunk;
-}
 
 std::string SnapshotWriter::workspaces_chunk() {
     std::string chunk = "w";
@@ -385,30 +405,14 @@ std::string SnapshotWriter::keys_chunk() {
     return chunk;
 }
 
-Row SnapshotWriter::chunk_row(std::uint32_t number, std::string chunk, std::uint64_t writing) {
-    std::string key = snapshot_row_key(base_.next_seq, number);
-    std::string row = sealed(std::move(chunk), key, writing);
-    return {Family::snapshots, std::move(key), std::move(row)};
-}
-
 std::optional<Row> SnapshotWriter::next() {
     if (ended_) return {};
-    std::string chunk;
-    if (chunks_ == 0) {
-        chunk = base_chunk();
-    } else if (workspaces_done_ < workspaces_total_) {
-        chunk = workspaces_chunk();
-    } else if (keys_done_ < keys_total_) {
-        chunk = keys_chunk();
-    } else {
-        ended_ = true;
-        chunk = "e";
-        append_u32(chunk, chunks_);
-        append_u64(chunk, tables_.next_seq());
-        append_u64(chunk, writing_);
-        return chunk_row(end_chunk, std::move(chunk), 0);
-    }
-    return chunk_row(chunks_++, std::move(chunk), writing_);
+    const EndChunk end{base_.next_seq, chunks_, tables_.next_seq(), writing_};
+    if (chunks_ == 0) return chunk_row(end, chunks_++, base_chunk(base_));
+    if (workspaces_done_ < workspaces_total_) return chunk_row(end, chunks_++, workspaces_chunk());
+    if (keys_done_ < keys_total_) return chunk_row(end, chunks_++, keys_chunk());
+    ended_ = true;
+    return end_row(end);
 }
 
 std::uint64_t newest_snapshot(const EventLog& log) {
@@ -425,10 +429,7 @@ std::optional<LogFault> drop_old_snapshots(EventLog& log, std::size_t keep) {
             ++kept;
             continue;
         }
-        if (auto fault = log.erase(Family::snapshots, snapshot_row_key(found.snapshot, 0),
-                                   snapshot_row_key(found.snapshot, end_chunk) + '\0')) {
-            return fault;
-        }
+        if (auto fault = drop_snapshot(log, found.snapshot)) return fault;
     }
     return {};
 }

@@ -22,6 +22,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <vector>
 
 namespace keyledger { inline namespace projections {
@@ -38,10 +40,8 @@ public:
     std::uint64_t snapshot() const { return base_.next_seq; }
 
 private:
-    std::string base_chunk() const;
     std::string workspaces_chunk();
     std::string keys_chunk();
-    Row chunk_row(std::uint32_t number, std::string chunk, std::uint64_t writing);
 
     const Tables& tables_;
     Tables::Base base_;
@@ -51,6 +51,17 @@ private:
     std::uint64_t writing_;
     bool ended_ = false;
 };
+
+std::string base_chunk(const Tables::Base& base);
+std::optional<Tables::Base> read_base_chunk(std::string_view chunk);
+
+// A key's record, as a view into its chunk, where its length precedes it.
+struct ChunkRecord {
+    KeyId id;
+    std::string_view bytes;
+};
+// Returns an empty list for a chunk of another kind, and nothing for a malformed one.
+std::optional<std::vector<ChunkRecord>> records_in_chunk(std::string_view chunk);
 
 // Fills empty tables from the newest whole snapshot that the log holds and whose events it holds
 // too. Returns the first seq to replay: 0, with the tables untouched, if there is none.

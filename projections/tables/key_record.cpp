@@ -95,6 +95,30 @@ bool read_all(std::string_view bytes, KeyState& key, std::uint64_t& grant) {
     return !in.failed() && in.at_end() && !key.secrets.empty();
 }
 
+// The view lasts until the next call on this thread. `grant` is as in read_all.
+std::string_view encode_record(const KeyState& key, std::uint64_t grant) {
+    thread_local RecordBuffer record;
+    thread_local std::string flagged;
+    flagged.clear();
+    const std::uint64_t flags = append_flagged(flagged, key);
+    record.clear();
+    record.bytes(view_of(key.secrets.back().digest));
+    record.bytes(view_of(key.head));
+    record.number(key.revision);
+    record.number(key.seq);
+    record.number(flags);
+    record.signed_number(distance(minted_at(key.id), key.created_at));
+    record.number(key.seq - key.created_seq);
+    record.number(grant);
+    if (grant == 0) append_grant(record, key);
+    record.text(key.settings.name);
+    record.text(key.settings.owner);
+    record.text(key.settings.metadata);
+    record.bytes(flagged);
+    append_secrets(record, key.secrets, key.created_at);
+    return record.view();
+}
+
 void pass_text(RecordReader& in) {
     in.bytes(in.number());
 }
@@ -136,32 +160,14 @@ const KeyRecord* KeyRecord::copy(std::string_view bytes) {
 
 const KeyRecord* KeyRecord::make(const KeyState& key, Grants& grants) {
     assert(!key.secrets.empty());
-    thread_local RecordBuffer record, grant;
+    thread_local RecordBuffer grant;
     grant.clear();
     append_grant(grant, key);
     // Consecutive keys mostly have the same grant, and comparing is cheaper than hashing.
     thread_local std::size_t kept = 0;
     if (kept == 0 || kept > grants.size() || grants[kept] != grant.view())
         kept = grants.keep(grant.view());
-    thread_local std::string flagged;
-    flagged.clear();
-    const std::uint64_t flags = append_flagged(flagged, key);
-    record.clear();
-    record.bytes(view_of(key.secrets.back().digest));
-    record.bytes(view_of(key.head));
-    record.number(key.revision);
-    record.number(key.seq);
-    record.number(flags);
-    record.signed_number(distance(minted_at(key.id), key.created_at));
-    record.number(key.seq - key.created_seq);
-    record.number(kept);
-    if (kept == 0) record.bytes(grant.view());
-    record.text(key.settings.name);
-    record.text(key.settings.owner);
-    record.text(key.settings.metadata);
-    record.bytes(flagged);
-    append_secrets(record, key.secrets, key.created_at);
-    return copy(record.view());
+    return copy(encode_record(key, kept));
 }
 
 const KeyRecord* KeyRecord::from_bytes(std::string_view bytes, Contents& contents) {
@@ -174,6 +180,22 @@ const KeyRecord* KeyRecord::from_bytes(std::string_view bytes, Contents& content
     if (!read_all(bytes, key, contents.grant)) return nullptr;
     for (const Secret& secret : key.secrets) contents.secrets.push_back(secret.digest);
     return copy(bytes);
+}
+
+std::optional<std::uint64_t> KeyRecord::created_seq_in(std::string_view bytes) {
+    KeyState key;
+    std::uint64_t grant = 0;
+    return read_all(bytes, key, grant) ? std::optional(key.created_seq) : std::nullopt;
+}
+
+std::optional<std::string> KeyRecord::scrubbed(std::string_view bytes, const KeySettings& current) {
+    KeyState key;  // its times are stored as distances, which any ID preserves
+    std::uint64_t grant = 0;
+    if (!read_all(bytes, key, grant)) return {};
+    const std::uint32_t outdated = settings_where(
+        [&](const auto& field) { return field.of(key.settings) != field.of(current); });
+    assign_settings(key.settings, {}, outdated & personal_settings);
+    return std::string(encode_record(key, grant));
 }
 
 bool KeyRecord::is_grant(std::string_view bytes) {
@@ -198,13 +220,13 @@ KeyRecord::Head KeyRecord::head() const {
     return {revision, in.number(), *digest_from_bytes(bytes().substr(digest_bytes, digest_bytes))};
 }
 
-std::string_view KeyRecord::owner() const {
-    RecordReader in(bytes());
-    in.bytes(2 * digest_bytes);
-    for (int number = 0; number < 5; ++number) in.number();  // from revision to events_since
-    if (in.number() == 0) pass_grant(in);
-    pass_text(in);
-    return in.bytes(in.number());
+KeyRecord::Creation KeyRecord::creation(const KeyId& id) const {
+    RecordReader in(bytes().substr(2 * digest_bytes));
+    in.number();
+    const std::uint64_t seq = in.number();
+    in.number();
+    const Timestamp time = at_distance(minted_at(id), in.signed_number());
+    return {time, seq - in.number()};
 }
 
 std::uint64_t KeyRecord::flags() const {
@@ -216,6 +238,14 @@ std::uint64_t KeyRecord::flags() const {
 
 bool KeyRecord::has_imported_hash() const {
     return (flags() & imported_hash) != 0;
+}
+
+bool KeyRecord::is_account() const {
+    return (flags() & of_account) != 0;
+}
+
+bool KeyRecord::has_resource() const {
+    return (flags() & with_resource) != 0;
 }
 
 bool KeyRecord::has_allowed_origins() const {

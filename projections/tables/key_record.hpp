@@ -21,6 +21,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -39,6 +41,10 @@ public:
     };
     // Of what bytes() gave once; null if they are not of that shape.
     static const KeyRecord* from_bytes(std::string_view bytes, Contents& contents);
+    // These two take what bytes() gave once, and return nothing if it is not of that shape.
+    static std::optional<std::uint64_t> created_seq_in(std::string_view bytes);
+    // The same record without the personal values that differ from `current`.
+    static std::optional<std::string> scrubbed(std::string_view bytes, const KeySettings& current);
     // Whether a record can name these bytes as its grant.
     static bool is_grant(std::string_view bytes);
     static void operator delete(void* room) { ::operator delete(room); }
@@ -57,8 +63,13 @@ public:
     Head head() const;
     // Whether one of its secrets, ended or not, has that digest.
     bool has_secret(const Digest& digest) const;
-    // KeySettings::owner, without reading the rest.
-    std::string_view owner() const;
+    struct Creation {
+        Timestamp time{};
+        std::uint64_t seq = 0;
+    };
+    Creation creation(const KeyId& id) const;
+    bool is_account() const;
+    bool has_resource() const;
     bool has_allowed_origins() const;
     bool has_imported_hash() const;
 

@@ -22,6 +22,7 @@ inline constexpr std::uint64_t quota_lease = 1U << 11;
 inline constexpr std::uint64_t quota_calendar = 1U << 12;  // in place of a window
 inline constexpr std::uint64_t of_account = 1U << 15;
 
+inline constexpr std::uint64_t with_resource = 1U << 9;
 inline constexpr std::uint64_t imported_hash = 1U << 16;
 
 // Extensions take the free bits from 13 on, in the order of Setting.
@@ -43,7 +44,7 @@ template <class Key, class Visit>
     visit(1U << 5, key.suspended_at);
     visit(1U << 7, key.settings.not_before);
     visit(1U << 8, key.settings.allowed_ranges);
-    visit(1U << 9, key.settings.resource);
+    visit(with_resource, key.settings.resource);
     visit(imported_hash, key.imported_hash);
     for_each_field<first_extension>(
         [&](const auto& field) { visit(extension_flag(field.setting), field.of(key.settings)); });

@@ -133,9 +133,9 @@ void RetentionKeeper::write(std::function<std::optional<LogFault>()> work) {
 ErasureHelp RetentionKeeper::erasure_help(std::function<std::string()> running_backup) {
     return {.write = [this](auto work) { write(std::move(work)); },
             .forget_entries = [this](std::uint64_t seq) { return forget_entries(seq); },
-            .renew_snapshots =
-                [this](std::function<void()> renewed) {
-                    sequencer_.renew_snapshots(std::move(renewed));
+            .scrub_snapshots =
+                [this](const std::set<KeyId>& keys, std::function<void()> scrubbed) {
+                    sequencer_.scrub_snapshots(keys, std::move(scrubbed));
                 },
             .running_backup = std::move(running_backup)};
 }

@@ -187,7 +187,8 @@ asio::awaitable<void> Sequencer::run() {
         const bool works = has_work();
         if (works) co_await run_turn();
         co_await write_snapshot_chunk();
-        if (works || snapshot_) continue;
+        if (may_scrub()) co_await scrub_snapshot_chunk();
+        if (works || snapshot_ || may_scrub()) continue;
         // Whoever makes work posts a wake-up to this thread, and so after this wait has begun.
         work_.expires_at(next_snapshot_at());
         if (has_work()) continue;
@@ -294,24 +295,41 @@ bool Sequencer::is_worth_a_snapshot() const {
 // After so many events; and after fewer when some time has passed, so that a start which follows
 // quiet hours need not replay what came before them.
 bool Sequencer::wants_snapshot() const {
-    if (renewed_ || events_since_snapshot() >= settings_.snapshot_every_events)
+    if (scrubber_) return false;
+    if (events_since_snapshot() >= settings_.snapshot_every_events)
         return disks_().own == DiskLevel::ok;
     return is_worth_a_snapshot() &&
            std::chrono::steady_clock::now() >= last_snapshot_at_ + snapshot_every;
 }
 
 std::chrono::steady_clock::time_point Sequencer::next_snapshot_at() const {
-    if (renewed_) return std::chrono::steady_clock::now() + room_looked_for_every;
+    if (scrubber_) return std::chrono::steady_clock::now() + room_looked_for_every;
     return is_worth_a_snapshot() ? last_snapshot_at_ + snapshot_every
                                  : std::chrono::steady_clock::time_point::max();
 }
 
-void Sequencer::renew_snapshots(std::function<void()> renewed) {
-    asio::post(context_, [this, renewed = std::move(renewed)] {
-        snapshot_.reset();  // it may hold what older ones do
-        renewed_ = renewed;
+void Sequencer::scrub_snapshots(const std::set<KeyId>& keys, std::function<void()> scrubbed) {
+    SnapshotScrubber scrubber(log_, tables_, keys);
+    asio::post(context_, [this, scrubber = std::move(scrubber), scrubbed = std::move(scrubbed)] {
+        scrubber_.emplace(scrubber);
+        scrubbed_ = scrubbed;
         work_.cancel();
     });
+}
+
+// A snapshot that is being written may already hold erased values, so it is finished first.
+bool Sequencer::may_scrub() const {
+    return scrubber_ && !snapshot_ && disks_().own == DiskLevel::ok;
+}
+
+asio::awaitable<void> Sequencer::scrub_snapshot_chunk() {
+    CommitLog::Work step = [this] { return scrubber_->step(); };
+    const std::optional<LogFault> fault = co_await commit_log_.write(std::move(step));
+    if (fault) on_fault_(*fault);
+    if (fault || !scrubber_->is_done()) co_return;
+    scrubber_.reset();
+    last_snapshot_ = newest_snapshot(log_);  // a damaged one was dropped, and needs a successor
+    std::exchange(scrubbed_, nullptr)();
 }
 
 // Between batches, so that neither readers nor commits wait for a snapshot as a whole.
@@ -335,12 +353,9 @@ asio::awaitable<void> Sequencer::write_snapshot_chunk() {
     logger_.info("snapshot_written seq={}", snapshot_->snapshot());
     snapshot_.reset();
     counts_.snapshots += 1;
-    const std::function<void()> renewed = std::exchange(renewed_, nullptr);
-    const std::size_t kept = renewed ? 1 : settings_.snapshots_kept;
-    CommitLog::Work drop = [this, kept] { return drop_old_snapshots(log_, kept); };
+    CommitLog::Work drop = [this] { return drop_old_snapshots(log_, settings_.snapshots_kept); };
     const std::optional<LogFault> fault = co_await commit_log_.write(std::move(drop));
     if (fault) on_fault_(*fault);
-    if (renewed) renewed();
 }
 
 // What a node itself has to say, and how its sequencer sees to it that it is said: uses, reads of

@@ -4,6 +4,7 @@
 #include "ledger/rules/command.hpp"
 #include "ledger/rules/result.hpp"
 #include "projections/replay/snapshot.hpp"
+#include "projections/replay/snapshot_scrubber.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/commit/batch_builder.hpp"
 #include "replication/commit/commit_log.hpp"
@@ -29,6 +30,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -113,10 +115,10 @@ public:
     // called on the ledger thread. Any thread; before the sequencer stops.
     void write_beside(CommitLog::Work work, std::function<void()> written);
 
-    // Writes a snapshot of the tables as they are now, or later, and takes all older ones away.
-    // Waits while the disk is nearly full. Any thread, for one caller at a time; `renewed` is
-    // called on the ledger thread, or never if the sequencer stops before.
-    void renew_snapshots(std::function<void()> renewed);
+    // Runs a SnapshotScrubber for these keys, once no snapshot is being written and the disk isn't
+    // nearly full. Any thread, for one caller at a time; `scrubbed` is called on the ledger thread,
+    // or never if the sequencer stops before.
+    void scrub_snapshots(const std::set<KeyId>& keys, std::function<void()> scrubbed);
 
     // Takes no more, flushes uses and reads, says that it stopped, and lets the context run out.
     // Where nobody can be told for so long, that is left unsaid.
@@ -152,6 +154,8 @@ private:
     bool wants_snapshot() const;
     std::chrono::steady_clock::time_point next_snapshot_at() const;
     boost::asio::awaitable<void> write_snapshot_chunk();
+    bool may_scrub() const;
+    boost::asio::awaitable<void> scrub_snapshot_chunk();
     boost::asio::awaitable<void> flush_uses_regularly();
     void flush_uses();
     void say(Submission own, std::function<void(Submitted)> answer);
@@ -202,7 +206,8 @@ private:
     std::uint64_t last_snapshot_ = 0;
     std::chrono::steady_clock::time_point last_snapshot_at_ = std::chrono::steady_clock::now();
     std::optional<SnapshotWriter> snapshot_;
-    std::function<void()> renewed_;  // who waits for older snapshots to be gone
+    std::optional<SnapshotScrubber> scrubber_;
+    std::function<void()> scrubbed_;
 };
 
 }}  // namespace keyledger::replication

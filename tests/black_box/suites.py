@@ -31,7 +31,7 @@ FULL = (
 UPGRADE = ("rolling_upgrade", "released_*")
 
 # They download whole toolchains.
-LONG = ("generated_clients", "real_witnesses")
+LONG = ("generated_clients", "real_collector", "real_witnesses")
 
 # Each reaches code of the server that the others don't.
 ASAN = (
@@ -60,12 +60,14 @@ ASAN = (
     "old_hashes",
     "portal",
     "portal_limits",
+    "proof_paging",
     "proofs",
     "quarantine",
     "quotas",
     "rate_windows",
     "retention",
     "rotation_and_revocation",
+    "siem",
     "transport",
     "usage",
     "verify_precedence",

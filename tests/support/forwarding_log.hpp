@@ -54,10 +54,7 @@ public:
     std::optional<std::uint64_t> next_personal(std::uint64_t seq) const override {
         return log_.next_personal(seq);
     }
-    std::variant<bool, LogFault> purge(const std::vector<SeqRange>& events,
-                                       std::span<const Family> families) override {
-        return log_.purge(events, families);
-    }
+    std::variant<bool, LogFault> purge() override { return log_.purge(); }
     std::vector<std::string> outdated_files() const override { return log_.outdated_files(); }
 
 private:

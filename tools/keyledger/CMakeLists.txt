@@ -17,6 +17,7 @@ add_library(tools_base STATIC
     cli/token_inspect.cpp
     input/input_file.cpp
     input/json_problem.cpp
+    input/json_sequence.cpp
     input/read_file.cpp
     input/single_byte_text.cpp
     logging/log_line.cpp
@@ -137,6 +138,7 @@ add_library(tools_commands STATIC
     api/request_body.cpp
     audit/audit.cpp
     audit/audit_export.cpp
+    audit/audit_prove.cpp
     audit/audit_report.cpp
     audit/audit_rotate_key.cpp
     audit/audit_verify.cpp
@@ -174,7 +176,10 @@ add_library(tools_commands STATIC
     commands/console_link.cpp
     commands/erasures.cpp
     commands/event_detail.cpp
+    commands/event_delivery.cpp
     commands/events.cpp
+    commands/follow_state.cpp
+    commands/otlp_sink.cpp
     commands/incidents.cpp
     commands/keys.cpp
     commands/keys_like.cpp
@@ -223,6 +228,8 @@ add_library(tools_commands STATIC
     report/csv.cpp
     report/event_reports.cpp
     report/key_reports.cpp
+    report/proof_download.cpp
+    report/proved_events.cpp
     report/report_events.cpp
     report/report_integrity.cpp
     report/report_key_history.cpp

@@ -6,10 +6,11 @@ import re
 from harness.cases import MovedClockCase, usage_counts
 from harness.cluster import NO_ELECTION
 from harness.cluster_cases import ClusterCase
+from harness.forwarding import forwarder_of
 from harness.moved_clock import HOUR
 from harness.program import HarnessError, eventually, run_program
 from harness.terminal import TerminalCase
-from storage.backups import CONFLICT, SUCCESS, USAGE, BackupCase
+from storage.backups import CONFLICT, NOT_FOUND, SUCCESS, USAGE, BackupCase
 
 PATH = "/v1/ledger/retention"
 CHECKS = 3
@@ -128,6 +129,8 @@ class RemovedDetails(BackupCase, TerminalCase, MovedClockCase):
         cls.receipt = cls.server.directory / "receipt"
         cls.receipt.write_bytes(case.receipt_of(cls.use))
         cls.vkey = cls.root.get("/v1/ledger/key").body.decode().strip()
+        (used,) = case.expect(cls.root.get(f"/v1/events?from={cls.use}&limit=1"))["items"]
+        cls.old_state = {"next": cls.use + 1, "previousHash": used["leafHash"], "detailsFrom": 0}
         cls.days = case.usage(cls.key_.id, "?bucket=1d&since=-9d")
         case.expect(cls.root.put(PATH, {"details": "1d", "reason": "a test"}))
         cls.removed = case.remove_details()
@@ -172,6 +175,25 @@ class RemovedDetails(BackupCase, TerminalCase, MovedClockCase):
         self.assertIn(
             "\nkeyledger_summary_mismatch 0\n", self.anonymous.get("/metrics").body.decode()
         )
+
+    def test_a_forwarder_stops_at_removed_checks_until_the_gap_is_accepted(self):
+        until = self.expect(self.root.get(PATH))["removed"]["details"]["until"]
+        forwarder, collector = forwarder_of(self, self.server)
+        forwarder.state.write_text(json.dumps(self.old_state))
+        forwarder.start().exits(NOT_FOUND, f"--accept-gap {until}")
+        forwarder.start("--accept-gap", until - 1).exits(NOT_FOUND)
+        self.assertEqual(collector.messages(), [])
+        forwarder.start("--accept-gap", until).passes(until).stop("warning")
+        self.assertIn("keyledger.KeyRevoked", [r["eventName"] for r in collector.records()])
+        forwarder.state.write_text(json.dumps(self.old_state))
+        forwarder.start("--checks", "none").passes(until).stop()
+
+    def test_a_removal_before_a_forwarders_first_run_never_stops_it(self):
+        forwarder, collector = forwarder_of(self, self.server)
+        collector.answer = lambda message: 400
+        forwarder.start().exits(1, "warning: the retention rule")
+        collector.answer = lambda message: 200
+        forwarder.start().passes(self.removed["seq"]).stop()
 
     def test_a_removed_event_is_gone_and_what_was_proved_of_it_stays_proved(self):
         gone = self.problem(self.entry(self.use), 410, "details_removed")

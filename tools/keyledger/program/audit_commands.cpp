@@ -33,8 +33,20 @@ constexpr CommandFlag verify_flags[] = {
      "Checkpoint that you kept elsewhere; the ledger, export or proof must not be older"},
     {"id", "KEY", "For a proof: the key that it must be about"},
     {"max-age", "DURATION", "For a proof: fail with exit code 6 if it is older than this"},
+    {"since", "TIME", "For a proof: it must have all checks from this time on"},
+    {"until", "TIME", "For a proof: it must have all checks before this time"},
     {"derived", "", "Also verify indexes and snapshots against the events"},
     {"signing-key", "FILE", "Signing key, if not DIR/log.key"},
+};
+
+constexpr CommandFlag prove_flags[] = {
+    {"to", "FILE", "New file for the proof, one page per line [don't save it]"},
+    {"since", "TIME", "Only the checks from this time on, such as -30d"},
+    {"until", "TIME", "Only the checks before this time"},
+    {"no-checks", "", "Only the key's changes"},
+    {"as-of", "SEQ|TIME", "Accept an older seal, if it covers this event or time [now]"},
+    {"key", "VKEY",
+     "Verifier key of the ledger [the server's]; repeat for each key that it has had"},
 };
 
 constexpr CommandFlag receipt_flags[] = {
@@ -54,6 +66,7 @@ constexpr CommandFlag watch_flags[] = {
     {"archive", "DIR", "Export with the events whose details the server has removed"},
 };
 
+constexpr std::string_view report_outputs[] = {"csv"};
 constexpr CommandFlag report_flags[] = {
     {"workspace", "SLUG", "Only this workspace"},
     {"as-of", "SEQ|TIME", "As of this event or time, instead of now"},
@@ -136,6 +149,18 @@ constexpr CommandRow rows[] = {
          "keyledger audit verify --data /var/lib/keyledger --checkpoint kept/checkpoint\n"
          "keyledger audit verify --file export-2026-11 --key keys.example.com/ledger+1c2d...\n",
      .flags = verify_flags},
+    {.run = run_audit_prove,
+     .words = "audit prove",
+     .summary = "Fetch, verify and save the proof of a key's history",
+     .about =
+         "Fetches the proof page by page, so a history can be of any length. Exit code 6 if the\n"
+         "proof is invalid. `audit verify --file` verifies a saved proof offline. Your key needs\n"
+         "the scope events:read; if it is bound to a workspace, add --no-checks.\n",
+     .example = "keyledger audit prove key_01J00000000000000000000000 --to proof.json\n"
+                "keyledger audit prove key_01J00000000000000000000000 --since -30d\n",
+     .flags = prove_flags,
+     .argument = "KEY",
+     .client = ClientUse::reaches},
     {.run = run_audit_verify_receipt,
      .words = "audit verify-receipt",
      .summary = "Verify a receipt, using only the ledger's verifier key",
@@ -211,7 +236,7 @@ constexpr CommandRow rows[] = {
      .client = ClientUse::reaches,
      .argument_words = "inventory dormant over-age no-expiry over-lifetime privileged revocations "
                        "access-log integrity key all",
-     .writes_csv = true},
+     .more_outputs = report_outputs},
     {.run = run_audit_rotate_key,
      .words = "audit rotate-key",
      .summary = "Give a stopped ledger a new signing key",

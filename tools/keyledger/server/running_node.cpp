@@ -107,7 +107,7 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
       disk_(disk),
       logger_(logger),
       end_for_fault_([&logger](const LogFault& fault) { end_for(fault, logger); }),
-      history_(*ledger.opened.log, tables.use_tail()),
+      history_(*ledger.opened.log, tables.use_tail(), &tables.event_index()),
       signal_(signal),
       replica_(replica),
       uses_(threads_, settings.usage.detail),
@@ -150,7 +150,8 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
       application_(tables, signal_, data_, door_,
                    {.log = *ledger.opened.log, .signer = signer_, .sealer = sealer_, .keys = keys_},
                    backups(ledger), portals_,
-                   {settings.limits.body_bytes_max, settings.limits.import_bytes_max}),
+                   {settings.limits.body_bytes_max, settings.limits.import_bytes_max,
+                    settings.limits.bodies_bytes_max}),
       server_(std::move(server)) {
     signer_.set_policy(published_policy(keys_, tables_, outside_witnesses(settings.witness)),
                        witnessed_behind_max(settings.witness));
@@ -166,7 +167,8 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
                              certificates(),
                              witnesses_ ? witnesses_->states() : std::vector<WitnessState>(),
                              disk_.space(), disk_.full_in(), oldest_details(),
-                             webhook_statuses(), newest_backup_.time()});
+                             webhook_statuses(), newest_backup_.time(),
+                             application_.reserved_body_bytes()});
     });
     application_.set_disk([this] { return disk_.space(); });
 }
@@ -229,6 +231,9 @@ std::string RunningNode::begin(const std::vector<std::uint16_t>& ports) {
     say_who_this_is();
     sealer_.start();
     use_indexer_.start();
+    key_indexer_.emplace(tables_, system_clock());
+    index_builder_.emplace(*ledger_.opened.log, tables_, sequencer_,
+                           [this] { return room_for_files(disk_.space()); });
     retention_.start();
     ledger_thread_ = std::thread([this] { run_beside_engines([this] { run_ledger_thread(); }); });
     if (is_alone) begun.get_future().wait();
@@ -377,6 +382,7 @@ void RunningNode::end() {
     server_->stop();
     history_thread_.stop();
     backup_thread_.stop();
+    index_builder_.reset();
     if (member_) retention_.stop();
     if (member_) sealer_.stop();
     if (member_) sequencer_.stop();
@@ -388,6 +394,7 @@ void RunningNode::end() {
     write_unsaid_file(settings_.data, sequencer_.take_unsaid(), logger_);
     // Over the event that says that it stopped.
     signer_.stop();
+    key_indexer_.reset();
     use_indexer_.stop();
 }
 

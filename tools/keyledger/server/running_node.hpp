@@ -14,6 +14,8 @@
 #include "replication/notices/notice_raiser.hpp"
 #include "replication/retention/retention_keeper.hpp"
 #include "replication/sequencer/head_sealer.hpp"
+#include "replication/sequencer/index_builder.hpp"
+#include "replication/sequencer/key_indexer.hpp"
 #include "replication/sequencer/sequencer.hpp"
 #include "replication/sequencer/use_indexer.hpp"
 #include "tools/keyledger/server/newest_backup.hpp"
@@ -108,6 +110,8 @@ private:
     CheckpointSigner signer_;
     HeadSealer sealer_;
     UseIndexer use_indexer_;
+    std::optional<IndexBuilder> index_builder_;
+    std::optional<KeyIndexer> key_indexer_;
     RetentionKeeper retention_;
     const Checker checker_;
     const CallerTrust trust_;

@@ -7,6 +7,8 @@ export interface ClientOptions {
     timeout?: number | undefined;
     /** Attempts after the first. Default: 2. */
     retries?: number | undefined;
+    /** Returns the W3C `traceparent` header for a call. A change is recorded with its trace ID. */
+    traceparent?: (() => string | null | undefined) | undefined;
     fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
 }
 export interface RequestOptions extends Pick<ClientOptions, "timeout" | "retries"> {

@@ -3,6 +3,8 @@ import { KeyledgerError, UnavailableError } from "./errors.js";
 const UNAVAILABLE = [408, 502, 503, 504];
 // These routes ignore Idempotency-Key, so a retry would take effect twice.
 const NOT_REPEATABLE = /(:test|:transfer|\/backups|\/introspect|[/-]sessions)$/;
+// A traceparent may come from the application's own clients, so it must never make a call fail.
+const SAFE_TRACEPARENT = /^[!-~]{55,512}$/;
 export class Transport {
     #urls;
     #token;
@@ -62,6 +64,11 @@ export class Transport {
             headers.set("if-match", `"${options.ifMatch}"`);
         if (method !== "GET")
             headers.set("idempotency-key", idempotencyKeyOf(options) ?? uniqueId());
+        if (!headers.has("traceparent")) {
+            const trace = this.#options.traceparent?.() ?? "";
+            if (SAFE_TRACEPARENT.test(trace))
+                headers.set("traceparent", trace);
+        }
         return headers;
     }
     async #attempt(url, init, timeout, signal) {
