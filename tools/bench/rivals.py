@@ -159,7 +159,8 @@ class Postgres(Rival):
             shutil.chown(self.directory, "nobody")
             self.directory.parent.chmod(0o711)
         data = self.directory / "data"
-        run([POSTGRES / "initdb", "-D", data, "-U", "bench", "-A", "trust"], user=self.user)
+        if not data.exists():
+            run([POSTGRES / "initdb", "-D", data, "-U", "bench", "-A", "trust"], user=self.user)
 
     def start(self):
         super().start()

@@ -88,9 +88,11 @@ class Keyledger:
         root_token=None,
         listen="127.0.0.1:0",
         program=BINARY,
+        environment=None,
     ):
         self.directory, self.core, self.listen = directory, core, listen
         self.program = program
+        self.environment = clean_environment() | (environment or {})
         self.data = directory / "ledger"
         self.arguments, self.wrapper = list(arguments), list(wrapper)
         self.process, self.root_token = None, root_token
@@ -107,7 +109,7 @@ class Keyledger:
             capture_output=True,
             text=True,
             timeout=START_SECONDS,
-            env=clean_environment(),
+            env=self.environment,
         )
         if made.returncode != 0:
             raise Failure(f"init: {made.stderr.strip()}")
@@ -119,6 +121,7 @@ class Keyledger:
             pinned(self.core, [*self.wrapper, *serve, *self.arguments]),
             self.directory / "keyledger.log",
             stdout=subprocess.PIPE,
+            env=self.environment,
         )
         try:
             self.port = self._ready_port()
@@ -138,6 +141,10 @@ class Keyledger:
                 return int(found.group(1))
             time.sleep(0.02)
         raise Failure(f"keyledger did not become ready:\n{self.process.said()}")
+
+    @property
+    def pid(self):
+        return self.process.child.pid
 
     @property
     def url(self):
