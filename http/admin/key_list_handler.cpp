@@ -241,6 +241,13 @@ bool fill_page(const AdminDoor& door, const std::optional<AskedMoment>& as_of, L
         // Before the moment is chosen: the index then knows every value that a key has had since.
         if (!index_terms(door.tables(), listing.entry, listing.query.terms)) return true;
         if (!choose_moment(door, as_of, listing)) return false;
+        if (as_of && !(listing.query.terms.empty() && listing.query.status.statuses.empty())) {
+            const Tables& tables = door.tables();
+            const auto reading = tables.former_values().read_on(door.history().log(), tables);
+            if (reading == FormerValues::Reading::unfinished) return true;
+            if (reading == FormerValues::Reading::complete)
+                add_former_values(tables, listing.entry, listing.query);
+        }
         if (listing.filter.customer && listing.position != 0)
             listing.position = place_behind(own_places(door, listing), listing.position);
         // A cursor names no end at 0, since nothing is left there.

@@ -106,6 +106,14 @@ void write_groups(JsonWriter& writer, const UseGroups& groups, UseGrouping group
     writer.end_array();
 }
 
+// Nothing while the index is being built, and for `system`, which has no sums.
+std::optional<UsageBuckets> indexed_usage(const Tables& tables, const WorkspaceEntry& workspace,
+                                          const UsageQuestion& question) {
+    if (workspace.slug == system_slug) return {};
+    return tables.event_index().usage(workspace.number, question.width, question.since,
+                                      question.until, tables.applied());
+}
+
 // Adds the usage of some keys from `place` on, and returns where to go on. Console sessions are no
 // keys that anybody has made, and an account's rows repeat the cost of its keys.
 std::optional<std::size_t> add_usage_of_keys(std::map<Timestamp, UsageCounts>& sums,
@@ -178,6 +186,10 @@ asio::awaitable<void> show_workspace_usage(AdminDoor& door, Exchange& exchange,
     const WorkspaceEntry& entry = door.tables().workspace(workspace);
     std::size_t place = 0;
     const auto count_more = [&] {
+        if (std::optional<UsageBuckets> indexed = indexed_usage(door.tables(), entry, question)) {
+            sums = *std::move(indexed);
+            return false;
+        }
         const auto next = add_usage_of_keys(sums, door, entry, question, place);
         place = next.value_or(place);
         return next.has_value();

@@ -58,6 +58,14 @@ bool index_terms(const Tables& tables, const WorkspaceEntry& workspace,
     });
 }
 
+void add_former_values(const Tables& tables, const WorkspaceEntry& workspace, KeyQuery& query) {
+    const FormerValues& former = tables.former_values();
+    const std::uint64_t seq = query.moment.seq;
+    for (Term& term : query.terms) term.former = former.lost_after(workspace, term, seq);
+    if (query.status.statuses == std::vector{KeyStatus::suspended})
+        query.among = former.suspended_by(workspace, seq);
+}
+
 // A small workspace is indexed in one step when it is asked for. Scopes wait for that too, since a
 // key can have very many.
 bool update_key_indexes(const Tables& tables, const WorkspaceEntry& workspace,
@@ -119,7 +127,7 @@ void KeySearch::advance() {
     };
     StatusFilter status = query_.status;
     if (query_.is_past) status.unused_since.reset();  // the tree knows only the newest uses
-    bool has_more = true;
+    bool has_more = !query_.among || narrow(next_among(*query_.among, order, found.number));
     for (const Term& term : query_.terms)
         has_more = has_more && narrow(next_of_term(term, found.number));
     if (!has_more ||

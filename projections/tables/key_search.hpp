@@ -17,6 +17,7 @@ struct KeyQuery {
     // Set this unless index_terms() had finished before `moment.seq` was chosen.
     bool is_past = false;
     KeyOrder order = KeyOrder::oldest;
+    FormerValues::Places among{};  // if known, no other key matches
 };
 
 // `owner` is tidied().
@@ -28,6 +29,10 @@ Term scope_term(std::string_view scope);
 // Makes the index ready for these terms, one step at a time. True once it is.
 bool index_terms(const Tables& tables, const WorkspaceEntry& workspace,
                  const std::vector<Term>& terms);
+
+// Narrows a search of the past to the keys that can have matched then. It needs a complete reading
+// of the former values, made after index_terms() had finished and the moment was chosen.
+void add_former_values(const Tables& tables, const WorkspaceEntry& workspace, KeyQuery& query);
 
 // Takes one step of a pass that brings the usual indexes of a workspace up to date. True at its
 // end.
