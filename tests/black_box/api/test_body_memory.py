@@ -64,7 +64,7 @@ class BodyMemory(ClusterCase):
         node = self.leader
         self.stall_imports(node, 5)
         self.assert_no_room(self.begin(node, self.imports, MIB).answer())
-        _, token = self.key(node, self.home)
+        token = self.key(node, self.home).token
         check = self.begin(node, "/v1/verify")
         check.send(b"10000\r\n" + padded({"token": token}, 0x10000) + b"\r\n0\r\n\r\n")
         self.assertTrue(self.expect(check.answer())["valid"])
@@ -74,7 +74,7 @@ class BodyMemory(ClusterCase):
 
     def test_small_revocations_need_no_room(self):
         node = self.leader
-        _, token = self.key(node, self.home)
+        token = self.key(node, self.home).token
         for _ in range(7):
             self.begin(node, "/v1/tokens:revoke", 8 * MIB)
         wait_until_reserved(node, 56 * MIB)
