@@ -53,6 +53,7 @@ struct EventQuestion {
     Page page;
     EventRange range;
     std::optional<bool> follow;
+    bool progress = false;
     EventFilter filter;
 };
 
@@ -76,12 +77,14 @@ EventQuestion read_question(QueryReader& query, const Caller& caller, Timestamp 
     if (question.range.order == EventOrder::newest && question.follow.value_or(false))
         query.add_fault("follow", FieldProblem::both_fields, {"order=newest, follow"});
     question.filter = read_event_filter(query, now);
+    question.filter.format = read_event_format(query);
+    question.progress = query.boolean("progress").value_or(false);
     question.filter.bound_workspace = caller.authority.bound_workspace;
     return question;
 }
 
 // As long as the filter lasts.
-HistoryView view_of(const EventFilter& filter, std::uint64_t begin, std::uint64_t newest) {
+HistoryView noted_view(const EventFilter& filter, std::uint64_t begin, std::uint64_t newest) {
     HistoryView view{.route = "/v1/events", .from = begin, .until = newest};
     if (filter.key) view.of_key = *filter.key;
     if (filter.workspace) view.of_workspace = *filter.workspace;
@@ -98,12 +101,43 @@ void append_key_event(JsonWriter& writer, const History& history, const KeyId& k
     writer.raw(event);
 }
 
+// A page of what a search finds up to `newest`. It may be short, or empty, and still say where the
+// next one begins.
+struct EventPage {
+    std::size_t limit;
+    std::uint64_t newest;
+    std::string body{};
+    JsonWriter writer{body};
+    std::size_t shown = 0, looked = 0;
+
+    // One turn on the history thread; returns whether another is needed.
+    bool fill(EventSearch& search) {
+        if (looked == 0) writer.begin_object().key("items").begin_array();
+        bool at_end = false;
+        std::string event;
+        for (std::size_t found = 0; found < events_per_slice && shown < limit; ++found) {
+            event.clear();
+            const EventSearch::Step step = search.step(newest, event);
+            at_end = step.at_end || search.is_at_end(newest);
+            if (!step.seq) break;
+            writer.raw(event);
+            ++shown;
+        }
+        looked += events_per_slice;
+        if (!at_end && shown < limit && looked < events_per_page_max) return true;
+        writer.end_array();
+        write_next_cursor(writer, at_end ? std::nullopt : std::optional(search.next()));
+        writer.end_object();
+        return false;
+    }
+};
+
 }  // namespace
 
 asio::awaitable<void> AuditHandlers::events(Exchange& exchange, const Caller& caller) {
     QueryReader query(exchange.request.query,
                       {"from", "limit", "cursor", "type", "key", "workspace", "actor", "since",
-                       "until", "follow", "order"});
+                       "until", "follow", "order", "format", "checks", "personal", "progress"});
     EventQuestion question = read_question(query, caller, door_.now());
     if (answer_faults(exchange, query)) co_return;
     const Format format = format_of(exchange.request);
@@ -116,22 +150,28 @@ asio::awaitable<void> AuditHandlers::events(Exchange& exchange, const Caller& ca
     }
     const std::uint64_t newest = door_.tables().applied();
     std::optional<EventSearch> begun;
-    const auto begin = [&] { begun.emplace(door_, question.filter, question.range); };
-    co_await door_.history_thread().once(begin);
+    EventPage page{.limit = question.page.limit, .newest = newest};
+    const auto search_on = [&] {
+        if (!begun && question.filter.format.identify_ledger(door_.history()))
+            begun.emplace(door_, question.filter, question.range);
+        return begun && format == Format::page && page.fill(*begun);
+    };
+    co_await door_.history_thread().run(search_on);
+    if (!begun) co_return answer_unavailable(exchange, ApiError::unavailable);
     EventSearch& search = *begun;
     const std::uint64_t whole_from = search.whole_from();
     std::uint64_t shown_from = search.begin();
-    HistoryView view = view_of(question.filter, search.begin(), newest);
+    HistoryView view = noted_view(question.filter, search.begin(), newest);
     if (format == Format::page) {
-        std::string body;
-        view.events = co_await append_page(body, search, question.page.limit, newest);
+        view.events = page.shown;
         if (newest_first) shown_from = search.next();
-        answer_json(exchange, 200, std::move(body));
+        answer_json(exchange, 200, std::move(page.body));
     } else {
         EventStreamSettings settings;
         const bool is_ndjson = format == Format::ndjson;
         settings.framing = is_ndjson ? EventFraming::ndjson : EventFraming::server_sent;
         settings.follow = question.follow.value_or(!is_ndjson && !newest_first);
+        settings.reports_progress = question.progress && is_ndjson && !newest_first;
         if (query.has("limit")) settings.limit = question.page.limit;
         Response& response = exchange.response;
         response.content_type = is_ndjson ? "application/x-ndjson" : "text/event-stream";
@@ -141,34 +181,6 @@ asio::awaitable<void> AuditHandlers::events(Exchange& exchange, const Caller& ca
     }
     tell_removed_details(exchange, shown_from, whole_from);
     door_.note_read(caller, query, view);
-}
-
-asio::awaitable<std::size_t> AuditHandlers::append_page(std::string& body, EventSearch& search,
-                                                        std::size_t limit, std::uint64_t newest) {
-    JsonWriter writer(body);
-    writer.begin_object().key("items").begin_array();
-    std::size_t shown = 0;
-    bool at_end = false;
-    std::size_t looked = 0;
-    const auto look_on = [&] {
-        for (std::size_t found = 0; found < events_per_slice && shown < limit; ++found) {
-            std::string event;
-            const EventSearch::Step step = search.step(newest, event);
-            at_end = step.at_end;
-            if (!step.seq) break;
-            writer.raw(event);
-            ++shown;
-        }
-        // A page may be short, or empty, and still say where the next one begins.
-        looked += events_per_slice;
-        return !at_end && shown < limit && looked < events_per_page_max;
-    };
-    co_await door_.history_thread().run(look_on);
-    writer.end_array();
-    write_next_cursor(
-        writer, at_end || search.is_at_end(newest) ? std::nullopt : std::optional(search.next()));
-    writer.end_object();
-    co_return shown;
 }
 
 asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange, const Caller& caller) {

@@ -21,10 +21,6 @@ public:
     boost::asio::awaitable<void> key_events(Exchange& exchange, const Caller& caller);
 
 private:
-    // A page of what is found up to `newest`; returns how many events it shows.
-    boost::asio::awaitable<std::size_t> append_page(std::string& body, EventSearch& search,
-                                                    std::size_t limit, std::uint64_t newest);
-
     AdminDoor& door_;
     AppliedSignal& signal_;
 };

@@ -1,6 +1,8 @@
 #include "http/audit/event_query.hpp"
 
 #include "ledger/rules/sign_in.hpp"
+#include "projections/tables/index_feed.hpp"
+#include "replication/retention/details_remover.hpp"
 
 #include <algorithm>
 #include <array>
@@ -13,8 +15,8 @@ namespace {
 const std::string_view uses_type = type_name(KeysUsed{});
 
 // Every type that an event can have, in the order of EventBody.
-const auto type_names = []<std::size_t... index>(std::index_sequence<index...>) {
-    return std::array{type_name(EventBody(std::in_place_index<index>))...};
+constexpr auto stored_event_kinds = []<std::size_t... index>(std::index_sequence<index...>) {
+    return std::array{&std::variant_alternative_t<index, AnyFact>::event_kind...};
 }
 (std::make_index_sequence<stored_kinds>());
 
@@ -26,13 +28,39 @@ std::optional<KeyId> read_key_id(QueryReader& query, std::string_view name) {
     return id;
 }
 
+bool asks_for_type(const EventFilter& filter, std::string_view type) {
+    return filter.types.empty() || std::ranges::count(filter.types, type) > 0;
+}
+
+// The classes of the index that together have all events of the filter.
+std::vector<EventClass> asked_classes(const EventFilter& filter) {
+    const EventClass checks = class_of(KeysUsed{});
+    std::vector<EventClass> classes{EventClass::lasting, EventClass::reads, EventClass::leases,
+                                    checks};
+    const bool only_confined = filter.bound_workspace == system_slug;
+    if (!filter.types.empty() || only_confined) {
+        classes.clear();
+        for (std::size_t type = 0; type < stored_kinds; ++type) {
+            const EventKind& kind = *stored_event_kinds[type];
+            const bool is_visible = !only_confined || kind.confined || kind.name == uses_type;
+            if (is_visible && asks_for_type(filter, kind.name))
+                classes.push_back(static_cast<EventClass>(type));
+        }
+    }
+    if (filter.format.checks == ShownChecks::all) return classes;
+    std::erase_if(classes, [](EventClass events) { return details_of(events) == Details::uses; });
+    if (filter.format.checks == ShownChecks::denied && asks_for_type(filter, uses_type))
+        classes.push_back(EventClass::denials);
+    return classes;
+}
+
 }  // namespace
 
 EventFilter read_event_filter(QueryReader& query, Timestamp now) {
     EventFilter filter;
     filter.types = query.list("type");
     const auto is_type = [](const std::string& name) {
-        return std::ranges::find(type_names, name) != type_names.end();
+        return std::ranges::count(stored_event_kinds, name, &EventKind::name) > 0;
     };
     if (!std::ranges::all_of(filter.types, is_type)) {
         query.add_fault("type", FieldProblem::not_one_of,
@@ -55,15 +83,58 @@ EventOrder read_event_order(QueryReader& query) {
 EventSearch::EventSearch(const AdminDoor& door, EventFilter filter, const EventRange& range)
     : door_(door), filter_(std::move(filter)), order_(range.order), begin_(range.begin) {
     const std::uint64_t applied = door_.tables().applied();
-    const auto first_at = [&](Timestamp time) {
-        const auto earlier = door_.history().seq_at(time - Duration(1), applied);
-        return earlier ? *earlier + 1 : 0;
-    };
-    if (filter_.since) begin_ = std::max(begin_, first_at(*filter_.since));
+    if (filter_.since) begin_ = std::max(begin_, first_at(*filter_.since, applied));
     next_ = begin_;
     if (order_ == EventOrder::oldest) return;
     next_ = std::min(range.end.value_or(applied + 1), applied + 1);
-    if (filter_.until) next_ = std::min(next_, first_at(*filter_.until));
+    if (filter_.until) next_ = std::min(next_, first_at(*filter_.until, applied));
+}
+
+std::uint64_t EventSearch::first_at(Timestamp time, std::uint64_t newest) const {
+    const auto earlier = door_.history().seq_at(time - Duration(1), newest);
+    return earlier ? *earlier + 1 : 0;
+}
+
+// The index follows sessions as they were created. Older versions also let administrators turn a
+// key into a session afterwards, and the events of such a key are listed only under its own ID.
+std::vector<KeyId> EventSearch::listed_actors() const {
+    std::vector<KeyId> actors{filter_.actor.value_or(KeyId{})};
+    if (!filter_.actor) return actors;
+    const EventIndex& index = door_.tables().event_index();
+    IndexCursor forgeries(index);
+    forgeries.add({.events = EventClass::forged_sign_ins});
+    for (SeqRange rest{0, index.end()}; const auto seq = forgeries.first_in(rest);) {
+        const std::optional<PastEvent> change = door_.history().event(*seq);
+        if (const KeyId* key = change ? key_of(change->event.body) : nullptr)
+            actors.push_back(*key);
+        rest.from = *seq + 1;
+    }
+    return actors;
+}
+
+void EventSearch::choose_lists() {
+    const Tables& tables = door_.tables();
+    const auto& slug = filter_.workspace ? filter_.workspace : filter_.bound_workspace;
+    const auto retention = tables.retention();
+    const auto has_removed = [&](Details details) { return retention->removal(details).until > 0; };
+    lists_.reset();
+    if (filter_.types.empty() && !slug && !filter_.actor &&
+        filter_.format.checks == ShownChecks::all && !has_removed(Details::uses) &&
+        !has_removed(Details::reads))
+        return;
+    // An index that is behind may not know of all forged sessions.
+    if (filter_.actor && tables.event_index().end() <= *chosen_at_) return;
+    lists_.emplace(tables.event_index());
+    if (filter_.bound_workspace && slug != filter_.bound_workspace) return;
+    const std::uint32_t workspace = slug ? workspace_in_index(tables, *slug) : 0;
+    const std::vector<KeyId> actors = listed_actors();
+    for (const EventClass events : asked_classes(filter_)) {
+        // Lists of removed events stay until they are compacted.
+        std::uint64_t from = 0;
+        if (const auto details = details_of(events); details && has_removed(*details))
+            from = DetailsRemover::removed_until(door_.history().log(), *details);
+        for (const KeyId& actor : actors) lists_->add({events, workspace, actor}, from);
+    }
 }
 
 bool EventSearch::shows_row(const UseRow& row) const {
@@ -94,10 +165,7 @@ bool EventSearch::is_asked_actor(const Actor& actor) const {
 bool EventSearch::matches(const Event& event) const {
     if (std::holds_alternative<EventRemoved>(event.body)) return false;
     const Envelope& envelope = event.envelope;
-    const bool is_asked =
-        filter_.types.empty() ||
-        std::ranges::find(filter_.types, type_name(event.body)) != filter_.types.end();
-    if (!is_asked) return false;
+    if (!asks_for_type(filter_, type_name(event.body))) return false;
     if (filter_.since && envelope.time < *filter_.since) return false;
     if (filter_.actor && !is_asked_actor(envelope.actor)) return false;
     if (const auto* used = std::get_if<KeysUsed>(&event.body)) {
@@ -111,26 +179,23 @@ bool EventSearch::matches(const Event& event) const {
 }
 
 bool EventSearch::show(std::uint64_t seq, std::string& out) {
-    const std::optional<PastEvent> past = door_.history().event(seq);
-    if (!past) return false;
-    is_over_ = filter_.until && past->event.envelope.time >= *filter_.until;
-    if (is_over_ || !matches(past->event)) return false;
-    append_event(out, past->event, past->leaf,
-                 [this](const UseRow& row) { return shows_row(row); });
-    return true;
+    std::optional<PastEvent> past = door_.history().event(seq);
+    if (!past || !matches(past->event)) return false;
+    return filter_.format.append(out, *std::move(past),
+                                 [this](const UseRow& row) { return shows_row(row); });
 }
 
 // Administrators cause no uses, and to read the history is no event of a key.
 std::uint64_t EventSearch::whole_from() const {
     const auto retention = door_.tables().retention();
     const auto is_asked = [this](const EventBody& body) {
-        return filter_.types.empty() ||
-               std::ranges::find(filter_.types, type_name(body)) != filter_.types.end();
+        return asks_for_type(filter_, type_name(body));
     };
     const bool has_uses =
         is_asked(KeysUsed{}) || is_asked(QuotaLeased{}) || is_asked(QuotaReturned{});
     std::uint64_t whole_from = 0;
-    if (has_uses && !filter_.actor) whole_from = retention->removal(Details::uses).until;
+    if (has_uses && !filter_.actor && filter_.format.checks != ShownChecks::none)
+        whole_from = retention->removal(Details::uses).until;
     const bool has_notices =
         !filter_.actor && (is_asked(NoticeRaised{}) || is_asked(DeliveriesStated{}));
     if ((is_asked(HistoryRead{}) || has_notices) && !filter_.key)
@@ -138,57 +203,61 @@ std::uint64_t EventSearch::whole_from() const {
     return whole_from;
 }
 
+std::optional<std::uint64_t> EventSearch::next_listed(SeqRange range) {
+    if (range.from >= range.until) return {};
+    if (order_ == EventOrder::oldest) return lists_ ? lists_->first_in(range) : range.from;
+    return lists_ ? lists_->last_in(range) : range.until - 1;
+}
+
 // A key's events have an index of their own, and those of its life another.
-KeyEvents EventSearch::of_key() const {
+std::optional<std::uint64_t> EventSearch::next_of_key(SeqRange range) {
+    const auto is_outside = [&](auto seq) { return seq < range.from || seq >= range.until; };
+    std::erase_if(key_events_, is_outside);
+    if (!key_events_.empty()) return key_events_.back();
     const bool with_uses =
-        filter_.types.empty() || std::ranges::find(filter_.types, uses_type) != filter_.types.end();
-    return with_uses ? KeyEvents::with_leases : KeyEvents::life_cycle;
-}
-
-EventSearch::Step EventSearch::step_along_key(std::uint64_t newest, std::string& out) {
-    const std::vector<std::uint64_t> seqs =
-        door_.history().key_events(*filter_.key, next_, events_per_slice, of_key());
-    for (const std::uint64_t seq : seqs) {
-        if (seq > newest) break;
-        next_ = seq + 1;
-        if (show(seq, out)) return {seq, false};
-        if (is_over_) return {{}, true};
+        asks_for_type(filter_, uses_type) && filter_.format.checks != ShownChecks::none;
+    const KeyEvents which = with_uses ? KeyEvents::with_uses : KeyEvents::life_cycle;
+    const History& history = door_.history();
+    if (order_ == EventOrder::oldest) {
+        key_events_ = history.key_events(*filter_.key, range.from, events_per_slice, which);
+        std::ranges::reverse(key_events_);
+    } else {
+        key_events_ =
+            history.newest_key_events(*filter_.key, range.until, events_per_slice, which);
     }
-    const bool at_end = seqs.size() < events_per_slice || seqs.back() > newest;
-    if (at_end) next_ = std::max(next_, newest + 1);
-    return {{}, at_end};
-}
-
-EventSearch::Step EventSearch::step_back_along_key(std::string& out) {
-    const std::vector<std::uint64_t> seqs =
-        door_.history().newest_key_events(*filter_.key, next_, events_per_slice, of_key());
-    for (auto seq = seqs.rbegin(); seq != seqs.rend() && *seq >= begin_; ++seq) {
-        next_ = *seq;
-        if (show(*seq, out)) return {*seq, false};
-    }
-    const bool at_end = seqs.size() < events_per_slice || seqs.front() <= begin_;
-    if (at_end) next_ = begin_;
-    return {{}, at_end};
-}
-
-EventSearch::Step EventSearch::step_back(std::string& out) {
-    if (filter_.key) return step_back_along_key(out);
-    for (std::size_t looked = 0; looked < events_per_slice && next_ > begin_; ++looked) {
-        --next_;
-        if (show(next_, out)) return {next_, false};
-    }
-    return {{}, next_ <= begin_};
+    std::erase_if(key_events_, is_outside);
+    return key_events_.empty() ? std::nullopt : std::optional(key_events_.back());
 }
 
 EventSearch::Step EventSearch::step(std::uint64_t newest, std::string& out) {
-    if (order_ == EventOrder::newest) return step_back(out);
-    if (filter_.key) return step_along_key(newest, out);
-    for (std::size_t looked = 0; looked < events_per_slice && next_ <= newest; ++looked) {
-        const std::uint64_t seq = next_++;
-        if (show(seq, out)) return {seq, false};
-        if (is_over_) return {{}, true};
+    const bool ascends = order_ == EventOrder::oldest;
+    // New events may create the workspace, remove details, or reach the end of the period.
+    if (!chosen_at_ || newest > *chosen_at_) {
+        chosen_at_ = newest;
+        choose_lists();
+        end_ = filter_.until && ascends ? first_at(*filter_.until, newest) : newest + 1;
     }
-    return {{}, next_ > newest};
+    for (std::size_t looked = 0; looked < events_per_slice; ++looked) {
+        const SeqRange rest = ascends ? SeqRange{next_, end_} : SeqRange{begin_, next_};
+        std::optional<std::uint64_t> seq = next_listed(rest);
+        if (seq && filter_.key) {
+            // The two indexes take turns to skip ahead, until they agree.
+            const std::uint64_t listed = *seq;
+            seq = next_of_key(ascends ? SeqRange{listed, end_} : SeqRange{begin_, listed + 1});
+            if (seq && *seq != listed) {
+                next_ = ascends ? *seq : *seq + 1;
+                continue;
+            }
+        }
+        if (!seq) {
+            next_ = ascends ? std::max(next_, end_) : std::min(next_, begin_);
+            is_over_ = end_ <= newest;
+            return {{}, true};
+        }
+        next_ = ascends ? *seq + 1 : *seq;
+        if (show(*seq, out)) return {seq, false};
+    }
+    return {};
 }
 
 }}  // namespace keyledger::http

@@ -1,8 +1,10 @@
 #pragma once
 // Which events are asked for, and finding them.
 
+#include "http/audit/event_format.hpp"
 #include "http/door/admin_door.hpp"
 #include "projections/export/event_json.hpp"
+#include "projections/indexes/index_cursor.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -27,6 +29,7 @@ struct EventFilter {
     std::optional<Timestamp> since, until;
     // A caller that is bound to a workspace sees that one's events, and of uses its keys' rows.
     std::optional<std::string> bound_workspace;
+    EventFormat format{};
 };
 
 // Reads type, key, workspace, actor, since, until; faults are noted in the query.
@@ -43,7 +46,8 @@ struct EventRange {
         end;  // behind the last one; newest first alone, which begins there
 };
 
-// Walks the ledger and shows what matches. Used by one thread at a time.
+// Reads the events that the indexes suggest, and shows those that match.
+// Used by one thread at a time.
 class EventSearch {
 public:
     EventSearch(const AdminDoor& door, EventFilter filter, const EventRange& range);
@@ -71,10 +75,11 @@ public:
     std::uint64_t whole_from() const;
 
 private:
-    Step step_along_key(std::uint64_t newest, std::string& out);
-    Step step_back(std::string& out);
-    Step step_back_along_key(std::string& out);
-    KeyEvents of_key() const;
+    void choose_lists();
+    std::vector<KeyId> listed_actors() const;
+    std::optional<std::uint64_t> next_listed(SeqRange range);
+    std::optional<std::uint64_t> next_of_key(SeqRange range);
+    std::uint64_t first_at(Timestamp time, std::uint64_t newest) const;
     bool show(std::uint64_t seq, std::string& out);
     bool matches(const Event& event) const;
     bool is_asked_actor(const Actor& actor) const;
@@ -86,6 +91,10 @@ private:
     std::uint64_t begin_;
     std::uint64_t next_ = 0;
     bool is_over_ = false;
+    std::optional<IndexCursor> lists_;  // none if the index can't narrow the search
+    std::optional<std::uint64_t> chosen_at_;  // the newest event when the lists were chosen
+    std::vector<std::uint64_t> key_events_;  // read ahead; the next one is last
+    std::uint64_t end_ = 0;  // oldest first: the end of the events that may match so far
     mutable std::map<KeyId, bool> is_asked_actor_;  // of the keys that were met
 };
 

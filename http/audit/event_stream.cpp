@@ -51,7 +51,17 @@ asio::awaitable<std::string> EventStream::next() {
         is_cut_ = !door_.authenticator().still_holds(reader_, "events:read");
         if (is_cut_) co_return std::string();
         bool more = false;
-        const auto look_on = [&] { more = gather(newest, piece); };
+        const auto look_on = [&] {
+            const std::uint64_t begin = std::min(search_.next(), newest + 1);
+            more = gather(newest, piece);
+            if (!settings_.reports_progress) return;
+            const SearchedSlice slice{.begin = begin,
+                                      .end = std::min(search_.next(), newest + 1),
+                                      .details_from = search_.whole_from(),
+                                      .is_caught_up = !more,
+                                      .is_past_until = search_.is_over()};
+            progress_.add_lines(piece, slice, door_.history());
+        };
         co_await door_.history_thread().once(look_on);
         if (!piece.empty()) co_return piece;
         if (more) {
@@ -68,6 +78,7 @@ asio::awaitable<std::string> EventStream::next() {
             if (left.count() <= 0) co_return piece;
             wait = std::min(wait, std::chrono::ceil<std::chrono::milliseconds>(left));
         }
+        wait = std::min(wait, progress_.longest_wait());
         const bool came = co_await signal_.wait(search_.next(), wait);
         if (!came && signal_.stopped()) co_return std::string();
     }

@@ -1,6 +1,7 @@
 #pragma once
 // Events as a stream that may follow the ledger: a line each (NDJSON), or server-sent events.
 
+#include "http/audit/event_progress.hpp"
 #include "http/audit/event_query.hpp"
 #include "http/wire/body_stream.hpp"
 #include "replication/commit/applied_signal.hpp"
@@ -17,6 +18,7 @@ struct EventStreamSettings {
     EventFraming framing = EventFraming::ndjson;
     bool follow = false;  // goes on when new events come
     std::size_t limit = std::numeric_limits<std::size_t>::max();
+    bool reports_progress = false;
 };
 
 // Lives on the session's thread; what it was made of outlives it.
@@ -42,6 +44,7 @@ private:
     EventSearch search_;
     EventStreamSettings settings_;
     Authority reader_;  // whose stream it is: it ends when that credential may read no more
+    EventProgress progress_;
     bool is_cut_ = false;
 };
 

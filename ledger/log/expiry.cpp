@@ -32,6 +32,15 @@ bool tells_of_removed(std::string_view key, std::string_view value, const RowTim
 
 }  // namespace
 
+std::optional<std::uint64_t> listed_from(std::string_view index_key, const RowTimes& times) {
+    if (index_key.size() <= u64_bytes) return {};
+    const auto kind = static_cast<IndexRow>(index_key.front());
+    if (kind == IndexRow::lasting_list) return 0;
+    if (kind == IndexRow::uses_list) return times.uses_from;
+    if (kind == IndexRow::reads_list) return times.reads_from;
+    return {};
+}
+
 bool is_expired(Family family, std::string_view key, std::string_view value,
                 const RowTimes& times) {
     if (family == Family::usage) {
@@ -41,6 +50,13 @@ bool is_expired(Family family, std::string_view key, std::string_view value,
     if (family == Family::idempotency) {
         const auto row = decode_idempotency_row(value);
         return row && row->time <= times.now - idempotency_kept;
+    }
+    if (family == Family::index) {
+        if (const auto from = listed_from(key, times))
+            return load_u64(key.substr(key.size() - u64_bytes)) <= *from;
+        if (!key.starts_with(static_cast<char>(IndexRow::sum))) return false;
+        const auto bucket = parse_usage_row_key(key.substr(1));
+        return bucket && is_expired_bucket(*bucket, times);
     }
     if (family == Family::history) return tells_of_removed(key, value, times);
     return false;

@@ -19,7 +19,20 @@ struct RowTimes {
     Timestamp now{};              // the ledger's time
     Timestamp details_from{};     // midnight: the details of earlier uses were removed by a rule,
     std::uint64_t uses_from = 0;  // and with them the events before this one that told of them
+    std::uint64_t reads_from = 0;  // the events of the stream `audit` before this one were removed
 };
+
+// The first byte of a key in Family::index. The key of a list ends with the end of its segment,
+// and that of a sum continues like the key of a `usage` row.
+enum class IndexRow : char {
+    lasting_list = 'l',
+    reads_list = 'r',
+    sum = 's',
+    times = 't',
+    uses_list = 'u'
+};
+// The first event that the row still has to list. Nothing if it is no list.
+std::optional<std::uint64_t> listed_from(std::string_view index_key, const RowTimes& times);
 
 // True if the row's time is over: a `usage` bucket of a minute or an hour that ended as long ago,
 // or an `idempotency` row of that age; and what tells of removed details, but for the daily numbers

@@ -3,6 +3,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/log/file_checksum.hpp"
 
+#include <rocksdb/convenience.h>
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
 #include <rocksdb/file_checksum.h>
@@ -55,6 +56,20 @@ void allow_file_deletions(auto& database) {
         (void)database.EnableFileDeletions(false);
     else
         (void)database.EnableFileDeletions();
+}
+
+// RocksDB deletes a file of level 0 only if it is the oldest. Without DeleteFile, the files stay
+// until they are compacted.
+rocksdb::Status delete_level_zero(auto& database) {
+    rocksdb::Status status;
+    if constexpr (requires { database.DeleteFile(""); }) {
+        rocksdb::ColumnFamilyMetaData column;
+        database.GetColumnFamilyMetaData(&column);
+        const auto& files = column.levels.front().files;
+        for (auto file = files.rbegin(); status.ok() && file != files.rend(); ++file)
+            status = database.DeleteFile(file->name);
+    }
+    return status;
 }
 
 // Of what stood in the files when it was made; they stay until it goes.
@@ -111,6 +126,19 @@ std::map<std::string, std::uint32_t> checksums_of_files(rocksdb::DB& database) {
 // It looks through the whole directory when files may be deleted again.
 void delete_unneeded_files(rocksdb::DB& database) {
     const FilesKept kept(database);
+}
+
+// The range tombstone is in the file that goes last, so a crash leaves all rows or none.
+rocksdb::Status clear_default_column(rocksdb::DB& database) {
+    rocksdb::ColumnFamilyHandle* const column = database.DefaultColumnFamily();
+    rocksdb::Status status = database.DeleteRange(synced_write(), column, "", "\xff");
+    if (status.ok()) status = database.Flush(rocksdb::FlushOptions(), column);
+    if (status.ok()) status = database.PauseBackgroundWork();
+    if (!status.ok()) return status;
+    status = rocksdb::DeleteFilesInRange(&database, column, nullptr, nullptr);
+    if (status.ok()) status = delete_level_zero(database);
+    (void)database.ContinueBackgroundWork();
+    return status.ok() ? database.EnableAutoCompaction({column}) : status;
 }
 
 }}  // namespace keyledger::ledger

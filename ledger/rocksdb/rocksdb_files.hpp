@@ -26,4 +26,8 @@ std::map<std::string, std::uint32_t> checksums_of_files(rocksdb::DB& database);
 // so by itself, but for hours it overlooks an empty write-ahead log from before it was opened.
 void delete_unneeded_files(rocksdb::DB& database);
 
+// Empties the default column family, which can't be dropped, without reading its files. Nothing
+// else may write meanwhile.
+rocksdb::Status clear_default_column(rocksdb::DB& database);
+
 }}  // namespace keyledger::ledger

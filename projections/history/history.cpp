@@ -344,8 +344,9 @@ std::vector<std::pair<std::uint64_t, EmptyScopes>> History::empty_scopes(std::st
 }
 
 std::optional<std::uint64_t> History::seq_at(Timestamp time, std::uint64_t newest) const {
-    std::uint64_t first_later = newest + 1;
-    std::uint64_t low = 0;
+    const auto indexed = index_ ? index_->first_after(time) : EventIndex::TimeBound{};
+    std::uint64_t low = std::min(indexed.seq, newest + 1);
+    std::uint64_t first_later = indexed.is_found ? low : newest + 1;
     while (low < first_later) {
         const std::uint64_t middle = low + (first_later - low) / 2;
         const std::optional<PastEvent> read = event(middle);

@@ -6,6 +6,7 @@
 #include "ledger/rules/event.hpp"
 #include "ledger/rules/key_state.hpp"
 #include "ledger/rules/workspace.hpp"
+#include "projections/indexes/event_index.hpp"
 #include "projections/indexes/use_tail.hpp"
 
 #include <cstddef>
@@ -46,8 +47,10 @@ enum class KeyEvents : std::uint8_t {
 // Any thread. Reads the disk, or its cache.
 class History {
 public:
-    // Both outlive it. `tail` has the uses that the log's rows do not hold yet.
-    History(const EventLog& log, const UseTail& tail) : log_(log), tail_(tail) {}
+    // All outlive it. `tail` has the uses that the log's rows do not hold yet. An index only makes
+    // seq_at faster.
+    History(const EventLog& log, const UseTail& tail, const EventIndex* index = nullptr)
+        : log_(log), tail_(tail), index_(index) {}
 
     const EventLog& log() const { return log_; }
 
@@ -121,6 +124,7 @@ private:
 
     const EventLog& log_;
     const UseTail& tail_;
+    const EventIndex* index_;
 };
 
 }}  // namespace keyledger::projections

@@ -17,7 +17,7 @@ namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::size_t block_uses = 4096;
-constexpr std::string_view end_row = "uses.end";
+constexpr std::string_view uses_end_row = "uses.end";
 
 // The event that fills a block runs over its end by at most so many rows.
 constexpr std::size_t block_slack = 512;
@@ -215,12 +215,12 @@ std::vector<RecordedUse> uses_of(std::span<const KeyId> keys, const UseTail::Blo
 }
 
 std::uint64_t use_rows_end(const EventLog& log) {
-    const std::optional<std::string> row = log.row(Family::meta, end_row);
+    const std::optional<std::string> row = log.row(Family::meta, uses_end_row);
     return row && row->size() == 8 ? load_u64(*row) : 0;
 }
 
 Row use_rows_end_row(std::uint64_t end) {
-    Row row{Family::meta, std::string(end_row), {}};
+    Row row{Family::meta, std::string(uses_end_row), {}};
     append_u64(row.value, end);
     return row;
 }
@@ -235,7 +235,7 @@ std::optional<LogFault> write_use_rows(EventLog& log, UseTail& tail) {
         RowWriter writer(sink, lists_uses);
         each_key(uses, [&](std::span<RecordedUse> key) { writer.write_history(key); });
         each_key(uses, [&](std::span<RecordedUse> key) { writer.write_usage(key); });
-        sink(Family::meta, end_row, use_rows_end_row(end).value);
+        sink(Family::meta, uses_end_row, use_rows_end_row(end).value);
     });
     if (!fault) tail.drop_before(end);
     return fault;

@@ -106,6 +106,7 @@ std::optional<LogFault> clear_derived(EventLog& log) {
     for (const Family family : derived_families) {
         if (auto fault = log.clear(family)) return fault;
     }
+    if (auto fault = log.clear(Family::index)) return fault;  // IndexBuilder fills it again
     return log.clear(Family::snapshots);
 }
 

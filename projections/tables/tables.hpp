@@ -12,7 +12,9 @@
 #include "ledger/rules/retention.hpp"
 #include "ledger/rules/webhook.hpp"
 #include "ledger/rules/workspace.hpp"
+#include "projections/indexes/event_index.hpp"
 #include "projections/indexes/use_tail.hpp"
+#include "projections/tables/former_values.hpp"
 #include "projections/tables/grants.hpp"
 #include "projections/tables/growing_array.hpp"
 #include "projections/tables/key_record.hpp"
@@ -164,6 +166,9 @@ public:
     const OldHashIndex& old_hashes() const { return old_hashes_; }
     // Filled on demand, by the thread that needs it.
     TermIndex& terms() const { return terms_; }
+    FormerValues& former_values() const { return former_values_; }
+    // Empty unless an IndexBuilder runs.
+    EventIndex& event_index() const { return event_index_; }
 
     // --- the ledger thread ---
     // `event` is the one at next_seq(); anything else is a bug. Shows what a command does to a key
@@ -282,6 +287,8 @@ private:
     UseTail use_tail_;
     SecretUses secret_uses_;
     mutable TermIndex terms_;
+    mutable EventIndex event_index_;
+    mutable FormerValues former_values_;
     OriginIndex origins_;
     OldHashIndex old_hashes_;
     std::atomic<std::uint64_t> applied_{0};

@@ -16,6 +16,7 @@ void Applier::show(std::span<const SealedEvent> events) {
     for (const SealedEvent& sealed : events) {
         if (is_flush(sealed.event)) give_way();
         tables_.apply(sealed.event, sealed.leaf);
+        feed_.offer(sealed.event, sealed.leaf);
     }
     tables_.publish();
     log_.set_ledger_time(tables_.ledger_time());

@@ -2,6 +2,7 @@
 // Makes visible what is committed and in the log.
 
 #include "ledger/log/event_log.hpp"
+#include "projections/tables/index_feed.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/commit/applied_signal.hpp"
 #include "replication/commit/growing_batch.hpp"
@@ -14,7 +15,7 @@ namespace keyledger { inline namespace replication {
 class Applier {
 public:
     Applier(EventLog& log, Tables& tables, AppliedSignal& signal)
-        : log_(log), tables_(tables), signal_(signal) {}
+        : log_(log), tables_(tables), signal_(signal), feed_(log, tables, tables.event_index()) {}
 
     // The events from tables.next_seq() on. Every look-up that begins after it shows them, and
     // whoever waits for them is woken.
@@ -24,6 +25,7 @@ private:
     EventLog& log_;
     Tables& tables_;
     AppliedSignal& signal_;
+    IndexFeed feed_;
 };
 
 }}  // namespace keyledger::replication

@@ -8,6 +8,7 @@
 #include "ledger/base/thread_pace.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_commit_log.hpp"
+#include "replication/sequencer/index_builder.hpp"
 #include "replication/sequencer/sequencer.hpp"
 #include "replication/sequencer/use_indexer.hpp"
 #include "tools/bench/record_ledger.hpp"
@@ -71,6 +72,9 @@ public:
             });
         });
         started_.get_future().wait();
+        builder_.emplace(log, tables, sequencer_, [] { return ~std::uint64_t{0}; });
+        while (tables.event_index().end() <= tables.applied())
+            std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
 
     // Keeps one flush waiting while another is committed. Returns rows per second.
@@ -96,6 +100,7 @@ public:
         const std::clock_t before = std::clock();
         indexer_.stop();
         const std::clock_t indexing = std::clock() - before;
+        builder_.reset();
         sequencer_.stop();
         thread_.join();
         return static_cast<double>(indexing) / CLOCKS_PER_SEC;
@@ -111,6 +116,7 @@ private:
     RaftCommitLog commit_log_;
     Sequencer sequencer_;
     UseIndexer indexer_;
+    std::optional<IndexBuilder> builder_;
     std::promise<void> started_;
     std::thread thread_;
 };

@@ -9,6 +9,7 @@ namespace keyledger { inline namespace tools {
 std::vector<Family> families_made_anew() {
     std::vector<Family> families(std::begin(derived_families), std::end(derived_families));
     families.push_back(Family::snapshots);
+    families.push_back(Family::index);
     return families;
 }
 

@@ -31,8 +31,21 @@ class Agreement(Feature):
             if ours != theirs
         ]
 
+    def wrong_searches(self) -> list[str]:
+        """Compares each node's index with its unfiltered list of events."""
+        wrong = []
+        for node in self.world.nodes:
+            events = self.world.items("/v1/events", node=node)
+            for name in sorted({event["type"] for event in events}):
+                found = self.world.items("/v1/events", f"type={name}", node)
+                seqs = [event["seq"] for event in found if event["seq"] <= events[-1]["seq"]]
+                if seqs != [event["seq"] for event in events if event["type"] == name]:
+                    wrong.append(f"{name} on port {node.port}")
+        return wrong
+
     def check(self) -> None:
         assert_settles(self.differences)
+        assert_settles(self.wrong_searches)
 
     def check_disks(self) -> None:
         for node in self.world.nodes:

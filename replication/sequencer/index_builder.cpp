@@ -1,0 +1,80 @@
+#include "replication/sequencer/index_builder.hpp"
+
+#include "ledger/base/thread_pace.hpp"
+#include "projections/tables/index_feed.hpp"
+
+#include <chrono>
+#include <condition_variable>
+#include <future>
+#include <memory>
+#include <mutex>
+#include <utility>
+
+namespace keyledger { inline namespace replication {
+
+IndexBuilder::IndexBuilder(EventLog& log, const Tables& tables, Sequencer& sequencer,
+                           std::function<std::uint64_t()> room)
+    : log_(log),
+      tables_(tables),
+      sequencer_(sequencer),
+      room_(std::move(room)),
+      thread_([this](const std::stop_token& stop) { run(stop); }) {}
+
+void IndexBuilder::run(const std::stop_token& stop) {
+    begin_thread("index", Pace::patient);
+    if (!open()) return;
+    IndexFeed feed(log_, tables_, tables_.event_index());
+    std::mutex mutex;
+    std::unique_lock lock(mutex);
+    std::condition_variable_any stopped;
+    while (!stop.stop_requested()) {
+        log_.set_reads_from(tables_.retention()->removal(Details::reads).until);
+        const bool has_more =
+            feed.catch_up(tables_.applied() + 1) ||
+            tables_.former_values().read_on(log_, tables_) == FormerValues::Reading::unfinished;
+        if (!has_more) stopped.wait_for(lock, stop, std::chrono::seconds(1), [] { return false; });
+        store_segments();
+        give_way();
+    }
+}
+
+// Rows that don't belong to this log's events are deleted first.
+bool IndexBuilder::open() {
+    const std::uint64_t end = stored_index_end(log_);
+    const RowRange all{Family::index, "", "\xff"};
+    bool is_stale = false;
+    log_.rows(all.family, all.from, all.until, [&](std::string_view, std::string_view) {
+        is_stale = end == 0;
+        return false;
+    });
+    if (is_stale && !write({.erased = {all}, .written = {}})) return false;
+    tables_.event_index().open(log_, end);
+    return true;
+}
+
+void IndexBuilder::store_segments() {
+    const auto write_if_room = [this](const std::vector<Row>& rows) {
+        std::uint64_t bytes = 0;
+        for (const Row& row : rows) bytes += row.key.size() + row.value.size();
+        return bytes <= room_() && write({.erased = {}, .written = rows});
+    };
+    while (tables_.event_index().store_segment(write_if_room)) give_way();
+}
+
+// The rows follow their events in the write-ahead log, so no crash leaves the index ahead of them.
+// The sequencer reports a fault.
+bool IndexBuilder::write(const RowChanges& changes) {
+    const auto done = std::make_shared<std::promise<void>>();
+    const std::future<void> finished = done->get_future();
+    bool is_written = false;
+    const auto work = [&] {
+        std::optional<LogFault> fault = log_.change(changes, Durability::deferred);
+        is_written = !fault;
+        return fault;
+    };
+    sequencer_.write_beside(work, [done] { done->set_value(); });
+    finished.wait();
+    return is_written;
+}
+
+}}  // namespace keyledger::replication
