@@ -9,6 +9,7 @@ environment variable DRIVER, serves HTTP on 127.0.0.1 and prints `listening PORT
     url, token      of the client
     timeout         seconds for each attempt
     retries         optional; absent means the library's default
+    traceparent     optional: what the client's function of that name returns
     check           the middleware's verify options: workspace, scopes, cost, environment...
     onUnavailable   optional: "deny" or "allow"
     proxies         optional: how many reverse proxies append to X-Forwarded-For
@@ -41,6 +42,7 @@ import concurrent.futures
 import http.client
 
 from gateways.preflights import PERMISSION, PREFLIGHT, cors_headers
+from harness.forwarding import TRACE, TRACEPARENT
 from harness.lossy_proxy import LossyProxy
 from harness.program import eventually, free_port
 
@@ -284,6 +286,12 @@ class ClientCases(GuardCases):
     def run_example(self, source, code, environment):
         """Installs the library afresh from `source`, runs `code` and returns what it printed."""
         raise NotImplementedError
+
+    def test_a_traceparent_is_passed_on_and_a_broken_one_fails_no_call(self):
+        for traceparent, is_valid in ((TRACEPARENT, True), (TRACEPARENT + "\n鍵", False)):
+            key = self.customer()
+            self.driver(traceparent=traceparent).do("revokeKey", id=key.id, body={})
+            self.assertEqual(self.history(key.id)[-1]["requestId"] == TRACE, is_valid)
 
     def test_the_readme_example_runs_after_a_fresh_install(self):
         code = code_blocks(self.readme, self.language)[0]

@@ -13,6 +13,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -23,6 +24,10 @@ type Client struct {
 	HTTP    *http.Client
 	Timeout time.Duration // of one attempt, 2 s by default; the context limits the whole call
 	Retries int           // after the first attempt, 2 by default
+
+	// Traceparent returns the W3C traceparent header for a call, or "". A change is recorded with
+	// its trace ID.
+	Traceparent func(context.Context) string
 
 	url, token string
 	invalid    error
@@ -83,6 +88,9 @@ func headerOf(options []Option) http.Header {
 	return header
 }
 
+// A traceparent may come from the application's own clients, so it must never make a call fail.
+var safeTraceparent = regexp.MustCompile(`^[!-~]{55,512}$`)
+
 // Call sends a request to any route. It encodes in as JSON and decodes the response into out;
 // either may be nil. If out is a *[]byte, it receives the response as it is.
 func (c *Client) Call(
@@ -102,6 +110,11 @@ func (c *Client) Call(
 	}
 	if c.token != "" {
 		header.Set("Authorization", "Bearer "+c.token)
+	}
+	if c.Traceparent != nil && header.Get("Traceparent") == "" {
+		if trace := c.Traceparent(ctx); safeTraceparent.MatchString(trace) {
+			header.Set("Traceparent", trace)
+		}
 	}
 	var random [17]byte
 	if _, err := rand.Read(random[:]); err != nil {

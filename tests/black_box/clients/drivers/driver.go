@@ -112,7 +112,7 @@ func outcome(result any, err error) object {
 func main() {
 	settings := decode[struct {
 		URL, Token, OnUnavailable string
-		Preflight                 string
+		Preflight, Traceparent    string
 		EarlierHeaders            map[string]string
 		Retries                   *int
 		Proxies, Timeout          int
@@ -120,6 +120,9 @@ func main() {
 	}]([]byte(os.Getenv("DRIVER")))
 	kl := keyledger.New(settings.URL, settings.Token)
 	kl.Timeout = time.Duration(settings.Timeout) * time.Second
+	if settings.Traceparent != "" {
+		kl.Traceparent = func(context.Context) string { return settings.Traceparent }
+	}
 	if settings.Retries != nil {
 		kl.Retries = *settings.Retries
 	}

@@ -13,7 +13,8 @@ from keyledger import ASGIMiddleware, Keyledger, KeyledgerError, Unavailable, WS
 
 settings = json.loads(os.environ["DRIVER"])
 retries = {"retries": settings["retries"]} if "retries" in settings else {}
-kl = Keyledger(settings["url"], settings["token"], timeout=settings["timeout"], **retries)
+trace = {"traceparent": lambda: settings["traceparent"]} if "traceparent" in settings else {}
+kl = Keyledger(settings["url"], settings["token"], timeout=settings["timeout"], **retries, **trace)
 errors, handled = [], []
 options = settings["check"] | {
     "on_error": errors.append,

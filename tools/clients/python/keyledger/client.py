@@ -9,10 +9,11 @@ import functools
 import json
 import logging
 import random
+import re
 import ssl
 import time
 import uuid
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Unpack, cast
 from urllib.parse import quote, urlencode
@@ -22,6 +23,8 @@ from .errors import KeyledgerError, Unavailable
 from .transport import Transport, close_all
 
 UNAVAILABLE = (408, 502, 503, 504)
+# A traceparent may come from the application's own clients, so it must never make a call fail.
+SAFE_TRACEPARENT = re.compile(r"[!-~]{55,512}")
 Verdict = schema.VerifyAllowed | schema.VerifyDenied
 
 
@@ -51,6 +54,7 @@ class Keyledger:
     """Safe for threads. Keyword arguments and results have the API's field names.
 
     `url` is http://, https:// or unix:/path. `timeout` limits connecting and each read, in seconds.
+    `traceparent` returns that W3C header for each call; a change is recorded with its trace ID.
     """
 
     def __init__(
@@ -61,6 +65,7 @@ class Keyledger:
         timeout: float = 2.0,
         retries: int = 2,
         ssl_context: ssl.SSLContext | None = None,
+        traceparent: Callable[[], str | None] | None = None,
     ) -> None:
         token = (token or "").strip()
         if not (token.isascii() and token.isprintable()):
@@ -68,6 +73,7 @@ class Keyledger:
         self._transport = Transport(url, timeout, ssl_context)
         self._headers = {"Authorization": f"Bearer {token}"} if token else {}
         self._retries = retries
+        self._traceparent = traceparent
 
     def close(self) -> None:
         """Closes idle connections."""
@@ -91,6 +97,8 @@ class Keyledger:
         if method not in ("GET", "HEAD"):
             # Every attempt has the same key and bytes, so the server applies the change once.
             sent["Idempotency-Key"] = idempotency_key or str(uuid.uuid4())
+        if self._traceparent and SAFE_TRACEPARENT.fullmatch(trace := self._traceparent() or ""):
+            sent["Traceparent"] = trace
         sent |= {name.title(): value for name, value in (headers or {}).items()}
         if parameters := {
             name: json.dumps(value) if isinstance(value, bool) else value

@@ -11,6 +11,8 @@ export interface ClientOptions {
   timeout?: number | undefined;
   /** Attempts after the first. Default: 2. */
   retries?: number | undefined;
+  /** Returns the W3C `traceparent` header for a call. A change is recorded with its trace ID. */
+  traceparent?: (() => string | null | undefined) | undefined;
   fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
 }
 
@@ -35,6 +37,8 @@ type Attempt = { value: unknown } | { error: KeyledgerError; retryAfter?: number
 const UNAVAILABLE = [408, 502, 503, 504];
 // These routes ignore Idempotency-Key, so a retry would take effect twice.
 const NOT_REPEATABLE = /(:test|:transfer|\/backups|\/introspect|[/-]sessions)$/;
+// A traceparent may come from the application's own clients, so it must never make a call fail.
+const SAFE_TRACEPARENT = /^[!-~]{55,512}$/;
 
 export class Transport {
   readonly #urls: string[];
@@ -87,6 +91,10 @@ export class Transport {
     if (options.body !== undefined) headers.set("content-type", "application/json");
     if (options.ifMatch !== undefined) headers.set("if-match", `"${options.ifMatch}"`);
     if (method !== "GET") headers.set("idempotency-key", idempotencyKeyOf(options) ?? uniqueId());
+    if (!headers.has("traceparent")) {
+      const trace = this.#options.traceparent?.() ?? "";
+      if (SAFE_TRACEPARENT.test(trace)) headers.set("traceparent", trace);
+    }
     return headers;
   }
 
