@@ -160,6 +160,10 @@ bool restore(Event& event, std::string_view personal) {
     return fits && !entry && personal.empty();
 }
 
+void clear_erasable_values(Event& event) {
+    each_erasable(event, [](Place, Erasable& erasable) { erasable.value.clear(); });
+}
+
 void each_erased(const Event& event,
                  const std::function<void(std::string_view name, std::uint32_t row)>& visit) {
     each_erasable(event, [&](Place place, const Erasable& erasable) {

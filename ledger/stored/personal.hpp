@@ -23,6 +23,9 @@ std::string commit(Event& event, Random& salts);
 // values in order, or one does not fit its commitment; `event` is then of no use. Any thread.
 bool restore(Event& event, std::string_view personal);
 
+// Empties every erasable value, without marking it as erased.
+void clear_erasable_values(Event& event);
+
 // Visits the values that a decoded event has lost, by the names and rows of PersonalValue.
 void each_erased(const Event& event,
                  const std::function<void(std::string_view name, std::uint32_t row)>& visit);

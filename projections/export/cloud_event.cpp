@@ -40,7 +40,7 @@ std::string subject_of(const Event& event) {
 }  // namespace
 
 void append_cloud_event(std::string& out, const Event& event, const Digest& leaf_hash,
-                        const Uuid& ledger) {
+                        const Uuid& ledger, PersonalData personal) {
     const Envelope& envelope = event.envelope;
     const bool by_admin = envelope.actor.kind == ActorKind::admin_key;
     JsonWriter writer(out);
@@ -59,7 +59,7 @@ void append_cloud_event(std::string& out, const Event& event, const Digest& leaf
     if (by_admin) writer.field("authid", to_text(envelope.actor.id));
     if (!envelope.request_id.empty()) writer.field("correlationid", envelope.request_id);
     std::string data;
-    append_event(data, event, leaf_hash);
+    append_event(data, event, leaf_hash, {}, personal);
     writer.key("data").raw(data).end_object();
 }
 

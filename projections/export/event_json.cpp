@@ -18,10 +18,14 @@ std::string_view origin_text(Origin origin) {
     return origin == Origin::account ? "account" : origin == Origin::imported ? "import" : "mint";
 }
 
+constexpr std::uint32_t redacted_settings = personal_settings | bit_of(Setting::allowed_ranges) |
+                                            bit_of(Setting::allowed_origins) |
+                                            bit_of(Setting::resource);
+
 class EventWriter {
 public:
-    EventWriter(std::string& out, const RowFilter& shows_row)
-        : writer_(out), shows_row_(shows_row) {}
+    EventWriter(std::string& out, const RowFilter& shows_row, PersonalData personal)
+        : writer_(out), shows_row_(shows_row), is_redacted_(personal == PersonalData::redacted) {}
 
     void write(const Event& event, const Digest& leaf_hash) {
         const Envelope& envelope = event.envelope;
@@ -43,6 +47,7 @@ public:
         writer_.end_object();
         writer_.field("leafHash", to_base64(view_of(leaf_hash)));
         write_texts(writer_.key("erased"), erased_);
+        if (is_redacted_) writer_.field("redacted", true);
         writer_.end_object();
     }
 
@@ -283,8 +288,10 @@ private:
     // Writes the fields in the set `which`, and notes the erased ones under the pointer `place`.
     void stated_settings(const StatedSettings& settings, std::uint32_t which,
                          std::string_view place) {
-        write_settings(writer_, settings, which);
+        const std::uint32_t hidden = is_redacted_ ? which & redacted_settings : 0;
+        write_settings(writer_, settings, which & ~hidden);
         for_each_field([&]<class Field>(const Field& field) {
+            if (field.is_in(hidden)) write_text_or_null(writer_.key(field.name), "");
             if constexpr (Field::is_personal) {
                 if (field.is_in(which) && field.of(settings).erased)
                     erased_.emplace_back(place).append(field.name);
@@ -314,14 +321,24 @@ private:
 
     JsonWriter writer_;
     const RowFilter& shows_row_;
+    bool is_redacted_;
     std::vector<std::string> erased_;
 };
 
 }  // namespace
 
+void redact(Event& event) {
+    clear_erasable_values(event);
+    if (auto* used = std::get_if<KeysUsed>(&event.body)) {
+        for (UseRow& row : used->rows) row.resource.clear();
+    } else if (auto* read = std::get_if<HistoryRead>(&event.body)) {
+        read->filter.clear();
+    }
+}
+
 void append_event(std::string& out, const Event& event, const Digest& leaf_hash,
-                  const RowFilter& shows_row) {
-    EventWriter(out, shows_row).write(event, leaf_hash);
+                  const RowFilter& shows_row, PersonalData personal) {
+    EventWriter(out, shows_row, personal).write(event, leaf_hash);
 }
 
 }}  // namespace keyledger::projections

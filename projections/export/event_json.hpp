@@ -16,12 +16,18 @@ inline constexpr unsigned event_version = 1;  // of all types so far
 // must not see what others did.
 using RowFilter = std::function<bool(const UseRow&)>;
 
+enum class PersonalData : std::uint8_t { shown, redacted };
+
+// Removes the texts that may name a person. Write the result with PersonalData::redacted, which
+// also hides a key's allowed addresses, origins and resource: an empty list would mean "any".
+void redact(Event& event);
+
 // Appends {seq, id, type, version, time, workspace, stream, revision, actor: {kind, id, address},
 // requestId, reason, data, leafHash, erased}. `stream` is a key's id or `uses`, `audit`, `ledger`;
 // data holds a new thing's values, or `before` and `after` of what changed. A value that was erased
 // is null, and `erased` lists its place in the event as RFC 6901 writes it.
 void append_event(std::string& out, const Event& event, const Digest& leaf_hash,
-                  const RowFilter& shows_row = {});
+                  const RowFilter& shows_row = {}, PersonalData personal = PersonalData::shown);
 
 // {kind, id, address}
 void write_actor(JsonWriter& writer, const Actor& actor);

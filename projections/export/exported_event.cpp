@@ -1,7 +1,5 @@
 #include "projections/export/exported_event.hpp"
 
-#include "projections/export/event_json.hpp"
-
 namespace keyledger { inline namespace projections {
 
 std::optional<ExportFormat> parse_export_format(std::string_view name) {
@@ -12,16 +10,16 @@ std::optional<ExportFormat> parse_export_format(std::string_view name) {
 }
 
 void append_exported(std::string& out, ExportFormat format, const Event& event,
-                     const Digest& leaf_hash, const Uuid& ledger) {
+                     const Digest& leaf_hash, const Uuid& ledger, PersonalData personal) {
     switch (format) {
         case ExportFormat::ndjson:
-            append_event(out, event, leaf_hash);
+            append_event(out, event, leaf_hash, {}, personal);
             return;
         case ExportFormat::cloudevents:
-            append_cloud_event(out, event, leaf_hash, ledger);
+            append_cloud_event(out, event, leaf_hash, ledger, personal);
             return;
         case ExportFormat::ocsf:
-            append_ocsf_event(out, event, leaf_hash, ledger);
+            append_ocsf_event(out, event, leaf_hash, ledger, personal);
             return;
     }
 }

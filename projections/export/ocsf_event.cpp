@@ -130,15 +130,15 @@ public:
     OcsfWriter(std::string& out, const Event& event, const Activity& activity)
         : writer_(out), event_(event), activity_(activity) {}
 
-    void write(const Digest& leaf_hash, const Uuid& ledger) {
+    void write(const Digest& leaf_hash, const Uuid& ledger, PersonalData personal) {
         writer_.begin_object();
         write_classification();
         write_metadata(ledger);
         write_actor();
-        write_source();
+        write_source(personal);
         write_class_members();
         std::string whole;
-        append_event(whole, event_, leaf_hash);
+        append_event(whole, event_, leaf_hash, {}, personal);
         writer_.key("unmapped").raw(whole).end_object();
     }
 
@@ -196,11 +196,11 @@ private:
         writer_.end_object();
     }
 
-    void write_source() {
+    void write_source(PersonalData personal) {
         const std::string& address = event_.envelope.actor.address.value;
         writer_.key("src_endpoint").begin_object();
         if (address.empty())
-            writer_.field("name", "not recorded");
+            writer_.field("name", personal == PersonalData::redacted ? "redacted" : "not recorded");
         else
             writer_.field("ip", address);
         writer_.end_object();
@@ -264,8 +264,8 @@ private:
 }  // namespace
 
 void append_ocsf_event(std::string& out, const Event& event, const Digest& leaf_hash,
-                       const Uuid& ledger) {
-    OcsfWriter(out, event, activity_of(event.body)).write(leaf_hash, ledger);
+                       const Uuid& ledger, PersonalData personal) {
+    OcsfWriter(out, event, activity_of(event.body)).write(leaf_hash, ledger, personal);
 }
 
 }}  // namespace keyledger::projections

@@ -11,6 +11,7 @@
 #include "ledger/values/old_hash.hpp"
 #include "ledger/values/scope.hpp"
 #include "ledger/values/secret.hpp"
+#include "ledger/values/trace_context.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -156,5 +157,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     check_bytes(text);
     check_utf8(text);
     check_mentions(text);
+    if (const auto id = trace_id_in(text)) require(is_trace_id(*id) && *id == text.substr(3, 32));
     return 0;
 }

@@ -33,8 +33,9 @@ TEST_CASE("the scripts of all shells know every command and flag") {
             INFO(flag.name);
             CHECK(bash.find("--" + flag.name) != bash.npos);
             CHECK(zsh.find("'*--" + flag.name) != zsh.npos);
-            CHECK(fish.find("'__keyledger_runs " + std::string(row.words) + "' -l " + flag.name) !=
-                  fish.npos);
+            std::string condition = "__keyledger_runs " + std::string(row.words);
+            if (row.words == "events") condition += "; and not __keyledger_runs events forward";
+            CHECK(fish.find("'" + condition + "' -l " + flag.name) != fish.npos);
         }
     }
 }

@@ -166,11 +166,11 @@ ApiAccess api_access(const CommandLine& line) {
     access.authority = line.value("ca").value_or(environment("KEYLEDGER_CA"));
     read_token(line, access);
     const std::string format = line.value("output").value_or("json");
-    const bool has_csv = line.command->writes_csv;
-    const bool is_csv = has_csv && format == "csv";
-    if (!is_csv && format != "json" && format != "ndjson" && format != "table") {
-        access.problem = "--output: must be json, ndjson" + std::string(has_csv ? ", csv" : "") +
-                         " or table";
+    const std::vector<std::string> outputs = outputs_of(*line.command);
+    if (std::ranges::count(outputs, format) == 0) {
+        access.problem = "--output: must be " + outputs.front();
+        for (std::size_t i = 1; i < outputs.size(); ++i)
+            access.problem += (i + 1 == outputs.size() ? " or " : ", ") + outputs[i];
         if (format == "csv" && line.command->words == "keys list")
             access.problem += "; `keyledger audit report inventory -o csv` writes all keys as CSV";
     }

@@ -249,6 +249,10 @@ ParsedCommandLine line_of(const CLI::App& root, const Leaf& leaf) {
     if (has_secret(root, line)) {
         return usage("keyledger " + std::string(leaf.row->words) + std::string(secret_given));
     }
+    // The first of two words may be a command too, and flags given to it would be ignored.
+    const CLI::App* const parent = leaf.app->get_parent();
+    if (parent != &root && !parent->parse_order().empty())
+        return usage("keyledger " + std::string(leaf.row->words) + ": put flags after both words");
     parsed.problem = take_unknown(root, leaf, line);
     if (parsed.problem.empty()) parsed.problem = fault_of_line(*leaf.row, line);
     if (!parsed.problem.empty()) parsed.exit_code = ExitCode::usage;
@@ -291,6 +295,13 @@ std::vector<CommandFlag> flags_of(const CommandRow& row) {
     if (use != ClientUse::reaches) append_flags(out, answer_flags);
     append_flags(out, connection_flags);
     return out;
+}
+
+std::vector<std::string> outputs_of(const CommandRow& row) {
+    std::vector<std::string> outputs{"json", "ndjson"};
+    for (const std::string_view output : row.more_outputs) outputs.emplace_back(output);
+    outputs.emplace_back("table");
+    return outputs;
 }
 
 bool takes_flag(const CommandRow& row, std::string_view name) {

@@ -51,7 +51,7 @@ struct CommandRow {
     std::string_view argument_words = {};  // what it may be, for completion; empty: anything
     // A stray argument of such a command may be a token, so no message repeats it.
     bool reads_token = false;
-    bool writes_csv = false;  // --output also accepts csv
+    std::span<const std::string_view> more_outputs{};  // formats beside json, ndjson and table
 };
 
 // A table must have the commands `help` and `version`, and outlive the lines parsed with it.
@@ -59,6 +59,8 @@ using CommandTable = std::span<const CommandRow>;
 
 // Returns null if no command has these words.
 const CommandRow* find_command(CommandTable table, std::string_view words);
+// The values that a command's --output accepts.
+std::vector<std::string> outputs_of(const CommandRow& row);
 // A command's own flags, then those that it shares with others.
 std::vector<CommandFlag> flags_of(const CommandRow& row);
 bool takes_flag(const CommandRow& row, std::string_view name);

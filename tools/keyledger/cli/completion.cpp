@@ -70,7 +70,7 @@ std::string bash_completion(CommandTable table) {
         "    local current=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]}\n"
         "    local candidates= with_value= forms=\n"
         "    case \"${COMP_WORDS[1]:-} ${COMP_WORDS[2]:-}\" in\n";
-    for (const CommandRow& row : table) {
+    for (const CommandRow& row : subcommands_first(table)) {
         const bool nested = row.words.find(' ') != std::string_view::npos;
         const std::string pattern = "\"" + std::string(row.words) + (nested ? "\"" : " \"*");
         out += "        " + pattern + ") candidates=\"" + completion_flags(row) +
@@ -83,7 +83,7 @@ std::string bash_completion(CommandTable table) {
         "        candidates=\"" +
         next_words(table, "") +
         "\"\n"
-        "    elif [ \"$COMP_CWORD\" -eq 2 ]; then\n"
+        "    elif [ \"$COMP_CWORD\" -eq 2 ] && [[ $current != -* ]]; then\n"
         "        case \"${COMP_WORDS[1]}\" in\n";
     for (const std::string& group : command_groups(table)) {
         out += "    " + branch(group, next_words(table, group));

@@ -15,8 +15,8 @@ namespace {
 using Words = std::vector<std::string>;
 
 Words words_of(const CommandRow& row, std::string_view flag) {
-    if (flag == "output" && row.writes_csv) return {"json", "ndjson", "csv", "table"};
-    if (flag == "output") return {"json", "ndjson", "table"};
+    if (flag == "output") return outputs_of(row);
+    if (flag == "checks") return {"denied", "all", "none"};
     if (flag == "bucket") return {"1m", "1h", "1d"};
     if (flag == "status") return {"active", "suspended", "expired", "revoked", "pending"};
     return {};
@@ -59,6 +59,14 @@ Words command_groups(CommandTable table) {
     for (const CompletedWord& first : words_after(table, ""))
         if (!words_after(table, first.word).empty()) groups.push_back(first.word);
     return groups;
+}
+
+std::vector<std::reference_wrapper<const CommandRow>> subcommands_first(CommandTable table) {
+    std::vector<std::reference_wrapper<const CommandRow>> rows(table.begin(), table.end());
+    std::stable_partition(rows.begin(), rows.end(), [](const CommandRow& row) {
+        return row.words.find(' ') != std::string_view::npos;
+    });
+    return rows;
 }
 
 std::vector<CompletedFlag> completed_flags(const CommandRow& row) {

@@ -77,13 +77,13 @@ std::string zsh_completion(CommandTable table) {
             "        '3 " + group + "') next=(" + described(words_after(table, group)) + " ) ;;\n";
     out +=
         "    esac\n"
-        "    if (( $#next )); then\n"
+        "    if (( $#next )) && [[ $words[CURRENT] != -* ]]; then\n"
         "        _describe command next\n"
         "        return\n"
         "    fi\n"
         "    # _arguments takes the command for the program.\n"
         "    case \"$words[2] $words[3]\" in\n";
-    for (const CommandRow& row : table) {
+    for (const CommandRow& row : subcommands_first(table)) {
         const bool has_two = row.words.find(' ') != std::string_view::npos;
         const std::string pattern = "'" + std::string(row.words) + (has_two ? "'" : " '*");
         out += "        " + pattern + ")\n            shift " + (has_two ? "2" : "1") +

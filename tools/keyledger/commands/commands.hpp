@@ -32,6 +32,7 @@ ExitCode revoke_keys(Api& api);
 
 ExitCode verify_token(Api& api);
 ExitCode show_events(Api& api);
+ExitCode forward_events(Api& api);
 ExitCode list_access(Api& api);
 ExitCode explain_key(Api& api);
 ExitCode print_console_link(Api& api);

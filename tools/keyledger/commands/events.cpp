@@ -1,13 +1,18 @@
-// `keyledger events`: pages of the past, or a stream that goes on.
+// `keyledger events` and `events forward`: pages of the past, or a stream that goes on.
 
 #include "ledger/base/clock.hpp"
 #include "ledger/base/moment.hpp"
 #include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/commands/event_delivery.hpp"
 #include "tools/keyledger/commands/event_detail.hpp"
+#include "tools/keyledger/commands/otlp_sink.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 #include "tools/keyledger/terminal/text_width.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <cstdint>
 #include <iterator>
@@ -32,26 +37,26 @@ constexpr int attempts_after_until_max = 8;
 // Nobody knows how wide later lines will be: columns that fit what is usual.
 constexpr std::size_t followed_widths[] = {8, 24, 16, 12, 40, 30};
 
-Parameters event_parameters(const CommandLine& line) {
-    return parameters_of(line, {{"from", "from"},
-                                {"type", "type"},
-                                {"order", "order"},
-                                {"key", "key"},
-                                {"workspace", "workspace"},
-                                {"actor", "actor"},
-                                {"since", "since"},
-                                {"until", "until"}});
+// `format` is empty for keyledger's own.
+Parameters event_parameters(const CommandLine& line, const std::string& format, bool is_personal) {
+    Parameters parameters = parameters_of(line, {{"from", "from"},
+                                                 {"type", "type"},
+                                                 {"order", "order"},
+                                                 {"key", "key"},
+                                                 {"workspace", "workspace"},
+                                                 {"actor", "actor"},
+                                                 {"since", "since"},
+                                                 {"until", "until"},
+                                                 {"checks", "checks"}});
+    if (!format.empty()) parameters.emplace_back("format", format);
+    if (!is_personal) parameters.emplace_back("personal", "false");
+    return parameters;
 }
 
 // Nothing where it is no seq, or one that has no successor.
 std::optional<std::uint64_t> seq_of(std::string_view text) {
     const std::optional<std::uint64_t> seq = decimal_number(text);
     return seq == std::numeric_limits<std::uint64_t>::max() ? std::nullopt : seq;
-}
-
-std::optional<std::uint64_t> seq_of(const JsonValue& event) {
-    const JsonValue* const seq = event.find("seq");
-    return seq && seq->kind == JsonKind::number ? seq_of(seq->text) : std::nullopt;
 }
 
 // Cells as wide as is usual; a seq stands to the right.
@@ -64,12 +69,38 @@ TableRow padded(TableRow row) {
     return row;
 }
 
+class EventPrinter final : public EventSink {
+public:
+    explicit EventPrinter(const Api& api) : api_(api) {}
+
+    std::optional<std::string> encode(const JsonValue& document,
+                                      const JsonValue& event) const override {
+        if (api_.list_format() != OutputFormat::table) return to_json(document) + "\n";
+        return table_text({{}, {padded(row_of(event, event_columns))}},
+                          columns_for(event_columns, terminal_columns()));
+    }
+
+    FollowEnd deliver(std::string_view records) override {
+        if (!print_all(records)) return is_reader_gone() ? ExitCode::success : ExitCode::error;
+        // After a power loss, the state must not be ahead of an output file. Pipes give EINVAL.
+        if (api_.line().has("state") && ::fdatasync(STDOUT_FILENO) != 0 && errno != EINVAL)
+            return api_.fail("standard output can't be written to disk", ExitCode::error);
+        return {};
+    }
+
+    bool is_closed() const override { return is_reader_gone(); }
+
+private:
+    const Api& api_;
+};
+
 // Follows the ledger over any number of connections: each begins behind the last event that was
 // shown, so that none is lost and none comes twice. What --until names is past at some time; from
 // then on what is left is asked for as a list, whose end is the end.
 class Follower {
 public:
-    explicit Follower(Api& api) : api_(api), parameters_(event_parameters(api.line())) {
+    Follower(Api& api, Parameters parameters, EventSink& sink, std::string_view format)
+        : api_(api), parameters_(std::move(parameters)), sink_(sink), delivery_(api, sink, format) {
         // A time from now would be another one after each connection that is lost.
         for (auto& [name, value] : parameters_) {
             if (name != "since" && name != "until") continue;
@@ -78,42 +109,54 @@ public:
                                          is_end ? TimeRole::range_end : TimeRole::past);
             if (!time) continue;  // for the server to refuse
             value = to_rfc3339(*time);
-            if (is_end) until_ = time;
+            (is_end ? until_ : since_) = time;
         }
     }
 
+    ExitCode run() {
+        // A saved position replaces --since, which is only right if that time has passed.
+        if (api_.line().has("state") && since_ && *since_ > system_clock().now())
+            return api_.fail("--since can't be in the future with --state", ExitCode::usage);
+        if (const FollowEnd end = delivery_.open()) return *end;
+        if (const FollowEnd end = choose_begin()) return *end;
+        return api_.prints_curl() ? api_.print_curl_stream(next_call()) : follow();
+    }
+
+private:
     // Where nobody said from where on, behind the newest event. Returns something where the server
     // can't be asked for that.
     std::optional<ExitCode> choose_begin() {
-        if (api_.line().has("from") || api_.line().has("since")) return std::nullopt;
+        if (delivery_.has_state() || api_.line().has("from") || api_.line().has("since"))
+            return std::nullopt;
         HttpCall call;
         call.target = "/livez";
         const HttpAnswer answer = api_.ask(call);
         const std::optional<std::uint64_t> newest = seq_of(answer.header("X-Ledger-Seq"));
-        if (newest) next_ = *newest + 1;
+        if (newest) parameters_.emplace_back("from", std::to_string(*newest + 1));
         if (newest || answer.interrupted) return std::nullopt;
         if (answer.status == 0) return api_.fail(answer);
         return api_.fail("the server does not report its newest event; use --from SEQ",
                          ExitCode::error);
     }
 
-    ExitCode run() {
+    ExitCode follow() {
         api_.client().stop_on_interrupt();
         std::chrono::milliseconds wait = first_pause;
         while (true) {
-            const std::uint64_t shown_before = shown_;
+            const auto next_before = delivery_.next();
             begin_connection();
             const HttpAnswer answer =
                 api_.stream(next_call(), [this](std::string_view piece) { return take(piece); });
             // Half a line is of an event that will come again.
             pending_.clear();
-            if (api_.client().interrupted() || is_reader_gone()) return ExitCode::success;
-            if (failed_ != ExitCode::success) return failed_;
+            if (end_) return *end_;
+            if (api_.client().interrupted() || sink_.is_closed()) return ExitCode::success;
+            if (const FollowEnd end = delivery_.flush()) return *end;
             if (const auto end = ends_with(answer)) return *end;
-            was_connected_ = was_connected_ || answer.status == 200 || shown_ > 0;
+            was_connected_ = was_connected_ || answer.status == 200;
             if (left_at_until_) continue;
             // Past --until each question makes an event itself, if only of its own use.
-            if (shown_ != shown_before && !is_past_until()) wait = first_pause;
+            if (delivery_.next() != next_before && !is_past_until()) wait = first_pause;
             say_once(answer);
             api_.client().pause(wait);
             wait = std::min(2 * wait, longest_pause);
@@ -122,22 +165,27 @@ public:
 
     HttpCall next_call() const {
         Parameters parameters = parameters_;
-        if (next_) {
-            std::erase_if(parameters, [](const auto& entry) { return entry.first == "from"; });
-            parameters.emplace_back("from", std::to_string(*next_));
+        if (const auto next = delivery_.next()) {
+            std::erase_if(parameters, [](const auto& entry) {
+                return entry.first == "from" || entry.first == "since";
+            });
+            parameters.emplace_back("from", std::to_string(*next));
         }
+        if (delivery_.has_state()) parameters.emplace_back("progress", "true");
         if (!lists_the_rest_) parameters.emplace_back("follow", "true");
         HttpCall call = api_.call("GET", "/v1/events" + query_text(parameters));
         call.headers.push_back({"Accept", "application/x-ndjson"});
+        // Otherwise a node that lags would look like one with a shorter history.
+        if (delivery_.has_state()) call.headers.push_back({"X-Ledger-At-Least", "latest"});
         return call;
     }
 
-private:
     bool is_past_until() const {
         return until_ && std::chrono::system_clock::now() >= *until_ + until_grace;
     }
 
     void begin_connection() {
+        delivery_.begin_connection();
         lists_the_rest_ = lists_the_rest_ || is_past_until();
         if (lists_the_rest_) ++attempts_after_until_;
         left_at_until_ = false;
@@ -154,9 +202,8 @@ private:
             attempts_after_until_ = 0;
             return std::nullopt;
         }
-        const bool first = !was_connected_ && shown_ == 0;
         const bool may_pass = answer.status == 0 || answer.status >= 500 || answer.status == 429;
-        const bool may_wait = !first && attempts_after_until_ < attempts_after_until_max;
+        const bool may_wait = was_connected_ && attempts_after_until_ < attempts_after_until_max;
         if (may_pass && may_wait) return std::nullopt;
         return api_.fail(answer);
     }
@@ -176,50 +223,26 @@ private:
         for (std::size_t end; (end = pending_.find('\n', begin)) != std::string::npos;) {
             const std::string_view line(pending_.data() + begin, end - begin);
             begin = end + 1;
-            if (!line.empty() && !show(line)) return false;
-            if (is_reader_gone()) return false;
+            if (!line.empty()) end_ = delivery_.take(line);
+            if (end_ || sink_.is_closed()) return false;
             // An empty line says that nothing came for a while.
             left_at_until_ = line.empty() && !lists_the_rest_ && is_past_until();
             if (left_at_until_) return false;
         }
         pending_.erase(0, begin);
         if (pending_.size() <= event_bytes_max) return true;
-        failed_ = api_.fail("an event is too long", ExitCode::error);
+        end_ = api_.fail("an event is too long", ExitCode::error);
         return false;
-    }
-
-    bool show(std::string_view line) {
-        const std::optional<JsonValue> event = parse_answer(line);
-        const std::optional<std::uint64_t> seq = event ? seq_of(*event) : std::nullopt;
-        if (!seq) {
-            failed_ =
-                api_.fail("the server's event stream contains an invalid line", ExitCode::error);
-            return false;
-        }
-        if (next_ && *seq < *next_) return true;
-        const bool as_table = api_.list_format() == OutputFormat::table;
-        if (!print_all(as_table ? table_line(*event) : to_json(*event) + "\n")) {
-            failed_ = ExitCode::error;
-            return false;
-        }
-        next_ = *seq + 1;
-        ++shown_;
-        return true;
-    }
-
-    static std::string table_line(const JsonValue& event) {
-        return table_text({{}, {padded(row_of(event, event_columns))}},
-                          columns_for(event_columns, terminal_columns()));
     }
 
     Api& api_;
     Parameters parameters_;
+    const EventSink& sink_;
+    EventDelivery delivery_;
     std::string pending_;
-    std::optional<std::uint64_t> next_;  // the first seq that was not shown
-    std::optional<Timestamp> until_;
-    std::uint64_t shown_ = 0;
+    std::optional<Timestamp> since_, until_;
     int attempts_after_until_ = 0;
-    ExitCode failed_ = ExitCode::success;
+    FollowEnd end_;
     bool was_connected_ = false;
     bool said_ = false;
     bool lists_the_rest_ = false;  // --until is past: what is left is no stream any more
@@ -229,20 +252,34 @@ private:
 }  // namespace
 
 ExitCode show_events(Api& api) {
+    const std::string output = api.line().value("output").value_or("");
+    const std::string format = output == "ocsf" || output == "cloudevents" ? output : "";
+    Parameters parameters = event_parameters(api.line(), format, !api.line().has("no-personal"));
+    if (api.line().has("accept-gap") && !api.line().has("state"))
+        return api.fail("--accept-gap needs --state", ExitCode::usage);
     if (!api.line().has("follow")) {
-        return api.list("/v1/events", event_parameters(api.line()), event_columns);
+        if (api.line().has("state")) return api.fail("--state needs --follow", ExitCode::usage);
+        return api.list("/v1/events", parameters, event_columns);
     }
     if (api.line().has("limit")) {
         return api.fail("--follow and --limit can't be combined", ExitCode::usage);
     }
-    if (api.line().value("output").value_or("") == "json") {
+    if (output == "json") {
         return api.fail("--follow can't print json, because the list never ends; use -o ndjson",
                         ExitCode::usage);
     }
-    Follower follower(api);
-    if (const auto failed = follower.choose_begin()) return *failed;
-    if (api.prints_curl()) return api.print_curl_stream(follower.next_call());
-    return follower.run();
+    EventPrinter printer(api);
+    return Follower(api, std::move(parameters), printer, format).run();
+}
+
+ExitCode forward_events(Api& api) {
+    auto endpoint = read_otlp_endpoint(api.line());
+    if (const auto* failure = std::get_if<Failure>(&endpoint))
+        return api.fail(failure->what, failure->exit_code);
+    OtlpSink collector(api, std::get<OtlpEndpoint>(std::move(endpoint)));
+    Parameters parameters = event_parameters(api.line(), "ocsf", api.line().has("personal"));
+    if (!api.line().has("checks")) parameters.emplace_back("checks", "denied");
+    return Follower(api, std::move(parameters), collector, "ocsf").run();
 }
 
 }}  // namespace keyledger::tools

@@ -17,11 +17,7 @@ namespace {
 
 constexpr std::size_t headers_file_bytes_max = 64 * 1024;
 
-// Each line of a file that isn't blank, cut at its first colon.
-struct ColonLines {
-    std::vector<HttpHeader> lines{};
-    std::string problem{};
-};
+}  // namespace
 
 ColonLines read_colon_lines(const std::string& path, const std::string& form) {
     const FileText file = path == "-" ? read_descriptor(STDIN_FILENO, headers_file_bytes_max)
@@ -43,8 +39,6 @@ ColonLines read_colon_lines(const std::string& path, const std::string& form) {
     if (read.lines.empty()) read.problem = "is empty";
     return read;
 }
-
-}  // namespace
 
 std::string add_webhook_headers(const Api& api, RequestBody& body) {
     const auto headers_file = api.line().value("headers-file");

@@ -7,6 +7,14 @@
 
 namespace keyledger { inline namespace tools {
 
+// Each line of a file that isn't blank, cut at its first colon.
+struct ColonLines {
+    std::vector<HttpHeader> lines{};
+    std::string problem{};
+};
+// `form` describes a line in messages, which never repeat the file's text.
+ColonLines read_colon_lines(const std::string& path, const std::string& form);
+
 // Reads --headers-file, --basic-auth-file and --no-headers. Returns what is wrong, or an empty
 // text. A message never repeats what a file contains.
 std::string add_webhook_headers(const Api& api, RequestBody& body);

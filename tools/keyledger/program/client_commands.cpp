@@ -54,6 +54,18 @@ constexpr CommandFlag verify_flags[] = {
     {"cost", "NUMBER", "Quota units to consume [1]"},
     {"durable", "", "Record the check in the ledger before answering"},
 };
+constexpr CommandFlag accept_gap{
+    "accept-gap", "SEQ", "Continue although retention has removed details before this event"};
+constexpr CommandFlag forward_flags[] = {
+    {"otlp", "URL", "The collector's OTLP/HTTP address, such as http://localhost:4318", true},
+    {"state", "FILE", "File that records how far events were delivered", true},
+    {"checks", "denied|all|none", "Which checks to send [denied]"},
+    {"header-file", "FILE", "File with a line NAME: VALUE for each header to send"},
+    {"personal", "", "Also send names, owners, addresses and other personal data"},
+    {"from", "SEQ", "First event to send, if the state file doesn't exist yet [0]"},
+    accept_gap,
+};
+constexpr std::string_view event_outputs[] = {"ocsf", "cloudevents"};
 constexpr CommandFlag events_flags[] = {
     {"follow", "",
      "Keep printing new events until Ctrl-C or --until; reconnects without gaps or duplicates"},
@@ -65,6 +77,10 @@ constexpr CommandFlag events_flags[] = {
     {"actor", "KEY", "Only events caused by this admin key"},
     {"since", "TIME", "From this time on, such as -1h"},
     {"until", "TIME", "Before this time; a date includes the whole day"},
+    {"checks", "denied|all|none", "Which checks to show [all]"},
+    {"no-personal", "", "Leave out names, owners, addresses and other personal data"},
+    {"state", "FILE", "With --follow: continue where the last run with this file stopped"},
+    accept_gap,
 };
 constexpr CommandFlag access_flags[] = {
     {"workspace", "SLUG", "Workspace to search", true},
@@ -143,13 +159,25 @@ constexpr CommandRow rows[] = {
      .words = "events",
      .summary = "List events",
      .about = "With --follow it shows new events as they happen, starting at --from or --since if "
-              "given.\n",
+              "given.\n"
+              "With a new --state file it starts at the first event by default.\n"
+              "For a SIEM, use -o ocsf, -o cloudevents, or `keyledger events forward`.\n",
      .example = "keyledger events --since -1h\n"
                 "keyledger events --type KeyRevoked --workspace acme -o ndjson\n"
                 "keyledger events --order newest --limit 10\n"
-                "keyledger events --follow --from 120\n",
+                "keyledger events --follow --from 120\n"
+                "keyledger events --follow -o ocsf --state events.state\n",
      .flags = events_flags,
-     .client = ClientUse::lists},
+     .client = ClientUse::lists,
+     .more_outputs = event_outputs},
+    {.run = via_api<forward_events>,
+     .words = "events forward",
+     .summary = "Send events to an OpenTelemetry collector",
+     .about = "Runs until it is stopped, and needs the scope events:read. Each event arrives at\n"
+              "least once, as a log record with an OCSF document as its body.\n",
+     .example = "keyledger events forward --otlp http://localhost:4318 --state siem.state\n",
+     .flags = forward_flags,
+     .client = ClientUse::reaches},
     {.run = via_api<list_access>,
      .words = "access",
      .summary = "List the keys that could use a scope, and since when",

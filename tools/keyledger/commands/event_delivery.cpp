@@ -1,0 +1,118 @@
+#include "tools/keyledger/commands/event_delivery.hpp"
+
+#include "tools/keyledger/terminal/json_build.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+
+EventDelivery::EventDelivery(Api& api, EventSink& sink, std::string_view format)
+    : api_(api), sink_(sink) {
+    if (!format.empty()) event_member_ = format == "ocsf" ? "unmapped" : "data";
+}
+
+FollowEnd EventDelivery::open() {
+    const auto accepted = decimal_number(api_.line().value("accept-gap").value_or("0"));
+    if (!accepted) return api_.fail("--accept-gap: must be an event's number", ExitCode::usage);
+    accepted_gap_ = *accepted;
+    const std::optional<std::string> path = api_.line().value("state");
+    if (!path) return {};
+    FollowState& state = state_.emplace(*path);
+    if (const auto failure = state.open()) return api_.fail(failure->what, failure->exit_code);
+    position_ = state.saved();
+    return {};
+}
+
+std::optional<std::uint64_t> EventDelivery::next() const {
+    return position_ ? std::optional(position_->next) : std::nullopt;
+}
+
+FollowEnd EventDelivery::invalid_line() const {
+    return api_.fail("the server's event stream contains an invalid line", ExitCode::error);
+}
+
+FollowEnd EventDelivery::take(std::string_view line) {
+    const std::optional<JsonValue> document = parse_answer(line);
+    if (!document) return invalid_line();
+    const JsonValue* const progress = state_ ? document->find("progress") : nullptr;
+    if (!progress) return take_event(*document);
+    const std::optional<FollowPosition> reported = parse_follow_position(*progress);
+    return reported ? take_progress(*reported) : invalid_line();
+}
+
+FollowEnd EventDelivery::take_event(const JsonValue& document) {
+    const JsonValue* const event = event_member_.empty() ? &document : document.find(event_member_);
+    if (!event) return invalid_line();
+    const std::optional<std::uint64_t> seq = number_at(*event, "seq");
+    if (!seq || *seq == std::numeric_limits<std::uint64_t>::max()) return invalid_line();
+    std::string hash = text_at(*event, "leafHash");
+    if (state_ && (!is_history_checked_ || hash.empty())) return invalid_line();
+    if (position_ && *seq < position_->next) return {};
+    const std::optional<std::string> record = sink_.encode(document, *event);
+    if (!record) return invalid_line();
+    if (batch_.size() + record->size() > event_batch_bytes_max) {
+        if (const FollowEnd end = flush()) return end;
+    }
+    batch_ += *record;
+    position_ = FollowPosition{*seq + 1, std::move(hash), position_ ? position_->details_from : 0};
+    // Only a stream with progress lines says when a batch is complete.
+    return state_ ? std::nullopt : flush();
+}
+
+// An event's hash covers its random ID, so only one history has it.
+FollowEnd EventDelivery::check_history(const FollowPosition& reported) {
+    const std::string advice =
+        "; the server has another ledger, or was restored from a backup. To start again, use a new "
+        "state file and --from SEQ";
+    const std::uint64_t asked =
+        next().value_or(decimal_number(api_.line().value("from").value_or("0")).value_or(0));
+    if (reported.next < asked) {
+        const std::string lack = "the server has no event " + std::to_string(asked - 1);
+        if (!position_) return api_.fail("--from: " + lack, ExitCode::usage);
+        return api_.fail("--state: belongs to another history: " + lack + advice,
+                         ExitCode::conflict);
+    }
+    if (position_ && reported.previous_hash != position_->previous_hash) {
+        return api_.fail("--state: belongs to another history: event " + std::to_string(asked - 1) +
+                             " differs" + advice,
+                         ExitCode::conflict);
+    }
+    is_history_checked_ = true;
+    return {};
+}
+
+FollowEnd EventDelivery::take_progress(FollowPosition reported) {
+    if (!is_history_checked_) {
+        if (const FollowEnd end = check_history(reported)) return end;
+    }
+    // The state remembers a gap that was accepted, or that existed before the first run.
+    const std::uint64_t known = position_ ? position_->details_from : 0;
+    if (reported.details_from > std::max(reported.next, known)) {
+        const std::string until = std::to_string(reported.details_from);
+        const std::string gap = "the retention rule has removed details between events " +
+                                std::to_string(reported.next) + " and " + until;
+        if (position_ && reported.details_from > accepted_gap_) {
+            return api_.fail(gap + "; to continue without them, use --accept-gap " + until,
+                             ExitCode::not_found);
+        }
+        api_.fail("warning: " + gap, ExitCode::success);
+    }
+    reported.details_from = std::max(reported.details_from, known);
+    position_ = std::move(reported);
+    return flush();
+}
+
+FollowEnd EventDelivery::flush() {
+    if (!batch_.empty()) {
+        if (const FollowEnd end = sink_.deliver(batch_)) return end;
+        batch_.clear();
+    }
+    if (!state_ || !position_) return {};
+    if (const auto failure = state_->save(*position_))
+        return api_.fail(failure->what, failure->exit_code);
+    return {};
+}
+
+}}  // namespace keyledger::tools

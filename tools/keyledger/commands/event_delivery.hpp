@@ -1,0 +1,65 @@
+#pragma once
+// Hands the lines of an event stream to a sink, and keeps --state behind what the sink delivered.
+
+#include "tools/keyledger/api/api.hpp"
+#include "tools/keyledger/commands/follow_state.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace keyledger { inline namespace tools {
+
+// If it has a value, the command must end with it. The reason has been printed by then.
+using FollowEnd = std::optional<ExitCode>;
+
+class EventSink {
+public:
+    virtual ~EventSink() = default;
+
+    // `event` is the part of `document` in keyledger's own format. Returns nothing if it is
+    // invalid.
+    virtual std::optional<std::string> encode(const JsonValue& document,
+                                              const JsonValue& event) const = 0;
+    // Returns once the concatenated records have arrived.
+    virtual FollowEnd deliver(std::string_view records) = 0;
+    virtual bool is_closed() const { return false; }
+};
+
+// Leaves room for a sink's envelope within 1 MiB. A larger record is delivered alone.
+inline constexpr std::size_t event_batch_bytes_max = std::size_t{1023} * 1024;
+
+class EventDelivery {
+public:
+    // `format` is the request's parameter of that name, or empty.
+    EventDelivery(Api& api, EventSink& sink, std::string_view format);
+
+    // Reads --state and --accept-gap.
+    FollowEnd open();
+    bool has_state() const { return state_.has_value(); }
+    // The first event that has not been taken, once that is known.
+    std::optional<std::uint64_t> next() const;
+
+    void begin_connection() { is_history_checked_ = false; }
+    FollowEnd take(std::string_view line);
+    FollowEnd flush();
+
+private:
+    FollowEnd take_event(const JsonValue& document);
+    FollowEnd take_progress(FollowPosition reported);
+    FollowEnd check_history(const FollowPosition& reported);
+    FollowEnd invalid_line() const;
+
+    Api& api_;
+    EventSink& sink_;
+    std::string_view event_member_;
+    std::optional<FollowState> state_;
+    std::optional<FollowPosition> position_;  // after the records in `batch_`
+    std::string batch_;
+    std::uint64_t accepted_gap_ = 0;
+    bool is_history_checked_ = false;  // on this connection
+};
+
+}}  // namespace keyledger::tools

@@ -1,0 +1,181 @@
+#include "tools/keyledger/commands/otlp_sink.hpp"
+
+#include "http/wire/allowed_characters.hpp"
+#include "http/wire/message.hpp"
+#include "ledger/base/json_writer.hpp"
+#include "ledger/base/random.hpp"
+#include "ledger/rules/authority.hpp"
+#include "ledger/values/trace_context.hpp"
+#include "tools/keyledger/commands/webhook_headers.hpp"
+#include "tools/keyledger/terminal/json_build.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+constexpr std::string_view otlp_logs_path = "/v1/logs";
+constexpr std::string_view otlp_before_records =
+    R"({"resourceLogs":[{"resource":{"attributes":[)"
+    R"({"key":"service.name","value":{"stringValue":"keyledger"}}]},)"
+    R"("scopeLogs":[{"scope":{"name":"keyledger"},"logRecords":[)";
+constexpr std::string_view otlp_after_records = "]}]}]}";
+constexpr CallLimits otlp_call_limits{.body_bytes = std::size_t{4} * 1024 * 1024,
+                                      .time = std::chrono::seconds(30)};
+constexpr std::chrono::milliseconds otlp_first_pause{100}, otlp_longest_pause{30'000};
+constexpr std::uint64_t otlp_retry_after_seconds_max = 3600;
+constexpr int otlp_severity_info = 9, otlp_severity_warn = 13;
+
+// Returns what is wrong with the file, or an empty text.
+std::string add_otlp_headers(const std::string& path, std::vector<HttpHeader>& headers) {
+    const ColonLines read = read_colon_lines(path, "NAME: VALUE");
+    for (const HttpHeader& line : read.lines) {
+        const std::string_view name = trimmed(line.name), value = trimmed(line.value);
+        if (name.empty() || !consists_of<is_token_character>(name))
+            return "has an invalid header name";
+        if (!consists_of<is_value_character>(value) || value.find('\t') != std::string_view::npos)
+            return "has a value with a control character";
+        for (const std::string_view own : {"Connection", "Content-Encoding", "Content-Length",
+                                           "Content-Type", "Host", "Transfer-Encoding"}) {
+            if (equal_ignoring_case(name, own)) return "can't set " + std::string(own);
+        }
+        headers.push_back({std::string(name), std::string(value)});
+    }
+    return read.problem;
+}
+
+void write_otlp_attribute(JsonWriter& writer, std::string_view key, std::string_view type,
+                          const std::string& value) {
+    writer.begin_object().field("key", key);
+    writer.key("value").begin_object().field(type, value).end_object().end_object();
+}
+
+bool is_otlp_retryable(int status) {
+    return status == 0 || status == 429 || status == 502 || status == 503 || status == 504;
+}
+
+// Up to a quarter is added at random, so that forwarders don't all return at the same moment.
+std::chrono::milliseconds otlp_pause(const HttpAnswer& answer, std::chrono::milliseconds least) {
+    std::array<std::uint8_t, 1> jitter{};
+    system_random().fill(jitter);
+    const std::chrono::milliseconds asked = std::chrono::seconds(std::min(
+        decimal_number(answer.header("Retry-After")).value_or(0), otlp_retry_after_seconds_max));
+    return std::max(asked, least + least * jitter[0] / 1024);
+}
+
+std::string otlp_problem(const HttpAnswer& answer) {
+    if (answer.status == 0) return "the collector did not answer: " + answer.problem;
+    const std::string message = text_at(parse_answer(answer.body).value_or(JsonValue{}), "message");
+    return "the collector returned status " + std::to_string(answer.status) +
+           (message.empty() ? "" : ": " + message);
+}
+
+// Protobuf's JSON has two spellings of each name, and null means that a member is absent.
+const JsonValue* protobuf_member(const JsonValue& object, std::string_view camel_case,
+                                 std::string_view snake_case) {
+    const JsonValue* member = object.find(camel_case);
+    if (!member) member = object.find(snake_case);
+    return member && member->kind != JsonKind::null ? member : nullptr;
+}
+
+}  // namespace
+
+std::variant<OtlpEndpoint, Failure> read_otlp_endpoint(const CommandLine& line) {
+    const std::string url = line.value("otlp").value_or("");
+    const std::size_t path_at = std::min(url.find('/', url.find("://") + 3), url.size());
+    const std::optional<ServerUrl> server = parse_server_url(url.substr(0, path_at));
+    std::string path = url.substr(path_at);
+    if (!server || server->scheme == UrlScheme::unix_socket ||
+        !consists_of<is_target_character>(path) || path.find_first_of("?#") != std::string::npos) {
+        return Failure{
+            "--otlp: must be http[s]://HOST[:PORT][/PATH]; put any credentials into "
+            "--header-file",
+            ExitCode::usage};
+    }
+    while (path.ends_with('/')) path.pop_back();
+    if (!path.ends_with(otlp_logs_path)) path += otlp_logs_path;
+    HttpCall call{"POST", std::move(path), {{"Content-Type", "application/json"}}, {}};
+    if (const auto file = line.value("header-file")) {
+        const std::string problem = add_otlp_headers(*file, call.headers);
+        if (!problem.empty()) return Failure{"--header-file: " + problem, ExitCode::usage};
+    }
+    return OtlpEndpoint{*server, std::move(call)};
+}
+
+OtlpSink::OtlpSink(const Api& api, OtlpEndpoint endpoint)
+    : api_(api), client_(std::move(endpoint.server), {}), call_(std::move(endpoint.call)) {
+    client_.stop_on_interrupt();
+}
+
+std::optional<std::string> OtlpSink::encode(const JsonValue& document,
+                                            const JsonValue& event) const {
+    const auto milliseconds = number_at(document, "time");
+    const auto seq = number_at(event, "seq");
+    if (!milliseconds || !seq) return {};
+    const bool is_failure = text_at(document, "status") == "Failure";
+    std::string record;
+    JsonWriter writer(record);
+    writer.begin_object()
+        .field("timeUnixNano", std::to_string(*milliseconds * 1'000'000))
+        .field("eventName", "keyledger." + text_at(event, "type"))
+        .field("severityNumber", is_failure ? otlp_severity_warn : otlp_severity_info);
+    std::string request = text_at(event, "requestId");
+    if (request.starts_with(portal_request_prefix)) request.erase(0, portal_request_prefix.size());
+    // OTLP writes this in hexadecimal, although Protobuf's JSON has base64 for other bytes.
+    if (is_trace_id(request)) writer.field("traceId", request);
+    // A map of OTLP values would be much larger, and can't hold every number of a key's metadata.
+    writer.key("body").begin_object().field("stringValue", to_json(document)).end_object();
+    writer.key("attributes").begin_array();
+    write_otlp_attribute(writer, "log.record.uid", "stringValue", text_at(event, "id"));
+    write_otlp_attribute(writer, "keyledger.seq", "intValue", std::to_string(*seq));
+    write_otlp_attribute(writer, "keyledger.workspace", "stringValue", text_at(event, "workspace"));
+    writer.end_array().end_object();
+    record += ',';
+    return record;
+}
+
+FollowEnd OtlpSink::deliver(std::string_view records) {
+    records.remove_suffix(1);  // the last record's comma
+    call_.body.assign(otlp_before_records).append(records).append(otlp_after_records);
+    std::string reported;
+    for (auto pause = otlp_first_pause;; pause = std::min(2 * pause, otlp_longest_pause)) {
+        const HttpAnswer answer = client_.call(call_, otlp_call_limits);
+        if (!is_otlp_retryable(answer.status)) {
+            if (!reported.empty()) api_.fail("the collector is back", ExitCode::success);
+            return check_accepted(answer);
+        }
+        if (client_.interrupted()) return ExitCode::success;
+        const std::string problem = otlp_problem(answer);
+        if (problem != reported) api_.fail(problem + "; retrying", ExitCode::success);
+        reported = problem;
+        client_.pause(otlp_pause(answer, pause));
+    }
+}
+
+FollowEnd OtlpSink::check_accepted(const HttpAnswer& answer) const {
+    const auto stop = [this](const std::string& problem) {
+        return api_.fail(problem + "; the next run sends this batch again", ExitCode::error);
+    };
+    if (answer.status / 100 != 2) return stop(otlp_problem(answer));
+    if (answer.body.empty()) return {};
+    const std::string not_otlp = "the collector's response is not OTLP in JSON";
+    const std::optional<JsonValue> body = parse_answer(answer.body);
+    if (!body || body->kind != JsonKind::object) return stop(not_otlp);
+    const JsonValue* const partial = protobuf_member(*body, "partialSuccess", "partial_success");
+    if (!partial) return {};
+    const auto* count = protobuf_member(*partial, "rejectedLogRecords", "rejected_log_records");
+    const auto rejected = decimal_number(count ? count->text : "0");
+    if (partial->kind != JsonKind::object || !rejected) return stop(not_otlp);
+    const auto* message = protobuf_member(*partial, "errorMessage", "error_message");
+    const std::string why = message && !message->text.empty() ? ": " + message->text : "";
+    if (*rejected > 0)
+        return stop("the collector rejected " + std::to_string(*rejected) + " of the records" +
+                    why);
+    if (!why.empty()) api_.fail("warning from the collector" + why, ExitCode::success);
+    return {};
+}
+
+}}  // namespace keyledger::tools
