@@ -241,7 +241,9 @@ bool fill_page(const AdminDoor& door, const std::optional<AskedMoment>& as_of, L
         // Before the moment is chosen: the index then knows every value that a key has had since.
         if (!index_terms(door.tables(), listing.entry, listing.query.terms)) return true;
         if (!choose_moment(door, as_of, listing)) return false;
-        if (as_of && !(listing.query.terms.empty() && listing.query.status.statuses.empty())) {
+        const StatusFilter& status = listing.query.status;
+        if (as_of &&
+            (!listing.query.terms.empty() || !status.statuses.empty() || status.expires_before)) {
             const Tables& tables = door.tables();
             const auto reading = tables.former_values().read_on(door.history().log(), tables);
             if (reading == FormerValues::Reading::unfinished) return true;

@@ -62,6 +62,14 @@ void add_former_values(const Tables& tables, const WorkspaceEntry& workspace, Ke
     const FormerValues& former = tables.former_values();
     const std::uint64_t seq = query.moment.seq;
     for (Term& term : query.terms) term.former = former.lost_after(workspace, term, seq);
+    FormerValues::Places redated = std::vector<std::size_t>();
+    const auto is_dated = [](KeyStatus status) {
+        return status == KeyStatus::expired || status == KeyStatus::pending;
+    };
+    if (query.status.expires_before || std::ranges::any_of(query.status.statuses, is_dated))
+        redated = former.redated_after(workspace, seq);
+    query.moment.knows_redated = redated.has_value();
+    if (redated) query.redated = *std::move(redated);
     if (query.status.statuses == std::vector{KeyStatus::suspended})
         query.among = former.suspended_by(workspace, seq);
 }
@@ -131,7 +139,8 @@ void KeySearch::advance() {
     for (const Term& term : query_.terms)
         has_more = has_more && narrow(next_of_term(term, found.number));
     if (!has_more ||
-        !narrow(workspace_.statuses.next(&status, query_.moment, order, found.number))) {
+        !narrow(union_of(workspace_.statuses.next(&status, query_.moment, order, found.number),
+                         next_among(query_.redated, order, found.number), order))) {
         begin_ = end_;
         return;
     }

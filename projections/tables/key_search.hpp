@@ -17,7 +17,8 @@ struct KeyQuery {
     // Set this unless index_terms() had finished before `moment.seq` was chosen.
     bool is_past = false;
     KeyOrder order = KeyOrder::oldest;
-    FormerValues::Places among{};  // if known, no other key matches
+    std::vector<std::size_t> redated{};  // see Moment::knows_redated
+    FormerValues::Places among{};        // if known, no other key matches
 };
 
 // `owner` is tidied().

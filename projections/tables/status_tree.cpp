@@ -132,6 +132,7 @@ struct StatusTree::Summary {
     std::uint64_t changed_seq = 0;  // of the newest change to a key, not counting its creation
     // Kept apart, because keys that ended long ago would hide the times of the active ones.
     EarliestTimes active, inactive;
+    Timestamp first_revoked = Timestamp::max(), last_start = Timestamp::min();
     KeyCounts counts;
     ValidPeriod classes_hold, counts_hold;
 
@@ -142,6 +143,8 @@ struct StatusTree::Summary {
     void add(const Summary& other) {
         classes |= other.classes;
         changed_seq = std::max(changed_seq, other.changed_seq);
+        first_revoked = std::min(first_revoked, other.first_revoked);
+        last_start = std::max(last_start, other.last_start);
         active.add(other.active);
         inactive.add(other.inactive);
         add_key_counts(counts, other.counts);
@@ -155,6 +158,8 @@ struct StatusTree::Summary {
         classes |= std::uint64_t{1} << class_of(key, now);
         if (key.seq != key.created_seq) changed_seq = std::max(changed_seq, key.seq);
         (status == KeyStatus::active ? active : inactive).add(times);
+        first_revoked = std::min(first_revoked, key.revoked_at.value_or(Timestamp::max()));
+        last_start = std::max(last_start, key.settings.not_before.value_or(Timestamp::min()));
         classes_hold.cut(key.settings.not_before.value_or(Timestamp::min()), now);
         classes_hold.cut(times.expires, now);
         classes_hold.cut(old_hash_end(key), now);
@@ -182,6 +187,7 @@ public:
 
     std::uint64_t classes_in(const Summary& summary) const {
         if (!summary.classes_hold.contains(moment_.now)) return ~std::uint64_t{0};
+        if (filter_ && moment_.knows_redated && !dates_fit(summary)) return 0;
         if (summary.changed_seq > moment_.seq) return summary.classes & changed_;
         std::uint64_t classes =
             summary.classes & (summary.classes_hold.contains(moment_.at) ? exact_ : widened_);
@@ -192,6 +198,17 @@ public:
     }
 
 private:
+    // Dates outlast other changes, so they also rule out keys whose past class is unknown.
+    bool dates_fit(const Summary& summary) const {
+        const Timestamp expires = std::min(summary.active.expires, summary.inactive.expires);
+        if (filter_->expires_before && expires >= *filter_->expires_before) return false;
+        std::uint64_t possible = exact_;
+        if (summary.first_revoked > moment_.at) possible &= ~classes_with(KeyStatus::revoked);
+        if (expires > moment_.at) possible &= ~classes_with(KeyStatus::expired);
+        if (summary.last_start <= moment_.at) possible &= ~classes_with(KeyStatus::pending);
+        return possible != 0;
+    }
+
     const StatusFilter* filter_;
     Moment moment_;
     std::uint64_t exact_, widened_, changed_;

@@ -56,6 +56,8 @@ public:
         Timestamp at{};  // when the keys must have matched
         // The tree doesn't know how a key stood before, so all that changed later are candidates.
         std::uint64_t seq = std::numeric_limits<std::uint64_t>::max();
+        // The caller itself finds the keys that have lost a start or an expiry since.
+        bool knows_redated = false;
     };
     // The nearest block that may have matching keys, from block `from` on in the given order. It
     // reads one block at most, which may turn out to have no candidates. Without a filter, only
