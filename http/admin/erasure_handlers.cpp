@@ -54,12 +54,21 @@ std::string marks_of_subject(const PortalSessions& portals, const ErasureSubject
     return portals.erasure_marks(names);
 }
 
+DeletionProgress deletion_progress(const AdminDoor& door) {
+    const EventLog& log = door.history().log();
+    const auto retention = door.tables().retention();
+    const auto is_behind = [&](Details details) {
+        return DetailsRemover::removed_until(log, details) < retention->removal(details).until;
+    };
+    return {ValuesEraser::erased_until(log), is_behind(Details::uses) || is_behind(Details::reads)};
+}
+
 // Returns nothing if it has answered with a problem.
 asio::awaitable<std::optional<ErasureFindings>> search_for(const AdminDoor& door,
                                                            Exchange& exchange,
                                                            const ErasureSubject& subject) {
-    ErasureSearch search(door.tables(), door.history(), subject,
-                         ValuesEraser::erased_until(door.history().log()), door.now());
+    ErasureSearch search(door.tables(), door.history(), subject, deletion_progress(door),
+                         door.now());
     const auto step = [&] { return search.step(); };
     co_await door.history_thread().run(step);
     if (search.findings().is_unreadable)

@@ -4,7 +4,6 @@
 #include "ledger/log/event_log.hpp"
 #include "ledger/rocksdb/rocksdb_scan.hpp"
 
-#include <span>
 #include <string>
 #include <variant>
 #include <vector>
@@ -23,13 +22,11 @@ std::variant<bool, LogFault> compact_columns(
     rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
     ScanRange range);
 
-// Writes all that is in memory to files in order, so that the write-ahead logs of before are not
-// needed any more, and then the files anew that hold values of `events`, or rows of `families`.
-// Beside other writes; waits for the disk. False if that has no room for all of them.
+// Implements EventLog::purge. It flushes all columns, which frees the write-ahead logs, and then
+// rewrites the files whose rows have newer versions. It finds those by the files' ranges of keys,
+// so it needs no record of what was deleted, not even after a crash.
 std::variant<bool, LogFault> purge_files(rocksdb::DB& database,
-                                         const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
-                                         const std::vector<SeqRange>& events,
-                                         std::span<const Family> families);
+                                         const std::vector<rocksdb::ColumnFamilyHandle*>& columns);
 
 // The files in order and the write-ahead logs that lie in the directory, and that the database has
 // no use for: readers hold them, or they are about to go. Also what is being written and does not

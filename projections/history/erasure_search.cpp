@@ -6,6 +6,8 @@
 #include "ledger/rules/webhook.hpp"
 #include "projections/history/owner_times.hpp"
 #include "projections/history/past_erasures.hpp"
+#include "projections/indexes/index_cursor.hpp"
+#include "projections/tables/key_search.hpp"
 
 #include <algorithm>
 #include <array>
@@ -16,6 +18,7 @@ namespace keyledger { inline namespace projections {
 namespace {
 
 constexpr std::size_t records_searched_per_step = 256;
+constexpr std::size_t records_skimmed_per_step = 4096;
 
 std::string record_id_of(const Event& event) {
     if (const auto* set = std::get_if<WebhookSet>(&event.body)) return to_text(set->webhook);
@@ -47,37 +50,51 @@ std::string_view to_text(WhyLeft why) {
 }
 
 ErasureSearch::ErasureSearch(const Tables& tables, const History& history,
-                             const ErasureSubject& subject, std::uint64_t deleted_until,
-                             Timestamp now)
+                             const ErasureSubject& subject, DeletionProgress deleted, Timestamp now)
     : tables_(tables),
       history_(history),
       subject_(subject),
       mentions_(subject.owner, subject.mentions),
       leaves_single_values_(must_leave_single_values(tables, subject)),
+      has_index_(!deleted.has_removed_details &&
+                 tables.event_index().end() + events_per_segment >= tables.applied()),
       now_(now),
-      place_(deleted_until) {}
+      place_(deleted.erased_until) {
+    if (subject.webhook) sources_.push_back({.events = class_of(WebhookSet{})});
+}
 
 bool ErasureSearch::step() {
     switch (stage_) {
         case Stage::earlier_erasures:
             if (read_earlier_erasure()) return true;
-            stage_ = Stage::owners;
-            break;
-        case Stage::owners:
-            if (next_keys(&ErasureSearch::look_at_owner)) return true;
-            stage_ = Stage::keys;
-            break;
-        case Stage::keys:
-            if (next_keys(&ErasureSearch::look_at_key)) return true;
-            stage_ = Stage::accounts;
-            break;
-        case Stage::accounts:
-            if (!accounts_.empty() && next_keys(&ErasureSearch::look_for_sharing)) return true;
-            take_accounts();
             stage_ = Stage::values;
             break;
         case Stage::values:
-            return next_values();
+            if (next_values()) return true;
+            stage_ = Stage::keys;
+            break;
+        case Stage::keys:
+            if (next_keys(&ErasureSearch::may_name_subject, &ErasureSearch::look_at_key))
+                return true;
+            stage_ = Stage::members;
+            break;
+        case Stage::members:
+            if (next_members()) return true;
+            stage_ = Stage::accounts;
+            break;
+        case Stage::accounts:
+            if (!accounts_.empty() &&
+                next_keys(&ErasureSearch::may_share_account, &ErasureSearch::look_for_sharing))
+                return true;
+            take_accounts();
+            stage_ = Stage::sources;
+            break;
+        case Stage::sources:
+            if (!sources_.empty() && (has_index_ ? next_indexed() : next_unindexed())) return true;
+            stage_ = Stage::events;
+            break;
+        case Stage::events:
+            return next_events();
     }
     place_ = 0;
     return true;
@@ -92,42 +109,86 @@ bool ErasureSearch::read_earlier_erasure() {
     return true;
 }
 
-bool ErasureSearch::next_keys(void (ErasureSearch::*look)(const KeyState&)) {
-    const std::size_t end = std::min(place_ + records_searched_per_step, tables_.keys().size());
-    KeyState key;
-    for (; place_ < end; ++place_) {
-        {
-            const ReadGuard reading = tables_.read();
-            tables_.keys()[place_].read(key);
-        }
-        (this->*look)(key);
+bool ErasureSearch::next_values() {
+    if (subject_.owner.empty() && subject_.mentions.empty()) return false;
+    // The log may be ahead of the tables, which tell whether a value is in use.
+    const std::uint64_t newest = tables_.applied();
+    constexpr std::size_t bytes_per_step = std::size_t{128} * 1024;
+    std::size_t bytes = 0;
+    const auto look = [&](std::uint64_t seq, std::string_view personal) {
+        if (seq > newest) return false;
+        look_at_values(seq, personal);
+        place_ = seq + 1;
+        bytes += personal.size();
+        return bytes < bytes_per_step;
+    };
+    if (!history_.log().each_personal(place_, look)) found_.is_unreadable = true;
+    return bytes >= bytes_per_step && !found_.is_unreadable;
+}
+
+// Reading the event costs much more than searching its values, and is seldom needed.
+void ErasureSearch::look_at_values(std::uint64_t seq, std::string_view personal) {
+    const bool is_sound = each_value(personal, [this, seq](const PersonalValue& value) {
+        if (mention_in(value) == Mention::none) return;
+        if (value.name == "owner") look_at_owner(seq);
+        events_.insert(seq);
+    });
+    if (!is_sound) events_.insert(seq);
+}
+
+void ErasureSearch::look_at_owner(std::uint64_t seq) {
+    const std::optional<PastEvent> read = history_.event(seq);
+    const auto key = read ? state_of(read->event.envelope.stream.key) : std::nullopt;
+    if (!key)
+        found_.is_unreadable = true;
+    else if (named_keys_.insert(key->id).second)
+        mentions_.tell_apart_from(key->settings.owner);
+}
+
+bool ErasureSearch::next_keys(bool (ErasureSearch::*matters)(const KeyEntry&) const,
+                              void (ErasureSearch::*look)(const KeyState&)) {
+    const std::size_t end = std::min(place_ + records_skimmed_per_step, tables_.keys().size());
+    std::vector<KeyState> keys;
+    {
+        const ReadGuard reading = tables_.read();
+        for (; place_ < end && keys.size() < records_searched_per_step; ++place_)
+            if (const KeyEntry& key = tables_.keys()[place_]; (this->*matters)(key))
+                keys.push_back(key.state());
     }
+    for (const KeyState& key : keys) (this->*look)(key);
     return place_ < tables_.keys().size();
 }
 
-void ErasureSearch::look_at_owner(const KeyState& key) {
-    mentions_.tell_apart_from(key.settings.owner);
+// Resources aren't erasable, so the scan of values hasn't seen them. Console sessions have one too.
+bool ErasureSearch::may_name_subject(const KeyEntry& key) const {
+    return key.record().has_resource() || key.id == subject_.account ||
+           named_keys_.contains(key.id);
 }
 
 void ErasureSearch::look_at_key(const KeyState& key) {
     if (key.id == subject_.account) found_.has_account = key.is_account();
     const std::optional<Resource>& resource = key.settings.resource;
     if (is_sign_in(key)) {
-        if (is_own_session(key)) credentials_.add(ErasedKey{.key = key.id});
+        if (is_own_session(key)) add_credential(ErasedKey{.key = key.id});
     } else if (resource && mentions_.in(resource->id) != Mention::none) {
         leave({WhyLeft::permanent, key.seq, to_text(key.id), "resource"});
     }
-    if (subject_.owner.empty()) return;
+    if (subject_.owner.empty() || !named_keys_.contains(key.id)) return;
     std::optional<OwnedKey> owned = times_of_owner(history_, key, subject_.owner);
     if (!owned) return;
     for (const ErasedKey& time : owned->times) {
         taken_.add(time);
-        if (key.workspace == system_slug) credentials_.add(time);
+        if (key.workspace == system_slug) add_credential(time);
     }
     add_accounts_of(history_, key, owned->times, accounts_);
     const bool works = !key.revoked_at && status_of(key, now_) != KeyStatus::expired;
     if (works && tidied(key.settings.owner) == subject_.owner) ++found_.working_keys;
     found_.keys[key.id] = *std::move(owned);
+}
+
+void ErasureSearch::add_credential(const ErasedKey& time) {
+    credentials_.add(time);
+    sources_.push_back({.events = EventClass::lasting, .actor = time.key});
 }
 
 // Keys are visited in the order of their creation, so a session's admin key is known by now.
@@ -138,6 +199,35 @@ bool ErasureSearch::is_own_session(const KeyState& key) const {
     if (person.starts_with(link_name_prefix)) person.remove_prefix(link_name_prefix.size());
     return mentions_.in(person) == Mention::certain ||
            (!subject_.owner.empty() && tidied(person) == subject_.owner);
+}
+
+bool ErasureSearch::next_members() {
+    if (place_ == accounts_.size()) return false;
+    FormerValues& former = tables_.former_values();
+    const FormerValues::Reading progress = former.read_on(history_.log(), tables_);
+    if (progress == FormerValues::Reading::unfinished) return true;
+    const KeyId& id = *std::next(accounts_.begin(), static_cast<std::ptrdiff_t>(place_));
+    const Term term = account_term(id);
+    const ReadGuard reading = tables_.read();
+    const KeyEntry* account = tables_.find_key(id);
+    FormerValues::Places left;
+    if (account && progress == FormerValues::Reading::complete)
+        left = former.lost_after(account->workspace, term, 0);
+    if (!left) {
+        members_.reset();
+        return false;
+    }
+    const WorkspaceEntry& workspace = account->workspace;
+    if (!index_terms(tables_, workspace, {term})) return true;
+    for (const auto& places : {*left, places_with(tables_, workspace, term)})
+        for (const std::size_t place : places)
+            if (members_ && place < workspace.keys.size()) members_->insert(workspace.keys[place]);
+    ++place_;
+    return true;
+}
+
+bool ErasureSearch::may_share_account(const KeyEntry& key) const {
+    return !members_ || members_->contains(&key);
 }
 
 void ErasureSearch::look_for_sharing(const KeyState& key) {
@@ -162,13 +252,38 @@ void ErasureSearch::take_accounts() {
     }
 }
 
-bool ErasureSearch::next_values() {
-    // The log may be ahead of the tables, which tell whether a value is in use.
+bool ErasureSearch::next_indexed() {
+    const IndexTerm source = sources_.back();
+    const std::uint64_t end = tables_.applied() + 1;
+    IndexCursor cursor(tables_.event_index());
+    cursor.add(source);
+    std::uint64_t until = end;
+    if (source.actor != KeyId{}) {
+        for (const EventClass group : {EventClass::reads, EventClass::leases, class_of(KeysUsed{})})
+            cursor.add({.events = group, .actor = source.actor});
+        const std::vector<std::uint64_t> own = history_.key_events(
+            source.actor, place_, records_searched_per_step, KeyEvents::with_uses);
+        events_.insert(own.begin(), std::ranges::lower_bound(own, end));
+        if (own.size() == records_searched_per_step) until = std::min(end, own.back() + 1);
+    }
+    for (std::size_t listed = 0; listed < records_skimmed_per_step && place_ < until; ++listed) {
+        const std::optional<std::uint64_t> seq = cursor.first_in({place_, until});
+        if (seq) events_.insert(*seq);
+        place_ = seq ? *seq + 1 : until;
+    }
+    if (place_ < end) return true;
+    sources_.pop_back();
+    place_ = 0;
+    return true;
+}
+
+bool ErasureSearch::next_unindexed() {
     const std::uint64_t newest = tables_.applied();
     std::size_t looked = 0;
-    const auto look = [&](std::uint64_t seq, std::string_view personal) {
+    const auto look = [&](std::uint64_t seq, std::string_view) {
         if (seq > newest) return false;
-        look_at_event(seq, personal);
+        events_.erase(seq);
+        look_at_event(seq);
         place_ = seq + 1;
         return ++looked < records_searched_per_step;
     };
@@ -176,15 +291,15 @@ bool ErasureSearch::next_values() {
     return looked == records_searched_per_step && !found_.is_unreadable;
 }
 
-// Reading the event costs much more than searching its values, and is seldom needed.
-void ErasureSearch::look_at_event(std::uint64_t seq, std::string_view personal) {
-    bool matters = !credentials_.empty();
-    const bool is_sound = each_value(personal, [&](const PersonalValue& value) {
-        matters = matters || mention_in(value) != Mention::none ||
-                  (subject_.webhook && (value.name == "url" || value.name == "reason"));
-    });
-    if (is_sound && !matters) return;
+bool ErasureSearch::next_events() {
+    for (std::size_t looked = 0; looked < records_searched_per_step && !events_.empty(); ++looked)
+        look_at_event(events_.extract(events_.begin()).value());
+    return !events_.empty() && !found_.is_unreadable;
+}
+
+void ErasureSearch::look_at_event(std::uint64_t seq) {
     const std::optional<StoredEvent> stored = history_.log().read(seq);
+    if (stored && stored->personal.empty()) return;
     LeafLinks links;
     const bool has_links = stored && read_links(stored->leaf, links);
     if (has_links && links.is_removed) return;

@@ -59,30 +59,53 @@ struct ErasureFindings {
     bool is_unreadable = false;
 };
 
-// Reads all keys and all erasable values, because an index of names would be one more copy to
-// erase. It runs on one thread at a time, and its arguments outlive it.
+// How far this node has come in deleting what the ledger has erased or removed.
+struct DeletionProgress {
+    std::uint64_t erased_until = 0;    // the erasures before this event are done
+    bool has_removed_details = false;  // these are still stored, but no longer indexed
+};
+
+// Scans the erasable values once, because a mention can be anywhere in a text, and an index of
+// words would be one more copy to erase. That scan and the indexes tell which keys and events are
+// worth reading. It runs on one thread at a time, and its arguments outlive it.
 class ErasureSearch {
 public:
-    // This node has deleted what the erasures before `deleted_until` took.
     ErasureSearch(const Tables& tables, const History& history, const ErasureSubject& subject,
-                  std::uint64_t deleted_until, Timestamp now);
+                  DeletionProgress deleted, Timestamp now);
 
     // Does a small part of the work. Returns false when `findings` is complete.
     bool step();
     ErasureFindings& findings() { return found_; }
 
 private:
-    enum class Stage : std::uint8_t { earlier_erasures, owners, keys, accounts, values };
+    enum class Stage : std::uint8_t {
+        earlier_erasures,
+        values,
+        keys,
+        members,
+        accounts,
+        sources,
+        events
+    };
 
     bool read_earlier_erasure();
-    bool next_keys(void (ErasureSearch::*look)(const KeyState&));
-    void look_at_owner(const KeyState& key);
+    bool next_values();
+    void look_at_values(std::uint64_t seq, std::string_view personal);
+    void look_at_owner(std::uint64_t seq);
+    bool next_keys(bool (ErasureSearch::*matters)(const KeyEntry&) const,
+                   void (ErasureSearch::*look)(const KeyState&));
+    bool may_name_subject(const KeyEntry& key) const;
     void look_at_key(const KeyState& key);
+    void add_credential(const ErasedKey& time);
     bool is_own_session(const KeyState& key) const;
+    bool next_members();
+    bool may_share_account(const KeyEntry& key) const;
     void look_for_sharing(const KeyState& key);
     void take_accounts();
-    bool next_values();
-    void look_at_event(std::uint64_t seq, std::string_view personal);
+    bool next_indexed();
+    bool next_unindexed();
+    bool next_events();
+    void look_at_event(std::uint64_t seq);
     Mention mention_in(const PersonalValue& value) const;
     bool is_of_subject(const Event& event, const LeafLinks& links,
                        const PersonalValue& value) const;
@@ -95,6 +118,7 @@ private:
     const ErasureSubject& subject_;
     Mentions mentions_;
     const bool leaves_single_values_;
+    const bool has_index_;
     const Timestamp now_;
     ErasureFindings found_;
 
@@ -103,6 +127,13 @@ private:
     ErasedSet taken_;           // by the times of `found_.keys`, or by unfinished erasures
     ErasedSet credentials_;     // the person's admin keys and console sessions
     std::set<KeyId> accounts_;  // of the owner's keys, until another key turns out to share one
+
+    std::set<KeyId> named_keys_;      // that ever had an owner who is or resembles the subject
+    std::set<std::uint64_t> events_;  // that may have values of the subject
+    // Lists of the event index that are still to be read. An actor's own events are read with it.
+    std::vector<IndexTerm> sources_;
+    // The keys that are or were in `accounts_`, if the indexes can tell.
+    std::optional<std::set<const KeyEntry*>> members_{std::in_place};
 };
 
 }}  // namespace keyledger::projections

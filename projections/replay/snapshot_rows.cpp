@@ -4,6 +4,8 @@
 #include "ledger/base/crc.hpp"
 #include "projections/tables/record_codec.hpp"
 
+#include <utility>
+
 namespace keyledger { inline namespace projections {
 namespace {
 
@@ -45,6 +47,37 @@ std::optional<std::string_view> unsealed(std::string_view row, const std::string
     const std::string_view chunk = row.substr(0, row.size() - crc_bytes);
     if (load_u32(row.substr(chunk.size())) != crc_of(chunk, row_key, writing)) return {};
     return chunk;
+}
+
+Row end_row(const EndChunk& end) {
+    std::string chunk = "e";
+    append_u32(chunk, end.chunks);
+    append_u64(chunk, end.until);
+    append_u64(chunk, end.writing);
+    const std::string key = snapshot_row_key(end.snapshot, end_chunk);
+    return {Family::snapshots, key, sealed(std::move(chunk), key, 0)};
+}
+
+Row chunk_row(const EndChunk& end, std::uint32_t number, std::string chunk) {
+    const std::string key = snapshot_row_key(end.snapshot, number);
+    return {Family::snapshots, key, sealed(std::move(chunk), key, end.writing)};
+}
+
+std::optional<std::string> stored_chunk(const EventLog& log, const EndChunk& end,
+                                        std::uint32_t number) {
+    const std::string key = snapshot_row_key(end.snapshot, number);
+    std::optional<std::string> row = log.row(Family::snapshots, key);
+    if (!row || !unsealed(*row, key, end.writing)) return {};
+    row->resize(row->size() - crc_bytes);
+    return row;
+}
+
+// RocksDB cuts files only at single rows. If the end were part of the range, the deletion would
+// share a file with the newest snapshot's last rows, and all files in between would be rewritten.
+std::optional<LogFault> drop_snapshot(EventLog& log, std::uint64_t snapshot) {
+    const std::string end = snapshot_row_key(snapshot, end_chunk);
+    if (auto fault = log.erase(Family::snapshots, end, end + '\0')) return fault;
+    return log.erase(Family::snapshots, snapshot_row_key(snapshot, 0), end);
 }
 
 std::vector<FoundSnapshot> all_snapshots(const EventLog& log) {

@@ -28,6 +28,13 @@ struct EndChunk {
     std::uint64_t writing;
 };
 
+Row end_row(const EndChunk& end);
+Row chunk_row(const EndChunk& end, std::uint32_t number, std::string chunk);
+// Returns nothing if the chunk is missing or damaged.
+std::optional<std::string> stored_chunk(const EventLog& log, const EndChunk& end,
+                                        std::uint32_t number);
+std::optional<LogFault> drop_snapshot(EventLog& log, std::uint64_t snapshot);
+
 // All snapshots that have a row: with their end chunk, or without if they were cut short. The
 // newest first. Looks at the last row of each alone.
 struct FoundSnapshot {

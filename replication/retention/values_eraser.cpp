@@ -5,7 +5,6 @@
 #include "projections/indexes/index_rows.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <string_view>
 #include <utility>
@@ -15,36 +14,8 @@ namespace {
 
 constexpr std::string_view erased_row = "values.erased", touched_row = "values.touched";
 constexpr std::size_t events_at_once = 1000;
-// Events that are closer lie in one file most often, which is written anew once then.
-constexpr std::uint64_t events_of_file = 65'536;
 constexpr std::chrono::minutes purge_tried_every{1};
-constexpr std::array purged_families{Family::raft, Family::snapshots};
-
-std::vector<SeqRange> read_touched(const EventLog& log) {
-    std::vector<SeqRange> ranges;
-    const std::string row = log.row(Family::meta, touched_row).value_or("");
-    for (std::string_view rest = row; rest.size() >= 2 * u64_bytes;
-         rest.remove_prefix(2 * u64_bytes))
-        ranges.push_back({load_u64(rest), load_u64(rest.substr(u64_bytes))});
-    return ranges;
-}
-
-Row row_of(const std::vector<SeqRange>& touched) {
-    Row row{Family::meta, std::string(touched_row), {}};
-    for (const SeqRange& range : touched) {
-        append_u64(row.value, range.from);
-        append_u64(row.value, range.until);
-    }
-    return row;
-}
-
-void add_touched(std::vector<SeqRange>& ranges, std::uint64_t seq) {
-    const auto near = std::ranges::find_if(ranges, [seq](const SeqRange& range) {
-        return seq + events_of_file >= range.from && seq < range.until + events_of_file;
-    });
-    if (near == ranges.end()) return ranges.push_back({seq, seq + 1});
-    *near = {std::min(near->from, seq), std::max(near->until, seq + 1)};
-}
+constexpr std::chrono::seconds series_ends_after{2}, series_waits_max{60};
 
 }  // namespace
 
@@ -53,37 +24,36 @@ ValuesEraser::ValuesEraser(EventLog& log, const Tables& tables, ErasureHelp help
       tables_(tables),
       help_(std::move(help)),
       history_(log, tables.use_tail()),
-      next_(erased_until(log)),
-      touched_(read_touched(log)) {}
+      next_(erased_until(log)) {}
 
 std::uint64_t ValuesEraser::erased_until(const EventLog& log) {
     const std::optional<std::string> row = log.row(Family::meta, erased_row);
     return row && row->size() == u64_bytes ? load_u64(*row) : 0;
 }
 
-bool ValuesEraser::step() {
+bool ValuesEraser::step(Moment now) {
     if (fault_) return false;
     if (!keys_.empty()) return erase_indexed();
-    if (next_ < tables_.retention()->erased_until) return next_erasure();
+    if (next_ < tables_.retention()->erased_until) return next_erasure(now);
     if (!erased_.empty()) return erase_unindexed();
     switch (stage_) {
         case Stage::idle:
-            return begin();
+            return begin(now);
         case Stage::entries:
             if (!help_.forget_entries(until_)) return false;
             stage_ = Stage::snapshots;
             return true;
         case Stage::snapshots:
-            return snapshots_are_renewed();
+            return snapshots_are_scrubbed();
         case Stage::files:
-            return delete_files();
+            return delete_files(now);
         case Stage::readers:
             return are_readers_gone();
     }
     return false;
 }
 
-bool ValuesEraser::next_erasure() {
+bool ValuesEraser::next_erasure(Moment now) {
     const std::vector<std::uint64_t> next = erasures_from(log_, next_, 1);
     const std::optional<PastEvent> read = next.empty() ? std::nullopt : history_.event(next[0]);
     const auto* erased = read ? std::get_if<ValuesErased>(&read->event.body) : nullptr;
@@ -92,11 +62,16 @@ bool ValuesEraser::next_erasure() {
             LogFault{"the erasure from seq=" + std::to_string(next_) + " on can't be read back"};
         return false;
     }
+    if (read->event.envelope.command_events > 0 && waiting_.erasures++ == 0) waiting_.first = now;
+    waiting_.last = now;
+    for (const ErasedKey& time : erased->keys) waiting_.keys.insert(time.key);
     keys_ = erased->keys;
     erased_.add(*erased);
     std::optional<std::uint64_t> done;
-    for (const ErasedValue& value : erased->values)
-        if (std::exchange(done, value.seq) != value.seq) erase_values(value.seq);
+    for (const ErasedValue& value : erased->values) {
+        if (std::exchange(done, value.seq) == value.seq) continue;
+        if (const auto key = erase_values(value.seq)) waiting_.keys.insert(*key);
+    }
     write_changes();
     place_ = 0;
     next_ = next.front() + 1;
@@ -139,12 +114,13 @@ bool ValuesEraser::erase_unindexed() {
     return !fault_;
 }
 
-void ValuesEraser::erase_values(std::uint64_t seq) {
+// Returns the key to whose stream the event belongs.
+std::optional<KeyId> ValuesEraser::erase_values(std::uint64_t seq) {
     const std::optional<StoredEvent> stored = log_.read(seq);
     LeafLinks links;
     if (!stored || !read_links(stored->leaf, links)) {
         fault_ = LogFault{"event seq=" + std::to_string(seq) + " can't be read back"};
-        return;
+        return {};
     }
     // Several keys may have been used in one event.
     const auto known = changed_.find(seq);
@@ -154,47 +130,47 @@ void ValuesEraser::erase_values(std::uint64_t seq) {
         if (!erased_.contains(links, value.name, value.row)) append_value(left, value);
     });
     if (left != personal) changed_[seq] = std::move(left);
+    return links.stream.kind == StreamKind::key ? std::optional(links.stream.key) : std::nullopt;
 }
 
-// What was touched is known before anything is lost: a start that begins anew finds no values there
-// any more.
 void ValuesEraser::write_changes() {
     if (changed_.empty()) return;
     std::vector<ReplacedEvent> replaced;
-    for (auto& [seq, personal] : std::exchange(changed_, {})) {
-        add_touched(touched_, seq);
+    replaced.reserve(changed_.size());
+    for (auto& [seq, personal] : std::exchange(changed_, {}))
         replaced.push_back({seq, {{}, personal}});
-    }
-    const std::vector<Row> rows{row_of(touched_)};
+    std::vector<Row> rows{{Family::meta, std::string(touched_row), {}}};
+    append_u64(rows.front().value, 0);
+    append_u64(rows.front().value, log_.next_seq());
     help_.write([&] { return log_.replace(replaced, rows); });
 }
 
-// For all erasures so far at once.
-bool ValuesEraser::begin() {
+// One pass serves all erasures so far. If several are waiting, more are likely to follow.
+bool ValuesEraser::begin(Moment now) {
     if (erased_until(log_) >= next_) return false;
+    const Moment due =
+        std::min(waiting_.last + series_ends_after, waiting_.first + series_waits_max);
+    if (waiting_.erasures > 1 && now < due) return false;
+    pass_keys_ = std::exchange(waiting_, {}).keys;
     until_ = next_;
     stage_ = Stage::entries;
     return true;
 }
 
-bool ValuesEraser::snapshots_are_renewed() {
-    if (!renewed_) {
-        renewed_ = std::make_shared<std::atomic<bool>>(false);
-        help_.renew_snapshots([renewed = renewed_] { renewed->store(true); });
+bool ValuesEraser::snapshots_are_scrubbed() {
+    if (!scrubbed_) {
+        scrubbed_ = std::make_shared<std::atomic<bool>>(false);
+        help_.scrub_snapshots(pass_keys_, [scrubbed = scrubbed_] { scrubbed->store(true); });
     }
-    if (!renewed_->load()) return false;
-    renewed_.reset();
+    if (!scrubbed_->load()) return false;
+    scrubbed_.reset();
     stage_ = Stage::files;
     return true;
 }
 
-bool ValuesEraser::delete_files() {
-    const auto now = std::chrono::steady_clock::now();
+bool ValuesEraser::delete_files(Moment now) {
     if (now < next_purge_) return false;
-    std::vector<SeqRange> ranges = touched_;
-    const SeqRange removed = DetailsRemover::uncompacted(log_, Details::uses);
-    if (removed.from < removed.until) ranges.push_back(removed);
-    const auto purged = log_.purge(ranges, purged_families);
+    const auto purged = log_.purge();
     if (const auto* fault = std::get_if<LogFault>(&purged)) fault_ = *fault;
     next_purge_ = now + purge_tried_every;
     if (fault_ || !std::get<bool>(purged)) return false;
@@ -219,9 +195,8 @@ bool ValuesEraser::are_readers_gone() {
 void ValuesEraser::finish() {
     Row done{Family::meta, std::string(erased_row), {}};
     append_u64(done.value, until_);
-    // Else a newer erasure has touched some of them since.
-    if (until_ == next_) touched_.clear();
-    const std::vector<Row> rows{std::move(done), row_of(touched_)};
+    std::vector<Row> rows{std::move(done)};
+    if (until_ == next_) rows.push_back({Family::meta, std::string(touched_row), {}});
     help_.write([&] { return log_.put(rows); });
     stage_ = Stage::idle;
 }

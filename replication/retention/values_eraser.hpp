@@ -5,7 +5,8 @@
 // deleted in these stays in older files. Two rows of `meta` say how far this node is:
 //
 //   "values.erased"   seq:u64               it has none of those that events before this one erased
-//   "values.touched"  (from:u64 until:u64)* events whose older files may still hold such values
+//   "values.touched"  (from:u64 until:u64)? the events whose files an older version has to rewrite,
+//                                           if it takes over an unfinished erasure
 
 #include "ledger/log/event_log.hpp"
 #include "ledger/stored/erased_value.hpp"
@@ -20,6 +21,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,7 +32,7 @@ struct ErasureHelp {
     WriteBeside write;
     // Replica::forget_events; returns when that is known.
     std::function<bool(std::uint64_t seq)> forget_entries;
-    std::function<void(std::function<void()> renewed)> renew_snapshots;
+    std::function<void(const std::set<KeyId>&, std::function<void()> scrubbed)> scrub_snapshots;
     // Which backup is being made, in any words; empty if none is. It has links to the log's files.
     std::function<std::string()> running_backup;
 };
@@ -38,11 +40,13 @@ struct ErasureHelp {
 // On a thread of its own. All outlive it.
 class ValuesEraser {
 public:
+    using Moment = std::chrono::steady_clock::time_point;
+
     ValuesEraser(EventLog& log, const Tables& tables, ErasureHelp help);
 
     // Does a part of the work; false if there is none, or it has to wait. A crash between two steps
     // does no harm: the next start begins anew.
-    bool step();
+    bool step(Moment now = std::chrono::steady_clock::now());
     const std::optional<LogFault>& fault() const { return fault_; }
 
     // Of "values.erased".
@@ -53,14 +57,14 @@ private:
     // in this order.
     enum class Stage : std::uint8_t { idle, entries, snapshots, files, readers };
 
-    bool next_erasure();
+    bool next_erasure(Moment now);
     bool erase_indexed();
     bool erase_unindexed();
-    void erase_values(std::uint64_t seq);
-    bool begin();
+    std::optional<KeyId> erase_values(std::uint64_t seq);
+    bool begin(Moment now);
     void write_changes();
-    bool snapshots_are_renewed();
-    bool delete_files();
+    bool snapshots_are_scrubbed();
+    bool delete_files(Moment now);
     bool are_readers_gone();
     void finish();
 
@@ -77,11 +81,16 @@ private:
     std::vector<ErasedKey> keys_;  // of these, whose events are still to be looked up
     std::uint64_t place_ = 0;      // the next event to look at
     std::map<std::uint64_t, std::string> changed_;  // values to be written, by seq
-    std::vector<SeqRange> touched_;
-    // Shared with who renews the snapshots, and may do so when this is gone. Null: nobody was
-    // asked.
-    std::shared_ptr<std::atomic<bool>> renewed_;
-    std::chrono::steady_clock::time_point next_purge_{};  // where the disk had no room for one
+    // The erasures whose values are deleted, and whose copies wait for the next pass.
+    struct Waiting {
+        std::size_t erasures = 0;
+        Moment first{}, last{};
+        std::set<KeyId> keys{};
+    } waiting_;
+    std::set<KeyId> pass_keys_;
+    // Shared with the sequencer, which may set it when this is gone. Null until that was asked.
+    std::shared_ptr<std::atomic<bool>> scrubbed_;
+    Moment next_purge_{};  // where the disk had no room for one
     std::vector<std::string> outdated_;
     std::string backup_;
 };

@@ -216,7 +216,8 @@ class ThreeNodes(ClusterCase):
     @classmethod
     def setUpClass(cls):
         patient = ["--election-timeout", "2s"]  # the leader is asked for long
-        cls.cluster = Cluster(3, 1, ["--usage-detail", "each", *patient])
+        snapshots = ["--snapshot-every-events", "10"]
+        cls.cluster = Cluster(3, 1, ["--usage-detail", "each", *patient, *snapshots])
         cls.addClassCleanup(cls.cluster.close)
         cls.cluster.wait_for_format(3)
 
@@ -262,7 +263,7 @@ class ThreeNodes(ClusterCase):
         other = self.key(leader, home, name="of Bob", owner="bob@cluster.example")
         for key in (keys[0], other):
             self.used_from(leader, key, address if key is keys[0] else "203.0.113.78")
-        # An erasure writes a snapshot, which then has Ada's data.
+        # An erasure moves Ada's data from the write-ahead log into sorted files.
         finished(leader.root(), self.erase("bob@cluster.example", keys="keep"))
         words = [mail, name, address]
         self.assertEqual(self.nodes_with(["bob@cluster.example", "203.0.113.78"]), [])

@@ -166,6 +166,14 @@ class OtherRecords(BackupCase, TerminalCase):
         created, changed = self.expect(self.root.get(f"/v1/events?workspace={self.home}"))["items"]
         self.assertEqual((created["erased"], changed["erased"]), ([], ["/actor/address"]))
 
+    def test_all_addresses_of_a_busy_administrator_are_found(self):
+        admin = self.server.client(self.admin(["keys:write"], owner="busy").token)
+        key = {"name": "key", "environment": "live", "scopes": []}
+        # More than one segment of the event index, and than one step of the search.
+        items = [key | {"digest": f"sha256:{number + 1:064x}"} for number in range(4200)]
+        self.expect(admin.post(f"/v1/workspaces/{self.home}/keys:import", {"items": items}), 201)
+        self.assertEqual(self.erase(owner="busy")["values"], len(items))
+
     def test_a_restore_erases_values_that_were_still_in_use_in_the_backup(self):
         url = self.enterContext(Receiver()).url
         body = {"url": f"{url}/old-secret", "types": ["api_key.resumed"]}

@@ -28,7 +28,8 @@ OWNER, OWNERS_ADDRESS = "used-7@example.com", "203.0.113.43"
 class Killed(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.original = server = Server(aged.ARGUMENTS)
+        # An erasure has to rewrite these snapshots.
+        cls.original = server = Server([*aged.ARGUMENTS, "--snapshot-every-events", str(KEYS)])
         cls.addClassCleanup(server.close)
         cls.host = Host(server.directory)
         aged.move_to_noon(cls.host)

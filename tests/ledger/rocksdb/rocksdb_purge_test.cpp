@@ -6,7 +6,6 @@
 
 #include <catch2/catch.hpp>
 
-#include <array>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -16,7 +15,6 @@
 namespace keyledger { namespace {
 
 constexpr std::string_view address = "ada@example.com";
-constexpr std::array purged{Family::raft, Family::snapshots};
 
 // Small blocks are not compressed.
 std::size_t files_with_address(const std::string& directory) {
@@ -52,7 +50,7 @@ TEST_CASE("what is purged is in no file any more") {
     if (GENERATE(false, true)) REQUIRE_FALSE(log->write_out());
     delete_address(*log);
     CHECK(files_with_address(path) > 0);
-    REQUIRE(std::get<bool>(log->purge({{1, 2}}, purged)));
+    REQUIRE(std::get<bool>(log->purge()));
     CHECK(log->outdated_files().empty());
     CHECK(files_with_address(path) == 0);
     const auto left = log->read(1);
@@ -69,7 +67,7 @@ TEST_CASE("a file that somebody reads stays until then, and is named") {
     std::unique_ptr<EventCursor> reader = log->scan(0);
     REQUIRE(reader->next());
     delete_address(*log);
-    REQUIRE(std::get<bool>(log->purge({{1, 2}}, purged)));
+    REQUIRE(std::get<bool>(log->purge()));
     CHECK_FALSE(log->outdated_files().empty());
     CHECK(files_with_address(path) > 0);
     reader.reset();
@@ -84,7 +82,7 @@ TEST_CASE("an empty write-ahead log of an earlier run goes too") {
     REQUIRE_FALSE(log_with_address(path)->write_out());
     const auto log = open_log(path, Mode::existing);
     delete_address(*log);
-    REQUIRE(std::get<bool>(log->purge({{1, 2}}, purged)));
+    REQUIRE(std::get<bool>(log->purge()));
     CHECK(log->outdated_files().empty());
     CHECK(files_with_address(path) == 0);
 }

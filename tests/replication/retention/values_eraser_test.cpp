@@ -6,6 +6,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <chrono>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -61,7 +63,7 @@ struct ErasedLedger {
     ErasureHelp help() {
         return {.write = [](const auto& work) { REQUIRE_FALSE(work()); },
                 .forget_entries = [this](std::uint64_t seq) { return seq > erased && leads; },
-                .renew_snapshots = [](const auto& renewed) { renewed(); },
+                .scrub_snapshots = [](const auto&, const auto& scrubbed) { scrubbed(); },
                 .running_backup = [this] { return backup; }};
     }
     Event event(std::uint64_t seq) const {
@@ -145,6 +147,28 @@ TEST_CASE("an erasure that has to wait doesn't keep the values of the next one r
     ledger.backup.clear();
     while (eraser.step()) {
     }
+    CHECK(ValuesEraser::erased_until(ledger.log) == second + 1);
+}
+
+TEST_CASE("erasures that come in a row share one pass") {
+    ErasedLedger ledger;
+    const std::uint64_t second = ledger.erase("bob", key_id(3), ledger.other_created);
+    std::vector<std::set<KeyId>> passes;
+    ErasureHelp help = ledger.help();
+    help.scrub_snapshots = [&](const std::set<KeyId>& keys, const auto& scrubbed) {
+        passes.push_back(keys);
+        scrubbed();
+    };
+    ValuesEraser eraser(ledger.log, ledger.running.tables, help);
+    const ValuesEraser::Moment began{};
+    while (eraser.step(began)) {
+    }
+    CHECK(is_lost(ledger.event(ledger.created).envelope.reason));
+    CHECK(passes.empty());
+    while (eraser.step(began + std::chrono::seconds(2))) {
+    }
+    REQUIRE(passes.size() == 1);
+    CHECK(passes.front() == std::set{key_id(2), key_id(3)});
     CHECK(ValuesEraser::erased_until(ledger.log) == second + 1);
 }
 

@@ -101,7 +101,7 @@ std::optional<LogFault> delete_values(EventLog& log, const Tables& tables) {
     ValuesEraser eraser(log, tables,
                         {.write = [&fault](const auto& work) { fault = work(); },
                          .forget_entries = [](std::uint64_t) { return false; },
-                         .renew_snapshots = {},
+                         .scrub_snapshots = {},
                          .running_backup = {}});
     while (!fault && eraser.step()) {
     }
