@@ -1,18 +1,14 @@
 #include "http/audit/key_proof_handler.hpp"
 
+#include "http/audit/proof_page.hpp"
+#include "http/door/paging.hpp"
 #include "http/requests/query.hpp"
-#include "http/responses/documents.hpp"
-#include "ledger/base/json_writer.hpp"
-#include "ledger/log/tree_reader.hpp"
-#include "ledger/stored/leaf_links.hpp"
-#include "ledger/stored/personal.hpp"
 #include "ledger/stored/removed_event.hpp"
 #include "projections/indexes/index_rows.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -22,75 +18,43 @@ namespace asio = boost::asio;
 
 namespace {
 
-// What one answer may hold; a key with more is read in an export.
-constexpr std::size_t proved_events_max = 10'000;
-constexpr std::size_t proved_bytes_max = std::size_t{16} * 1024 * 1024;
-constexpr std::size_t events_per_turn = 64;
-
-void write_entry(JsonWriter& writer, const ProvedEntry& entry) {
-    writer.field("seq", entry.seq);
-    writer.field("entry", std::string_view(to_base64(entry.leaf)));
-    write_hashes(writer, entry.hashes);
-}
-
-// The values that the entry only commits to. An event of uses has those of other keys too, which
-// are left out.
-void write_disclosed(JsonWriter& writer, const ProvedEntry& entry, const KeyId& key) {
-    LeafLinks links;
-    const bool is_read = read_links(entry.leaf, links);
-    writer.key("disclosed").begin_array();
-    each_value(entry.personal, [&](const PersonalValue& value) {
-        const bool is_of_row = value.is_of_row();
-        const bool is_its =
-            is_read && value.row < links.uses.size() && links.uses[value.row].key == key;
-        if (is_of_row && !is_its) return;
-        writer.begin_object().field("name", value.name);
-        if (is_of_row) writer.field("row", value.row);
-        writer.field("salt", std::string_view(to_base64(value.salt)));
-        writer.field("value", value.value).end_object();
-    });
-    writer.end_array();
-}
-
-// Makes the proofs under one checkpoint. Lives on one thread.
-class Prover {
-public:
-    Prover(const EventLog& log, const PublishedCheckpoint& under)
-        : log_(log), under_(under), tree_(log, under.tree) {}
-
-    std::optional<ProvedEntry> entry(std::uint64_t seq) {
-        std::optional<StoredEvent> stored = log_.read(seq);
-        std::optional<Proof> hashes = inclusion_proof(
-            {seq, under_.head.size}, [this](Subtree subtree) { return tree_.subtree(subtree); });
-        if (!stored || !hashes || tree_.subtree({0, seq}) != stored_leaf_hash(stored->leaf))
-            return {};
-        return ProvedEntry{seq, std::move(stored->leaf), std::move(*hashes),
-                           std::move(stored->personal)};
-    }
-
-private:
-    const EventLog& log_;
-    const PublishedCheckpoint& under_;
-    TreeReader tree_;
+struct ProofQuestion {
+    KeyId key;
+    std::size_t limit = 0;
+    bool with_uses = false;
+    std::uint64_t covers = 0;
+    CheckTimes times;
+    std::optional<ProofCursor> cursor;
 };
 
-void write_tip(JsonWriter& writer, const StreamHeads& heads, std::uint64_t position) {
-    const StreamTip tip = heads.tip(position);
-    writer.begin_object().field("keyId", std::string_view(to_text(tip.key)));
-    writer.field("revision", tip.revision).field("lastSeq", tip.last_seq);
-    writer.field("total", tip.total).field("position", position);
-    write_hashes(writer, heads.proof(position));
-    writer.end_object();
-}
-
-// The key's own head, or those on either side of where it would stand.
-void write_tips(JsonWriter& writer, const StreamHeads& heads, const KeyId& key) {
-    writer.key("heads").begin_array();
-    const std::uint64_t position = heads.position_of(key);
-    const bool is_there = position < heads.keys() && heads.tip(position).key == key;
-    if (!is_there && position > 0) write_tip(writer, heads, position - 1);
-    if (position < heads.keys()) write_tip(writer, heads, position);
-    writer.end_array();
+ProofQuestion read_proof_question(const AdminDoor& door, QueryReader& query, const KeyId& key) {
+    ProofQuestion asked;
+    asked.key = key;
+    query.boolean("proof");
+    asked.limit =
+        query.whole_number("limit", 1, proof_page_events_max).value_or(proof_page_events_max);
+    asked.with_uses = query.boolean("uses").value_or(false);
+    const Timestamp now = door.now();
+    auto& [since, until] = asked.times;
+    since = query.time("since", now, TimeRole::past);
+    until = query.time("until", now, TimeRole::range_end);
+    if (const auto text = read_cursor_text(query, proof_cursor_bytes_max)) {
+        asked.cursor = parse_proof_cursor(*text, key);
+        if (!asked.cursor) query.add_fault("cursor", FieldProblem::not_a_cursor);
+        asked.with_uses = asked.cursor && asked.cursor->has_uses_left();
+        return asked;
+    }
+    asked.covers = query.whole_number("covers", 0, door.tables().applied()).value_or(0);
+    // A range limits only the checks.
+    if (asked.times.is_limited() && !asked.with_uses)
+        query.add_fault("uses", FieldProblem::not_one_of, {"true"});
+    if (until && *until > now) until.reset();
+    const Timestamp latest = until ? *until - Duration(1) : now;
+    if (since && *since > latest) {
+        query.add_fault("since", FieldProblem::out_of_range,
+                        {to_rfc3339(Timestamp{}), to_rfc3339(std::max(latest, Timestamp{}))});
+    }
+    return asked;
 }
 
 // Uses stand in one event with those of other keys, and the proof that there is no key names two
@@ -104,6 +68,127 @@ bool may_read_proof(const AdminDoor& door, Exchange& exchange, const Caller& cal
     return false;
 }
 
+// Changes may stand between a key's checks, so the searches below take several events at a time.
+constexpr std::size_t edge_search_step = 256;
+
+bool is_key_change(const History& history, std::uint64_t seq) {
+    const std::optional<StoredEvent> stored = history.log().read(seq);
+    return stored && stream_kind_of(stored->leaf) == StreamKind::key;
+}
+
+std::optional<std::uint64_t> last_check_before(const History& history, const KeyId& key,
+                                               std::uint64_t end) {
+    while (true) {
+        const auto seqs =
+            history.newest_key_events(key, end, edge_search_step, KeyEvents::with_uses);
+        for (auto seq = seqs.rbegin(); seq != seqs.rend(); ++seq)
+            if (!is_key_change(history, *seq)) return *seq;
+        if (seqs.size() < edge_search_step) return {};
+        end = seqs.front();
+    }
+}
+
+std::optional<std::uint64_t> first_check_from(const History& history, const KeyId& key,
+                                              std::uint64_t from) {
+    while (true) {
+        const auto seqs = history.key_events(key, from, edge_search_step, KeyEvents::with_uses);
+        for (const std::uint64_t seq : seqs)
+            if (!is_key_change(history, seq)) return seq;
+        if (seqs.size() < edge_search_step) return {};
+        from = seqs.back() + 1;
+    }
+}
+
+// Where a page begins. Page 1 also has an anchor.
+struct ProofStart {
+    ProofCursor cursor{};
+    std::optional<ProofAnchor> anchor{};
+    std::uint64_t removed_until = 0;  // as the anchor states it
+};
+
+// Returns nothing, and asks for a seal, if none under the checkpoint covers the question.
+std::optional<ProofStart> start_proof(const AdminDoor& door, HeadSealer& sealer,
+                                      const PublishedCheckpoint& under,
+                                      const ProofQuestion& asked) {
+    const History& history = door.history();
+    const auto first_at = [&](const std::optional<Timestamp>& time) -> std::uint64_t {
+        if (!time) return 0;
+        const auto earlier = history.seq_at(*time - Duration(1), door.tables().applied());
+        return earlier ? *earlier + 1 : 0;
+    };
+    const std::uint64_t begin = first_at(asked.times.since), end = first_at(asked.times.until);
+    // The seal tells what the removed checks had come to.
+    const RemovedRange removal =
+        asked.with_uses ? door.tables().retention()->removal(Details::uses) : RemovedRange();
+    std::uint64_t covers = std::max({asked.covers + 1, removal.until, begin, end}) - 1;
+    const std::shared_ptr<const SealedHeads> sealed = sealer.sealed(under.head.size);
+    if (sealed && asked.times.is_limited()) {
+        // The horizon may be a read of the history that a rule has removed since.
+        const std::optional<StoredEvent> horizon = history.log().read(sealed->at_seq + 1);
+        if (horizon && is_removed(horizon->leaf)) covers = std::max(covers, sealed->seq);
+    }
+    if (!sealed || sealed->at_seq < covers || removal.seq >= under.head.size) {
+        sealer.cover(covers);
+        return {};
+    }
+    ProofCursor cursor{.tree = under.head, .previous = under.head.root};
+    cursor.end = asked.times.is_limited() ? sealed->at_seq + 1 : under.head.size;
+    if (asked.with_uses) cursor.uses_end = cursor.end;
+    if (asked.times.since)
+        cursor.uses_begin = last_check_before(history, asked.key, begin).value_or(begin);
+    cursor.uses_begin = std::max(cursor.uses_begin, removal.until);
+    if (asked.times.until) {
+        const auto edge = first_check_from(history, asked.key, end);
+        cursor.uses_end = edge && *edge < cursor.end ? *edge + 1 : end;
+    }
+    ProofAnchor anchor{.checkpoint = under.note,
+                       .sealed = sealed,
+                       .with_uses = asked.with_uses,
+                       .times = asked.times};
+    if (removal.until > 0) anchor.removal = removal.seq;
+    return ProofStart{cursor, std::move(anchor), removal.until};
+}
+
+// Whether a rule has removed checks that the page should have. Ask after reading the page.
+bool is_overtaken_by_removal(const EventLog& log, const ProofStart& start) {
+    const std::uint64_t until = removed_uses(log).until;
+    if (start.anchor) return start.anchor->with_uses && until != start.removed_until;
+    return start.cursor.has_uses_left() && until > start.cursor.uses_begin;
+}
+
+// Returns the number of events in the page, or nothing if the answer is not a page.
+asio::awaitable<std::optional<std::size_t>> answer_proof_page(const AdminDoor& door,
+                                                              Exchange& exchange,
+                                                              const PublishedCheckpoint& under,
+                                                              const ProofQuestion& asked,
+                                                              const ProofStart& start) {
+    ProofPage page(door.history(), under.tree, asked.key, start.cursor);
+    std::optional<std::string> body;
+    bool has_begun = false, is_expired = false;
+    const auto turn = [&] {
+        if (!std::exchange(has_begun, true)) {
+            is_expired = !start.anchor && !page.is_of_this_ledger();
+            if (is_expired) return false;
+            page.begin(asked.limit);
+        }
+        if (page.prove_more()) return true;
+        body = page.finish(start.anchor);
+        is_expired = is_overtaken_by_removal(door.history().log(), start);
+        return false;
+    };
+    co_await door.history_thread().run(turn);
+    if (is_expired && start.anchor) {
+        answer_not_covered_yet(exchange);
+    } else if (is_expired || !body) {
+        answer_problem(exchange, is_expired ? ApiError::proof_expired : ApiError::internal);
+    } else {
+        append_header(exchange.response.headers, "Cache-Control", "private, no-cache");
+        answer_json(exchange, 200, std::move(*body));
+        co_return page.events();
+    }
+    co_return std::nullopt;
+}
+
 }  // namespace
 
 bool asks_for_proof(const Request& request) {
@@ -113,106 +198,42 @@ bool asks_for_proof(const Request& request) {
 
 asio::awaitable<void> prove_key(const AdminDoor& door, const ProofSources& sources,
                                 Exchange& exchange, const Caller& caller) {
-    QueryReader query(exchange.request.query, {"proof", "uses", "covers"});
-    query.boolean("proof");
-    const bool with_uses = query.boolean("uses").value_or(false);
-    std::uint64_t covers = query.whole_number("covers", 0, door.tables().applied()).value_or(0);
-    if (answer_faults(exchange, query)) co_return;
     const std::optional<KeyId> key = parse_key_id(exchange.captures.front());
+    QueryReader query(exchange.request.query,
+                      {"proof", "uses", "covers", "limit", "cursor", "since", "until"});
+    const ProofQuestion asked = read_proof_question(door, query, key.value_or(KeyId{}));
+    if (answer_faults(exchange, query)) co_return;
     if (!key) {
         answer_problem(exchange, Rejection{Refusal::key_not_found});
         co_return;
     }
-    if (!may_read_proof(door, exchange, caller, with_uses)) co_return;
-    // What somebody keeps is proved under this one. It may cover nothing, until enough have
-    // cosigned.
-    const auto published = sources.provable(exchange) ? sources.signer.cosigned() : nullptr;
-    if (!published) co_return;
-    // The seal tells what the removed checks had come to.
-    const RemovedRange removal =
-        with_uses ? door.tables().retention()->removal(Details::uses) : RemovedRange();
-    if (removal.until > 0) covers = std::max(covers, removal.until - 1);
-    const std::shared_ptr<const SealedHeads> sealed = sources.sealer.sealed(published->head.size);
-    if (!sealed || sealed->at_seq < covers || removal.seq >= published->head.size) {
-        sources.sealer.cover(covers);
+    if (!may_read_proof(door, exchange, caller, asked.with_uses)) co_return;
+    std::shared_ptr<const PublishedCheckpoint> under = sources.provable(exchange);
+    if (!under) co_return;
+    std::optional<ProofStart> start;
+    if (!asked.cursor) {
+        // People keep a proof, so its checkpoint is a cosigned one, which may cover nothing yet.
+        under = sources.signer.cosigned();
+        const auto find = [&] { start = start_proof(door, sources.sealer, *under, asked); };
+        co_await door.history_thread().once(find);
+    } else if (asked.cursor->tree.size <= under->head.size) {
+        start = ProofStart{.cursor = *asked.cursor};
+    } else if (asked.cursor->tree.size > door.tables().applied() + 1) {
+        answer_problem(exchange, ApiError::proof_expired);
+        co_return;
+    }
+    if (!start) {
         answer_not_covered_yet(exchange);
         co_return;
     }
-    std::vector<std::uint64_t> seqs, leases;
-    Prover prover(sources.log, *published);
-    std::optional<ProvedEntry> seal, removed;
-    const auto find = [&] {
-        const auto events = [&](KeyEvents which) {
-            auto found = door.history().key_events(*key, 0, proved_events_max + 1, which);
-            std::erase_if(found, [&](std::uint64_t seq) { return seq >= published->head.size; });
-            return found;
-        };
-        seqs = events(with_uses ? KeyEvents::with_uses : KeyEvents::life_cycle);
-        if (with_uses) {
-            const auto all = events(KeyEvents::with_leases);
-            std::ranges::set_difference(all, seqs, std::back_inserter(leases));
-        }
-        seal = prover.entry(sealed->seq);
-        if (removal.until > 0) removed = prover.entry(removal.seq);
-    };
-    co_await door.history_thread().once(find);
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object().field("keyId", std::string_view(to_text(*key)));
-    writer.field("size", published->head.size).field("withUses", with_uses);
-    writer.field("checkpoint", std::string_view(published->note));
-    writer.key("items").begin_array();
-    const std::size_t events = seqs.size();
-    seqs.insert(seqs.end(), leases.begin(), leases.end());
-    std::size_t shown = 0;
-    const auto prove_more = [&] {
-        const std::size_t end = std::min(seqs.size(), shown + events_per_turn);
-        for (; seal && shown < end; ++shown) {
-            if (shown == events) writer.end_array().key("leases").begin_array();
-            const std::optional<ProvedEntry> entry = prover.entry(seqs[shown]);
-            if (!entry) return false;
-            writer.begin_object();
-            write_entry(writer, *entry);
-            write_disclosed(writer, *entry, *key);
-            writer.end_object();
-        }
-        return shown < seqs.size() && body.size() <= proved_bytes_max;
-    };
-    if (seqs.size() <= proved_events_max) co_await door.history_thread().run(prove_more);
-    // More was removed meanwhile: the next try shows what is left.
-    if (with_uses && removed_uses(sources.log).until != removal.until) {
-        answer_not_covered_yet(exchange);
-        co_return;
-    }
-    if (seqs.size() > proved_events_max || body.size() > proved_bytes_max) {
-        answer_problem(exchange, ApiError::too_large);
-        co_return;
-    }
-    const bool lacks_removal = removal.until > 0 && !removed;
-    if (!seal || lacks_removal || shown < seqs.size()) {
-        answer_problem(exchange, ApiError::internal);
-        co_return;
-    }
-    if (leases.empty()) writer.end_array().key("leases").begin_array();
-    writer.end_array();
-    if (removed) {
-        writer.key("removal").begin_object();
-        write_entry(writer, *removed);
-        writer.end_object();
-    }
-    writer.key("seal").begin_object();
-    write_entry(writer, *seal);
-    writer.field("atSeq", sealed->at_seq).field("keys", sealed->heads->keys());
-    write_tips(writer, *sealed->heads, *key);
-    writer.end_object().end_object();
+    const auto shown = co_await answer_proof_page(door, exchange, *under, asked, *start);
+    if (!shown) co_return;
     door.note_read(caller, query,
                    {.route = "/v1/keys/{id}/events",
                     .from = 0,
-                    .until = published->head.size - 1,
+                    .until = start->cursor.end - 1,
                     .of_key = *key,
-                    .events = shown});
-    append_header(exchange.response.headers, "Cache-Control", "private, no-cache");
-    answer_json(exchange, 200, std::move(body));
+                    .events = *shown});
 }
 
 }}  // namespace keyledger::http

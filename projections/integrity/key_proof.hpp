@@ -8,6 +8,7 @@
 #include "projections/integrity/stream_heads.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -38,17 +39,44 @@ struct ProvedSeal {
     std::vector<ProvedTip> tips;
 };
 
+// Selects the checks recorded in [since, until). An end that is not given is open.
+struct CheckTimes {
+    std::optional<Timestamp> since{};
+    std::optional<Timestamp> until{};
+
+    bool is_limited() const { return since || until; }
+};
+
+struct ProvedRange {
+    CheckTimes times;
+    ProvedEntry horizon;  // the first event that the seal doesn't cover
+};
+
+// A page's place among the others.
+struct PageLink {
+    std::uint64_t number = 0;
+    std::uint64_t size = 0;  // of the checkpoint
+    Digest previous{};
+    std::optional<std::string> next_cursor;
+};
+
+// A whole proof, or a page. Pages after the first have only `key`, `entries`, `leases` and `page`.
 struct KeyProof {
     KeyId key;
     std::string checkpoint;            // a note
     bool with_uses = false;            // its uses are among the entries
-    std::vector<ProvedEntry> entries;  // from its first on
+    std::vector<ProvedEntry> entries;  // oldest first
     // Leases of its quota. Each is proved to be in the ledger; that none is missing, only an export
     // shows.
     std::vector<ProvedEntry> leases;
     // The newest DetailsRemoved, with which uses are among the entries only as far as it left them.
     std::optional<ProvedEntry> removal{};
     ProvedSeal seal;
+    std::optional<ProvedRange> range{};
+    std::optional<PageLink> page{};
+
+    std::uint64_t page_number() const { return page ? page->number : 1; }
+    bool is_last_page() const { return !page || !page->next_cursor; }
 };
 
 // Uses of which the proof shows no more than their number, since a rule has removed them.
@@ -57,9 +85,13 @@ struct RemovedChecks {
     std::uint64_t until = 0;  // from this event on, none is missing
     std::uint64_t seq = 0;    // of the DetailsRemoved,
     Timestamp before{};       // and how old it says they are
+    Timestamp whole_since{};  // from this time on, none is missing
 };
 
 struct KeyProofResult {
+    KeyId key;
+    bool with_uses = false;
+    std::uint64_t pages = 0;
     TreeHead tree;             // that all of it stands in
     std::uint64_t events = 0;  // of the key, up to `whole_until`
     std::uint64_t later = 0;   // of the key, after it
@@ -75,10 +107,34 @@ struct KeyProofResult {
     };
     std::optional<Change> newest;
     std::optional<RemovedChecks> removed;
+    std::optional<CheckTimes> range;  // if the proof has only the checks of a range
+    Timestamp horizon{};              // the seal is proved to cover all events before this time
+    std::uint64_t changes = 0;
+    std::uint64_t checks = 0;  // in the range; a charge counts as one
 };
 
-// Or what does not hold. `log` are the log's keys.
-std::variant<KeyProofResult, std::string> check_key_proof(const KeyProof& proof,
-                                                          std::span<const VerifierKey> log);
+// Verifies a proof page by page, and keeps none of their events.
+class KeyProofVerifier {
+public:
+    // `log` are the ledger's keys, which outlive the verifier.
+    explicit KeyProofVerifier(std::span<const VerifierKey> log);
+    ~KeyProofVerifier();
+    KeyProofVerifier(const KeyProofVerifier&) = delete;
+    KeyProofVerifier& operator=(const KeyProofVerifier&) = delete;
+
+    // Returns what is wrong with the page. After a problem, all calls return that problem.
+    std::optional<std::string> add(const KeyProof& page);
+    // Returns what the pages prove, or what is wrong. Nothing is proved complete before this call.
+    std::variant<KeyProofResult, std::string> finish();
+
+private:
+    class Pages;
+
+    std::unique_ptr<Pages> pages_;
+    std::optional<std::string> problem_;
+};
+
+// Says why the result doesn't prove all checks of `wanted`; nothing if it does.
+std::optional<std::string> lacks_checks_of(const KeyProofResult& result, const CheckTimes& wanted);
 
 }}  // namespace keyledger::projections

@@ -89,6 +89,7 @@ TEST_CASE("the codes of the API have the statuses that are published") {
                                                              {"outcome_unknown", 503},
                                                              {"version_not_supported", 505},
                                                              {"details_removed", 410},
+                                                             {"proof_expired", 410},
                                                              {"disk_low", 507}};
     REQUIRE(published.size() == api_errors_count);
     for (std::size_t i = 0; i < api_errors_count; ++i) {
@@ -220,6 +221,7 @@ TEST_CASE("each fault of the transport has its status") {
         {TransportFault::unsupported_version, 505},
         {TransportFault::unsupported_encoding, 501},
         {TransportFault::expectation_failed, 417},
+        {TransportFault::no_room_for_body, 503},
         {TransportFault::overloaded, 503}};
     REQUIRE(published.size() == static_cast<std::size_t>(TransportFault::overloaded) + 1);
     for (const auto& [fault, status] : published) {

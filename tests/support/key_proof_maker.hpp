@@ -43,7 +43,9 @@ public:
 
     std::variant<KeyProofResult, std::string> check(const KeyProof& proof) const {
         const std::vector<VerifierKey> keys{signer_.verifier()};
-        return check_key_proof(proof, keys);
+        KeyProofVerifier verifier(keys);
+        verifier.add(proof);
+        return verifier.finish();
     }
     // An empty text is good.
     std::string wrong_with(const KeyProof& proof) const {

@@ -107,6 +107,6 @@ class KeyProofs(AuditCase):
         self.assertIn(bound.get(path).status, (200, 202))
         self.problem(bound.get(path + "&uses=true"), 403, "forbidden")
         self.problem(bound.get("/v1/keys/key_00000000000000000000000000/events?proof=true"), 404)
-        self.problem(self.root.get(path + "&limit=3"), 400, "invalid_request")
+        self.problem(self.root.get(path + "&limit=0"), 400, "invalid_request")
         self.problem(self.root.get(f"/v1/keys/{self.busy.id}/events?proof=maybe"), 400)
         self.problem(self.root.get("/v1/keys/nonsense/events?proof=true"), 404, "not_found")

@@ -20,6 +20,7 @@ from soak.features.imports import Imports
 from soak.features.keys import KeyLife
 from soak.features.limits import Accounts, Charges, Leases
 from soak.features.portal import Portal
+from soak.features.proofs import Proofs
 from soak.features.retention import Retention
 from soak.features.usage import Usage
 from soak.features.webhooks import Webhooks
@@ -38,6 +39,7 @@ FEATURES = (
     Leases,
     Charges,
     Portal,
+    Proofs,
 )
 CYCLES = budget(1, 5)
 

@@ -22,6 +22,9 @@ ExitCode run_audit_export_tiles(const CommandLine& line);
 // hold.
 ExitCode run_audit_verify(const CommandLine& line);
 
+// `audit prove`: fetches a key's proof from a server, verifies it, and saves it with --to.
+ExitCode run_audit_prove(const CommandLine& line);
+
 // `audit verify-receipt`: one file of C2SP tlog-proof, by the verifier key alone.
 ExitCode run_audit_verify_receipt(const CommandLine& line);
 

@@ -122,7 +122,11 @@ public:
 
     bool add_file(const std::string& name, std::string_view title, std::string_view bytes) {
         ReportOutput output(path_ + "/" + name);
-        if (!output.write(bytes) || !output.finish()) return false;
+        return output.write(bytes) && add_written(name, title, output);
+    }
+
+    bool add_written(const std::string& name, std::string_view title, ReportOutput& output) {
+        if (!output.finish()) return false;
         note(name, title, output, std::nullopt);
         return true;
     }
@@ -227,7 +231,10 @@ private:
 
     ExitCode run_of_key(ReportRun& run, Going& going) {
         JsonValue head = report_head(api_, source_, going.kind);
-        return run_key_history_report(run, *going.writer, std::move(head), asked_.key, bundle_);
+        if (const auto to = api_.line().value("to"))
+            proof_ = std::make_unique<ReportOutput>(*to + "/proof.json");
+        return run_key_history_report(run, *going.writer, std::move(head), asked_.key,
+                                      proof_.get());
     }
 
     bool finish() {
@@ -242,8 +249,8 @@ private:
         for (const VerifierKey& key : source_.keys) keys += to_text(key) + "\n";
         return directory.add_file("checkpoint", "Signed checkpoint of the ledger", source_.note) &&
                directory.add_file("key", "Verifier keys of the ledger", keys) &&
-               (bundle_.empty() ||
-                directory.add_file("proof.json", "Proof of the key's history", bundle_)) &&
+               (!proof_ ||
+                directory.add_written("proof.json", "Proof of the key's history", *proof_)) &&
                directory.write_index();
     }
 
@@ -252,7 +259,7 @@ private:
     ReportSource source_;
     ProgressLine progress_;
     std::deque<Going> going_;
-    std::string bundle_;
+    std::unique_ptr<ReportOutput> proof_;
 };
 
 ExitCode report(Api& api) {

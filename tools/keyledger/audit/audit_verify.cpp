@@ -15,6 +15,7 @@
 
 #include <array>
 #include <cstddef>
+#include <filesystem>
 #include <string>
 #include <utility>
 
@@ -179,6 +180,10 @@ ExitCode run_audit_verify(const CommandLine& line) {
     const auto file = line.value("file");
     if (data.has_value() == file.has_value())
         return say(line, "give either --data DIR or --file FILE", ExitCode::usage);
+    std::error_code error;
+    if ((line.has("since") || line.has("until")) &&
+        (data || std::filesystem::is_directory(*file, error)))
+        return say(line, "--since and --until are only for the proof of a key", ExitCode::usage);
     return data ? verify_data(line, *data, std::move(*keys))
                 : verify_audit_file(line, *file, *keys);
 }

@@ -3,8 +3,11 @@
 
 #include "ledger/log/export_directory.hpp"
 #include "ledger/proof/signed_note.hpp"
+#include "projections/integrity/key_proof.hpp"
 #include "projections/integrity/verify.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
+#include "tools/keyledger/input/input_file.hpp"
+#include "tools/keyledger/input/json_sequence.hpp"
 #include "tools/keyledger/terminal/exit_codes.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 
@@ -27,8 +30,15 @@ Progress progress_on(ProgressLine& progress);
 ExitCode verify_audit_file(const CommandLine& line, const std::string& file,
                            const std::vector<VerifierKey>& keys);
 
-// The same for a proof of a key's history. --id, --max-age and --checkpoint say what it must be of.
-ExitCode verify_key_proof(const CommandLine& line, const std::string& file, std::string_view json,
+// The same for a proof of a key's history, whose `pages` come from `input`. --id, --max-age,
+// --checkpoint, --since and --until say what it must cover.
+ExitCode verify_key_proof(const CommandLine& line, const InputFile& input, JsonSequence& pages,
                           const std::vector<VerifierKey>& keys);
+
+// Reads --since and --until. Returns nothing, after saying why, if they aren't a range.
+std::optional<CheckTimes> check_times_given(const CommandLine& line);
+
+// The lines that begin with "verified: ".
+std::string key_proof_verdict(const KeyProofResult& result);
 
 }}  // namespace keyledger::tools

@@ -130,13 +130,22 @@ ExitCode verify_audit_file(const CommandLine& line, const std::string& file,
     if (std::filesystem::is_directory(file, error)) return verify_directory(line, file, keys);
     if (keys.empty())
         return say(line, "to verify a receipt or a proof, give --key VKEY", ExitCode::usage);
-    const FileText read = read_file(file, bundle_bytes_max);
-    if (!read.problem.empty()) return say_not_read(line, file, read);
-    const std::string& text = read.text;
+    InputFile input(file);
+    TextFile decoded(input);
+    const auto read_more = [&](std::string& out) { return decoded.read(out, bundle_bytes_max); };
+    std::string text;
+    while (text.size() <= receipt_bytes_max && read_more(text)) {
+    }
     const std::size_t begin = text.find_first_not_of(blanks);
-    const bool is_json = begin != text.npos && text[begin] == '{';
-    if (is_json) return verify_key_proof(line, file, text, keys);
-    for (const char* flag : {"checkpoint", "max-age", "id"}) {
+    if (begin != text.npos && text[begin] == '{') {
+        JsonSequence pages(std::move(text), read_more, bundle_bytes_max);
+        return verify_key_proof(line, input, pages, keys);
+    }
+    if (!input.problem().empty())
+        return say(line, file + " can't be read: " + input.problem(), ExitCode::error);
+    if (text.size() > receipt_bytes_max)
+        return say(line, file + " is not a proof, and longer than a receipt", ExitCode::integrity);
+    for (const char* flag : {"checkpoint", "max-age", "id", "since", "until"}) {
         if (!line.has(flag)) continue;
         return say(line,
                    "--" + std::string(flag) + " can't be used with " + file +

@@ -1,6 +1,7 @@
 // `audit verify --file` of a proof of a key's history (declared in audit_verify.hpp).
 
 #include "ledger/base/clock.hpp"
+#include "ledger/base/moment.hpp"
 #include "ledger/log/descriptor.hpp"
 #include "ledger/proof/saved_note.hpp"
 #include "tools/keyledger/audit/audit_verify.hpp"
@@ -9,47 +10,34 @@
 #include "tools/keyledger/report/verdict_code.hpp"
 
 #include <optional>
+#include <tuple>
 #include <utility>
 #include <variant>
 
 namespace keyledger { inline namespace tools {
 namespace {
 
-std::string of_key(const KeyProof& proof, const KeyProofResult& result) {
-    const std::string key = to_text(proof.key);
+std::string of_key(const KeyProofResult& result) {
+    const std::string key = to_text(result.key);
     if (result.events == 0) return "key " + key + " did not exist";
+    if (result.range) {
+        const auto& [since, until] = *result.range;
+        return key + " has exactly " + grouped(result.checks) +
+               (result.removed ? " remaining checks from " : " checks from ") +
+               (since ? to_rfc3339(*since) : "its creation") + " until " +
+               to_rfc3339(until.value_or(result.horizon)) + ", and " + grouped(result.changes) +
+               " changes";
+    }
     const std::string count = grouped(result.events);
     const char* events = result.removed ? " remaining events" : " events";
     return key + " has exactly " + count +
-           (proof.with_uses ? events : " changes (checks are not included)");
+           (result.with_uses ? events : " changes (checks are not included)");
 }
 
 std::string told_of(const RemovedChecks& removed) {
     return grouped(removed.checks) + " checks before event " + std::to_string(removed.until) +
            " are not shown: a rule has removed details before " + audit_date(removed.before) +
            " (event " + std::to_string(removed.seq) + "); an archive of the ledger has them\n";
-}
-
-std::string report(const KeyProof& proof, const KeyProofResult& result, bool is_held_to_now) {
-    std::string text = "verified: " + of_key(proof, result) + " up to event " +
-                       std::to_string(result.whole_until) + ", sealed at " +
-                       to_rfc3339(result.sealed) + "\nthe ledger had " + grouped(result.tree.size) +
-                       " events\n";
-    if (result.removed) text += told_of(*result.removed);
-    if (result.later > 0) {
-        text += "newer events in the proof: " + grouped(result.later) +
-                "; no seal covers them yet, so others may be missing\n";
-    }
-    if (result.newest) {
-        text += "last change: " + std::string(result.newest->type) + " at " +
-                to_rfc3339(result.newest->time) + ", event " + std::to_string(result.newest->seq) +
-                "\n";
-    }
-    if (!is_held_to_now)
-        text +=
-            "this proves nothing about later events; --max-age or --checkpoint requires a "
-            "recent proof\n";
-    return text;
 }
 
 // Why the proof is too old for the checkpoint that the user has.
@@ -85,22 +73,93 @@ Demands demands_of(const CommandLine& line) {
     return demands;
 }
 
+// A problem is a whole sentence that names the file.
+std::variant<KeyProofResult, std::string> verify_pages(const InputFile& input, JsonSequence& pages,
+                                                       const std::vector<VerifierKey>& keys) {
+    const std::string& file = input.name();
+    KeyProofVerifier verifier(keys);
+    ProgressLine progress;
+    ProgressState state{.doing = "verified", .things = "events", .bytes_all = input.bytes()};
+    std::uint64_t count = 0;
+    const auto not_a_page = [&](const std::string& why) {
+        if (count == 0) return file + " is not a proof of a key's history: it " + why;
+        return file + ": the text after page " + std::to_string(count) + " " + why;
+    };
+    for (; const auto text = pages.next(); ++count) {
+        const auto page = parse_key_proof(*text);
+        if (!page) return not_a_page("does not have the form of a proof");
+        if (const auto what = verifier.add(*page)) return file + ": " + *what;
+        state.done += page->entries.size();
+        state.bytes_done += text->size();
+        progress.show(state);
+    }
+    if (!pages.problem().empty()) return not_a_page(pages.problem());
+    auto checked = verifier.finish();
+    if (const auto* what = std::get_if<std::string>(&checked)) return file + ": " + *what;
+    return checked;
+}
+
 }  // namespace
 
-ExitCode verify_key_proof(const CommandLine& line, const std::string& file, std::string_view json,
+std::string key_proof_verdict(const KeyProofResult& result) {
+    std::string text = "verified: " + of_key(result) + " up to event " +
+                       std::to_string(result.whole_until) + ", sealed at " +
+                       to_rfc3339(result.sealed) + "\nthe ledger had " + grouped(result.tree.size) +
+                       " events\n";
+    if (result.pages > 1) text += "the proof has " + grouped(result.pages) + " pages\n";
+    if (result.range) text += "checks outside this range of time are not included\n";
+    if (result.removed) text += told_of(*result.removed);
+    if (result.later > 0) {
+        text += "newer events in the proof: " + grouped(result.later) +
+                "; no seal covers them yet, so others may be missing\n";
+    }
+    if (result.newest) {
+        text += "last change: " + std::string(result.newest->type) + " at " +
+                to_rfc3339(result.newest->time) + ", event " + std::to_string(result.newest->seq) +
+                "\n";
+    }
+    return text;
+}
+
+std::optional<CheckTimes> check_times_given(const CommandLine& line) {
+    CheckTimes times;
+    const Timestamp now = system_clock().now();
+    for (const auto& [flag, time, role] :
+         {std::tuple{"since", &times.since, TimeRole::past},
+          std::tuple{"until", &times.until, TimeRole::range_end}}) {
+        const std::optional<std::string> text = line.value(flag);
+        if (text) *time = parse_time(*text, now, role);
+        if (!text || *time) continue;
+        say(line, std::string("--") + flag + " must be a time, or a relative time such as -30d",
+            ExitCode::usage);
+        return {};
+    }
+    if (!times.since || !times.until || *times.since < *times.until) return times;
+    say(line, "--since must be before --until", ExitCode::usage);
+    return {};
+}
+
+ExitCode verify_key_proof(const CommandLine& line, const InputFile& input, JsonSequence& pages,
                           const std::vector<VerifierKey>& keys) {
+    const std::string& file = input.name();
     const auto wrong = [&](const std::string& what) {
         return say(line, file + ": " + what, verdict_code(what));
     };
     const Demands demands = demands_of(line);
     if (!demands.problem.empty()) return say(line, demands.problem, ExitCode::usage);
-    const auto proof = parse_key_proof(json);
-    if (!proof) return say(line, file + " is not a proof of a key's history", ExitCode::integrity);
-    const auto checked = check_key_proof(*proof, keys);
-    if (const auto* what = std::get_if<std::string>(&checked)) return wrong(*what);
+    const std::optional<CheckTimes> times = check_times_given(line);
+    if (!times) return ExitCode::usage;
+    const auto checked = verify_pages(input, pages, keys);
+    if (!input.problem().empty())
+        return say(line, file + " can't be read: " + input.problem(), ExitCode::error);
+    if (const auto* what = std::get_if<std::string>(&checked))
+        return say(line, *what, verdict_code(*what));
     const KeyProofResult& result = std::get<KeyProofResult>(checked);
-    if (demands.key && proof->key != *demands.key)
-        return wrong("this is a proof of another key, " + to_text(proof->key));
+    if (demands.key && result.key != *demands.key)
+        return wrong("this is a proof of another key, " + to_text(result.key));
+    if (times->is_limited()) {
+        if (const auto what = lacks_checks_of(result, *times)) return wrong(*what);
+    }
     if (demands.age_max && system_clock().now() - result.sealed > *demands.age_max)
         return wrong("the proof is older than --max-age: it was sealed at " +
                      to_rfc3339(result.sealed));
@@ -114,7 +173,10 @@ ExitCode verify_key_proof(const CommandLine& line, const std::string& file, std:
         if (const auto what = older_than(kept->checkpoint.tree, *demands.checkpoint, result))
             return wrong(*what);
     }
-    return show(report(*proof, result, demands.age_max || demands.checkpoint));
+    if (demands.age_max || demands.checkpoint) return show(key_proof_verdict(result));
+    return show(key_proof_verdict(result) +
+                "this proves nothing about later events; --max-age or --checkpoint requires a "
+                "recent proof\n");
 }
 
 }}  // namespace keyledger::tools

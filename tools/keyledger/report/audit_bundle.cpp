@@ -2,6 +2,7 @@
 
 #include "http/json/json_document.hpp"
 #include "ledger/base/bytes.hpp"
+#include "ledger/proof/entry_base64.hpp"
 #include "ledger/proof/saved_note.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "ledger/stored/personal.hpp"
@@ -10,7 +11,7 @@
 #include <cstdint>
 #include <limits>
 #include <string>
-#include <system_error>
+#include <utility>
 
 namespace keyledger { inline namespace tools {
 namespace {
@@ -65,14 +66,14 @@ bool read_disclosed(const JsonValue& from, std::string& personal) {
 
 bool read(const JsonValue& from, ProvedEntry& entry) {
     const JsonValue* bytes = from.find("entry");
-    const auto leaf = bytes ? from_base64(bytes->text) : std::nullopt;
+    auto leaf = bytes ? entry_from_base64(bytes->text) : std::nullopt;
     if (!leaf || !read(from, "seq", entry.seq) || !read(from, entry.hashes)) return false;
-    entry.leaf = *leaf;
-    // Its values may have names that are unknown here. check_key_proof refuses the event.
-    if (is_of_newer_format(entry.leaf)) return true;
+    entry.leaf = std::move(*leaf);
     // Version 0.1 did not disclose anything.
     const JsonValue* disclosed = from.find("disclosed");
-    return !disclosed || read_disclosed(*disclosed, entry.personal);
+    if (!disclosed || read_disclosed(*disclosed, entry.personal)) return true;
+    // A newer event's values may have names that are unknown here. The verifier refuses the event.
+    return is_of_newer_format(entry.leaf);
 }
 
 bool read(const JsonValue& from, ProvedTip& proved) {
@@ -91,9 +92,52 @@ bool read(const JsonValue& from, ProvedSeal& seal) {
     return true;
 }
 
+bool read(const JsonValue& from, std::vector<ProvedEntry>& entries) {
+    if (from.kind != JsonKind::array) return false;
+    for (const JsonValue& item : from.items)
+        if (!read(item, entries.emplace_back())) return false;
+    return true;
+}
+
+bool read(const JsonValue& from, std::string_view name, std::optional<Timestamp>& time) {
+    const JsonValue* value = from.find(name);
+    time = time_at(from, name);
+    return time || (value && value->kind == JsonKind::null);
+}
+
+bool read(const JsonValue& from, ProvedRange& range) {
+    const JsonValue* horizon = from.find("horizon");
+    return horizon && read(*horizon, range.horizon) && read(from, "since", range.times.since) &&
+           read(from, "until", range.times.until);
+}
+
+bool read(const JsonValue& from, PageLink& link) {
+    const auto previous = digest_from_bytes(from_base64(text_at(from, "previous")).value_or(""));
+    const JsonValue* next = from.find("nextCursor");
+    if (!previous || !next) return false;
+    link.previous = *previous;
+    if (next->kind == JsonKind::string) link.next_cursor = next->text;
+    return (link.next_cursor || next->kind == JsonKind::null) && read(from, "size", link.size) &&
+           read(from, "page", link.number) && link.number > 0;
+}
+
+bool read_anchor(const JsonValue& from, KeyProof& proof) {
+    const JsonValue* checkpoint = from.find("checkpoint");
+    const JsonValue* seal = from.find("seal");
+    const JsonValue* with_uses = from.find("withUses");
+    // Without its seal it would prove no more than what it shows.
+    if (!checkpoint || !seal || !read(*seal, proof.seal)) return false;
+    if (!with_uses || with_uses->kind != JsonKind::boolean) return false;
+    proof.checkpoint = as_signed(checkpoint->text);
+    proof.with_uses = with_uses->truth;
+    const JsonValue* range = proof.page ? from.find("range") : nullptr;
+    if (range && !read(*range, proof.range.emplace())) return false;
+    const JsonValue* removal = from.find("removal");
+    return !removal || read(*removal, proof.removal.emplace());
+}
+
 // An editor may have saved the dash in front of a signature in code page 1252.
 std::string in_utf8(std::string text) {
-    if (is_utf8(text)) return text;
     constexpr std::string_view dash = "\u2014";
     for (std::size_t at = 0; (at = text.find('\x97', at)) != text.npos; at += dash.size())
         text.replace(at, 1, dash);
@@ -104,30 +148,18 @@ std::string in_utf8(std::string text) {
 
 std::optional<KeyProof> parse_key_proof(std::string_view json) {
     FaultList faults;
-    const auto document = parse_json(in_utf8(std::string(json)), faults);
+    const auto document =
+        is_utf8(json) ? parse_json(json, faults) : parse_json(in_utf8(std::string(json)), faults);
     if (!document || !faults.empty() || document->kind != JsonKind::object) return {};
     KeyProof proof;
-    const JsonValue* checkpoint = document->find("checkpoint");
     const JsonValue* items = document->find("items");
-    const JsonValue* seal = document->find("seal");
-    const JsonValue* with_uses = document->find("withUses");
-    if (!checkpoint || !items || items->kind != JsonKind::array) return {};
-    // Without its seal it would prove no more than what it shows.
-    if (!seal || !read(*seal, proof.seal)) return {};
-    if (!with_uses || with_uses->kind != JsonKind::boolean) return {};
-    if (!read(*document, "keyId", proof.key)) return {};
-    proof.checkpoint = as_signed(checkpoint->text);
-    proof.with_uses = with_uses->truth;
-    for (const JsonValue& item : items->items) {
-        if (!read(item, proof.entries.emplace_back())) return {};
-    }
-    if (const JsonValue* leases = document->find("leases")) {
-        if (leases->kind != JsonKind::array) return {};
-        for (const JsonValue& item : leases->items)
-            if (!read(item, proof.leases.emplace_back())) return {};
-    }
-    const JsonValue* removal = document->find("removal");
-    if (removal && !read(*removal, proof.removal.emplace())) return {};
+    const JsonValue* leases = document->find("leases");
+    if (!read(*document, "keyId", proof.key) || !items || !read(*items, proof.entries)) return {};
+    if (leases && !read(*leases, proof.leases)) return {};
+    if (document->find("page") && !read(*document, proof.page.emplace())) return {};
+    const JsonValue* anchor = proof.page ? document->find("anchor") : &*document;
+    if ((proof.page_number() == 1) != (anchor != nullptr)) return {};
+    if (anchor && !read_anchor(*anchor, proof)) return {};
     return proof;
 }
 

@@ -9,6 +9,7 @@
 
 namespace keyledger { inline namespace tools {
 
+// The limit for one page. A file may have any number of them.
 inline constexpr std::size_t bundle_bytes_max = std::size_t{64} * 1024 * 1024;
 
 // Nothing if it is no such answer. Says nothing about whether it proves anything.

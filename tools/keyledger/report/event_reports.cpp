@@ -29,12 +29,16 @@ JsonValue after_by(const std::optional<Timestamp>& time, Timestamp revoked) {
 // Compares an event's JSON, place by place.
 class Agreement {
 public:
-    explicit Agreement(const JsonValue& proved) {
+    Agreement(const JsonValue& proved, const JsonValue& shown, const JsonValue& undisclosed) {
+        for (const JsonValue& place : items_at(undisclosed, "erased")) erasable_.insert(place.text);
+        for (const JsonValue& place : items_at(shown, "erased")) erased_.insert(place.text);
         for (const JsonValue& place : items_at(proved, "erased")) unknown_.insert(place.text);
     }
 
     bool holds(const JsonValue& proved, const JsonValue& shown, const std::string& place) const {
         if (place == "/erased" || unknown_.contains(place)) return true;
+        if (shown.kind == JsonKind::null && erased_.contains(place) && erasable_.contains(place))
+            return true;
         const bool is_nested = proved.kind == JsonKind::object || proved.kind == JsonKind::array;
         if (!is_nested || proved.kind != shown.kind) return same(proved, shown);
         if (proved.items.size() != shown.items.size()) return false;
@@ -53,7 +57,7 @@ private:
         return left.kind == right.kind && left.text == right.text && left.truth == right.truth;
     }
 
-    std::set<std::string> unknown_;
+    std::set<std::string> unknown_, erasable_, erased_;
 };
 
 }  // namespace
@@ -151,8 +155,8 @@ std::optional<JsonValue> privileged_item(const JsonValue& access, const std::str
     return item;
 }
 
-bool agrees(const JsonValue& proved, const JsonValue& shown) {
-    return Agreement(proved).holds(proved, shown, "");
+bool agrees(const JsonValue& proved, const JsonValue& shown, const JsonValue& undisclosed) {
+    return Agreement(proved, shown, undisclosed).holds(proved, shown, "");
 }
 
 std::vector<std::string> shown_without_proof(const JsonValue& proved, const JsonValue& shown) {

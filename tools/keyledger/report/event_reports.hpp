@@ -61,7 +61,9 @@ std::optional<JsonValue> privileged_item(const JsonValue& access, const std::str
 
 // Whether `shown` says of an event what `proved` says, which was decoded from the bytes that were
 // hashed. What stands there as a commitment alone, and is listed as erased, may be anything.
-bool agrees(const JsonValue& proved, const JsonValue& shown);
+// `undisclosed` is the proved event with all its values erased: `shown` may lack these, because of
+// an erasure since the proof.
+bool agrees(const JsonValue& proved, const JsonValue& shown, const JsonValue& undisclosed = {});
 // The places of such values that `shown` has nevertheless: they are the server's word.
 std::vector<std::string> shown_without_proof(const JsonValue& proved, const JsonValue& shown);
 

@@ -7,6 +7,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <utility>
 
 namespace keyledger { inline namespace tools {
 
@@ -24,13 +25,14 @@ std::FILE* new_file(const std::string& path) {
 
 ReportOutput::ReportOutput() = default;
 
-ReportOutput::ReportOutput(const std::string& path) : path_(path), file_(new_file(path)) {
+ReportOutput::ReportOutput(const std::string& path, std::string command)
+    : command_(std::move(command)), path_(path), file_(new_file(path)) {
     if (!file_) fail();
 }
 
 bool ReportOutput::fail() {
     if (!has_failed_) {
-        print_error("keyledger audit report: " + path_ +
+        print_error("keyledger " + command_ + ": " + path_ +
                     " can't be written: " + std::strerror(errno));
     }
     has_failed_ = true;
@@ -54,6 +56,15 @@ bool ReportOutput::flush() {
     }
     waiting_.clear();
     return !has_failed_;
+}
+
+bool ReportOutput::start_over() {
+    if (has_failed_) return false;
+    waiting_.clear();
+    digest_.take();
+    bytes_ = 0;
+    std::rewind(file_.get());
+    return ::ftruncate(::fileno(file_.get()), 0) == 0 || fail();
 }
 
 bool ReportOutput::finish() {

@@ -16,14 +16,17 @@ namespace keyledger { inline namespace tools {
 class ReportOutput {
 public:
     ReportOutput();  // standard output
-    // A new file, for its owner alone.
-    explicit ReportOutput(const std::string& path);
+    // A new file, for its owner alone. Error messages name `command`.
+    explicit ReportOutput(const std::string& path, std::string command = "audit report");
     ReportOutput(const ReportOutput&) = delete;
     ReportOutput& operator=(const ReportOutput&) = delete;
 
     bool write(std::string_view text);
     // Writes out what waits; a file is whole then.
     bool finish();
+    // Empties the file. Not for standard output.
+    bool start_over();
+    bool has_failed() const { return has_failed_; }
 
     std::string sha256() const { return to_hex(view_of(digest_.so_far())); }
     std::uint64_t bytes() const { return bytes_; }
@@ -35,6 +38,7 @@ private:
     bool flush();
     bool fail();
 
+    std::string command_;
     std::string path_;  // empty: standard output
     std::unique_ptr<std::FILE, Close> file_;
     std::string waiting_;

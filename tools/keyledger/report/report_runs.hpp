@@ -3,6 +3,7 @@
 // program ends with.
 
 #include "tools/keyledger/api/api.hpp"
+#include "tools/keyledger/report/report_output.hpp"
 #include "tools/keyledger/report/report_source.hpp"
 #include "tools/keyledger/report/report_writer.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
@@ -39,9 +40,9 @@ ExitCode run_access_log_report(ReportRun& run, ReportWriter& writer);
 // Ends with 6 where a check fails; its items say which.
 ExitCode run_integrity_report(ReportRun& run, ReportWriter& writer);
 // The same, of the proof of one key's history. Begins the report itself: `head` says what was
-// proved. `bundle` is the proof as the server gave it.
+// proved. The proof is saved in `file`, unless that is null.
 ExitCode run_key_history_report(ReportRun& run, ReportWriter& writer, JsonValue head,
-                                const std::string& key, std::string& bundle);
+                                const std::string& key, ReportOutput* file);
 
 // The slugs of the workspaces that there were then, or of the one that was asked for.
 ExitCode report_workspaces(ReportRun& run, std::vector<std::string>& slugs);

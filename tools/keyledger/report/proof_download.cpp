@@ -1,0 +1,147 @@
+#include "tools/keyledger/report/proof_download.hpp"
+
+#include "tools/keyledger/api/page_fetcher.hpp"
+#include "tools/keyledger/report/audit_bundle.hpp"
+#include "tools/keyledger/report/consistency.hpp"
+#include "tools/keyledger/report/verdict_code.hpp"
+
+#include <variant>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+// The server answers 202 while a seal or a checkpoint is on its way.
+constexpr int seal_looks_max = 25;
+constexpr int proof_attempts_max = 3;
+
+class ProofDownload {
+public:
+    ProofDownload(ReportRun& run, const ProofRequest& request)
+        : run_(run),
+          request_(request),
+          target_("/v1/keys/" + url_encoded(request.key) + "/events?proof=true"),
+          with_uses_(request.with_uses) {}
+
+    DownloadedProof run() {
+        for (int attempt = 1;; ++attempt) {
+            KeyProofVerifier verifier(run_.source.keys);
+            HttpAnswer answer = first_page();
+            if (const auto code = follow(answer, verifier); code != ExitCode::success)
+                return {{}, code};
+            run_.progress.clear();
+            if (answer.status == 200) return conclude(verifier);
+            if (answer.status != 410 || attempt == proof_attempts_max) return {{}, refused(answer)};
+            if (request_.file && !request_.file->start_over()) return {{}, ExitCode::error};
+        }
+    }
+
+private:
+    ExitCode bad(const std::string& what) {
+        run_.progress.clear();
+        return run_.api.fail(what, verdict_code(what));
+    }
+
+    ExitCode refused(const HttpAnswer& answer) {
+        if (answer.status != 202) return run_.api.fail(answer);
+        return run_.api.fail(
+            "no proof is available yet, because the key histories are not sealed; wait for the "
+            "server's seal_interval",
+            ExitCode::unavailable);
+    }
+
+    HttpAnswer ask(const HttpCall& call) {
+        HttpAnswer answer = run_.api.ask_patiently(call);
+        for (int look = 1; look < seal_looks_max && answer.status == 202; ++look) {
+            run_.api.client().pause(report_pause);
+            answer = run_.api.ask_patiently(call);
+        }
+        return answer;
+    }
+
+    HttpAnswer first_page() {
+        const auto& [since, until] = request_.times;
+        // The first version does not know `covers`.
+        for (bool knows_covers = true;;) {
+            std::string target = target_ + (with_uses_ ? "&uses=true" : "");
+            if (knows_covers) target += "&covers=" + std::to_string(run_.source.seq);
+            if (since) target += "&since=" + to_rfc3339(*since);
+            if (until) target += "&until=" + to_rfc3339(*until);
+            HttpAnswer answer = ask(run_.api.call("GET", target));
+            if (answer.status == 400 && knows_covers) {
+                knows_covers = false;
+            } else if (answer.status == 413 && with_uses_ && request_.may_omit_uses) {
+                with_uses_ = false;
+            } else {
+                return answer;
+            }
+        }
+    }
+
+    HttpCall call_for(const std::string& cursor) const {
+        return run_.api.call("GET", target_ + "&cursor=" + url_encoded(cursor));
+    }
+
+    // Leaves the last page in `answer`, or the first response that is not a page.
+    ExitCode follow(HttpAnswer& answer, KeyProofVerifier& verifier) {
+        PageFetcher fetcher([this](const HttpCall& call) { return ask(call); },
+                            [this] { run_.api.client().interrupt(); });
+        ProgressState state{.doing = "verified", .things = "events"};
+        while (answer.status == 200) {
+            if (const auto next = peek_next_cursor(answer.body)) fetcher.prefetch(call_for(*next));
+            const std::optional<KeyProof> page = parse_key_proof(answer.body);
+            if (!page || (page->page_number() == 1 && page->key != parse_key_id(request_.key)))
+                return bad("the server's response is not a proof of this key's history");
+            if (const auto wrong = verifier.add(*page)) return bad(*wrong);
+            if (request_.file && !(request_.file->write(answer.body) && request_.file->write("\n")))
+                return ExitCode::error;
+            if (request_.on_page) request_.on_page(*page);
+            state.done += page->entries.size();
+            run_.progress.show(state);
+            if (page->is_last_page()) break;
+            answer = fetcher.fetch(call_for(*page->page->next_cursor));
+        }
+        return ExitCode::success;
+    }
+
+    DownloadedProof conclude(KeyProofVerifier& verifier) {
+        const auto checked = verifier.finish();
+        if (const auto* wrong = std::get_if<std::string>(&checked)) return {{}, bad(*wrong)};
+        const auto& result = std::get<KeyProofResult>(checked);
+        // The server leaves out an `until` that is in the future.
+        const CheckTimes has = result.range.value_or(CheckTimes{});
+        if (result.with_uses != with_uses_ || has.since != request_.times.since ||
+            (has.until && has.until != request_.times.until))
+            return {{}, bad("the server's proof does not have the checks that were asked for")};
+        if (const ExitCode code = hold_to_source(result); code != ExitCode::success)
+            return {{}, code};
+        return {result, ExitCode::success};
+    }
+
+    // An older proof could hide a revocation.
+    ExitCode hold_to_source(const KeyProofResult& result) {
+        const TreeHead& ours = run_.source.checkpoint.checkpoint.tree;
+        const bool is_older = result.tree.size < ours.size;
+        const Consistency found = is_older ? ask_consistency(run_.api, result.tree, ours)
+                                           : ask_consistency(run_.api, ours, result.tree);
+        if (!found.holds) return found.exit_code;
+        if (!*found.holds) return bad("the server's proof and checkpoint are of different ledgers");
+        if (result.whole_until >= run_.source.seq) return ExitCode::success;
+        const std::string until = std::to_string(result.whole_until);
+        return bad("the server's proof covers events only up to " + until +
+                   ", but the report is as of " + std::to_string(run_.source.seq) +
+                   "; try again later, or use --as-of " + until);
+    }
+
+    ReportRun& run_;
+    const ProofRequest& request_;
+    std::string target_;
+    bool with_uses_;
+};
+
+}  // namespace
+
+DownloadedProof download_key_proof(ReportRun& run, const ProofRequest& request) {
+    return ProofDownload(run, request).run();
+}
+
+}}  // namespace keyledger::tools
