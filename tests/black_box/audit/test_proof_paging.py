@@ -13,7 +13,7 @@ from harness.program import eventually
 from harness.terminal import CONFLICT, USAGE, TerminalCase
 from retention import aged_ledger as aged
 
-from audit.auditor import INTEGRITY
+from audit.auditor import INTEGRITY, run_script
 from audit.paged_proof import (
     all_pages,
     check_durably,
@@ -269,6 +269,11 @@ class PagingAndRetention(Verdicts, TerminalCase):
         recent = all_pages(self.root, key_id, 1, "&uses=true&since=-3h")
         since = recent[0]["anchor"]["range"]["since"]
         self.accepts(recent, "exactly 1 remaining checks", "--since", since)
+        script = ("--key", verifier_key(self.server), "--since")
+        result = run_script(*script, since, saved(self.server, recent))
+        self.assertIn("exactly 1 remaining checks", result.stdout)
+        result = run_script(*script, old["time"], saved(self.server, again))
+        self.assertIn("a rule has removed checks", result.stderr)
 
 
 class PagingInACluster(Verdicts, ClusterCase):

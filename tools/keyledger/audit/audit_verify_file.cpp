@@ -141,6 +141,12 @@ ExitCode verify_audit_file(const CommandLine& line, const std::string& file,
         JsonSequence pages(std::move(text), read_more, bundle_bytes_max);
         return verify_key_proof(line, input, pages, keys);
     }
+    if (begin != text.npos && text[begin] == '[') {
+        return say(line,
+                   file + " is not a receipt or a proof: write a proof's pages one after the " +
+                       "other, not as a JSON array",
+                   ExitCode::integrity);
+    }
     if (!input.problem().empty())
         return say(line, file + " can't be read: " + input.problem(), ExitCode::error);
     if (text.size() > receipt_bytes_max)

@@ -86,8 +86,9 @@ std::variant<KeyProofResult, std::string> verify_pages(const InputFile& input, J
         return file + ": the text after page " + std::to_string(count) + " " + why;
     };
     for (; const auto text = pages.next(); ++count) {
-        const auto page = parse_key_proof(*text);
-        if (!page) return not_a_page("does not have the form of a proof");
+        const auto parsed = parse_key_proof(*text);
+        const auto* page = std::get_if<KeyProof>(&parsed);
+        if (!page) return not_a_page(std::get<std::string>(parsed));
         if (const auto what = verifier.add(*page)) return file + ": " + *what;
         state.done += page->entries.size();
         state.bytes_done += text->size();

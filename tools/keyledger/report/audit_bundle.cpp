@@ -146,20 +146,25 @@ std::string in_utf8(std::string text) {
 
 }  // namespace
 
-std::optional<KeyProof> parse_key_proof(std::string_view json) {
+std::variant<KeyProof, std::string> parse_key_proof(std::string_view json) {
     FaultList faults;
     const auto document =
         is_utf8(json) ? parse_json(json, faults) : parse_json(in_utf8(std::string(json)), faults);
-    if (!document || !faults.empty() || document->kind != JsonKind::object) return {};
+    if (!document || document->kind != JsonKind::object) return "is not valid JSON";
+    if (!faults.empty()) return "has two members of the same name";
     KeyProof proof;
     const JsonValue* items = document->find("items");
     const JsonValue* leases = document->find("leases");
-    if (!read(*document, "keyId", proof.key) || !items || !read(*items, proof.entries)) return {};
-    if (leases && !read(*leases, proof.leases)) return {};
-    if (document->find("page") && !read(*document, proof.page.emplace())) return {};
+    if (!read(*document, "keyId", proof.key)) return "has no valid keyId";
+    if (!items || !read(*items, proof.entries)) return "has missing or malformed items";
+    if (leases && !read(*leases, proof.leases)) return "has malformed leases";
+    if (document->find("page") && !read(*document, proof.page.emplace()))
+        return "has no valid page, size, previous or nextCursor";
     const JsonValue* anchor = proof.page ? document->find("anchor") : &*document;
-    if ((proof.page_number() == 1) != (anchor != nullptr)) return {};
-    if (anchor && !read_anchor(*anchor, proof)) return {};
+    if ((proof.page_number() == 1) != (anchor != nullptr))
+        return anchor ? "has an anchor, but is not page 1" : "is page 1, but has no anchor";
+    if (anchor && !read_anchor(*anchor, proof))
+        return "has a missing or malformed checkpoint, withUses, seal, removal or range";
     return proof;
 }
 

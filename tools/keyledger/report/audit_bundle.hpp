@@ -4,15 +4,16 @@
 #include "projections/integrity/key_proof.hpp"
 
 #include <cstddef>
-#include <optional>
+#include <string>
 #include <string_view>
+#include <variant>
 
 namespace keyledger { inline namespace tools {
 
 // The limit for one page. A file may have any number of them.
 inline constexpr std::size_t bundle_bytes_max = std::size_t{64} * 1024 * 1024;
 
-// Nothing if it is no such answer. Says nothing about whether it proves anything.
-std::optional<KeyProof> parse_key_proof(std::string_view json);
+// Reads a page without verifying it, or says what is wrong with it, such as "is not valid JSON".
+std::variant<KeyProof, std::string> parse_key_proof(std::string_view json);
 
 }}  // namespace keyledger::tools

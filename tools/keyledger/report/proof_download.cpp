@@ -88,7 +88,8 @@ private:
         ProgressState state{.doing = "verified", .things = "events"};
         while (answer.status == 200) {
             if (const auto next = peek_next_cursor(answer.body)) fetcher.prefetch(call_for(*next));
-            const std::optional<KeyProof> page = parse_key_proof(answer.body);
+            const auto parsed = parse_key_proof(answer.body);
+            const auto* page = std::get_if<KeyProof>(&parsed);
             if (!page || (page->page_number() == 1 && page->key != parse_key_id(request_.key)))
                 return bad("the server's response is not a proof of this key's history");
             if (const auto wrong = verifier.add(*page)) return bad(*wrong);
