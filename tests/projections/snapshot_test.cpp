@@ -3,6 +3,7 @@
 #include "ledger/stored/event_codec.hpp"
 #include "projections/replay/replay.hpp"
 #include "projections/replay/snapshot_rows.hpp"
+#include "projections/replay/snapshot_scrubber.hpp"
 #include "projections/tables/record_codec.hpp"
 #include "tests/support/given.hpp"
 #include "tests/support/random_history.hpp"
@@ -10,6 +11,7 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
+#include <set>
 
 namespace keyledger {
 
@@ -73,6 +75,13 @@ std::vector<std::uint64_t> snapshots_in(const EventLog& log) {
         if (seqs.empty() || seqs.back() != load_u64(key)) seqs.push_back(load_u64(key));
     }
     return seqs;
+}
+
+void scrub_all_keys(EventLog& log, const Tables& tables) {
+    std::set<KeyId> keys;
+    for (std::size_t i = 0; i < tables.keys().size(); ++i) keys.insert(tables.keys()[i].id);
+    for (SnapshotScrubber scrubber(log, tables, keys); !scrubber.is_done();)
+        REQUIRE_FALSE(scrubber.step());
 }
 
 std::uint64_t writing_of(const std::vector<Row>& rows) {
@@ -294,6 +303,33 @@ TEST_CASE("a snapshot that is newer than the log is passed over, its base or a r
         CHECK_FALSE(result.damage);
         CHECK(result.restored.snapshot == (until == held ? base : 0));
         CHECK(restored.next_seq() == until);
+    }
+}
+
+TEST_CASE("a scrubbed snapshot needs the later events, and gives the same tables with them") {
+    RandomHistory history(3);
+    history.steps(50);
+    create_large_keys(history);
+    const std::uint64_t base = history.log.next_seq();
+    write_snapshot(history.log, history.tables);
+    history.steps(300);
+    scrub_all_keys(history.log, history.tables);
+    CHECK(all_snapshots(history.log).at(0).end.value().until == history.log.next_seq());
+    Tables restored;
+    CHECK(restore(history.log, restored, Rebuild::if_needed).restored.snapshot == base);
+    CHECK(difference(history.tables, restored) == "");
+}
+
+TEST_CASE("a snapshot that can't be scrubbed is dropped") {
+    RandomHistory history(3);
+    history.steps(20);
+    const std::vector<Row> rows = snapshot_rows(history.tables);
+    for (const std::size_t damaged : {std::size_t{0}, rows.size() - 2, rows.size() - 1}) {
+        std::vector<Row> stored = rows;
+        stored[damaged].value += '!';
+        REQUIRE_FALSE(history.log.put(stored));
+        scrub_all_keys(history.log, history.tables);
+        CHECK(snapshots_in(history.log).empty());
     }
 }
 
