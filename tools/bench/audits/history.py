@@ -12,11 +12,12 @@ import pathlib
 import random
 import sys
 import time
+from collections.abc import Callable
 from typing import Any
 
 from client import Connection
-from common import ANSWER_SECONDS, ROOT, SCOPES, WORKSPACE, Failure, say
-from servers import Keyledger
+from common import ROOT, SCOPES, WORKSPACE, Failure, say
+from servers import FILL_SECONDS, Keyledger
 
 sys.path.append(str(ROOT / "tests" / "black_box"))
 from harness.faulty_host import Host  # type: ignore[import-not-found]
@@ -31,7 +32,7 @@ BUSY_WORKSPACE, SMALL_WORKSPACE = "trials", "small"
 COMMON_SCOPE, RARE_SCOPE = SCOPES
 FORMER_OWNER = "former@example.com"
 WATCHED_CHECKS_A_DAY = 5
-NEIGHBORS = 300  # the other checks in an event that has a check of the watched key
+NEIGHBORS = 300  # checks of other keys that go with each check of the watched key
 PEOPLE = 40  # who can be erased
 
 
@@ -41,6 +42,14 @@ def person(number: int) -> str:
 
 def moment(seconds: float) -> str:
     return datetime.datetime.fromtimestamp(seconds, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+
+def wait_until(condition: Callable[[], bool], what: str) -> None:
+    end = time.monotonic() + FILL_SECONDS
+    while not condition():
+        if time.monotonic() > end:
+            raise Failure(f"waited in vain for {what}")
+        time.sleep(0.01)
 
 
 class History:
@@ -107,14 +116,16 @@ class History:
     def some_owner(self) -> str:
         return f"customer-{self.random.randrange(self.keys // 4)}@example.com"
 
-    def check(self, count: int, last_token: str) -> None:
-        """Checks random keys and then `last_token`, and returns when the ledger has them all."""
+    def check(self, count: int, last: Json) -> None:
+        """Checks random keys and then `last`, and returns when the ledger has them all."""
         numbers = self.random.choices(range(len(self.ids)), k=count)
+        newest = f"/v1/keys/{last['id']}/events?uses=true&order=newest&limit=1"
+        before = self.root.ask("GET", newest)
 
         def send() -> None:
-            for number in numbers:
-                self.root.send("POST", "/v1/verify", f'{{"token":"{self.token(number)}"}}')
-            self.root.send("POST", "/v1/verify", {"token": last_token, "durable": True})
+            # A durable check would save the waiting, but it gets an event of its own.
+            for token in (*map(self.token, numbers), last["token"]):
+                self.root.send("POST", "/v1/verify", f'{{"token":"{token}"}}')
 
         with concurrent.futures.ThreadPoolExecutor(1) as sender:
             sender.submit(send)
@@ -122,17 +133,17 @@ class History:
                 answer = self.root.receive()
                 if b'"valid":true' not in answer and b"revoked" not in answer:
                     raise Failure(f"a check of an existing key came to {answer!r}")
+        wait_until(lambda: self.root.ask("GET", newest) != before, "the record of a check")
 
     def wait_for_clock(self, seconds: float) -> None:
         """The server believes a jump of its clock only a moment later."""
-        end = time.monotonic() + ANSWER_SECONDS
-        while time.monotonic() < end:
-            self.check(0, self.server.root_token)
+
+        def is_reached() -> bool:
+            self.root.ask("POST", "/v1/verify", {"token": self.server.root_token, "durable": True})
             newest = json.loads(self.root.ask("GET", "/readyz?verbose"))["checks"]["ledgerTime"]
-            if datetime.datetime.fromisoformat(newest).timestamp() >= seconds:
-                return
-            time.sleep(0.05)
-        raise Failure("the server did not follow its clock")
+            return datetime.datetime.fromisoformat(newest).timestamp() >= seconds
+
+        wait_until(is_reached, "the server's clock")
 
     def add_background(self, day: int) -> None:
         admin = self.admins[day % len(self.admins)]
@@ -151,12 +162,11 @@ class History:
             ]
         for change in changes:
             change.result()
-        self.check(2 * count, self.token(0))
+        self.check(2 * count, self.create(WORKSPACE, owner=person(day % PEOPLE)))
 
     def add_subjects(self, day: int) -> None:
         for _ in range(WATCHED_CHECKS_A_DAY):
-            self.check(NEIGHBORS, self.watched["token"])
-        self.check(0, self.create(WORKSPACE, owner=person(day % PEOPLE))["token"])
+            self.check(NEIGHBORS, self.watched)
         if day % 13 == 0:
             self.create(SMALL_WORKSPACE)
             self.create(WORKSPACE, self.rare_admin, scopes=[RARE_SCOPE])

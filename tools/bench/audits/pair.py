@@ -11,10 +11,10 @@ from collections.abc import Callable, Iterator
 from client import Connection, metrics
 from common import Failure, say
 from rivals import Postgres
-from servers import FILL_SECONDS, Keyledger
+from servers import Keyledger
 
 from audits.database import Database, load
-from audits.history import Json, fill
+from audits.history import Json, fill, wait_until
 from audits.questions import PAGE, Question, erasure
 
 Sample = dict[str, float]
@@ -22,14 +22,6 @@ Sample = dict[str, float]
 CURSOR = re.compile(rb'"nextCursor":"([^"]+)"')
 TURN_SECONDS = 0.2  # a slow question is asked less often
 IDLE_SHARE = 0.02  # of a core
-
-
-def wait_until(condition: Callable[[], bool], what: str) -> None:
-    end = time.monotonic() + FILL_SECONDS
-    while not condition():
-        if time.monotonic() > end:
-            raise Failure(f"waited in vain for {what}")
-        time.sleep(0.01)
 
 
 def timed(action: Callable[[], object], times: int) -> list[float]:
