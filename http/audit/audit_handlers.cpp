@@ -91,14 +91,16 @@ HistoryView noted_view(const EventFilter& filter, std::uint64_t begin, std::uint
     return view;
 }
 
-// Of uses the key's own rows.
-void append_key_event(JsonWriter& writer, const History& history, const KeyId& key,
+// Of uses the key's own rows. False if the event can't be read.
+bool append_key_event(JsonWriter& writer, const History& history, const KeyId& key,
                       std::uint64_t seq) {
     const std::optional<PastEvent> past = history.event(seq);
-    if (!past || std::holds_alternative<EventRemoved>(past->event.body)) return;
+    if (!past) return false;
+    if (std::holds_alternative<EventRemoved>(past->event.body)) return true;
     std::string event;
     append_event(event, past->event, past->leaf, [&](const UseRow& row) { return row.key == key; });
     writer.raw(event);
+    return true;
 }
 
 // A page of what a search finds up to `newest`. It may be short, or empty, and still say where the
@@ -157,7 +159,8 @@ asio::awaitable<void> AuditHandlers::events(Exchange& exchange, const Caller& ca
         return begun && format == Format::page && page.fill(*begun);
     };
     co_await door_.history_thread().run(search_on);
-    if (!begun) co_return answer_unavailable(exchange, ApiError::unavailable);
+    if (!begun || begun->has_failed())
+        co_return answer_unavailable(exchange, ApiError::unavailable);
     EventSearch& search = *begun;
     const std::uint64_t whole_from = search.whole_from();
     std::uint64_t shown_from = search.begin();
@@ -224,10 +227,12 @@ asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange, const Caller
     std::size_t place = 0;
     const auto show_more = [&] {
         const std::size_t end = std::min(shown, place + events_per_slice);
-        for (; place < end; ++place) append_key_event(writer, door_.history(), *key, seqs[place]);
+        for (; place < end; ++place)
+            if (!append_key_event(writer, door_.history(), *key, seqs[place])) return false;
         return place < shown;
     };
     co_await door_.history_thread().run(show_more);
+    if (place < shown) co_return answer_unavailable(exchange, ApiError::unavailable);
     writer.end_array();
     // Newest first it names the end of what is left, which is behind its last event.
     std::optional<std::uint64_t> next;

@@ -180,6 +180,7 @@ bool EventSearch::matches(const Event& event) const {
 
 bool EventSearch::show(std::uint64_t seq, std::string& out) {
     std::optional<PastEvent> past = door_.history().event(seq);
+    has_failed_ = !past;
     if (!past || !matches(past->event)) return false;
     return filter_.format.append(out, *std::move(past),
                                  [this](const UseRow& row) { return shows_row(row); });
@@ -254,8 +255,10 @@ EventSearch::Step EventSearch::step(std::uint64_t newest, std::string& out) {
             is_over_ = end_ <= newest;
             return {{}, true};
         }
+        const bool is_shown = show(*seq, out);
+        if (has_failed_) return {{}, true};
         next_ = ascends ? *seq + 1 : *seq;
-        if (show(*seq, out)) return {seq, false};
+        if (is_shown) return {seq, false};
     }
     return {};
 }

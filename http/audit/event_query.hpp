@@ -70,6 +70,8 @@ public:
     }
     // Nothing can match any more: an event of `until` or later was seen.
     bool is_over() const { return is_over_; }
+    // The search has stopped at an event that can't be read, so its result is incomplete.
+    bool has_failed() const { return has_failed_; }
     const std::optional<Timestamp>& until() const { return filter_.until; }
     // From which event on nothing is missing that could match, but was removed by a rule.
     std::uint64_t whole_from() const;
@@ -91,6 +93,7 @@ private:
     std::uint64_t begin_;
     std::uint64_t next_ = 0;
     bool is_over_ = false;
+    bool has_failed_ = false;
     std::optional<IndexCursor> lists_;  // none if the index can't narrow the search
     std::optional<std::uint64_t> chosen_at_;  // the newest event when the lists were chosen
     std::vector<std::uint64_t> key_events_;  // read ahead; the next one is last

@@ -64,6 +64,8 @@ asio::awaitable<std::string> EventStream::next() {
         };
         co_await door_.history_thread().once(look_on);
         if (!piece.empty()) co_return piece;
+        is_cut_ = search_.has_failed();
+        if (is_cut_) co_return std::string();
         if (more) {
             // A search that finds nothing says so now and then: its client may have gone.
             if (std::chrono::steady_clock::now() >= quiet_until) co_return std::string(sign);

@@ -33,7 +33,7 @@ public:
           reader_(std::move(reader)) {}
 
     boost::asio::awaitable<std::string> next() override;
-    // Its reader may read no more.
+    // Its reader may read no more, or an event can't be read.
     bool is_cut() const override { return is_cut_; }
 
 private:

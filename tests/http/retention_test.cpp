@@ -144,6 +144,15 @@ TEST_CASE("a removed event is gone, and which event says so is told") {
                          R"(","until":)" + std::to_string(pruned.until)));
 }
 
+TEST_CASE("an unreadable event is not left out like a removed one") {
+    TestNode node;
+    REQUIRE(node.ask("GET /v1/events").status == 200);
+    REQUIRE_FALSE(node.log().replace({{0, {"no event", {}}}}, {}));
+    CHECK(node.ask("GET /v1/events").status == 503);
+    CHECK(node.ask("GET /v1/events?order=newest").status == 503);
+    CHECK(node.ask("GET /v1/events?from=1").status == 200);
+}
+
 TEST_CASE("lists leave removed events out, and say from where on they are whole") {
     const PrunedNode pruned;
     const std::string from = "X-Ledger-Details-From", until = std::to_string(pruned.until);
