@@ -6,20 +6,29 @@
         export itself is trusted. KEPT is an earlier checkpoint that the export must extend.
     verify_export.py --key VKEY [--witness VKEY]... [--quorum N] FILE...
         Verify receipts. All witnesses, or N of them, must have cosigned.
-    verify_export.py --key VKEY [--id KEY] [--max-age 1h] [--checkpoint KEPT] FILE...
-        Verify proofs of key histories: they must be of this key, and not older than that.
+    verify_export.py --key VKEY [--id KEY] [--max-age 1h] [--checkpoint KEPT]
+                     [--since TIME] [--until TIME] FILE...
+        Verify proofs of key histories: they must be of this key, not older than that, and have all
+        checks of that range. Each FILE holds all pages of one proof, in order.
+    verify_export.py --key VKEY --id KEY --url URL [--since TIME] [--until TIME] [--limit N]
+        Fetch the proof of a key's changes and checks, N events a page, and verify it as it arrives.
+        The environment variable KEYLEDGER_TOKEN holds the admin key.
 
 The formats: RFC 6962 (tree), C2SP signed-note, tlog-checkpoint and tlog-tiles; an entry is 8 bytes and a
 canonical Cap'n Proto message. Exit codes: 0 verified, 6 verification failed, 2 usage error,
-1 the ledger has a newer format than this script reads.
+1 the ledger has a newer format than this script reads, or the server did not deliver the proof.
 """
 
 import argparse
 import base64
 import bisect
+import codecs
+import contextlib
 import datetime
 import hashlib
+import io
 import json
+import math
 import os
 import pathlib
 import re
@@ -27,6 +36,7 @@ import stat
 import struct
 import sys
 import time
+import urllib.parse
 
 # More than a server writes, and than is read.
 NOTE_BYTES, TILE_BYTES, BUNDLE_BYTES = 256 * 1024, 256 * 32, 256 * (2 + 65_535)
@@ -48,6 +58,10 @@ class Newer(Wrong):
             f"{event} has a newer format than this script reads, so it can't be verified: "
             "it needs a newer version"
         )
+
+
+class Unavailable(Wrong):
+    """The server did not deliver a page. That is no sign of tampering either."""
 
 
 def require(holds, what):
@@ -74,32 +88,61 @@ def time_of(milliseconds: int) -> str:
     return f"{moment:%Y-%m-%dT%H:%M:%S}.{milliseconds % 1000:03}Z"
 
 
+def moment_of(text: str, name: str) -> int:
+    """The milliseconds since 1970 of an RFC 3339 time, or of a day's start in UTC."""
+    form = r"(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d:\d\d)(?:\.(\d+))?(?:Z|([+-]\d\d:\d\d)))?"
+    if parts := re.fullmatch(form, text.upper(), re.ASCII):
+        day, clock, fraction, zone = parts.groups("")
+        with contextlib.suppress(ValueError):
+            moment = datetime.datetime.fromisoformat(f"{day}T{clock or '00:00:00'}{zone or '+00:00'}")
+            return int(moment.timestamp()) * 1000 + int(fraction[:3].ljust(3, "0"))
+    raise Wrong(f"{name} must be a time such as 2026-01-31T00:00:00Z, or a day such as 2026-01-31")
+
+
 def sha(*parts):
     return hashlib.sha256(b"".join(parts)).digest()
 
 
-def read(path, limit):
-    """A file's bytes. What is no file is not opened: a pipe would wait, a device has no end."""
+def opened(path):
+    """Opens only regular files: a pipe would wait, and a device has no end."""
     require(stat.S_ISREG(os.stat(path).st_mode), f"{path} is not a regular file")
-    with open(path, "rb") as file:
+    return open(path, "rb")
+
+
+def read(path, limit):
+    with opened(path) as file:
         data = file.read(limit + 1)
     require(len(data) <= limit, f"{path} is too long")
     return data
 
 
+def as_cp1252(error):
+    return error.object[error.start : error.end].decode("cp1252"), error.end
+
+
+codecs.register_error("as_cp1252", as_cp1252)
+
+
+@contextlib.contextmanager
+def decoded(file):
+    """Reads a binary file as text, in whichever encoding an editor has saved it."""
+    start = file.read(4)
+    file.seek(0)
+    encoding, errors = "utf-8-sig", "as_cp1252"
+    if start[:2] in (b"\xff\xfe", b"\xfe\xff"):
+        encoding, errors = "utf-16", "strict"
+    elif b"\0\0" in (start[1:4:2], start[0:3:2]):
+        encoding, errors = "utf-16-le" if start[0] else "utf-16-be", "strict"
+    try:
+        with io.TextIOWrapper(file, encoding, errors, newline="") as text:
+            yield text
+    except UnicodeDecodeError:
+        raise Wrong("this is not a text file") from None
+
+
 def text_of(data):
-    """What a small file says, in whichever encoding an editor has saved it."""
-    encodings = ["utf-8-sig", "cp1252"]
-    if data[:2] in (b"\xff\xfe", b"\xfe\xff"):
-        encodings = ["utf-16"]
-    elif b"\0\0" in (data[1:4:2], data[0:3:2]):
-        encodings = ["utf-16-le" if data[0] else "utf-16-be"]
-    for encoding in encodings:
-        try:
-            return data.decode(encoding)
-        except UnicodeDecodeError:
-            pass
-    raise Wrong("this is not a text file")
+    with decoded(io.BytesIO(data)) as text:
+        return text.read()
 
 
 def bytes_of(text, size=None):
@@ -387,10 +430,10 @@ class Event:
         if self.kind in (KEYS_USED, HEADS_SEALED, *QUOTA_LEASES):
             numbers, pointers = message.struct(pointers, 6)
         if self.kind == KEYS_USED:
-            rows = message.rows(pointers, 0)
+            self.rows = [row for row, _ in message.rows(pointers, 0)]
             # A row without checks (a charge, or an account's part in a check) counts as one use,
             # so that a proof can't leave it out.
-            self.uses = [(row[0:2], max(row[2] >> 32, 1), row[5], row[6]) for row, _ in rows]
+            self.uses = [(row[0:2], max(row[2] >> 32, 1), row[5], row[6]) for row in self.rows]
         if self.kind in QUOTA_LEASES:
             self.of_key = numbers[0:2]
         if self.kind == HEADS_SEALED:
@@ -625,8 +668,9 @@ def is_signed(public, signature, text):
 # out up to that event; two heads that stand next to each other show that there is no key between them.
 # Names, owners and the like are in an event only as SHA-256(salt || value): the proof discloses them.
 # Where a rule has removed old checks, the proof has the event that says so, and their number.
+# A long proof comes in pages, which all rest on the checkpoint and the seal of the first.
 # Whether a seal is true, only an export and `keyledger audit watch` show.
-FILE_BYTES, RECEIPT_BYTES = 64 * 1024 * 1024, 512 * 1024
+PAGE_BYTES, RECEIPT_BYTES = 64 * 1024 * 1024, 512 * 1024
 RECEIPT = re.compile(
     r"c2sp\.org/tlog-proof@v1\nextra ([!-~]+)\nindex ([0-9]+)\n((?:[!-~]+\n){0,63})\n(.+)", re.DOTALL
 )
@@ -651,10 +695,26 @@ def root_by_inclusion(index, size, leaf, hashes):
     return leaf
 
 
+class Period:
+    """A range of time that includes `since` and excludes `until`. An open end is infinite."""
+
+    def __init__(self, since=None, until=None, prefix=""):
+        self.since = -math.inf if since is None else moment_of(since, f"{prefix}since")
+        self.until = math.inf if until is None else moment_of(until, f"{prefix}until")
+        require(self.since < self.until, f"{prefix}since must be before {prefix}until")
+
+    def ends(self):
+        """The ends that aren't open, by their names."""
+        return {name: end for name, end in vars(self).items() if math.isfinite(end)}
+
+
 class Demands:
     """What a file must satisfy beside being true."""
 
-    def __init__(self, key_id=None, max_age=None, checkpoints=(), witnesses=(), quorum=None):
+    def __init__(
+        self, key_id=None, max_age=None, checkpoints=(), witnesses=(), quorum=None, period=None
+    ):
+        self.period = period
         self.key_id, self.checkpoints, self.max_age = key_id, checkpoints, None
         require(not key_id or KEY_ID.fullmatch(key_id), f"--id: {key_id!r} is not a key ID")
         if max_age:
@@ -731,6 +791,10 @@ def member(document, name, kind):
     return value
 
 
+def text_or_null(document, name):
+    return None if document.get(name, "") is None else member(document, name, str)
+
+
 def key_number(document):
     """The key that is named, as two numbers: 26 characters of Crockford's base 32."""
     text = member(document, "keyId", str)
@@ -795,10 +859,13 @@ class Removal:
 class KeyHistory:
     """Follows one key's events: what a seal says of it must be what they come to."""
 
-    def __init__(self, key, removal=None):
+    def __init__(self, key, removal, period):
         self.key, self.revision, self.last, self.total, self.leaf = key, 0, 0, 0, b""
-        self.newest = ""
+        self.newest, self.changed = "", 0
         self.removal, self.removed, self.whole_from = removal, 0, 0
+        self.whole_since = -math.inf  # no removed check is this recent
+        self.period, self.in_period = period, 0  # the latter counts checks
+        self.has_checks = self.is_past_period = False
 
     def take_up(self, total, last):
         """What the key had come to at its last removed check. Asked once: what does not follow after that
@@ -806,6 +873,7 @@ class KeyHistory:
         removal, self.removal = self.removal, None
         if removal and total > self.total and (last == self.last or self.last < last < removal.until):
             self.removed, self.whole_from = total - self.total, max(removal.until, last)
+            self.whole_since = self.changed + 1 if last >= removal.until else removal.before
             self.total, self.last = total, last
 
     def seal(self, heads):
@@ -815,48 +883,151 @@ class KeyHistory:
         return self.tip()
 
     def add(self, event, leaf):
-        seq, before = event.seq, self.last  # all rows of an event name the event before it
+        seq = event.seq
         if event.stream == self.key:
             goes_on = event.revision == self.revision + 1 and event.previous == self.leaf
+            goes_on = goes_on and (seq > self.last or seq == self.last == 0)
             require(goes_on, f"event {seq} does not match the key's previous event")
-            self.revision, self.last, self.leaf = event.revision, seq, leaf
+            self.revision, self.leaf, self.changed = event.revision, leaf, event.time
             self.newest = f"{TYPES.get(event.kind, 'an event')} at {time_of(event.time)} (event {seq})"
-        for key, count, total, previous in event.uses:
-            if key == self.key:
-                if self.removal and seq >= self.removal.until and total >= count:
-                    self.take_up(total - count, previous)
-                    before = self.last
-                goes_on = previous == before and total == self.total + count
-                require(goes_on, f"event {seq} does not match the key's previous checks")
-                self.total, self.last = total, seq
-        speaks = self.last == seq and (before < seq or seq == 0)
-        require(speaks, f"event {seq} does not concern this key")
+        else:
+            self.add_checks(event, [row[1:] for row in event.uses if row[0] == self.key])
+        self.last = seq
+
+    def add_checks(self, event, rows):
+        seq = event.seq
+        require(rows, f"event {seq} does not concern this key")
+        require(not self.is_past_period, f"event {seq} has checks after the end of the range")
+        count, total, previous = rows[0]
+        is_before_period = event.time < self.period.since
+        if is_before_period and not self.has_checks and previous >= self.last and total >= count:
+            # Time never goes back, so all checks that this skips are before the range too.
+            self.total, self.last, self.removal = total - count, previous, None
+        elif self.removal and seq >= self.removal.until:
+            self.take_up(total - count, previous)
+        for count, total, previous in rows:  # all rows of an event name the event before it
+            goes_on = previous == self.last < seq and total == self.total + count
+            require(goes_on, f"event {seq} does not match the key's previous checks")
+            self.total = total
+        self.has_checks = True
+        if event.time >= self.period.until:
+            self.is_past_period, self.removal = True, None
+        elif not is_before_period:
+            self.in_period += sum(row[2] >> 32 for row in event.rows if row[0:2] == self.key)
 
     def tip(self):
         return self.revision, self.last, self.total
 
 
-class Bundle:
-    """A proof of a key's history, whose checkpoint is good."""
+class KeyProof:
+    """Verifies the proof of a key's history page by page, and keeps none of the pages."""
 
-    def __init__(self, document, vkeys):
-        self.size, self.root, _ = open_checkpoint(member(document, "checkpoint", str), vkeys)
-        self.items = member(document, "items", list)
-        self.seal = member(document, "seal", dict)
-        self.with_uses = member(document, "withUses", bool)
-        self.leases = member(document, "leases", list) if "leases" in document else []
-        self.removal = member(document, "removal", dict) if "removal" in document else None
-        self.name, self.key = member(document, "keyId", str), key_number(document)
+    def __init__(self, vkeys, demands):
+        self.vkeys, self.demands = vkeys, demands
+        self.name, self.pages, self.has_more = None, 0, True
+        self.events = self.later = 0  # items up to the seal, and after it
+        self.sealed = None  # the history's tip at the seal
+        self.last_lease = -1
+
+    def add(self, page):
+        number = self.check_place(page)
+        is_paged = "page" in page
+        if number == 1:
+            self.name, self.key = page["keyId"], key_number(page)
+            self.open(member(page, "anchor", dict) if is_paged else page, is_paged)
+        items = member(page, "items", list)
+        leases = member(page, "leases", list) if "leases" in page else []
+        self.pages, self.has_more = number, is_paged and text_or_null(page, "nextCursor") is not None
+        if is_paged:
+            link = member(page, "size", int), bytes_of(member(page, "previous", str), 32)
+            require(
+                link == (self.size, self.digest),
+                f"page {number} is of another proof, or the page before it was changed",
+            )
+            require(number == 1 or "anchor" not in page, f"page {number} must not have an anchor")
+            require(items or leases or not self.has_more, f"page {number} has no events")
+        self.digest = sha(self.digest, *map(self.add_item, items), *map(self.add_lease, leases))
+
+    def check_place(self, page):
+        """Returns the page's number, if it is the page that comes next."""
+        name, expected = member(page, "keyId", str), self.pages + 1
+        number = member(page, "page", int) if "page" in page else 1
+        require(number > 0, "page must be at least 1")
+        require(self.name in (None, name), f"page {number} is of another key")
+        require(number >= expected, f"page {number} is repeated")
+        require(self.has_more, f"page {number} follows the last page")
+        require(
+            number == expected,
+            f"page {expected} is missing or out of order: found page {number} in its place",
+        )
+        return number
+
+    def open(self, anchor, is_paged):
+        """Verifies the checkpoint, seal, removal and range that all pages rest on."""
+        self.size, self.root, _ = open_checkpoint(member(anchor, "checkpoint", str), self.vkeys)
+        require(self.demands.key_id in (None, self.name), f"this is a proof of another key, {self.name}")
+        self.digest, self.with_uses = self.root, member(anchor, "withUses", bool)
+        self.seal = seal = self.proved(member(anchor, "seal", dict))[0]
+        require(seal.kind == HEADS_SEALED, "the seal is not a StreamHeadsSealed event")
+        require(
+            seal.until < seal.seq,
+            f"event {seal.seq} seals the state at event {seal.until}, which is not before it",
+        )
+        self.check_recent()
+        self.heads = [self.head(head, seal.keys, seal.root) for head in member(anchor["seal"], "heads", list)]
+        self.own = self.heads if self.with_uses and [key for key, _, _ in self.heads] == [self.key] else []
+        self.removal = self.check_removal(member(anchor, "removal", dict)) if "removal" in anchor else None
+        # The seal is known to cover all events before this time.
+        self.horizon = seal.time if seal.seq == seal.until + 1 else 0
+        self.period, self.is_range = Period(), is_paged and "range" in anchor
+        if self.is_range:
+            self.open_range(member(anchor, "range", dict))
+        self.history = KeyHistory(self.key, self.removal, self.period)
+
+    def open_range(self, document):
+        require(self.with_uses, "the proof has a range of time, but no checks")
+        self.period = Period(text_or_null(document, "since"), text_or_null(document, "until"))
+        entry, seq, _ = self.in_tree(member(document, "horizon", dict))
+        numbers, _ = Message(entry).struct((1,), 0)  # it may be of any type
+        self.horizon = numbers[3]
+        is_covered = all(end <= self.horizon for end in self.period.ends().values())
+        require(is_covered and numbers[0] == seq == self.seal.until + 1, "the seal does not cover the range")
+
+    def add_item(self, item):
+        event, leaf = self.proved(item)
+        if event.seq > self.seal.until:
+            require(not self.is_range, f"event {event.seq} is newer than the seal of the range")
+            self.sealed, self.later = self.sealed or self.history.seal(self.own), self.later + 1
+        else:
+            self.events, self.horizon = self.events + 1, max(self.horizon, event.time)
+        self.history.add(event, leaf)
+        return leaf
+
+    def add_lease(self, item):
+        """Verifies that it is in the ledger. Only an export shows that no lease is missing."""
+        event, leaf = self.proved(item)
+        good = event.kind in QUOTA_LEASES and event.of_key == self.key
+        require(good, f"event {event.seq} is not a lease of this key's quota")
+        require(event.seq > self.last_lease, f"event {event.seq} is a lease that is repeated or out of order")
+        self.last_lease = event.seq
+        return leaf
+
+    def in_tree(self, item):
+        entry, seq = bytes_of(member(item, "entry", str)), member(item, "seq", int)
+        leaf = leaf_hash(entry)
+        hashes, led_to = hashes_of(item), None
+        with contextlib.suppress(Wrong):  # the hashes may be those of a tree of another size
+            led_to = root_by_inclusion(seq, self.size, leaf, hashes)
+        require(led_to == self.root, f"event {seq} is not in the tree")
+        return entry, seq, leaf
 
     def proved(self, item):
         """An event that stands in the tree, and its leaf hash."""
-        entry, seq = bytes_of(member(item, "entry", str)), member(item, "seq", int)
-        led_to = root_by_inclusion(seq, self.size, leaf_hash(entry), hashes_of(item))
-        require(led_to == self.root, f"event {seq} is not in the tree")
+        entry, seq, leaf = self.in_tree(item)
         event = Event(entry)
         require(event.seq == seq, f"event {seq} contains the wrong seq, {event.seq}")
         check_disclosed(item, event, entry)
-        return event, leaf_hash(entry)
+        return event, leaf
 
     def head(self, document, keys, root):
         """The key, place, and tip of a head that was sealed."""
@@ -866,29 +1037,21 @@ class Bundle:
         require(led_to == root, "a key history in the proof does not match the seal")
         return key, place, tip
 
-    def check_leases(self):
-        """That each is in the ledger. Only an export shows that none is missing."""
-        for item in self.leases:
-            event, _ = self.proved(item)
-            good = event.kind in QUOTA_LEASES and event.of_key == self.key
-            require(good, f"event {event.seq} is not a lease of this key's quota")
-
-    def check_removal(self, sealed):
-        if not self.removal:
-            return None
-        event, _ = self.proved(self.removal)
-        removal = event.kind == DETAILS_REMOVED and Removal(bytes_of(self.removal["entry"]), event.seq)
+    def check_removal(self, item):
+        event, _ = self.proved(item)
+        removal = event.kind == DETAILS_REMOVED and Removal(bytes_of(item["entry"]), event.seq)
         good = removal and removal.details == 0 and removal.until <= event.seq
         require(good, f"event {event.seq} does not remove checks")
-        require(sealed + 1 >= removal.until, "the seal is older than the checks that were removed")
+        require(self.seal.until + 1 >= removal.until, "the seal is older than the checks that were removed")
         return removal
 
-    def check_recent(self, demands, seal, vkeys):
+    def check_recent(self):
+        demands, seal = self.demands, self.seal
         sealed = time_of(seal.time)
         is_recent = demands.max_age is None or time.time() - seal.time / 1000 <= demands.max_age
         require(is_recent, f"the proof is older than --max-age: it was sealed at {sealed}")
         for path in demands.checkpoints:
-            size, root, _ = checkpoint_in(path, vkeys)
+            size, root, _ = checkpoint_in(path, self.vkeys)
             is_same = size != self.size or root == self.root
             require(is_same, f"the proof and {path} belong to different histories")
             require(
@@ -897,28 +1060,59 @@ class Bundle:
                 f"get a proof with covers={size - 1}",
             )
 
-    def verify(self, demands, vkeys):
-        is_its = demands.key_id in (None, self.name)
-        require(is_its, f"this is a proof of another key, {self.name}")
-        seal, _ = self.proved(self.seal)
-        require(seal.kind == HEADS_SEALED, "the seal is not a StreamHeadsSealed event")
-        keys, until, root = seal.keys, seal.until, seal.root
-        require(until < seal.seq, f"event {seal.seq} seals the state at event {until}, which is not before it")
-        heads = [self.head(head, keys, root) for head in member(self.seal, "heads", list)]
-        own = heads if self.with_uses and [key for key, _, _ in heads] == [self.key] else []
-        removal = self.check_removal(until)
-        history, sealed, later = KeyHistory(self.key, removal), None, 0
-        for item in self.items:
-            event, leaf = self.proved(item)
-            if event.seq > until:
-                sealed, later = sealed or history.seal(own), later + 1
-            history.add(event, leaf)
-        sealed = sealed or history.seal(own)
-        self.check_leases()
-        self.check_recent(demands, seal, vkeys)
-        until = f"{until}, sealed at {time_of(seal.time)}, in a ledger of {self.size} events"
-        if later:
-            until += f"; {later} newer events, which no seal covers yet"
+    def check_period(self, wanted):
+        """Requires all checks of the wanted range. Nobody has signed the range that a proof states."""
+        lacks = "the proof does not have all checks of the range: "
+        require(self.with_uses, lacks + "it has only changes")
+        is_within = self.period.since <= wanted.since and wanted.until <= self.period.until
+        is_sealed = all(end <= self.horizon for end in wanted.ends().values())
+        require(is_within and is_sealed, lacks + f"it covers only the time {self.covered()}")
+        require(
+            self.history.whole_since <= wanted.since,
+            lacks + f"a rule has removed checks before event {self.history.whole_from}",
+        )
+
+    def covered(self):
+        since = time_of(self.period.since) if "since" in self.period.ends() else "the key's creation"
+        return f"from {since} until {time_of(min(self.period.until, self.horizon))}"
+
+    def finish(self):
+        """Compares the history with the seal, after the last page. Returns what is proved."""
+        require(not self.has_more, f"the proof is incomplete: page {self.pages + 1} is missing")
+        history, heads = self.history, self.heads
+        shown = self.sealed or history.seal(self.own)
+        if shown[0]:
+            is_its = [key for key, _, _ in heads] == [self.key]
+            require(is_its, "the proof does not contain the key's sealed state")
+            tip, has_last_check = heads[0][2], self.with_uses and not history.is_past_period
+            is_whole = tip == shown if has_last_check else tip[0] == shown[0]
+            require(is_whole, "the history is incomplete: it does not match the key's sealed state")
+        else:
+            require(self.is_gap(heads, self.seal.keys), "the seal does not prove that the key did not exist")
+        if self.demands.period:
+            self.check_period(self.demands.period)
+        return f"{self.name}: {self.contents(shown[0])} up to event {self.extent()}"
+
+    def contents(self, changes):
+        remaining = " remaining" if self.history.removed else ""
+        if not changes:
+            return "the key did not exist"
+        if self.is_range:
+            return (
+                f"exactly {self.history.in_period}{remaining} checks {self.covered()} "
+                f"(checks outside this range are not included), and {changes} changes"
+            )
+        if self.with_uses:
+            return f"exactly {self.events}{remaining} events"
+        return f"{changes} changes (checks are not included), sealed"
+
+    def extent(self):
+        history, removal = self.history, self.removal
+        until = f"{self.seal.until}, sealed at {time_of(self.seal.time)}, in a ledger of {self.size} events"
+        if self.pages > 1:
+            until += f"; {self.pages} pages"
+        if self.later:
+            until += f"; {self.later} newer events, which no seal covers yet"
         if history.newest:
             until += f"; last change: {history.newest}"
         if history.removed:
@@ -927,20 +1121,7 @@ class Bundle:
                 f"removed details before {time_of(removal.before)[:10]} (event {removal.seq}); an archive of "
                 "the ledger has them"
             )
-        if sealed[0]:
-            count = f"{len(self.items) - later}{' remaining' if history.removed else ''}"
-            return self.whole(heads, sealed, until, count)
-        require(self.is_gap(heads, keys), "the seal does not prove that the key did not exist")
-        return f"{self.name}: the key did not exist up to event {until}"
-
-    def whole(self, heads, shown, until, count):
-        require([key for key, _, _ in heads] == [self.key], "the proof does not contain the key's sealed state")
-        tip = heads[0][2]
-        is_whole = tip == shown if self.with_uses else tip[0] == shown[0]
-        require(is_whole, "the history is incomplete: it does not match the key's sealed state")
-        if self.with_uses:
-            return f"{self.name}: exactly {count} events up to event {until}"
-        return f"{self.name}: {count} changes (checks are not included), sealed up to event {until}"
+        return until
 
     def is_gap(self, heads, keys):
         """Whether the heads stand around the key's place, and there is no room between them."""
@@ -953,22 +1134,144 @@ class Bundle:
         return not heads and keys == 0
 
 
-def verify_bundle(text, vkeys, demands):
-    try:
-        document = json.loads(text, object_pairs_hook=object_of, parse_int=number_of)
-    except json.JSONDecodeError as wrong:
-        raise Wrong(f"not valid JSON at line {wrong.lineno}, column {wrong.colno}") from None
-    except RecursionError:
-        raise Wrong("the JSON is nested too deeply") from None
+DECODER = json.JSONDecoder(object_pairs_hook=object_of, parse_int=number_of)
+BLANKS = re.compile("[ \t\r\n\ufeff]*")  # files that were joined may each begin with a byte-order mark
+
+
+def documents_in(file):
+    """Yields the JSON documents of a text file, and holds at most PAGE_BYTES characters of it."""
+    text, at, line, column = "", 0, 0, 0  # `line` and `column` count what came before `text`
+    while True:
+        at = BLANKS.match(text, at).end()
+        try:
+            document, at = DECODER.raw_decode(text, at)
+        except RecursionError:
+            raise Wrong("the JSON is nested too deeply") from None
+        except json.JSONDecodeError as wrong:
+            place = f"line {line + wrong.lineno}, column {wrong.colno + column * (wrong.lineno == 1)}"
+        else:
+            yield document
+            del document
+            continue
+        breaks = text.count("\n", 0, at)
+        line, column = line + breaks, at - text.rfind("\n", 0, at) - 1 + column * (breaks == 0)
+        text, at = text[at:], 0
+        room = PAGE_BYTES - len(text)
+        require(room, f"not valid JSON at {place}, or a page has more than {PAGE_BYTES >> 20} MiB")
+        # A page on one line is parsed once. For a page of many lines, doubling keeps the tries few.
+        more = file.read(min(len(text), room))
+        more += file.readline(room - len(more))
+        if not more:
+            require(not text, f"not valid JSON at {place}")
+            return
+        text += more
+
+
+class Server:
+    """Fetches the pages of a proof. It follows no redirect, which would pass the admin key on."""
+
+    ATTEMPTS = 30
+
+    def __init__(self, url, token):
+        self.url, self.token = urllib.parse.urlsplit(url), token.strip()
+        is_http = self.url.scheme in ("http", "https") and self.url.hostname
+        require(is_http, "--url must begin with http:// or https://")
+        require(re.fullmatch("[!-~]+", self.token), "--url needs an admin key in KEYLEDGER_TOKEN")
+
+    def send(self, target):
+        import http.client  # loading it takes longer than verifying most files
+
+        kind = http.client.HTTPSConnection if self.url.scheme == "https" else http.client.HTTPConnection
+        headers = {"Authorization": f"Bearer {self.token}"}
+        try:
+            with contextlib.closing(kind(self.url.netloc, timeout=60)) as connection:
+                connection.request("GET", self.url.path.rstrip("/") + target, headers=headers)
+                response = connection.getresponse()
+                body = response.read(PAGE_BYTES)
+        except (OSError, http.client.HTTPException) as error:
+            raise Unavailable(f"the request failed: {error}") from None
+        if response.length:
+            raise Unavailable("the response was cut off")
+        return response, body
+
+    def get(self, target):
+        for _ in range(self.ATTEMPTS):
+            response, body = self.send(target)
+            if response.status == 200:
+                return response, body
+            if response.status not in (202, 429, 503):
+                break
+            wait = response.getheader("Retry-After", "")
+            time.sleep(min(int(wait), 60) if wait.isdecimal() else 1)
+        raise Unavailable(f"the server answered {response.status}: {body[:500].decode(errors='replace')!r}")
+
+    def pages(self, demands, limit):
+        always = {"proof": "true"} | ({} if limit is None else {"limit": limit})
+        ends = demands.period.ends() if demands.period else {}
+        query = {name: time_of(end) for name, end in ends.items()}
+        query |= {"uses": "true", "covers": self.get("/v1/me")[0].getheader("X-Ledger-Seq", "0")}
+        while True:
+            _, body = self.get(f"/v1/keys/{demands.key_id}/events?{urllib.parse.urlencode(always | query)}")
+            with decoded(io.BytesIO(body)) as text:
+                page = next(documents_in(text), None)
+            yield page
+            if "cursor" not in query:
+                anchor = page["anchor"] if "page" in page else page
+                is_as_asked = anchor["withUses"] and (ends or "range" not in anchor)
+                require(is_as_asked, "the server sent a proof without all the checks that were asked for")
+            if page.get("nextCursor") is None:
+                return
+            query = {"cursor": page["nextCursor"]}
+
+
+class Progress:
+    """Reports on standard error: in place on a terminal, and otherwise a line every few seconds."""
+
+    def __init__(self):
+        self.width, self.shown = 0, time.monotonic()
+
+    def show(self, text):
+        if sys.stderr.isatty():
+            print(f"\r{text}", end="", file=sys.stderr, flush=True)
+            self.width = len(text)
+        elif time.monotonic() - self.shown >= 5:
+            print(text, file=sys.stderr)
+            self.shown = time.monotonic()
+
+    def close(self):
+        if self.width:
+            print(f"\r{' ' * self.width}\r", end="", file=sys.stderr, flush=True)
+
+
+def verify_pages(pages, vkeys, demands):
     if demands.witnesses:
         raise Misuse("--witness can't be used with a proof of a key's history")
-    return Bundle(document, vkeys).verify(demands, vkeys)
+    proof = KeyProof(vkeys, demands)
+    with contextlib.closing(Progress()) as progress:
+        for page in pages:
+            proof.add(page)
+            if proof.has_more:
+                progress.show(f"verifying: page {proof.pages}, {proof.events + proof.later} events so far")
+    return proof.finish()
+
+
+def verify_bundle(text, vkeys, demands):
+    """Verifies a proof that a program has in memory."""
+    return verify_pages(documents_in(io.StringIO(text)), vkeys, demands)
 
 
 def verify_file(path, vkeys, demands):
-    text = text_of(read(path, FILE_BYTES))
-    if text.lstrip().startswith("{"):
-        return verify_bundle(text, vkeys, demands)
+    with decoded(opened(path)) as file:
+        text = file.read(RECEIPT_BYTES + 1)
+        if text.lstrip().startswith("{"):
+            file.seek(0)
+            return verify_pages(documents_in(file), vkeys, demands)
+    require(
+        "c2sp.org/tlog-proof" in text,
+        "this is not a receipt, nor a proof of a key's history, which has JSON objects with nothing around them",
+    )
+    if demands.period:
+        raise Misuse("--since and --until can't be used with a receipt")
     if demands.of_proofs():
         raise Misuse("--id, --max-age and --checkpoint can't be used with a receipt, which is valid forever")
     return verify_receipt(text, vkeys, demands)
@@ -976,33 +1279,52 @@ def verify_file(path, vkeys, demands):
 
 def main(arguments):
     parser = argparse.ArgumentParser(usage=__doc__, add_help=False, allow_abbrev=False)
-    parser.add_argument("paths", nargs="+", type=pathlib.Path)
+    parser.add_argument("paths", nargs="*", type=pathlib.Path)
     parser.add_argument("--key", action="append", default=[])
     parser.add_argument("--checkpoint", action="append", default=[], type=pathlib.Path)
     parser.add_argument("--witness", action="append", default=[])
     parser.add_argument("--quorum", type=int)
     parser.add_argument("--id")
     parser.add_argument("--max-age")
+    parser.add_argument("--since")
+    parser.add_argument("--until")
+    parser.add_argument("--url")
+    parser.add_argument("--limit", type=int)
     given = parser.parse_intermixed_args(arguments)
+    if bool(given.paths) == bool(given.url):
+        parser.error("give either an export directory, files, or --url")
+    if given.url and not given.id:
+        parser.error("--url needs --id")
+    if given.limit is not None and not given.url:
+        parser.error("--limit needs --url")
+    has_period = (given.since, given.until) != (None, None)
     given.key = [key for text in given.key for key in keys_of(text) or [text]]
     directories = [path for path in given.paths if path.is_dir()]
     if directories and len(given.paths) > 1:
         parser.error("give one export directory and nothing else")
-    of_files = [given.witness, given.id, given.max_age, given.quorum is not None]
+    of_files = [given.witness, given.id, given.max_age, given.quorum is not None, has_period]
     if directories and any(of_files):
-        parser.error("--witness, --quorum, --id and --max-age can't be used with an export")
+        parser.error("--witness, --quorum, --id, --max-age, --since and --until can't be used with an export")
     if directories:
         print("verified:", verify_export(directories[0], given.key, given.checkpoint))
         return 0
     if not given.key:
         parser.error("receipts and proofs need --key")
     try:
-        demands = Demands(given.id, given.max_age, given.checkpoint, given.witness, given.quorum)
+        period = Period(given.since, given.until, "--") if has_period else None
+        demands = Demands(given.id, given.max_age, given.checkpoint, given.witness, given.quorum, period)
+        server = given.url and Server(given.url, os.environ.get("KEYLEDGER_TOKEN", ""))
     except ValueError as wrong:
         parser.error(said(wrong))
-    for path in given.paths:
+    if server and period and any(end > time.time() * 1000 for end in period.ends().values()):
+        parser.error("--since and --until must not be in the future")
+    for path in given.paths or [given.url]:
         try:
-            print(f"verified: {path}:", verify_file(path, given.key, demands))
+            if server:
+                proved = verify_pages(server.pages(demands, given.limit), given.key, demands)
+            else:
+                proved = verify_file(path, given.key, demands)
+            print(f"verified: {path}:", proved)
         except Misuse as wrong:
             parser.error(f"{path}: {wrong}")
         except Exception as wrong:
@@ -1010,9 +1332,16 @@ def main(arguments):
     return 0
 
 
-if __name__ == "__main__":
+def run(arguments):
+    """Returns the exit code."""
     try:
-        sys.exit(main(sys.argv[1:]))
+        return main(arguments)
     except Exception as wrong:
-        print(f"failed: {said(wrong)}", file=sys.stderr)
-        sys.exit(1 if isinstance(wrong.__cause__ or wrong, Newer) else 6)
+        # The message may quote the file, which must not get to control the terminal.
+        text = "".join(letter if letter.isprintable() else ascii(letter)[1:-1] for letter in said(wrong))
+        print(f"failed: {text}", file=sys.stderr)
+        return 1 if isinstance(wrong.__cause__ or wrong, (Newer, Unavailable)) else 6
+
+
+if __name__ == "__main__":
+    sys.exit(run(sys.argv[1:]))
