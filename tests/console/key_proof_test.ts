@@ -8,6 +8,7 @@ import {
   ProvedHistory,
   verifyKeyProof,
 } from '../../http/console/web/proof/key_proof';
+import { pagesIn } from '../../http/console/web/proof/saved';
 import { Bytes, Fault, ProofError, sha256 } from '../../http/console/web/proof/tree';
 import { TestLedger, toBase64 } from './test_ledger';
 import { isEqual, run } from './testing';
@@ -20,7 +21,7 @@ const NOTHING = Array.from({ length: 4 }, () => undefined);
 
 async function faultOf(document: unknown, vkey: string, id = KEY): Promise<Fault | 'none'> {
   try {
-    await verifyKeyProof(document as ProofDocument, id, vkey);
+    await verifyKeyProof([document as ProofDocument], id, vkey);
     return 'none';
   } catch (error) {
     if (error instanceof ProofError) return error.fault;
@@ -113,6 +114,27 @@ async function ledgerWithHistory(): Promise<{ ledger: TestLedger; proof: ProofDo
   return { ledger, proof };
 }
 
+/** The proof as the only page of a range. In a test ledger, event N happens at millisecond N. */
+function asRange(proof: ProofDocument, since: number, until: number): object {
+  const { keyId, items, ...anchor } = proof;
+  const time = (seq: number): string => new Date(1_800_000_000_000 + seq).toJSON();
+  const range = { since: time(since), until: time(until), horizon: proof.seal };
+  const [, size, previous] = proof.checkpoint.split('\n');
+  const place = { page: 1, size: Number(size), previous, nextCursor: null };
+  return { keyId, items, anchor: { ...anchor, range }, ...place };
+}
+
+async function pagesOfText(text: string, step: number): Promise<unknown[] | Fault> {
+  const pages = [];
+  try {
+    for await (const page of pagesIn(new Blob([text]), step)) pages.push(page);
+  } catch (error) {
+    if (error instanceof ProofError) return error.fault;
+    throw error;
+  }
+  return pages;
+}
+
 const summary = ({ existed, completeUpTo, events }: ProvedHistory): unknown => [
   existed,
   completeUpTo,
@@ -121,7 +143,7 @@ const summary = ({ existed, completeUpTo, events }: ProvedHistory): unknown => [
 
 export default run({
   'the documented example is complete': async () => {
-    const history = await verifyKeyProof(example, KEY, EXAMPLE_KEY);
+    const history = await verifyKeyProof([example], KEY, EXAMPLE_KEY, { keep: 9 });
     isEqual([history.existed, history.completeUpTo, history.withChecks], [true, 14, true]);
     isEqual(
       history.events.map(({ type }) => type),
@@ -130,7 +152,7 @@ export default run({
   },
 
   'what an event did is read from its bytes': async () => {
-    const history = await verifyKeyProof(example, KEY, EXAMPLE_KEY);
+    const history = await verifyKeyProof([example], KEY, EXAMPLE_KEY, { keep: 9 });
     const [created, , revoked] = history.events.map(toLedgerEvent);
     isEqual([created?.seq, created?.workspace, created?.stream], [8, 'acme', KEY]);
     const { owner, environment, scopes } = created?.data ?? {};
@@ -189,7 +211,7 @@ export default run({
 
   'events after the seal are true, but not sealed': async () => {
     const { ledger, proof } = await ledgerWithHistory();
-    const history = await verifyKeyProof(proof, KEY, ledger.verifierKey);
+    const history = await verifyKeyProof([proof], KEY, ledger.verifierKey, { keep: 9 });
     isEqual(summary(history), [true, 2, ['KeyCreated true', 'KeysUsed true', 'KeyRevoked false']]);
     isEqual(history.events[0].disclosed.get('owner'), 'José');
   },
@@ -206,7 +228,7 @@ export default run({
     for (const shown of [[0, 3, 4, 5], [0]]) {
       const checks = shown.at(-1) || 2;
       const { proof, verifierKey } = await proofAfterRemoval(checks, { until: 3, shown });
-      const { removed } = await verifyKeyProof(proof, KEY, verifierKey);
+      const { removed } = await verifyKeyProof([proof], KEY, verifierKey);
       isEqual(removed, { checks: 4, until: 3 });
     }
   },
@@ -260,6 +282,36 @@ export default run({
     isEqual(await faultWith(OTHER, heads[0], heads[2]), 'incomplete');
     isEqual(await faultWith('key_00000000000000000000000000', heads[0]), 'none');
     isEqual(await faultWith('key_7ZZZZZZZZZZZZZZZZZZZZZZZZZ', heads[2]), 'none');
+  },
+
+  'no selection of events passes as a range unless it has all checks of that range': async () => {
+    const shown = [0, 1, 2, 3, 4, 5, 6];
+    const { proof, verifierKey } = await proofAfterRemoval(6, { until: 1, shown });
+    const accepted = [];
+    for (let selection = 0; selection < 2 ** shown.length; selection++) {
+      const items = proof.items.filter(({ seq }) => (selection >> seq) & 1);
+      const fault = await faultOf(asRange({ ...proof, items }, 3, 5), verifierKey);
+      if (fault === 'none') accepted.push(items.map(({ seq }) => seq).join(''));
+    }
+    isEqual(accepted, ['02345', '012345']);
+    isEqual(await faultOf(asRange(proof, 3, 8), verifierKey), 'none');
+    isEqual(await faultOf(asRange(proof, 3, 9), verifierKey), 'range');
+  },
+
+  'only the newest events are kept, but all are counted': async () => {
+    const history = await verifyKeyProof([example], KEY, EXAMPLE_KEY, { keep: 1 });
+    isEqual([history.events.map(({ seq }) => seq), history.changes, history.checks], [[12], 2, 3]);
+  },
+
+  'a saved file is split into pages wherever a read ends': async () => {
+    const pages = [{ a: '}{"\\', b: { 'c:': ['é—😀'] } }, {}, { d: '\\"' }];
+    for (const between of ['', '\r\n', '\n\ufeff']) {
+      const text = pages.map((page) => JSON.stringify(page, null, between.length)).join(between);
+      for (const step of [1, 2, 7, 999]) isEqual(await pagesOfText(text, step), pages);
+    }
+    for (const text of ['{}{', '{}}', '{},{}', '[{}]', '{"a":1,"a":2}', '{"a":}', '{"a}']) {
+      isEqual(await pagesOfText(text, 3), 'format', text);
+    }
   },
 
   'anything but a proof is refused, whatever its form': async () => {

@@ -139,14 +139,19 @@ export interface Entry {
 
 const [KEY_STREAM, STREAMS] = [1, 4];
 
-export function readEntry(bytes: Bytes): Entry {
+/** The fields that events of all types have. */
+export function eventIn(bytes: Bytes): Struct {
   ensure(bytes.length >= 16 && bytes.length % 8 === 0, 'format');
   ensure(isSame(bytes.slice(0, 4), FRAME), 'format');
   const message = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const schema = message.getUint32(4);
   ensure(schema === SCHEMA, schema > SCHEMA ? 'newer' : 'format');
   // The frame takes the place of word 0, so the pointer to the event is word 1.
-  const event = new Struct(message, 1, 0, 1).struct(0);
+  return new Struct(message, 1, 0, 1).struct(0);
+}
+
+export function readEntry(bytes: Bytes): Entry {
+  const event = eventIn(bytes);
   const [stream, kind] = [event.bits(5, 32, 8), event.bits(5, 48, 16)];
   ensure(stream < STREAMS && kind < BODIES.length, 'newer');
   ensure(event.isKnown('Event') && event.struct(6).isKnown(BODIES[kind]), 'newer');

@@ -1,20 +1,48 @@
 // Verifies the history of a key as the server proves it (docs/key-proofs.md), step by step. It uses
 // nothing but SHA-256 and Ed25519 of the browser, and trusts nothing but the ledger's verifier key.
 
-import { commitment, Entry, readEntry, Struct } from './entry';
+import { Chain, Period, State } from './chain';
+import { commitment, Entry, eventIn, readEntry } from './entry';
 import { Checkpoint, openCheckpoint } from './note';
-import { Bytes, ensure, fromBase64, isInTree, isSame, leafHash, sha256 } from './tree';
+import {
+  Bytes,
+  ensure,
+  Fault,
+  fromBase64,
+  isInTree,
+  isSame,
+  leafHash,
+  ProofError,
+  sha256,
+} from './tree';
 
 /** What the server sends. Every member is checked before it is used. */
-export interface ProofDocument {
+export type ProofPage = ProofDocument | NumberedPage;
+/** A proof that fits in one response. */
+export type ProofDocument = Anchor & Events;
+interface NumberedPage extends Events {
+  page: number;
+  size: number;
+  anchor?: Anchor & { range?: Range };
+  previous: string;
+  nextCursor: string | null;
+}
+interface Events {
   keyId: string;
-  checkpoint: string;
-  withUses: boolean;
   items: ProofItem[];
   leases?: ProofItem[];
+}
+interface Anchor {
+  checkpoint: string;
+  withUses: boolean;
   /** The event that has removed the key's oldest checks. */
   removal?: ProofItem;
   seal: ProofItem & { heads: SealedHead[] };
+}
+interface Range {
+  since: string | null;
+  until: string | null;
+  horizon: ProofItem;
 }
 interface ProofItem {
   seq: number;
@@ -44,7 +72,13 @@ export interface ProvedHistory {
   completeUpTo: number;
   /** Whether the key existed then. */
   existed: boolean;
-  events: ProvedEvent[]; // oldest first
+  /** The newest events, as many as the caller wants to keep. The oldest of them comes first. */
+  events: ProvedEvent[];
+  changes: number;
+  /** The checks that the seal covers, within `period`. */
+  checks: number;
+  /** If it is set, the proof says nothing about checks outside this range. */
+  period?: Period;
   sealedAt: number; // in milliseconds since 1970
   /** Without checks, the proof covers only changes. */
   withChecks: boolean;
@@ -76,6 +110,8 @@ function objects<T extends object>(value: T[] | undefined): T[] {
   return value;
 }
 
+const object = <T extends object>(value: T | undefined): T => objects(value && [value])[0];
+
 function count(value: number): number {
   ensure(Number.isSafeInteger(value) && value >= 0, 'format');
   return value;
@@ -92,14 +128,21 @@ interface InLedger {
   disclosed: Map<string, string>;
 }
 
-/** Steps 2 and 6: the event is in the signed tree, and contains the hashes of what is disclosed. */
-async function verifyItem(item: ProofItem, { size, root }: Checkpoint): Promise<InLedger> {
+/** Step 2: the event is in the signed tree. Returns its bytes and its leaf hash. */
+async function verifyLeaf(item: ProofItem, { size, root }: Checkpoint): Promise<[Bytes, Bytes]> {
   const seq = count(item.seq);
   const bytes = fromBase64(item.entry);
   const leaf = await leafHash(bytes);
   ensure(await isInTree(seq, size, leaf, hashesOf(item), root), 'notInLog', seq);
+  ensure(eventIn(bytes).number(0) === seq, 'notInLog', seq);
+  return [bytes, leaf];
+}
+
+/** Step 6: the event contains the hashes of the disclosed values. */
+async function verifyItem(item: ProofItem, checkpoint: Checkpoint): Promise<InLedger> {
+  const [bytes, leaf] = await verifyLeaf(item, checkpoint);
   const entry = readEntry(bytes);
-  ensure(entry.seq === seq, 'notInLog', seq);
+  const { seq } = entry;
   const disclosed = new Map<string, string>();
   for (const { name, value, salt, row } of objects(item.disclosed ?? [])) {
     ensure(typeof name === 'string' && typeof value === 'string', 'format', seq);
@@ -108,69 +151,6 @@ async function verifyItem(item: ProofItem, { size, root }: Checkpoint): Promise<
     disclosed.set(row === undefined ? name : `${name} ${row}`, value);
   }
   return { entry, leaf, disclosed };
-}
-
-type State = Pick<SealedHead, 'revision' | 'lastSeq' | 'total'>;
-
-/** What a row adds to the total. A charge counts no check, and adds 1. */
-const countOf = (row: Struct): number => Math.max(row.bits(2, 32, 32), 1);
-
-/** Step 4: each event continues where the one before it ended. */
-class History implements State {
-  revision = 0;
-  lastSeq = 0;
-  total = 0;
-  removed?: { checks: number; until: number };
-  private lastChange: Bytes = new Uint8Array();
-
-  /** As long as checks before the event `removedUntil` may be missing. */
-  constructor(
-    private readonly key: bigint,
-    private removedUntil?: number,
-  ) {}
-
-  /**
-   * What the key had come to at its last removed check. From there on, everything must follow.
-   */
-  private takeUp(total: number, lastSeq: number): void {
-    const until = this.removedUntil;
-    this.removedUntil = undefined;
-    if (until === undefined || total <= this.total) return;
-    if (lastSeq !== this.lastSeq && !(lastSeq > this.lastSeq && lastSeq < until)) return;
-    this.removed = { checks: total - this.total, until: Math.max(until, lastSeq) };
-    [this.total, this.lastSeq] = [total, lastSeq];
-  }
-
-  /** The state at the seal. If no check is left that tells it, the key's head there does. */
-  seal(head?: SealedHead): State {
-    if (head) this.takeUp(head.total, head.lastSeq);
-    const { revision, lastSeq, total } = this;
-    return { revision, lastSeq, total };
-  }
-
-  add({ entry, leaf }: InLedger): void {
-    const { seq } = entry;
-    ensure(seq > this.lastSeq || (seq === 0 && this.revision === 0), 'broken', seq);
-    if (entry.key === this.key) {
-      ensure(entry.revision === this.revision + 1, 'broken', seq);
-      ensure(isSame(entry.previous, this.lastChange), 'broken', seq);
-      [this.revision, this.lastChange] = [entry.revision, leaf];
-    } else {
-      const rows = entry.type === 'KeysUsed' ? entry.body.structs(0) : [];
-      const own = rows.filter((row) => row.key(0) === this.key);
-      ensure(own.length > 0, 'broken', seq);
-      if (this.removedUntil !== undefined && seq >= this.removedUntil) {
-        this.takeUp(own[0].number(5) - countOf(own[0]), own[0].number(6));
-      }
-      own.forEach((row) => this.addChecks(row, seq));
-    }
-    this.lastSeq = seq;
-  }
-
-  private addChecks(row: Struct, seq: number): void {
-    this.total += countOf(row);
-    ensure(row.number(5) === this.total && row.number(6) === this.lastSeq, 'broken', seq);
-  }
 }
 
 /** Step 4: before which event a rule has removed all checks. */
@@ -236,62 +216,210 @@ async function* verifyItems(
   }
 }
 
-/** Throws a ProofError if anything doesn't match. `keyId` is the key that was asked for. */
-export async function verifyKeyProof(
-  document: ProofDocument,
-  keyId: string,
-  verifierKey: string,
-): Promise<ProvedHistory> {
-  ensure(document.keyId === keyId, 'otherKey');
-  const key = parseKeyId(keyId);
-  const withChecks = document.withUses === true;
-  const checkpoint = await openCheckpoint(document.checkpoint, verifierKey);
+function momentOf(text: string | null, open: number): number {
+  if (text === null) return open;
+  ensure(typeof text === 'string' && new Date(text).toJSON() === text, 'format');
+  return Date.parse(text);
+}
 
-  const [sealItem] = objects([document.seal]);
-  const { entry: seal } = await verifyItem(sealItem, checkpoint);
+/** Step 9: the seal covers the range. `horizon` is the time up to which it covers everything. */
+async function verifyRange(
+  range: Range,
+  checkpoint: Checkpoint,
+  completeUpTo: number,
+): Promise<Period & { horizon: number }> {
+  const [since, until] = [momentOf(range.since, -Infinity), momentOf(range.until, Infinity)];
+  ensure(since < until, 'format');
+  const [bytes] = await verifyLeaf(object(range.horizon), checkpoint);
+  const horizon = eventIn(bytes).number(3);
+  ensure(range.horizon.seq === completeUpTo + 1, 'range');
+  ensure(horizon >= (until === Infinity ? since : until), 'range');
+  return { since, until, horizon };
+}
+
+/** The verified anchor, which all pages rest on. */
+interface Basis {
+  checkpoint: Checkpoint;
+  withChecks: boolean;
+  completeUpTo: number;
+  sealedAt: number;
+  /** The key's sealed state. Without it, `isAbsent` says whether the seal rules the key out. */
+  head?: State;
+  isAbsent: boolean;
+  removedUntil?: number;
+  range?: Period & { horizon: number };
+}
+
+async function verifyAnchor(first: ProofPage, key: bigint, verifierKey: string): Promise<Basis> {
+  const anchor = 'page' in first ? object(first.anchor) : { ...first, range: undefined };
+  const checkpoint = await openCheckpoint(anchor.checkpoint, verifierKey);
+  const { entry: seal } = await verifyItem(object(anchor.seal), checkpoint);
   ensure(seal.type === 'StreamHeadsSealed', 'seal', seal.seq);
   const [keys, completeUpTo, root] = [seal.body.number(0), seal.body.number(1), seal.body.bytes(0)];
   ensure(completeUpTo < seal.seq, 'seal', seal.seq);
 
-  const heads = objects(sealItem.heads);
+  const heads = objects(anchor.seal.heads);
   const found = await Promise.all(heads.map((head) => verifyHead(head, keys, root)));
-  const removedUntil =
-    document.removal && (await verifyRemoval(objects([document.removal])[0], checkpoint));
-  ensure(completeUpTo + 1 >= (removedUntil ?? 0), 'incomplete');
-
-  const history = new History(key, removedUntil);
-  const ownHead = withChecks && found.length === 1 && found[0] === key ? heads[0] : undefined;
-  let sealed: State | undefined;
-  const events: ProvedEvent[] = [];
-  for await (const item of verifyItems(objects(document.items), checkpoint)) {
-    const isSealed = item.entry.seq <= completeUpTo;
-    if (!isSealed) sealed ??= history.seal(ownHead);
-    history.add(item);
-    events.push({ ...item.entry, isSealed, disclosed: item.disclosed });
-  }
-  sealed ??= history.seal(ownHead);
-  for await (const { entry } of verifyItems(objects(document.leases ?? []), checkpoint)) {
-    const isLease = entry.type === 'QuotaLeased' || entry.type === 'QuotaReturned';
-    ensure(isLease && entry.body.key(0) === key, 'lease', entry.seq);
-  }
-
-  const existed = sealed.revision > 0;
-  if (existed) {
-    ensure(found.length === 1 && found[0] === key, 'incomplete');
-    const [head] = heads;
-    ensure(head.revision === sealed.revision, 'incomplete');
-    const isWhole = head.lastSeq === sealed.lastSeq && head.total === sealed.total;
-    ensure(isWhole || !withChecks, 'incomplete');
-  } else {
-    ensure(isAbsent(key, found, heads, keys), 'incomplete');
-  }
-  return {
-    completeUpTo,
-    existed,
-    events,
-    sealedAt: seal.time,
-    withChecks,
-    removed: history.removed,
+  const basis: Basis = {
     checkpoint,
+    withChecks: anchor.withUses === true,
+    completeUpTo,
+    sealedAt: seal.time,
+    head: found.length === 1 && found[0] === key ? heads[0] : undefined,
+    isAbsent: isAbsent(key, found, heads, keys),
   };
+  if (anchor.removal !== undefined) {
+    basis.removedUntil = await verifyRemoval(object(anchor.removal), checkpoint);
+    ensure(completeUpTo + 1 >= basis.removedUntil, 'incomplete');
+  }
+  if (anchor.range !== undefined) {
+    ensure(basis.withChecks, 'format');
+    basis.range = await verifyRange(object(anchor.range), checkpoint, completeUpTo);
+  }
+  return basis;
+}
+
+/** The request that a proof answers. Nobody signs which checks a proof claims to have. */
+export interface Asked extends Partial<Period> {
+  withChecks: boolean;
+}
+
+function isAsAsked({ withChecks, range }: Basis, asked: Asked): boolean {
+  const { since = -Infinity, until = Infinity } = range ?? {};
+  // The server leaves the end open if it is in the future. The verdict names the actual end.
+  const endsAsAsked = until === Infinity || until === asked.until;
+  return withChecks === asked.withChecks && since === (asked.since ?? -Infinity) && endsAsAsked;
+}
+
+export interface Progress {
+  page: number;
+  events: number;
+}
+
+export interface Options {
+  asked?: Asked;
+  /** How many of the newest events the result has. Memory doesn't grow with the others. */
+  keep?: number;
+  onProgress?: (progress: Progress) => void;
+}
+
+function ensurePage(holds: boolean, fault: Fault, page: number): void {
+  if (!holds) throw new ProofError(fault, undefined, page);
+}
+
+/** Follows the events of all pages as one list. */
+class Walk {
+  private readonly chain: Chain;
+  private readonly kept: ProvedEvent[] = [];
+  private events = 0;
+  private lastLease = -1;
+  private digest: Bytes;
+  private sealed?: State & { checks: number };
+
+  constructor(
+    private readonly key: bigint,
+    private readonly basis: Basis,
+    private readonly options: Options,
+  ) {
+    this.chain = new Chain(key, basis.removedUntil, basis.range);
+    this.digest = basis.checkpoint.root;
+  }
+
+  async add(page: ProofPage, number: number): Promise<void> {
+    const { checkpoint } = this.basis;
+    const [items, leases] = [objects(page.items), objects(page.leases ?? [])];
+    if ('page' in page) {
+      const isLinked = isSame(fromBase64(page.previous, 32), this.digest);
+      ensurePage(isLinked && page.size === checkpoint.size, 'pageOfOtherProof', number);
+      ensure(number === 1 || page.anchor === undefined, 'format');
+      const goesOn = typeof page.nextCursor === 'string' && items.length + leases.length > 0;
+      ensure(goesOn || page.nextCursor === null, 'format');
+    }
+    const hashes = new Uint8Array(32 * (items.length + leases.length));
+    let done = 0;
+    for await (const item of verifyItems([...items, ...leases], checkpoint)) {
+      if (done < items.length) this.addItem(item);
+      else this.addLease(item);
+      this.events++;
+      if (done % 200 === 0) this.options.onProgress?.({ page: number, events: this.events });
+      hashes.set(item.leaf, 32 * done++);
+    }
+    this.options.onProgress?.({ page: number, events: this.events });
+    this.digest = await sha256(this.digest, hashes);
+    this.kept.splice(0, this.kept.length - (this.options.keep ?? 0));
+  }
+
+  private addItem({ entry, leaf, disclosed }: InLedger): void {
+    const isSealed = entry.seq <= this.basis.completeUpTo;
+    ensure(isSealed || !this.basis.range, 'range', entry.seq);
+    if (!isSealed) this.stateAtSeal();
+    this.chain.add(entry, leaf);
+    if (this.options.keep) this.kept.push({ ...entry, isSealed, disclosed });
+  }
+
+  private addLease({ entry }: InLedger): void {
+    const isLease = entry.type === 'QuotaLeased' || entry.type === 'QuotaReturned';
+    ensure(isLease && entry.body.key(0) === this.key, 'lease', entry.seq);
+    ensure(entry.seq > this.lastLease, 'broken', entry.seq);
+    this.lastLease = entry.seq;
+  }
+
+  private stateAtSeal(): State & { checks: number } {
+    return (this.sealed ??= this.chain.seal(this.basis.withChecks ? this.basis.head : undefined));
+  }
+
+  /** Step 5: the events add up to the key's sealed state. */
+  finish(): ProvedHistory {
+    const { checkpoint, withChecks, completeUpTo, sealedAt, head, range } = this.basis;
+    const sealed = this.stateAtSeal();
+    const existed = sealed.revision > 0;
+    ensure(existed ? head?.revision === sealed.revision : this.basis.isAbsent, 'incomplete');
+    if (head && withChecks && !this.chain.isPastPeriod) {
+      ensure(head.lastSeq === sealed.lastSeq && head.total === sealed.total, 'incomplete');
+    }
+    return {
+      completeUpTo,
+      existed,
+      events: this.kept,
+      changes: this.chain.revision,
+      checks: sealed.checks,
+      period: range && { since: range.since, until: Math.min(range.until, range.horizon) },
+      sealedAt,
+      withChecks,
+      removed: this.chain.removed,
+      checkpoint,
+    };
+  }
+}
+
+/** Throws a ProofError if anything doesn't match. `keyId` is the key that was asked for. */
+export async function verifyKeyProof(
+  pages: AsyncIterable<ProofPage> | ProofPage[],
+  keyId: string,
+  verifierKey: string,
+  options: Options = {},
+): Promise<ProvedHistory> {
+  const key = parseKeyId(keyId);
+  let walk: Walk | undefined;
+  let [expected, hasMore] = [1, true];
+  for await (const page of pages) {
+    // Step 8: it is the page that comes next.
+    ensure(typeof object(page).keyId === 'string', 'format');
+    const number = 'page' in page ? count(page.page) : 1;
+    ensure(number > 0, 'format');
+    ensurePage(page.keyId === keyId, walk ? 'pageOfOtherKey' : 'otherKey', number);
+    ensurePage(number >= expected, 'pageRepeated', number);
+    ensurePage(hasMore, 'pageAfterLast', number);
+    ensurePage(number === expected, 'pageMissing', expected);
+    if (!walk) {
+      const basis = await verifyAnchor(page, key, verifierKey);
+      ensure(!options.asked || isAsAsked(basis, options.asked), 'notAsAsked');
+      walk = new Walk(key, basis, options);
+    }
+    await walk.add(page, number);
+    [expected, hasMore] = [number + 1, 'page' in page && page.nextCursor !== null];
+  }
+  ensure(walk, 'format');
+  ensurePage(!hasMore, 'lastPageMissing', expected);
+  return walk.finish();
 }

@@ -1,15 +1,17 @@
-// Reads the proof of a key's history from the server, and verifies it.
+// Reads the proof of a key's history from the server, page by page, and verifies it.
 
-import { useCallback, useEffect, useState } from 'react';
+import { useCallback, useEffect, useMemo, useState } from 'react';
 import { call, Problem, query } from '../api';
-import { verifyKeyProof, type ProofDocument, type ProvedHistory } from './key_proof';
+import type { Asked, Options, Progress, ProofPage, ProvedHistory } from './key_proof';
+import { verifyKeyProof } from './key_proof';
+import { download, fileNameOf, type Sink } from './saved';
 import { ProofError } from './tree';
 
-export type Unavailable = 'slow' | 'tooLong' | 'noCrypto';
+export type Unavailable = 'slow' | 'tooLong' | 'noCrypto' | 'file';
 export type Verdict =
-  | { state: 'checking' }
-  | { state: 'verified'; history: ProvedHistory; document: ProofDocument; verifierKey: string }
-  | { state: 'failed'; error: ProofError; document: ProofDocument; verifierKey: string }
+  | { state: 'checking'; progress?: Progress }
+  | { state: 'verified'; history: ProvedHistory; verifierKey: string }
+  | { state: 'failed'; error: ProofError; verifierKey: string }
   | { state: 'unavailable'; why: Unavailable | Problem };
 
 // The verifier key that somebody has entered in this browser.
@@ -18,10 +20,9 @@ export const trustedKey = (): string => localStorage.getItem(stored) ?? '';
 
 const attempts = 20;
 
-async function readProof(id: string, seq: number, stop: AbortSignal): Promise<ProofDocument> {
-  const path = `keys/${id}/events${query({ proof: 'true', covers: seq })}`;
+async function readPage(path: string, stop: AbortSignal): Promise<ProofPage> {
   for (let attempt = 0; attempt < attempts; attempt++) {
-    const answer = await call<ProofDocument>(path, { signal: stop });
+    const answer = await call<ProofPage>(path, { signal: stop });
     if (answer.status !== 202) return answer.body;
     // The server seals the newest changes now, which takes about a second.
     const wait = Number(answer.headers.get('Retry-After')) || 1;
@@ -31,55 +32,106 @@ async function readProof(id: string, seq: number, stop: AbortSignal): Promise<Pr
   throw new Problem(202, {});
 }
 
+const timeOf = (moment?: number): string | null => new Date(moment ?? NaN).toJSON();
+
+// `covers` is the newest event that the proof has to cover; by default, the ledger's newest.
+export async function* fetchPages(
+  id: string,
+  { withChecks, since, until, covers }: Asked & { covers?: number },
+  stop: AbortSignal,
+  copy?: Sink,
+): AsyncGenerator<ProofPage, void> {
+  covers ??= Number((await call('session', { signal: stop })).headers.get('X-Ledger-Seq'));
+  const uses = withChecks ? 'true' : null;
+  let search = query({ proof: 'true', covers, uses, since: timeOf(since), until: timeOf(until) });
+  for (;;) {
+    const page = await readPage(`keys/${id}/events${search}`, stop);
+    await copy?.write(`${JSON.stringify(page)}\n`);
+    yield page;
+    if (!('page' in page) || page.nextCursor === null) return;
+    search = query({ proof: 'true', cursor: page.nextCursor });
+  }
+}
+
 async function readVerifierKey(stop: AbortSignal): Promise<string> {
-  const response = await fetch('../v1/ledger/key', { signal: stop });
-  if (!response.ok) throw new Problem(response.status, {});
+  const response = await fetch('../v1/ledger/key', { signal: stop }).catch(() => undefined);
+  if (!response?.ok) throw new Problem(response?.status ?? 0, {});
   return (await response.text()).trim();
 }
 
 function reasonOf(error: unknown): Unavailable | Problem {
+  if (error instanceof DOMException && error.name !== 'NotSupportedError') return 'file';
   if (!(error instanceof Problem)) return 'noCrypto';
   if (error.status === 202) return 'slow';
   return error.status === 413 ? 'tooLong' : error;
 }
 
-async function verify(id: string, seq: number, stop: AbortSignal): Promise<Verdict> {
+export interface Job extends Pick<Options, 'asked' | 'keep'> {
+  id: string;
+  pages: (stop: AbortSignal) => AsyncIterable<ProofPage>;
+  // It is saved once there is a verdict, since a false proof is evidence too.
+  file?: Sink;
+}
+
+async function verify(job: Job, stop: AbortSignal, show: (now: Verdict) => void): Promise<Verdict> {
   // Browsers have it only on pages that came by HTTPS, or from this machine.
   if (!globalThis.crypto?.subtle) return { state: 'unavailable', why: 'noCrypto' };
+  const onProgress = (progress: Progress): void => {
+    stop.throwIfAborted();
+    show({ state: 'checking', progress });
+  };
   try {
-    const document = await readProof(id, seq, stop);
     const verifierKey = trustedKey() || (await readVerifierKey(stop));
-    try {
-      const history = await verifyKeyProof(document, id, verifierKey);
-      return { state: 'verified', history, document, verifierKey };
-    } catch (error) {
-      if (!(error instanceof ProofError)) throw error;
-      return { state: 'failed', error, document, verifierKey };
-    }
+    const options = { asked: job.asked, keep: job.keep, onProgress };
+    const verdict = await verifyKeyProof(job.pages(stop), job.id, verifierKey, options).then(
+      (history): Verdict => ({ state: 'verified', history, verifierKey }),
+      (error): Verdict => {
+        if (!(error instanceof ProofError)) throw error;
+        return { state: 'failed', error, verifierKey };
+      },
+    );
+    await job.file?.close();
+    return verdict;
   } catch (error) {
+    await job.file?.abort?.().catch(() => undefined);
     return { state: 'unavailable', why: reasonOf(error) };
   }
 }
+
+// Runs the job until it ends or another takes its place.
+export function useVerdict(job: Job): Verdict {
+  const [shown, setShown] = useState<{ job: Job; verdict: Verdict }>();
+  useEffect(() => {
+    const stop = new AbortController();
+    const show = (verdict: Verdict): void => {
+      if (!stop.signal.aborted) setShown({ job, verdict });
+    };
+    void verify(job, stop.signal, show).then(show);
+    return () => stop.abort();
+  }, [job]);
+  return shown?.job === job ? shown.verdict : { state: 'checking' };
+}
+
+const changesKept = 10_000;
 
 export interface Verification {
   verdict: Verdict;
   // Verifies again, by this key from now on; by the server's if it is empty.
   trust: (verifierKey: string) => void;
   again: () => void;
+  // Saves the pages that led to the verdict.
+  save: () => void;
 }
 
 // `seq` is the newest change that the proof has to cover.
 export function useKeyProof(id: string, seq: number): Verification {
-  const [verdict, setVerdict] = useState<Verdict>({ state: 'checking' });
   const [turn, setTurn] = useState(0);
-  useEffect(() => {
-    const stop = new AbortController();
-    setVerdict({ state: 'checking' });
-    void verify(id, seq, stop.signal).then((next) => {
-      if (!stop.signal.aborted) setVerdict(next);
-    });
-    return () => stop.abort();
+  const [job, save] = useMemo((): [Job, () => void] => {
+    const [asked, copy] = [{ withChecks: false, covers: seq }, download(fileNameOf(id))];
+    const pages: Job['pages'] = (stop) => fetchPages(id, asked, stop, copy);
+    return [{ id, pages, asked, keep: changesKept }, copy.close];
   }, [id, seq, turn]);
+  const verdict = useVerdict(job);
   const again = useCallback(() => setTurn((old) => old + 1), []);
   const trust = useCallback(
     (verifierKey: string) => {
@@ -89,5 +141,5 @@ export function useKeyProof(id: string, seq: number): Verification {
     },
     [again],
   );
-  return { verdict, trust, again };
+  return { verdict, trust, again, save };
 }

@@ -15,12 +15,21 @@ export type Fault =
   | 'seal'
   | 'incomplete'
   | 'lease'
+  | 'range'
+  | 'notAsAsked'
+  | 'pageOfOtherKey'
+  | 'pageRepeated'
+  | 'pageAfterLast'
+  | 'pageMissing'
+  | 'pageOfOtherProof'
+  | 'lastPageMissing'
   | 'verifierKey';
 
 export class ProofError extends Error {
   constructor(
     readonly fault: Fault,
     readonly event?: number,
+    readonly page?: number,
   ) {
     super(event === undefined ? fault : `${fault}, event ${event}`);
   }

@@ -8,6 +8,7 @@ import { changeOf } from '../parts/change';
 import { Opener } from '../parts/icons';
 import { More } from '../parts/more';
 import { ProofBadge } from '../parts/proof_badge';
+import { ProofOfChecks } from '../parts/proof_checks';
 import { Trouble } from '../parts/trouble';
 import { Who } from '../parts/who';
 import { When } from '../parts/words';
@@ -80,11 +81,13 @@ export function History({ id, seq }: { id: string; seq: number }): ReactElement 
   const proof = useKeyProof(id, seq);
   const [shown, setShown] = useState(step);
   const [isOpen, setOpen] = useState(false);
+  const [isProving, setProving] = useState(false);
   const until = Date.parse(pastMoment() ?? '') || Infinity;
   const rows = rowsOf(proof.verdict, events.body?.items ?? []).filter(
     ({ event }) => Date.parse(event.time) <= until,
   );
-  const isVerified = proof.verdict.state === 'verified';
+  const history = proof.verdict.state === 'verified' ? proof.verdict.history : undefined;
+  const isVerified = history !== undefined;
   return (
     <section aria-labelledby="history" aria-busy={events.busy}>
       <h2 id="history">{text.historyTitle}</h2>
@@ -107,12 +110,20 @@ export function History({ id, seq }: { id: string; seq: number }): ReactElement 
           </button>
         </div>
       )}
+      {history && history.changes > history.events.length && rows.length <= shown && (
+        <p className="muted small">{text.historyOlder}</p>
+      )}
       {!pastMoment() && (
         <details onToggle={(event) => setOpen(event.currentTarget.open)}>
           <Opener>{text.historyUses}</Opener>
           {isOpen && <RecentUses id={id} />}
         </details>
       )}
+      {/* Closing it doesn't stop a long verification. */}
+      <details onToggle={() => setProving(true)}>
+        <Opener>{text.checksTitle}</Opener>
+        {isProving && <ProofOfChecks key={id} id={id} />}
+      </details>
     </section>
   );
 }

@@ -140,14 +140,14 @@ export const setting = say<Record<string, string>>(
 export const notVerified = say(
   {
     slow: 'The server has not sealed the newest changes yet.',
-    tooLong: 'This history is too long for one proof. Verify an export of the ledger instead.',
+    tooLong: 'This node can’t prove such a long history until it is upgraded.',
+    file: 'The file could not be read or written.',
     noCrypto: 'This browser can’t verify signatures. It needs HTTPS and Ed25519.',
   },
   {
     slow: 'El servidor aún no ha sellado los últimos cambios.',
-    tooLong:
-      'Este historial es demasiado largo para una sola prueba. Se puede verificar una ' +
-      'exportación del registro.',
+    tooLong: 'Hay que actualizar este nodo para probar un historial tan largo.',
+    file: 'No se pudo leer o escribir el archivo.',
     noCrypto: 'Este navegador no puede verificar firmas. Hacen falta HTTPS y Ed25519.',
   },
 );
@@ -155,8 +155,8 @@ export const historyTitle = say('History', 'Historial');
 export const historyBy = say('by {who}', 'por {who}');
 export const historyChecking = say('Verifying…', 'Verificando…');
 export const historyCheckingHelp = say(
-  'This browser recomputes the hashes of all changes.',
-  'Este navegador recalcula los hashes de todos los cambios.',
+  'This browser recomputes the hashes of all events.',
+  'Este navegador recalcula los hashes de todos los eventos.',
 );
 export const historyComplete = say('Complete and unchanged', 'Completo y sin alteraciones');
 export const historyUpTo = say(
@@ -169,6 +169,40 @@ export const historyVerified = say(
   (events: number, signer: string) =>
     `${count(events, 'cambio verificado', 'cambios verificados')} en este navegador. ` +
     `Registro firmado por ${signer}`,
+);
+export const historyVerifiedWithChecks = say(
+  (changes: number, checks: number, signer: string) =>
+    `${count(changes, 'change', 'changes')} and ${count(checks, 'check', 'checks')} ` +
+    `verified in this browser. Ledger signed by ${signer}`,
+  (changes: number, checks: number, signer: string) =>
+    `${count(changes, 'cambio', 'cambios')} y ${count(checks, 'consulta', 'consultas')} ` +
+    `verificados en este navegador. Registro firmado por ${signer}`,
+);
+export const historyProgress = say(
+  (page: string, events: number) => `page ${page}, ${count(events, 'event', 'events')}`,
+  (page: string, events: number) => `página ${page}, ${count(events, 'evento', 'eventos')}`,
+);
+export const historyRangeComplete = say(
+  'Checks are complete for this range only:',
+  'Consultas completas solo en este periodo:',
+);
+export const historyPeriod = say(
+  (since: string, until: string) => `${since && `from ${since} `}until ${until}`,
+  (since: string, until: string) => `${since && `desde el ${since} `}hasta el ${until}`,
+);
+export const historyRemaining = say(
+  'Complete except for removed checks',
+  'Completo salvo las consultas eliminadas',
+);
+export const historyRemoved = say(
+  (checks: number, seq: string) =>
+    `The proof lacks ${count(checks, 'check', 'checks')} before event ${seq}.`,
+  (checks: number, seq: string) =>
+    `La prueba omite ${count(checks, 'consulta', 'consultas')} antes del evento ${seq}.`,
+);
+export const historyOlder = say(
+  'Older changes were verified too. Save the proof to get them.',
+  'También se verificaron los cambios anteriores. Para obtenerlos, hay que guardar la prueba.',
 );
 export const historyOwnKey = say(', the key you entered.', ', la clave introducida.');
 export const historyServerKey = say(
@@ -186,32 +220,52 @@ export const historyNewer = say(
 export const historyFailed = say('This history can’t be trusted', 'Este historial no es fiable');
 export const historyFault = say(
   {
-    format: 'The proof from the server is damaged.',
+    format: 'The proof is damaged or cut off, or it is not a proof.',
     newer: 'This history has a newer format than this page reads. Reload the page.',
     signature: 'The signature of the ledger is invalid.',
-    otherLog: 'The ledger is not signed by the verifier key that you entered.',
+    otherLog:
+      'The proof is of another ledger: it is not signed by the verifier key that you entered ' +
+      'or that this server gives.',
     notInLog: 'This event is not in the signed ledger.',
     disclosed: 'A name, owner, reason or address shown for this event is not the recorded one.',
     broken: 'This event does not follow the one before it: an event is missing or out of order.',
-    otherKey: 'The server sent the history of another key.',
+    otherKey: 'This is the history of another key.',
     seal: 'The sealed state of the keys does not match the ledger.',
     incomplete: 'Events are missing.',
     lease: 'A quota reservation belongs to another key.',
+    range: 'The seal does not cover the range of time.',
+    notAsAsked: 'The server did not send the proof that was asked for.',
+    pageOfOtherKey: 'Page {page} is of another key.',
+    pageRepeated: 'Page {page} is repeated.',
+    pageAfterLast: 'Page {page} follows the last page.',
+    pageMissing: 'Page {page} is missing or out of order.',
+    pageOfOtherProof: 'Page {page} is of another proof, or the page before it was changed.',
+    lastPageMissing: 'The proof is incomplete: page {page} is missing.',
     verifierKey: 'The verifier key is not valid. Correct or clear it under Details.',
   },
   {
-    format: 'La prueba que envió el servidor está dañada.',
+    format: 'La prueba está dañada o cortada, o no es una prueba.',
     newer: 'Este historial tiene un formato más reciente que esta página. Hay que recargarla.',
     signature: 'La firma del registro no es válida.',
-    otherLog: 'El registro no está firmado por la clave de verificación introducida.',
+    otherLog:
+      'La prueba es de otro registro: no está firmada por la clave de verificación introducida ' +
+      'o indicada por este servidor.',
     notInLog: 'Este evento no está en el registro firmado.',
     disclosed:
       'Un nombre, propietario, motivo o dirección de este evento no es el que se registró.',
     broken: 'Este evento no sigue al anterior: falta un evento o está fuera de orden.',
-    otherKey: 'El servidor envió el historial de otra clave.',
+    otherKey: 'Este historial es de otra clave.',
     seal: 'El estado sellado de las claves no coincide con el registro.',
     incomplete: 'Faltan eventos.',
     lease: 'Una reserva de cuota pertenece a otra clave.',
+    range: 'El sellado no abarca el periodo.',
+    notAsAsked: 'El servidor no envió la prueba solicitada.',
+    pageOfOtherKey: 'La página {page} es de otra clave.',
+    pageRepeated: 'La página {page} está repetida.',
+    pageAfterLast: 'La página {page} viene después de la última.',
+    pageMissing: 'La página {page} falta o está fuera de orden.',
+    pageOfOtherProof: 'La página {page} es de otra prueba, o se modificó la anterior.',
+    lastPageMissing: 'La prueba está incompleta: falta la página {page}.',
     verifierKey: 'La clave de verificación no es válida. Corregirla o borrarla en Detalles.',
   },
 );
@@ -265,4 +319,14 @@ export const historySave = say('Save the proof', 'Guardar la prueba');
 export const historyOffline = say(
   'To verify the proof on another computer, save it and run:',
   'Para verificar la prueba en otro equipo, hay que guardarla y ejecutar:',
+);
+export const checksTitle = say('Proof with checks', 'Prueba con consultas');
+export const checksFirstDay = say('First day', 'Primer día');
+export const checksLastDay = say('Last day', 'Último día');
+export const checksVerify = say('Verify the checks', 'Verificar las consultas');
+export const checksSave = say('Verify and save', 'Verificar y guardar');
+export const checksFile = say('Verify a saved proof', 'Verificar una prueba guardada');
+export const checksNotIncluded = say(
+  'This proof does not include checks.',
+  'Esta prueba no incluye las consultas.',
 );
