@@ -1266,14 +1266,14 @@ def verify_file(path, vkeys, demands):
         if text.lstrip().startswith("{"):
             file.seek(0)
             return verify_pages(documents_in(file), vkeys, demands)
-    require(
-        "c2sp.org/tlog-proof" in text,
-        "this is not a receipt, nor a proof of a key's history, which has JSON objects with nothing around them",
-    )
     if demands.period:
         raise Misuse("--since and --until can't be used with a receipt")
     if demands.of_proofs():
         raise Misuse("--id, --max-age and --checkpoint can't be used with a receipt, which is valid forever")
+    require(
+        "c2sp.org/tlog-proof" in text,
+        "this is not a receipt, nor a proof of a key's history, which has JSON objects with nothing around them",
+    )
     return verify_receipt(text, vkeys, demands)
 
 
