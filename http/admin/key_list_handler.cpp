@@ -1,5 +1,6 @@
 #include "http/admin/key_list_handler.hpp"
 
+#include "http/admin/customer_cursor.hpp"
 #include "http/door/paging.hpp"
 #include "http/responses/documents.hpp"
 #include "ledger/base/json_writer.hpp"
@@ -140,21 +141,6 @@ void list_key(const AdminDoor& door, const KeyState& state, const KeyUse& use, s
     --listing.left;
 }
 
-// Where the keys of the list's owner stand, in rising order.
-std::vector<std::size_t> own_places(const AdminDoor& door, const Listing& listing) {
-    return places_with(door.tables(), listing.entry, owner_term(*listing.filter.owner));
-}
-
-// A place among all keys of the workspace would tell customers how many there are. So their cursor
-// counts their own: behind how many of these a page begins, or with the newest first, ends.
-std::size_t place_behind(const std::vector<std::size_t>& own, std::size_t cursor) {
-    const std::size_t count = std::min(cursor, own.size());
-    return count == 0 ? 0 : own[count - 1] + 1;
-}
-std::size_t cursor_at(const std::vector<std::size_t>& own, std::size_t place) {
-    return static_cast<std::size_t>(std::ranges::lower_bound(own, place) - own.begin());
-}
-
 // Rules keys out by their present state, because reading the history costs much more.
 bool may_have_matched(const Listing& listing, const KeyState& key) {
     const StatusTree::Moment& moment = listing.query.moment;
@@ -245,15 +231,14 @@ bool fill_page(const AdminDoor& door, const std::optional<AskedMoment>& as_of, L
         if (as_of &&
             (!listing.query.terms.empty() || !status.statuses.empty() || status.expires_before)) {
             const Tables& tables = door.tables();
+            const std::uint64_t applied = tables.applied();
             const auto reading = tables.former_values().read_on(door.history().log(), tables);
             if (reading == FormerValues::Reading::unfinished) return true;
             if (reading == FormerValues::Reading::complete)
-                add_former_values(tables, listing.entry, listing.query);
+                add_former_values(tables, listing.entry, applied, listing.query);
         }
-        if (listing.filter.customer && listing.position != 0)
-            listing.position = place_behind(own_places(door, listing), listing.position);
         // A cursor names no end at 0, since nothing is left there.
-        else if (listing.query.order == KeyOrder::newest && listing.position == 0)
+        if (listing.query.order == KeyOrder::newest && listing.position == 0)
             listing.position = no_end;
         listing.stage = Listing::Stage::pinning;
     }
@@ -262,7 +247,36 @@ bool fill_page(const AdminDoor& door, const std::optional<AskedMoment>& as_of, L
     listing.has_more = list_slice(door, listing, writer);
     if (!listing.has_more && listing.pinned) door.history_thread().pin(nullptr);
     // A page may be short, or empty, and still say where the next one begins.
-    return listing.has_more && listing.left > 0 && listing.past_keys < past_keys_per_page_max;
+    // A customer's page is filled, because its cursor names its last key.
+    const bool may_go_on = listing.filter.customer || listing.past_keys < past_keys_per_page_max;
+    return listing.has_more && listing.left > 0 && may_go_on;
+}
+
+CustomerCursors customer_cursors(const AdminDoor& door, const Listing& listing) {
+    return {door.tables(), door.history(), listing.entry, *listing.filter.owner};
+}
+
+// Moves the listing behind the key that the cursor names, or notes a fault in the query.
+asio::awaitable<void> read_customer_cursor(const AdminDoor& door, QueryReader& query,
+                                           Listing& listing) {
+    const std::optional<std::string> text = read_cursor_text(query, customer_cursor_bytes);
+    if (!text) co_return;
+    std::optional<std::size_t> last;
+    const auto find = [&] { last = customer_cursors(door, listing).place_of(*text); };
+    co_await door.history_thread().once(find);
+    if (!last) co_return query.add_fault("cursor", FieldProblem::not_a_cursor);
+    listing.position = listing.query.order == KeyOrder::newest ? *last : *last + 1;
+}
+
+// For a full page. False if the log can't be read.
+asio::awaitable<bool> write_customer_cursor(const AdminDoor& door, const Listing& listing,
+                                            JsonWriter& writer) {
+    const std::size_t last = listing.position - (listing.query.order == KeyOrder::newest ? 0 : 1);
+    std::optional<std::string> text;
+    const auto make = [&] { text = customer_cursors(door, listing).text_of(last); };
+    co_await door.history_thread().once(make);
+    if (text) writer.field("nextCursor", std::string_view(*text));
+    co_return text.has_value();
 }
 
 void note_past_list(const AdminDoor& door, Exchange& exchange, const Caller& caller,
@@ -289,23 +303,17 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, const Calle
                       {"limit", "cursor", "asOf", "status", "environment", "owner", "scope", "q",
                        "unusedSince", "expiresBefore", "rotatedBefore", "sessions", "order",
                        "account", "forged", "oldHash"});
-    const Page page = read_page(query);
+    const bool is_customer = caller.portal != nullptr;
+    const Page page = is_customer ? Page{.limit = read_limit(query)} : read_page(query);
     const std::optional<AskedMoment> as_of = query.moment("asOf", now);
     KeyFilter filter = read_filter(query, now);
     filter.status.is_account = listed == Listed::accounts;
     const bool newest_first = query.word("order", {"oldest", "newest"}) == 1;
-    const bool is_customer = caller.portal != nullptr;
     if (is_customer) {
         if (as_of) query.add_fault("asOf", FieldProblem::unknown_parameter);
         filter.owner = caller.authority.bound_owner->owner;
         filter.customer = &caller.authority;
     }
-    if (answer_faults(exchange, query)) co_return;
-    if (filter.forged && exchange.captures.front() == system_slug)
-        co_await find_forged(door, *filter.forged);
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object().key("items").begin_array();
     Listing listing{.filter = filter,
                     .entry = door.tables().workspace(exchange.captures.front()),
                     .query = {.status = filter.status,
@@ -316,13 +324,25 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, const Calle
                     .position = page.position,
                     .left = page.limit,
                     .reader = is_customer ? KeyReader::customer : KeyReader::administrator};
+    if (is_customer) co_await read_customer_cursor(door, query, listing);
+    if (answer_faults(exchange, query)) co_return;
+    if (filter.forged && exchange.captures.front() == system_slug)
+        co_await find_forged(door, *filter.forged);
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object().key("items").begin_array();
     const auto list_more = [&] { return fill_page(door, as_of, listing, writer); };
     if (!filter.forged || !filter.forged->empty() || as_of)
         co_await door.history_thread().run(list_more);
     writer.end_array();
-    std::size_t next = listing.position;
-    if (listing.has_more && is_customer) next = cursor_at(own_places(door, listing), next);
-    write_next_cursor(writer, listing.has_more ? std::optional(next) : std::nullopt);
+    if (!listing.has_more) {
+        write_next_cursor(writer, std::nullopt);
+    } else if (is_customer) {
+        const bool is_written = co_await write_customer_cursor(door, listing, writer);
+        if (!is_written) co_return answer_unavailable(exchange, ApiError::unavailable);
+    } else {
+        write_next_cursor(writer, listing.position);
+    }
     writer.end_object();
     if (as_of) note_past_list(door, exchange, caller, query, listing);
     answer_json(exchange, 200, std::move(body));

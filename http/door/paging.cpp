@@ -12,9 +12,12 @@ constexpr char cursor_version = 1;
 
 }  // namespace
 
+std::size_t read_limit(QueryReader& query, std::uint64_t limit_default, std::uint64_t limit_max) {
+    return query.whole_number("limit", 1, limit_max).value_or(limit_default);
+}
+
 Page read_page(QueryReader& query, std::uint64_t limit_default, std::uint64_t limit_max) {
-    Page page;
-    page.limit = query.whole_number("limit", 1, limit_max).value_or(limit_default);
+    Page page{.limit = read_limit(query, limit_default, limit_max)};
     const std::optional<std::string> cursor = read_cursor_text(query, cursor_bytes_max);
     if (!cursor) return page;
     const std::optional<std::string> bytes = from_base64url(*cursor);

@@ -19,6 +19,10 @@ struct Page {
     std::uint64_t position = 0;  // where it begins
 };
 
+// Reads only `limit`, for a list that has another kind of cursor.
+std::size_t read_limit(QueryReader& query, std::uint64_t limit_default = page_limit_default,
+                       std::uint64_t limit_max = page_limit_max);
+
 // Reads `limit` and `cursor`; a fault is noted in the query.
 Page read_page(QueryReader& query, std::uint64_t limit_default = page_limit_default,
                std::uint64_t limit_max = page_limit_max);

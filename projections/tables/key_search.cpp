@@ -58,7 +58,8 @@ bool index_terms(const Tables& tables, const WorkspaceEntry& workspace,
     });
 }
 
-void add_former_values(const Tables& tables, const WorkspaceEntry& workspace, KeyQuery& query) {
+void add_former_values(const Tables& tables, const WorkspaceEntry& workspace, std::uint64_t applied,
+                       KeyQuery& query) {
     const FormerValues& former = tables.former_values();
     const std::uint64_t seq = query.moment.seq;
     for (Term& term : query.terms) term.former = former.lost_after(workspace, term, seq);
@@ -68,7 +69,7 @@ void add_former_values(const Tables& tables, const WorkspaceEntry& workspace, Ke
     };
     if (query.status.expires_before || std::ranges::any_of(query.status.statuses, is_dated))
         redated = former.redated_after(workspace, seq);
-    query.moment.knows_redated = redated.has_value();
+    query.moment.redated_known_until = redated ? applied : 0;
     if (redated) query.redated = *std::move(redated);
     if (query.status.statuses == std::vector{KeyStatus::suspended})
         query.among = former.suspended_by(workspace, seq);

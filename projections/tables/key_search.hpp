@@ -17,7 +17,7 @@ struct KeyQuery {
     // Set this unless index_terms() had finished before `moment.seq` was chosen.
     bool is_past = false;
     KeyOrder order = KeyOrder::oldest;
-    std::vector<std::size_t> redated{};  // see Moment::knows_redated
+    std::vector<std::size_t> redated{};  // see Moment::redated_known_until
     FormerValues::Places among{};        // if known, no other key matches
 };
 
@@ -33,7 +33,9 @@ bool index_terms(const Tables& tables, const WorkspaceEntry& workspace,
 
 // Narrows a search of the past to the keys that can have matched then. It needs a complete reading
 // of the former values, made after index_terms() had finished and the moment was chosen.
-void add_former_values(const Tables& tables, const WorkspaceEntry& workspace, KeyQuery& query);
+// `applied` is what the tables had applied before that reading.
+void add_former_values(const Tables& tables, const WorkspaceEntry& workspace, std::uint64_t applied,
+                       KeyQuery& query);
 
 // Takes one step of a pass that brings the usual indexes of a workspace up to date. True at its
 // end.

@@ -187,7 +187,8 @@ public:
 
     std::uint64_t classes_in(const Summary& summary) const {
         if (!summary.classes_hold.contains(moment_.now)) return ~std::uint64_t{0};
-        if (filter_ && moment_.knows_redated && !dates_fit(summary)) return 0;
+        const bool dates_are_known = summary.changed_seq <= moment_.redated_known_until;
+        if (filter_ && dates_are_known && !dates_fit(summary)) return 0;
         if (summary.changed_seq > moment_.seq) return summary.classes & changed_;
         std::uint64_t classes =
             summary.classes & (summary.classes_hold.contains(moment_.at) ? exact_ : widened_);

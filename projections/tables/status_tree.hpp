@@ -56,8 +56,9 @@ public:
         Timestamp at{};  // when the keys must have matched
         // The tree doesn't know how a key stood before, so all that changed later are candidates.
         std::uint64_t seq = std::numeric_limits<std::uint64_t>::max();
-        // The caller itself finds the keys that have lost a start or an expiry since.
-        bool knows_redated = false;
+        // The caller itself finds the keys that have lost a start or an expiry since, up to this
+        // event. Later changes can happen in the middle of a search.
+        std::uint64_t redated_known_until = 0;
     };
     // The nearest block that may have matching keys, from block `from` on in the given order. It
     // reads one block at most, which may turn out to have no candidates. Without a filter, only

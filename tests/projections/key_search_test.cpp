@@ -159,6 +159,25 @@ TEST_CASE("counts change at the exact millisecond, in both directions") {
     }
 }
 
+TEST_CASE("a search of the past finds a key whose expiry is cleared after the search began") {
+    RandomHistory history(1);
+    const Tables& tables = history.tables;
+    const Timestamp now = history.clock.now();
+    CreateKey key = new_key(1, "w0");
+    key.settings.expires_at = now + days(1);
+    history.commit({asked(key)});
+    const WorkspaceEntry& workspace = tables.workspace("w0");
+    KeyQuery query{.status = {.expires_before = now + days(2)},
+                   .moment = {.now = now, .at = now, .seq = tables.applied()},
+                   .is_past = true};
+    REQUIRE(tables.former_values().read_on(history.log, tables) == FormerValues::Reading::complete);
+    add_former_values(tables, workspace, tables.applied(), query);
+    history.commit({asked(ChangeKey{
+        .key = history.keys.back(), .changed = bit_of(Setting::expires_at), .settings = {}})});
+    REQUIRE_FALSE(workspace.keys[0]->state().settings.expires_at);
+    CHECK(candidates(tables, workspace, query) == Places{0});
+}
+
 TEST_CASE("no change is missed by an index that another thread is reading") {
     RandomHistory history(1);
     add_plain_keys(history, 300);
