@@ -14,6 +14,8 @@
         Fetch the proof of a key's changes and checks, N events a page, and verify it as it arrives.
         The environment variable KEYLEDGER_TOKEN holds the admin key.
 
+A TIME is 2026-01-31T12:00:00Z, a relative time such as -30d, or a date in UTC; --until includes that day.
+
 The formats: RFC 6962 (tree), C2SP signed-note, tlog-checkpoint and tlog-tiles; an entry is 8 bytes and a
 canonical Cap'n Proto message. Exit codes: 0 verified, 6 verification failed, 2 usage error,
 1 the ledger has a newer format than this script reads, or the server did not deliver the proof.
@@ -97,6 +99,27 @@ def moment_of(text: str, name: str) -> int:
             moment = datetime.datetime.fromisoformat(f"{day}T{clock or '00:00:00'}{zone or '+00:00'}")
             return int(moment.timestamp()) * 1000 + int(fraction[:3].ljust(3, "0"))
     raise Wrong(f"{name} must be a time such as 2026-01-31T00:00:00Z, or a day such as 2026-01-31")
+
+
+def duration_of(text: str) -> "int | None":
+    """The milliseconds of a duration such as 30d, or None if the text isn't one."""
+    units = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
+    parts = re.fullmatch("([0-9]{1,9})(ms|[smhd])", text)
+    return int(parts[1]) * units[parts[2]] if parts else None
+
+
+def absolute_time(text, flag):
+    """Reads --since or --until as keyledger does: -30d counts from now, and --until DATE includes that day."""
+    if text is None:
+        return None
+    if (distance := duration_of(re.sub("^[+-]", "", text))) is not None:
+        moment = int(time.time() * 1000) + (distance if text[0] == "+" else -distance)
+    else:
+        moment = moment_of(text, flag)
+        if flag == "--until" and len(text) == len("2026-01-31"):
+            moment += duration_of("1d")
+    require(0 <= moment <= moment_of("9999-01-01", flag), f"{flag} must be between 1970 and 9999")
+    return time_of(moment)
 
 
 def sha(*parts):
@@ -718,9 +741,9 @@ class Demands:
         self.key_id, self.checkpoints, self.max_age = key_id, checkpoints, None
         require(not key_id or KEY_ID.fullmatch(key_id), f"--id: {key_id!r} is not a key ID")
         if max_age:
-            parts = re.fullmatch("([0-9]{1,9})([smhd])", max_age)
-            require(parts, "--max-age must be a duration, such as 1h")
-            self.max_age = int(parts[1]) * {"s": 1, "m": 60, "h": 3600, "d": 86400}[parts[2]]
+            age = duration_of(max_age)
+            require(age is not None, "--max-age must be a duration, such as 1h")
+            self.max_age = age / 1000
         self.witnesses = [key_of(vkey, COSIGNATURE) for vkey in witnesses]
         self.quorum = len(witnesses) if quorum is None else quorum
         require(0 <= self.quorum <= len(witnesses), "--quorum must be a number, at most that of --witness")
@@ -1162,7 +1185,7 @@ def documents_in(file):
         more = file.read(min(len(text), room))
         more += file.readline(room - len(more))
         if not more:
-            require(not text, f"not valid JSON at {place}")
+            require(not text, f"not valid JSON at {place}: the file is damaged or cut off")
             return
         text += more
 
@@ -1266,6 +1289,8 @@ def verify_file(path, vkeys, demands):
         if text.lstrip().startswith("{"):
             file.seek(0)
             return verify_pages(documents_in(file), vkeys, demands)
+    require(text.strip(), "the file is empty")
+    require(not text.lstrip().startswith("["), "write a proof's pages one after the other, not as a JSON array")
     if demands.period:
         raise Misuse("--since and --until can't be used with a receipt")
     if demands.of_proofs():
@@ -1277,7 +1302,22 @@ def verify_file(path, vkeys, demands):
     return verify_receipt(text, vkeys, demands)
 
 
+def with_times_attached(arguments):
+    """Turns `--since -30d` into `--since=-30d`, because argparse would take -30d for a flag."""
+    attached = []
+    for argument in arguments:
+        if attached and attached[-1] in ("--since", "--until"):
+            attached[-1] += f"={argument}"
+        else:
+            attached.append(argument)
+    return attached
+
+
 def main(arguments):
+    # Only on its own, so that a file named -h can't turn a verification into exit code 0.
+    if arguments in (["--help"], ["-h"]):
+        print(__doc__)
+        return 0
     parser = argparse.ArgumentParser(usage=__doc__, add_help=False, allow_abbrev=False)
     parser.add_argument("paths", nargs="*", type=pathlib.Path)
     parser.add_argument("--key", action="append", default=[])
@@ -1290,7 +1330,7 @@ def main(arguments):
     parser.add_argument("--until")
     parser.add_argument("--url")
     parser.add_argument("--limit", type=int)
-    given = parser.parse_intermixed_args(arguments)
+    given = parser.parse_intermixed_args(with_times_attached(arguments))
     if bool(given.paths) == bool(given.url):
         parser.error("give either an export directory, files, or --url")
     if given.url and not given.id:
@@ -1311,13 +1351,14 @@ def main(arguments):
     if not given.key:
         parser.error("receipts and proofs need --key")
     try:
-        period = Period(given.since, given.until, "--") if has_period else None
+        since, until = absolute_time(given.since, "--since"), absolute_time(given.until, "--until")
+        period = Period(since, until, "--") if has_period else None
         demands = Demands(given.id, given.max_age, given.checkpoint, given.witness, given.quorum, period)
         server = given.url and Server(given.url, os.environ.get("KEYLEDGER_TOKEN", ""))
     except ValueError as wrong:
         parser.error(said(wrong))
     if server and period and any(end > time.time() * 1000 for end in period.ends().values()):
-        parser.error("--since and --until must not be in the future")
+        parser.error("--since and --until must not be in the future; leave out --until to include today")
     for path in given.paths or [given.url]:
         try:
             if server:

@@ -142,6 +142,22 @@ class PagedProofs(LedgerCase):
             with self.subTest(arguments, pages=len(pages)):
                 self.expect_verdict(pages, code, arguments=arguments)
 
+    def test_all_verifiers_read_dates_and_relative_times_alike(self):
+        self.expect_verdict(self.checked.pages(), SUCCESS, arguments=("--since", "-30d"))
+        self.expect_verdict(self.ranged, INTEGRITY, arguments=("--since", "-30d"))
+        # The proof ends during that day, so it doesn't have all of the day's checks.
+        part = self.checked.pages(f"uses=true&until={self.until}")
+        self.expect_verdict(part, INTEGRITY, arguments=("--until", self.until[:10]))
+
+    def test_a_file_without_pages_is_not_taken_for_a_receipt(self):
+        for content, cause in ((b"\n", "is empty"), (b"[{}]", "not as a JSON array")):
+            self.expect_verdict(content, INTEGRITY, cause, ("--id", self.checked.id))
+
+    def test_the_script_has_help(self):
+        result = call_script("--help")
+        self.assertEqual(result.returncode, SUCCESS)
+        self.assertIn("--since TIME", result.stdout)
+
     def fetch(self, token, *arguments):
         source = ("--url", f"http://{self.server.host}:{self.server.port}", "--id", self.checked.id)
         with mock.patch.dict("os.environ", KEYLEDGER_TOKEN=token):

@@ -34,7 +34,8 @@ constexpr CommandFlag verify_flags[] = {
     {"id", "KEY", "For a proof: the key that it must be about"},
     {"max-age", "DURATION", "For a proof: fail with exit code 6 if it is older than this"},
     {"since", "TIME", "For a proof: it must have all checks from this time on"},
-    {"until", "TIME", "For a proof: it must have all checks before this time"},
+    {"until", "TIME",
+     "For a proof: it must have all checks before this time; a date includes the whole day"},
     {"derived", "", "Also verify indexes and snapshots against the events"},
     {"signing-key", "FILE", "Signing key, if not DIR/log.key"},
 };
@@ -42,7 +43,7 @@ constexpr CommandFlag verify_flags[] = {
 constexpr CommandFlag prove_flags[] = {
     {"to", "FILE", "New file for the proof, one page per line [don't save it]"},
     {"since", "TIME", "Only the checks from this time on, such as -30d"},
-    {"until", "TIME", "Only the checks before this time"},
+    {"until", "TIME", "Only the checks before this time; a date includes the whole day"},
     {"no-checks", "", "Only the key's changes"},
     {"as-of", "SEQ|TIME", "Accept an older seal, if it covers this event or time [now]"},
     {"key", "VKEY",
