@@ -167,6 +167,22 @@ std::vector<TermMatch> matches_of_term(std::string_view text, std::string_view t
     return matches;
 }
 
+// A quick test that rules out nearly all texts. Whatever separates its words, a mention has the
+// term's letters and digits in order, unless escapes or Unicode disguise them.
+bool may_have_term(std::string_view text, std::string_view term) {
+    const auto is_sought = [](char byte) {
+        return (byte >= 'a' && byte <= 'z') || (byte >= '0' && byte <= '9');
+    };
+    auto sought = std::ranges::find_if(term, is_sought);
+    for (const char byte : text) {
+        if (sought == term.end()) break;
+        if (byte < ' ' || byte > '~' || byte == '%' || byte == '\\') return true;
+        if ((byte | ('a' - 'A')) == *sought)
+            sought = std::find_if(sought + 1, term.end(), is_sought);
+    }
+    return sought == term.end();
+}
+
 bool is_word_or_number(std::string_view text) {
     const auto letter = [](unsigned char byte) { return byte >= 0x80 || std::isalpha(byte) != 0; };
     const auto digit = [](unsigned char byte) { return std::isdigit(byte) != 0; };
@@ -230,7 +246,8 @@ bool Mentions::is_address(std::string_view address) const {
 }
 
 Mention Mentions::in(std::string_view text) const {
-    if (terms_.empty()) return Mention::none;
+    const auto may_occur = [text](const Term& term) { return may_have_term(text, term.folded); };
+    if (std::ranges::none_of(terms_, may_occur)) return Mention::none;
     const Mention found = in_plain(text);
     if (text.find_first_of("\\%") == std::string_view::npos) return found;
     // A URL inside of a URL is escaped twice.

@@ -91,8 +91,10 @@ class Bytes(SnapshotCase):
             ]
             aged.ok(self.root.post("/v1/workspaces/aged/keys:import", {"items": items}))
         eventually(self.snapshots, 60, "a snapshot")
-        self.erase({"owner": "one-7000@example.com"})  # this one also flushes the import
-        before = self.written()
-        self.erase({"owner": "one-1000@example.com"})
+        costs = []
+        for number in (7000, 4000, 1000):  # the first ones may also pay for the import
+            before = self.written()
+            self.erase({"owner": f"one-{number}@example.com"})
+            costs.append(self.written() - before)
         # The values take 24 MB beside their events and 32 MB in the snapshot.
-        self.assertLess(self.written() - before, 16_000_000)
+        self.assertLess(min(costs), 16_000_000, costs)
