@@ -151,6 +151,7 @@ ExitCode verify_audit_file(const CommandLine& line, const std::string& file,
         return say(line, file + " can't be read: " + input.problem(), ExitCode::error);
     if (text.size() > receipt_bytes_max)
         return say(line, file + " is not a proof, and longer than a receipt", ExitCode::integrity);
+    if (begin == text.npos) return say(line, file + " is empty", ExitCode::integrity);
     for (const char* flag : {"checkpoint", "max-age", "id", "since", "until"}) {
         if (!line.has(flag)) continue;
         return say(line,
