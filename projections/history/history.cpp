@@ -255,12 +255,16 @@ bool History::tell_last_use(PastKey& past, std::uint64_t until, std::size_t limi
     bool is_settled = false;
     for (auto seq = seqs.rbegin(); seq != seqs.rend(); ++seq) {
         is_settled = summary && *seq < summary->seq;
+        // These events have hundreds of rows, so the index is asked first, and none is hashed.
+        if (!is_settled && index_ && use.last_used_at)
+            is_settled = *seq < index_->first_after(*use.last_used_at - Duration(1)).seq;
         if (is_settled) break;
-        const std::optional<PastEvent> read = event(*seq);
-        const auto* used = read ? std::get_if<KeysUsed>(&read->event.body) : nullptr;
+        const std::optional<StoredEvent> stored = log_.read(*seq);
+        const std::optional<Event> read = stored ? decode(stored->leaf, {}) : std::nullopt;
+        const auto* used = read ? std::get_if<KeysUsed>(&read->body) : nullptr;
         is_settled = !used;  // it was removed a moment ago, and so were all before it
         if (is_settled) break;
-        is_settled = use.last_used_at && read->event.envelope.time < *use.last_used_at;
+        is_settled = use.last_used_at && read->envelope.time < *use.last_used_at;
         if (is_settled) break;
         for (const UseRow& row : used->rows) {
             if (row.key != past.state.id) continue;

@@ -48,7 +48,7 @@ enum class KeyEvents : std::uint8_t {
 class History {
 public:
     // All outlive it. `tail` has the uses that the log's rows do not hold yet. An index only makes
-    // seq_at faster.
+    // answers faster.
     History(const EventLog& log, const UseTail& tail, const EventIndex* index = nullptr)
         : log_(log), tail_(tail), index_(index) {}
 
