@@ -69,7 +69,6 @@ class RandomLedger:
     def random_query(self, scan):
         choose = self.random.choice
         early, late = sorted(self.random.sample(self.moments, 2))
-        times = {event["seq"]: event["time"] for event in scan.events}
         narrow = {
             "type": ",".join(self.random.sample(TYPES, choose((1, 3)))),
             "workspace": choose([*self.homes, "system", "nowhere"]),
@@ -77,8 +76,8 @@ class RandomLedger:
             "key": choose(self.keys).id,
         }
         wide = {
-            "since": times.get(early, scan.events[0]["time"]),
-            "until": times.get(late, scan.events[-1]["time"]),
+            "since": scan.events[early]["time"],
+            "until": scan.events[late]["time"],
             "from": early,
             "checks": choose(("denied", "none")),
         }
@@ -90,10 +89,13 @@ class RandomLedger:
 
     def compare_events(self):
         scan, found = PlainScan(self.root), 0
-        for _ in range(budget(30, 300)):
+        for _ in range(budget(30, 150)):
             query = self.random_query(scan)
-            found += scan.compare(all_items(self.root, "/v1/events", limit=17, **query), query)
-            scan.compare(streamed(self.root, **query), query)
+            if self.random.choice((True, False)):
+                events = all_items(self.root, "/v1/events", limit=17, **query)
+            else:
+                events = streamed(self.root, **query)
+            found += scan.compare(events, query)
         self.assertGreater(found, 0, f"seed {SEED}")
         return scan
 

@@ -31,8 +31,8 @@ class EventIndex(RandomLedger, LedgerCase):
         self.open_session()
         self.change_keys(10)
         wait_for_index(self.root)
-        self.compare_events()
         self.compare_past_lists()
+        return self.compare_events()
 
     def test_answers_equal_a_scan_after_a_crash_an_erasure_and_a_rebuild(self):
         self.begin()
@@ -54,7 +54,7 @@ class EventIndex(RandomLedger, LedgerCase):
         self.assertEqual(all_items(reader, "/v1/events", workspace=self.bulk), [])
 
         self.server.crash()
-        self.compare_after_start(scan)
+        scan = self.compare_after_start(scan)
         erasure = self.root.post(PATH, {"owner": "ana", "keys": "keep"})
         finished(self.root, erasure.json["seq"])
         path = f"/v1/workspaces/{home}/keys"

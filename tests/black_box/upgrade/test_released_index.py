@@ -36,6 +36,6 @@ class ReleasedIndex(RandomLedger, LedgerCase):
             self.pad(4100)
             self.switch_to(self.today)
             wait_for_index(self.root)
-            self.compare_events()
-            self.compare_past_lists()
+        self.compare_events()
+        self.compare_past_lists()
         self.switch_to(self.today)
