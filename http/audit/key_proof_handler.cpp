@@ -20,7 +20,7 @@ namespace {
 
 struct ProofQuestion {
     KeyId key;
-    std::size_t limit = 0;
+    std::optional<std::uint64_t> limit;
     bool with_uses = false;
     std::uint64_t covers = 0;
     CheckTimes times;
@@ -31,8 +31,7 @@ ProofQuestion read_proof_question(const AdminDoor& door, QueryReader& query, con
     ProofQuestion asked;
     asked.key = key;
     query.boolean("proof");
-    asked.limit =
-        query.whole_number("limit", 1, proof_page_events_max).value_or(proof_page_events_max);
+    asked.limit = query.whole_number("limit", 1, proof_page_events_max);
     asked.with_uses = query.boolean("uses").value_or(false);
     const Timestamp now = door.now();
     auto& [since, until] = asked.times;
@@ -156,6 +155,13 @@ bool is_overtaken_by_removal(const EventLog& log, const ProofStart& start) {
     return start.cursor.has_uses_left() && until > start.cursor.uses_begin;
 }
 
+// The released `audit report key` would call a page a broken history, but after 413 it asks again
+// without checks. Newer command lines send `limit`.
+bool cannot_read_pages(const Request& request, const ProofQuestion& asked) {
+    return !asked.limit && !asked.cursor &&
+           header(request, "user-agent").value_or("").starts_with("keyledger/");
+}
+
 // Returns the number of events in the page, or nothing if the answer is not a page.
 asio::awaitable<std::optional<std::size_t>> answer_proof_page(const AdminDoor& door,
                                                               Exchange& exchange,
@@ -169,7 +175,7 @@ asio::awaitable<std::optional<std::size_t>> answer_proof_page(const AdminDoor& d
         if (!std::exchange(has_begun, true)) {
             is_expired = !start.anchor && !page.is_of_this_ledger();
             if (is_expired) return false;
-            page.begin(asked.limit);
+            page.begin(asked.limit.value_or(proof_page_events_max));
         }
         if (page.prove_more()) return true;
         body = page.finish(start.anchor);
@@ -181,6 +187,8 @@ asio::awaitable<std::optional<std::size_t>> answer_proof_page(const AdminDoor& d
         answer_not_covered_yet(exchange);
     } else if (is_expired || !body) {
         answer_problem(exchange, is_expired ? ApiError::proof_expired : ApiError::internal);
+    } else if (!page.is_last() && cannot_read_pages(exchange.request, asked)) {
+        answer_problem(exchange, ApiError::too_large);
     } else {
         append_header(exchange.response.headers, "Cache-Control", "private, no-cache");
         answer_json(exchange, 200, std::move(*body));

@@ -160,7 +160,7 @@ void ProofPage::write_anchor(const ProofAnchor& anchor) {
 }
 
 void ProofPage::write_next_cursor() {
-    if (shown_ == seqs_.size()) {
+    if (is_last()) {
         writer_.field("nextCursor", nullptr);
         return;
     }
@@ -175,7 +175,7 @@ std::optional<std::string> ProofPage::finish(const std::optional<ProofAnchor>& a
     lease_writer_.end_array();
     writer_.end_array().key("leases").raw(leases_);
     // Released verifiers need a checkpoint at the top level, so only a whole history has one there.
-    if (anchor && !anchor->times.is_limited() && shown_ == seqs_.size()) {
+    if (anchor && !anchor->times.is_limited() && is_last()) {
         write_anchor(*anchor);
     } else {
         writer_.field("page", cursor_.page);

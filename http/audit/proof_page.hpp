@@ -51,6 +51,7 @@ public:
     std::optional<std::string> finish(const std::optional<ProofAnchor>& anchor);
 
     std::size_t events() const { return shown_; }
+    bool is_last() const { return shown_ == seqs_.size(); }
 
 private:
     std::optional<Digest> subtree(Subtree subtree);

@@ -167,7 +167,8 @@ std::string_view english(ApiError error) {
         case ApiError::precondition_failed:
             return "The revision in If-Match is out of date. Read the resource again, then retry.";
         case ApiError::too_large:
-            return "The response would be too large; the limit is 32 MiB. Split the request.";
+            return "The response would be too large; the limit is 32 MiB, or one page of a proof. "
+                   "Split the request.";
         case ApiError::target_too_long:
             return "The request URL is too long.";
         case ApiError::unsupported_media_type:

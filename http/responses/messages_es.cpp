@@ -172,8 +172,8 @@ std::string_view spanish(ApiError error) {
             return "La revisión indicada en If-Match ya no es la actual. Vuelva a leer el recurso "
                    "y repita la solicitud.";
         case ApiError::too_large:
-            return "La respuesta sería demasiado grande; el límite es de 32 MiB. Divida la "
-                   "solicitud.";
+            return "La respuesta sería demasiado grande; el límite es de 32 MiB, o una página de "
+                   "una prueba. Divida la solicitud.";
         case ApiError::target_too_long:
             return "La URL de la solicitud es demasiado larga.";
         case ApiError::unsupported_media_type:

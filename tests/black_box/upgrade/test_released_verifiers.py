@@ -3,7 +3,15 @@
 import subprocess
 import sys
 
-from audit.paged_proof import all_pages, check_durably, saved, verified, verifier_key
+from audit.paged_proof import (
+    all_pages,
+    check_durably,
+    first_page,
+    page_of,
+    saved,
+    verified,
+    verifier_key,
+)
 from harness.cases import LedgerCase
 from harness.program import ROOT, run_program, tool
 
@@ -56,3 +64,21 @@ class ReleasedVerifiers(LedgerCase):
             for binary, *arguments in commands:
                 result = run_program(*arguments, saved(self.server, given), binary=binary)
                 self.assertEqual(result.returncode == 0, given is whole, result)
+
+    def test_a_report_on_a_history_of_two_pages_still_succeeds(self):
+        key = self.key(self.workspace())
+        for _ in range(10_000):
+            check_durably(self.root, key.token)
+        first_page(self.root, key.id, 1)
+        self.assertIsNotNone(page_of(self.root, key.id, "&uses=true")["nextCursor"])
+        token = self.server.directory / "auditor.token"
+        token.write_text(self.admin(["keys:read", "events:read"]).token)
+        url = f"http://127.0.0.1:{self.server.port}"
+        flags = ("--url", url, "--token-file", token, "-o", "json")
+        report = ("audit", "report", "key", key.id, "--key", verifier_key(self.server), *flags)
+        result = run_program(*report, binary=RELEASES[-1].binary)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertRegex(result.stdout, r'"withUses": ?false')
+        result = run_program(*report)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertRegex(result.stdout, r'"withUses": ?true')

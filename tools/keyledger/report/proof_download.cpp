@@ -60,14 +60,17 @@ private:
 
     HttpAnswer first_page() {
         const auto& [since, until] = request_.times;
-        // The first version does not know `covers`.
-        for (bool knows_covers = true;;) {
+        // Released servers refuse `limit`, and the first release also refuses `covers`.
+        for (bool knows_limit = true, knows_covers = true;;) {
             std::string target = target_ + (with_uses_ ? "&uses=true" : "");
+            if (knows_limit) target += "&limit=10000";
             if (knows_covers) target += "&covers=" + std::to_string(run_.source.seq);
             if (since) target += "&since=" + to_rfc3339(*since);
             if (until) target += "&until=" + to_rfc3339(*until);
             HttpAnswer answer = ask(run_.api.call("GET", target));
-            if (answer.status == 400 && knows_covers) {
+            if (answer.status == 400 && knows_limit) {
+                knows_limit = false;
+            } else if (answer.status == 400 && knows_covers) {
                 knows_covers = false;
             } else if (answer.status == 413 && with_uses_ && request_.may_omit_uses) {
                 with_uses_ = false;
