@@ -55,6 +55,22 @@ std::string stale_nodes_json(const Cluster::Everywhere& everywhere, const Cluste
     return json;
 }
 
+void tell_reach(Exchange& exchange, const Cluster::Everywhere& everywhere, bool stale_answers) {
+    // A workspace may want old answers rather than none, from nodes whose read lease has expired.
+    const bool some_go_on = !everywhere.not_reached.empty() && stale_answers;
+    exchange.effective = everywhere.in_time && !some_go_on ? "cluster" : "leased";
+    append_header(exchange.response.headers, "X-Ledger-Effective", exchange.effective);
+    std::string nodes;
+    for (const NodeId node : everywhere.not_reached)
+        nodes += (nodes.empty() ? "" : ",") + std::to_string(static_cast<std::uint64_t>(node));
+    if (!nodes.empty()) append_header(exchange.response.headers, "X-Ledger-Not-Reached", nodes);
+}
+
+// Whether anything but this process may answer checks.
+bool has_other_checkers(const Tables& tables) {
+    return tables.nodes()->size() > 1 || !tables.edges()->groups.empty();
+}
+
 // A customer has no key of their own that the history could name, so the reason begins with them.
 std::string reason_of(const Caller& caller, std::string reason) {
     if (!caller.portal) return reason;
@@ -125,6 +141,11 @@ bool AdminDoor::read_if_match(Exchange& exchange, std::optional<std::uint64_t>& 
 std::optional<std::uint64_t> AdminDoor::revision_in_path(const Exchange& exchange) const {
     if (exchange.captures.empty()) return {};
     const std::string& name = exchange.captures.front();
+    if (const std::optional<EdgeGroupId> group_id = parse_edge_group_id(name)) {
+        const auto edges = tables_.edges();
+        const EdgeGroup* group = edges->find_group(*group_id);
+        return group ? std::optional(group->revision) : std::nullopt;
+    }
     const ReadGuard reading = tables_.read();
     const std::optional<KeyId> id = parse_key_id(name);
     if (const KeyEntry* key = id ? tables_.find_key(*id) : nullptr) return key->state().revision;
@@ -180,18 +201,10 @@ Digest AdminDoor::hash_of_body(const Request& request, std::string_view key,
 asio::awaitable<void> AdminDoor::wait_until_everywhere(Exchange& exchange,
                                                        bool stale_answers) const {
     const auto everywhere = co_await exchange.cluster->known_everywhere(everywhere_deadline);
-    // A workspace may want old answers rather than none, from nodes whose read lease has expired.
-    const bool some_go_on = !everywhere.not_reached.empty() && stale_answers;
-    exchange.effective = everywhere.in_time && !some_go_on ? "cluster" : "leased";
-    append_header(exchange.response.headers, "X-Ledger-Effective", exchange.effective);
-    if (everywhere.not_reached.empty()) co_return;
-    if (exchange.effective == "leased")
+    tell_reach(exchange, everywhere, stale_answers);
+    if (exchange.effective == "leased" && !everywhere.not_reached.empty())
         exchange.stale_nodes =
             stale_nodes_json(everywhere, exchange.cluster->status(), stale_answers, now());
-    std::string nodes;
-    for (const NodeId node : everywhere.not_reached)
-        nodes += (nodes.empty() ? "" : ",") + std::to_string(static_cast<std::uint64_t>(node));
-    append_header(exchange.response.headers, "X-Ledger-Not-Reached", nodes);
 }
 
 asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::try_submit(
@@ -228,11 +241,26 @@ asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::com
     Exchange& exchange, std::unique_ptr<const Submission> asked, Awaited awaited) {
     if (!asked) co_return std::monostate{};
     const bool takes_away = awaited == Awaited::every_node && may_take_away(asked->command);
-    const bool stale_answers = takes_away && concerns_stale_answers(tables_, asked->command);
+    std::optional<Duration> widening = widening_deadline(asked->command);
+    if (widening) {
+        QueryReader query(exchange.request.query, {"wait"}, QueryReader::Unknown::ignored);
+        if (!query.boolean("wait").value_or(true)) widening.reset();
+        if (answer_faults(exchange, query)) co_return std::monostate{};
+    }
+    const bool stale_answers =
+        (takes_away || widening) && concerns_stale_answers(tables_, asked->command);
+    const auto begun = std::chrono::steady_clock::now();
     auto submitting = sequencer_.submit(std::move(asked));
     Submitted submitted = co_await std::move(submitting);
     if (auto* receipt = std::get_if<Receipt>(&submitted)) {
         if (takes_away && exchange.cluster) co_await wait_until_everywhere(exchange, stale_answers);
+        if (widening && exchange.cluster && has_other_checkers(tables_)) {
+            // The caller's timeout has been running during the commit too.
+            const auto left = begun + *widening - std::chrono::steady_clock::now();
+            const Duration deadline = std::max(Duration(0), std::chrono::ceil<Duration>(left));
+            const auto everywhere = co_await exchange.cluster->known_everywhere(deadline);
+            tell_reach(exchange, everywhere, stale_answers);
+        }
         exchange.seq = std::max(exchange.seq, receipt->seq);
         if (receipt->replayed) {
             append_header(exchange.response.headers, "Idempotent-Replayed", "true");

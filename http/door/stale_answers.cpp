@@ -2,6 +2,7 @@
 
 #include "ledger/rules/overloaded.hpp"
 
+#include <chrono>
 #include <string>
 
 namespace keyledger { inline namespace http {
@@ -31,10 +32,26 @@ bool may_take_away(const Command& command) {
                           [](const RevokeKeys&) { return true; },
                           [](const RevokeDigests&) { return true; },
                           [](const ChangeWorkspace&) { return true; },
+                          [](const ChangeEdgeGroup&) { return true; },
+                          [](const RemoveEdgeGroup&) { return true; },
                           [](const EraseValues& c) { return c.living == ErasedKeys::revoked; },
                           [](const auto&) { return false; },
                       },
                       command);
+}
+
+std::optional<Duration> widening_deadline(const Command& command) {
+    return std::visit(
+        []<class Kind>(const Kind&) -> std::optional<Duration> {
+            // A token is shown only once, and the client libraries give up after two seconds.
+            if (OneOf<Kind, CreateKey, OpenSession, CreateEdgeGroup>)
+                return std::chrono::seconds(1);
+            // A node that has forwarded the request gives up after ten.
+            if (OneOf<Kind, CreateWorkspace, ImportKeys, ResumeKey, CreditKey>)
+                return std::chrono::seconds(5);
+            return std::nullopt;
+        },
+        command);
 }
 
 bool concerns_stale_answers(const Tables& tables, const Command& command) {
@@ -46,8 +63,12 @@ bool concerns_stale_answers(const Tables& tables, const Command& command) {
         Overloaded{
             [&](const ChangeWorkspace& change) { return of_workspace(change.document.slug); },
             [&](const RevokeKeys& revoke) { return of_workspace(revoke.workspace); },
+            [&](const CreateKey& create) { return of_workspace(create.workspace); },
+            [&](const ImportKeys& keys) { return of_workspace(keys.workspace); },
             [&](const RevokeDigests&) { return any_serves_stale(tables); },
             [&](const EraseValues&) { return any_serves_stale(tables); },
+            [&](const ChangeEdgeGroup&) { return any_serves_stale(tables); },
+            [&](const RemoveEdgeGroup&) { return any_serves_stale(tables); },
             [&](const auto& other) {
                 if constexpr (requires { tables.find_key(other.key); }) {
                     const KeyEntry* const key = tables.find_key(other.key);

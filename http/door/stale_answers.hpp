@@ -1,14 +1,19 @@
 #pragma once
-// Which commands take something away that some node may go on giving.
+// Which commands change the answers to checks, and so wait for the other nodes.
 
 #include "ledger/rules/command.hpp"
 #include "projections/tables/tables.hpp"
 
+#include <optional>
+
 namespace keyledger { inline namespace http {
 
 // A check that was answered with yes may be answered with no after it: no node may go on with yes
-// when this is answered. What makes or gives something can come everywhere a little later.
+// when this is answered.
 bool may_take_away(const Command& command);
+
+// For a command that only allows more, how long its response may wait for all nodes to know it.
+std::optional<Duration> widening_deadline(const Command& command);
 
 // Whether a workspace that the command is about wants old answers rather than none. Before the
 // command is done: a node that does not hear of it goes by what was so until then.

@@ -10,10 +10,15 @@ bool is_member(const MemberNodes::value_type& node) {
     return !node.second.removed;
 }
 
-// Who is removed while it runs answers on until its lease is over, and nobody takes those uses.
-// Four of the longest election timeouts that a cluster may have, and a hundredth, since clocks
-// differ.
-constexpr Duration answers_on_max = std::chrono::milliseconds(40'400);
+bool has_place_for(const NodeAdded& added, const MemberNodes& nodes) {
+    std::size_t members = 0, edges = 0;
+    for (const auto& [id, node] : nodes) {
+        if (node.removed) continue;
+        members += 1;
+        if (node.edge) edges += 1;
+    }
+    return members < member_nodes_max + (added.edge ? 0 : std::min(edges, spare_voter_places));
+}
 
 // What was counted in a run after the last that it told of may be gone, and what it counts until
 // then.
@@ -35,8 +40,7 @@ Result<Decision> decision_on(const Circumstances& given, const AddNode& command)
         return Rejection(Refusal::node_too_old);
     const auto known = nodes.find(added.node);
     if (known == nodes.end()) {
-        if (std::ranges::count_if(nodes, is_member) >= static_cast<long>(member_nodes_max))
-            return Rejection(Refusal::too_many_nodes);
+        if (!has_place_for(added, nodes)) return Rejection(Refusal::too_many_nodes);
     } else if (known->second.removed) {
         return Rejection(Refusal::node_was_removed);
     } else {

@@ -28,6 +28,9 @@ struct SeenVoter {
 
 // Members at one time, voters and edges together.
 inline constexpr std::size_t member_nodes_max = 100;
+// Places beyond these that only voters get, if edges have taken theirs. The sum must fit the Raft
+// engine, which holds 128 members in every release.
+inline constexpr std::size_t spare_voter_places = 20;
 
 inline MemberNode member_as(const NodeAdded& added) {
     return {.peer = added.peer, .api = added.api, .edge = added.edge, .cosigner = added.cosigner};

@@ -51,6 +51,7 @@ std::optional<ClockReading> decode_reading(std::string_view bytes) {
 
 void ClockExchange::tick(const MemberNodes& nodes, Timestamp ledger_time) {
     tell_clocks_if_due(nodes);
+    send_probes();
     tell_own_clock();
     tell_if_ledger_is_ahead(ledger_time);
 }
@@ -72,12 +73,40 @@ void ClockExchange::tell_clocks_if_due(const MemberNodes& nodes) {
 
 void ClockExchange::hear_clocks(NodeId from, std::string_view told) {
     if (const auto reading = decode_reading(told)) clocks_.heard(from, *reading);
+    trips_.heard(from, system_boot_clock().now());
+}
+
+//   sent:u64, in ticks of the sender's boot clock
+void ClockExchange::send_probes() {
+    const BootTime now = system_boot_clock().now();
+    std::string probe;
+    append_u64(probe, static_cast<std::uint64_t>(now.time_since_epoch().count()));
+    for (const NodeId node : trips_.probe(now)) network_->say(node, PeerSubject::probe, probe);
+}
+
+void ClockExchange::hear_echo(NodeId from, std::string_view echo) {
+    if (echo.size() != u64_bytes) return;
+    const BootTime sent(BootTime::duration(static_cast<std::int64_t>(load_u64(echo))));
+    trips_.echoed(from, sent, system_boot_clock().now());
+}
+
+bool ClockExchange::explains(NodeId node, Duration seems_behind) const {
+    const Duration delay = trips_.to(node).value_or(RoundTrips::patience);
+    return seems_behind > clocks_apart_max && seems_behind - delay <= clocks_apart_max;
+}
+
+bool ClockExchange::is_in_doubt(NodeId node) const {
+    if (node != self_) return explains(node, -clocks_.ahead(node).value_or(Duration::zero()));
+    const Duration ahead = clocks_.off_by().value_or(Duration::zero());
+    return std::ranges::any_of(replica_.members().voters,
+                               [&](NodeId voter) { return explains(voter, ahead); });
 }
 
 // Once it has lasted: at a start the first that is heard may be the one whose clock is off.
 void ClockExchange::tell_own_clock() {
     const auto now = std::chrono::steady_clock::now();
-    if (std::exchange(is_own_clock_off_, clocks_.is_off()) != clocks_.is_off()) own_clock_at_ = now;
+    const bool is_off = clocks_.is_off() && !is_in_doubt(self_);
+    if (std::exchange(is_own_clock_off_, is_off) != is_off) own_clock_at_ = now;
     if (is_own_clock_off_ == told_own_clock_off_ || now - own_clock_at_ < clock_told_after) return;
     told_own_clock_off_ = is_own_clock_off_;
     if (told_own_clock_off_)

@@ -1,8 +1,10 @@
 #pragma once
 // Carries clock readings between the nodes' ClockKeepers, and logs when this node's clock is off.
+// A reading that arrives late makes its clock seem behind, so the links are measured too.
 
 #include "ledger/rules/member_node.hpp"
 #include "replication/cluster/clock_keeper.hpp"
+#include "replication/cluster/round_trips.hpp"
 #include "replication/net/peer_network.hpp"
 
 #include <spdlog/fwd.h>
@@ -25,8 +27,18 @@ public:
     // These send and take a message of PeerSubject::clocks.
     void tell_clocks(NodeId to);
     void hear_clocks(NodeId from, std::string_view told);
+    // Takes a message of PeerSubject::echo.
+    void hear_echo(NodeId from, std::string_view echo);
+
+    // Zero if it isn't known.
+    Duration round_trip(NodeId node) const { return trips_.to(node).value_or(Duration::zero()); }
+    // Whether the node's clock seems off, but by no more than a slow link explains. Such a clock
+    // is neither trusted nor reported as wrong. The node may be this one.
+    bool is_in_doubt(NodeId node) const;
 
 private:
+    bool explains(NodeId node, Duration seems_behind) const;
+    void send_probes();
     void tell_clocks_if_due(const MemberNodes& nodes);
     void tell_own_clock();
     void tell_if_ledger_is_ahead(Timestamp ledger_time);
@@ -36,6 +48,7 @@ private:
     ClockKeeper& clocks_;
     std::optional<PeerNetwork>& network_;
     spdlog::logger& logger_;
+    RoundTrips trips_;
     std::chrono::steady_clock::time_point clocks_told_{};
     std::chrono::steady_clock::time_point own_clock_at_{};  // when it became what it is
     std::chrono::steady_clock::time_point clock_good_at_ = std::chrono::steady_clock::now();

@@ -44,6 +44,8 @@ constexpr std::chrono::seconds handover_deadline{2};
 constexpr std::chrono::seconds checkpoint_deadline{5};
 // An answer that says yes: an empty one says no.
 constexpr const char* yes = "1";
+// Refuses a lease. Older versions ignore it, and take an empty answer for a wrong clock.
+constexpr const char* refused_as_slow = "slow";
 
 // An edge is a node of its own kind: who takes it over must not have all keys by that.
 bool may_say(const MemberNodes& nodes, NodeId from, const Command& command) {
@@ -134,6 +136,7 @@ void ClusterMember::stepped() {
     leader_.store(static_cast<std::uint64_t>(status.leader), std::memory_order_release);
     leases_.stepped();
     tell_applied(status);
+    tell_lease_returned(status);
     if (++ticks_ % ticks_per_look == 0) look_around();
 }
 
@@ -261,6 +264,25 @@ void ClusterMember::hand_over() {
     followed->get_future().wait_for(handover_deadline);
 }
 
+void ClusterMember::return_lease() {
+    asio::post(context_, [this] {
+        returned_nonce_ = leases_.give_up();
+        tell_lease_returned(replica_.engine().status());
+    });
+}
+
+// term:u64 nonce:u64. It needs no answer: the node's last words follow on the same link, and if it
+// is lost the lease expires.
+void ClusterMember::tell_lease_returned(const RaftStatus& status) {
+    if (!returned_nonce_ || !network_ || status.term == returned_in_term_) return;
+    if (status.role == RaftRole::leader || status.leader == no_node) return;
+    std::string told;
+    append_u64(told, status.term);
+    append_u64(told, *returned_nonce_);
+    if (network_->say(status.leader, PeerSubject::lease_back, std::move(told)))
+        returned_in_term_ = status.term;
+}
+
 // Of another node, by the clock of this one, where that is right and this one leads. A node whose
 // clock is off would take keys for ended that are not, or let in those that are.
 bool ClusterMember::is_clock_off(NodeId node) {
@@ -274,6 +296,17 @@ bool ClusterMember::is_clock_off(NodeId node) {
                     static_cast<std::uint64_t>(node), ahead.count());
     }
     return is_off;
+}
+
+// Whether another node gets no lease because it, or its link, is slow. Logs each change.
+bool ClusterMember::is_slow(NodeId node) {
+    const bool slow = leases_.is_slow(node) || clock_exchange_.is_in_doubt(node);
+    if (std::exchange(known_[node].is_slow, slow) != slow) {
+        logger_.log(slow ? spdlog::level::warn : spdlog::level::info, "{} node={} round_trip_ms={}",
+                    slow ? "node_too_slow" : "node_keeps_up", static_cast<std::uint64_t>(node),
+                    clock_exchange_.round_trip(node).count());
+    }
+    return slow;
 }
 
 // Who leads decides by its clock, and so only while that is right.
@@ -330,6 +363,17 @@ void ClusterMember::receive(NodeId from, PeerSubject subject, std::string bytes)
                        known_[from].applied_seq = seq;
                        leases_.applied(from, index);
                    });
+    } else if (subject == PeerSubject::lease_back && bytes.size() == 16) {
+        asio::post(context_,
+                   [this, from, term = load_u64(bytes), nonce = load_u64(bytes.substr(8))] {
+                       leases_.given_back(from, term, nonce);
+                   });
+    } else if (subject == PeerSubject::probe) {
+        network_->say(from, PeerSubject::echo, std::move(bytes));
+    } else if (subject == PeerSubject::echo) {
+        asio::post(context_, [this, from, echo = std::move(bytes)] {
+            clock_exchange_.hear_echo(from, echo);
+        });
     } else if (subject == PeerSubject::clocks) {
         asio::post(context_, [this, from, told = std::move(bytes)] {
             clock_exchange_.hear_clocks(from, told);
@@ -480,8 +524,8 @@ LeaseLinks ClusterMember::lease_links() {
                 }};
 }
 
-// nonce:u64 wall_clock:u64, the clock in milliseconds since 1970. The answer is index:u64, or empty
-// where the node's clock is off.
+// nonce:u64 wall_clock:u64, the clock in milliseconds since 1970. The answer is index:u64, empty
+// where the node's clock is off, or `refused_as_slow`.
 void ClusterMember::ask_for_lease(NodeId leader, std::uint64_t nonce) {
     if (!network_) return;
     told_applied_ = 0;
@@ -494,16 +538,24 @@ void ClusterMember::ask_for_lease(NodeId leader, std::uint64_t nonce) {
         std::chrono::duration_cast<std::chrono::milliseconds>(settings_.lease.length());
     network_->ask(leader, PeerSubject::lease, std::move(question), length,
                   [this, nonce](const PeerAnswer& answer) {
-                      const auto* granted = std::get_if<std::string>(&answer);
-                      if (!granted || (!granted->empty() && granted->size() != 8)) return;
-                      asio::post(context_, [this, nonce, granted = *granted] {
-                          if (std::exchange(is_refused_, granted.empty()) != granted.empty())
-                              logger_.warn(granted.empty() ? "lease_refused reason=\"clock_off\""
-                                                           : "lease_granted");
-                          clocks_.refused(is_refused_);
-                          if (!granted.empty()) leases_.granted(nonce, load_u64(granted));
-                      });
+                      const auto* said = std::get_if<std::string>(&answer);
+                      if (!said) return;
+                      asio::post(context_,
+                                 [this, nonce, said = *said] { take_lease_answer(nonce, said); });
                   });
+}
+
+void ClusterMember::take_lease_answer(std::uint64_t nonce, const std::string& answer) {
+    std::optional<StaleReason> refused;
+    if (answer.empty()) refused = StaleReason::clock_off;
+    if (answer == refused_as_slow) refused = StaleReason::too_slow;
+    if (!refused && answer.size() != 8) return;
+    if (refused && refused != refused_)
+        logger_.warn("lease_refused reason=\"{}\"", to_text(*refused));
+    if (!refused && refused_) logger_.warn("lease_granted");
+    refused_ = refused;
+    clocks_.refused(refused == StaleReason::clock_off);
+    if (!refused) leases_.granted(nonce, load_u64(answer));
 }
 
 void ClusterMember::take_lease_question(NodeId from, const std::string& question,
@@ -514,20 +566,27 @@ void ClusterMember::take_lease_question(NodeId from, const std::string& question
     clocks_.heard(from, Timestamp(Duration(wall)));
     // A new leader may have waited for just this.
     if (!leads()) stepped();
-    if (is_clock_off(from)) return answered({});
+    const bool is_in_doubt = clock_exchange_.is_in_doubt(from);
+    if (!is_in_doubt && is_clock_off(from)) return answered({});
     // Who asks anew has no use for an older answer.
     std::erase_if(lease_answers_, [from](const auto& waits) { return waits.first.first == from; });
     lease_answers_[{from, nonce}] = std::move(answered);
-    leases_.asked(from, nonce);
+    leases_.measured(from, clock_exchange_.round_trip(from));
+    if (!is_in_doubt) leases_.asked(from, nonce);
+    if (is_slow(from)) answer_lease_question(from, nonce, refused_as_slow);
     commit_log_.put_in();
 }
 
 void ClusterMember::grant_lease(const LeaseGrant& grant) {
-    const auto found = lease_answers_.find({grant.node, grant.nonce});
-    if (found == lease_answers_.end()) return;
     std::string granted;
     append_u64(granted, grant.index);
-    found->second(std::move(granted));
+    answer_lease_question(grant.node, grant.nonce, std::move(granted));
+}
+
+void ClusterMember::answer_lease_question(NodeId node, std::uint64_t nonce, std::string answer) {
+    const auto found = lease_answers_.find({node, nonce});
+    if (found == lease_answers_.end()) return;
+    found->second(std::move(answer));
     lease_answers_.erase(found);
 }
 
@@ -593,7 +652,7 @@ void ClusterMember::report_if_due() {
     if (!network_) return;
     const std::string told = encode_report(own_report_);
     for (const auto& [id, node] : *peers_.nodes())
-        if (!node.removed && id != settings_.self.node)
+        if (!node.removed && network_->is_linked(NodeId{id}))
             network_->say(NodeId{id}, PeerSubject::report, told);
 }
 
@@ -648,7 +707,7 @@ void ClusterMember::judge(const RaftMember& member, ClusterNode& node) {
     const bool was_heard = known.active_at != Steady::time_point();
     node.silent = since(was_heard ? known.active_at : leads_since_);
     node.live = was_heard && *node.silent <= 2 * settings_.lease.election_timeout;
-    node.clock_ahead = clocks_.ahead(member.node);
+    if (!clock_exchange_.is_in_doubt(member.node)) node.clock_ahead = clocks_.ahead(member.node);
     if (was_heard)
         node.since_contact = std::min(*node.silent, node.since_contact.value_or(*node.silent));
     if (!known.applied_seq) return;
@@ -664,11 +723,16 @@ void ClusterMember::judge(const RaftMember& member, ClusterNode& node) {
 Standing ClusterMember::standing(const ClusterStatus& status) const {
     const NodeId leader = replica_.engine().status().leader;
     const bool leads_raft = leader == status.self;
+    const auto refused = leads_raft ? std::nullopt : refused_;
+    const bool is_in_doubt = clock_exchange_.is_in_doubt(status.self);
+    const bool is_far = clock_exchange_.round_trip(leader) > settings_.lease.slow_after;
     Standing standing{.is_member = status.is_member,
                       .votes = false,
-                      .is_clock_off = clocks_.is_off() || (is_refused_ && !leads_raft),
+                      .is_clock_off =
+                          (clocks_.is_off() && !is_in_doubt) || refused == StaleReason::clock_off,
                       .knows_leader = leader != no_node,
-                      .reaches_leader = leads_raft};
+                      .reaches_leader = leads_raft,
+                      .is_slow = is_in_doubt || is_far || refused == StaleReason::too_slow};
     for (const ClusterNode& node : status.nodes) {
         if (node.node == leader && node.is_linked) standing.reaches_leader = true;
         if (node.role == NodeRole::learner) continue;

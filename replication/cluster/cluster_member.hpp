@@ -112,6 +112,9 @@ public:
     // Leaves nobody waiting for this node, if another can lead. Any thread but the ledger's; before
     // the sequencer stops.
     void hand_over();
+    // Ends the read lease and tells the leader, so that no change waits for this node. Any thread;
+    // after the last check has been answered, and before the sequencer stops.
+    void return_lease();
     // After the ledger thread has ended.
     void stop();
     // Empty, or what is wrong with the peers' certificates.
@@ -143,7 +146,7 @@ private:
         std::optional<std::uint64_t> applied_seq;
         std::chrono::steady_clock::time_point behind_since, active_at;
         std::array<ShownCheckpoint, std::tuple_size_v<CheckpointsForAll>> shown;
-        bool is_clock_off = false;
+        bool is_clock_off = false, is_slow = false;
     };
 
     struct HeardReport {
@@ -160,7 +163,10 @@ private:
     void send(RaftMessage message);
     LeaseLinks lease_links();
     void ask_for_lease(NodeId leader, std::uint64_t nonce);
+    void take_lease_answer(std::uint64_t nonce, const std::string& answer);
+    void tell_lease_returned(const RaftStatus& status);
     void grant_lease(const LeaseGrant& grant);
+    void answer_lease_question(NodeId node, std::uint64_t nonce, std::string answer);
     void take_lease_question(NodeId from, const std::string& question,
                              std::function<void(std::string)> answered);
     void report_if_due();
@@ -168,6 +174,7 @@ private:
     void judge_disks();
     void show_report(ClusterNode& node) const;
     bool is_clock_off(NodeId node);
+    bool is_slow(NodeId node);
     bool decides(const RaftStatus& status);
     void tell_applied(const RaftStatus& status);
     void give_up_silent_leaders();
@@ -215,7 +222,9 @@ private:
     std::chrono::steady_clock::time_point leads_since_{};
     std::uint64_t told_applied_ = 0;
     NodeId told_to_ = no_node;
-    bool is_refused_ = false;  // the leader says that this node's clock is off
+    std::optional<StaleReason> refused_;           // why the leader gives this node no lease
+    std::optional<std::uint64_t> returned_nonce_;  // of the last ask, once the lease is given up
+    std::uint64_t returned_in_term_ = 0;
     // Who waits for a lease, by node and nonce.
     std::map<std::pair<NodeId, std::uint64_t>, std::function<void(std::string)>> lease_answers_;
     std::uint32_t ticks_ = 0;

@@ -30,7 +30,7 @@ void PeerDirectory::entered(const PeerAddress& peer) {
         .address = peer.address, .instead_of = named_address(peer.node), .is_here = true};
     know_peers();
     for (const auto& [node, met] : met_) {
-        if (!met.is_here || node == peer.node) continue;
+        if (!met.is_here || node == peer.node || (is_edge(node) && is_edge(peer.node))) continue;
         introduce(node, peer);
         introduce(peer.node, {node, met.address});
     }
@@ -71,6 +71,13 @@ void PeerDirectory::hear_of(std::string_view introduced) {
     know_peers();
 }
 
+// An edge that was added as a voter by mistake needs all its links until it has lost its vote.
+bool PeerDirectory::is_edge(NodeId node) const {
+    const auto named = seen_nodes_->find(static_cast<std::uint64_t>(node));
+    return named != seen_nodes_->end() && named->second.edge &&
+           !std::ranges::binary_search(replica_.members().voters, node);
+}
+
 std::string PeerDirectory::named_address(NodeId node) const {
     const auto nodes = tables_.nodes();
     const auto named = nodes->find(static_cast<std::uint64_t>(node));
@@ -107,6 +114,8 @@ void PeerDirectory::know_peers() {
     for (const auto& [node, met] : met_)
         if (!seen_nodes_->contains(static_cast<std::uint64_t>(node)))
             peers.push_back({node, met.address});
+    if (is_edge(self_))
+        std::erase_if(peers, [this](const PeerAddress& peer) { return is_edge(peer.node); });
     network_->know(peers);
 }
 

@@ -4,6 +4,8 @@
 // The ledger has the addresses, but a node that was down while another one joined or moved lacks
 // that event, and can't get it from a leader that it can't answer. So each node states its address
 // when it dials, and a node that hears two others introduces them to each other.
+//
+// Edges have nothing to say to each other, so they neither dial nor are introduced to other edges.
 
 #include "projections/tables/tables.hpp"
 #include "replication/net/peer_network.hpp"
@@ -52,6 +54,7 @@ private:
     };
 
     void know_peers();
+    bool is_edge(NodeId node) const;
     void introduce(NodeId to, const PeerAddress& other);
     std::string named_address(NodeId node) const;
 

@@ -16,6 +16,8 @@ std::string_view to_text(StaleReason reason) {
             return "no_leader";
         case StaleReason::leader_unreachable:
             return "leader_unreachable";
+        case StaleReason::too_slow:
+            return "too_slow";
         case StaleReason::catching_up:
             return "catching_up";
     }
@@ -29,7 +31,8 @@ StaleReason stale_reason(const Standing& standing) {
     // Said by a leader that may be gone since; one that is there says it again.
     if (standing.is_clock_off) return StaleReason::clock_off;
     if (!standing.knows_leader) return StaleReason::no_leader;
-    return standing.reaches_leader ? StaleReason::catching_up : StaleReason::leader_unreachable;
+    if (!standing.reaches_leader) return StaleReason::leader_unreachable;
+    return standing.is_slow ? StaleReason::too_slow : StaleReason::catching_up;
 }
 
 }}  // namespace keyledger::replication

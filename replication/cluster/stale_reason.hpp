@@ -14,6 +14,7 @@ enum class StaleReason : std::uint8_t {
     no_majority,         // fewer voters can be reached than it takes to elect a leader
     no_leader,           // enough can be reached: an election is due, or under way
     leader_unreachable,  // another node leads, and there is no link to it
+    too_slow,            // its link is slow, or it has kept a change waiting for too long
     catching_up,         // it waits for the leader's confirmation, or for the newest events
 };
 
@@ -29,6 +30,7 @@ struct Standing {
     std::size_t voters_reached = 0;  // that it has a link to, and itself if it votes
     bool knows_leader = false;
     bool reaches_leader = false;  // has a link to it, or leads
+    bool is_slow = false;         // as the leader says, or the round trip to it
 };
 
 // The reason that has to be dealt with first. For a node that is not current.

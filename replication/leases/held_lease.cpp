@@ -26,7 +26,7 @@ HeldLease::HeldLease(const BootClock& clock, Random& random, const LeaseSettings
     : clock_(clock), settings_(settings), nonce_(drawn_from(random)) {}
 
 BootTime HeldLease::next_ask() const {
-    if (end_.load() >= alone_from) return BootTime::max();
+    if (is_given_up_ || end_.load() >= alone_from) return BootTime::max();
     if (asked_at_ == never) return never;
     const bool is_behind = !asks_.empty() && asks_.back().index;
     return is_behind ? BootTime::max() : asked_at_ + settings_.renewed_after();
@@ -55,7 +55,7 @@ void HeldLease::applied(std::uint64_t index) {
 void HeldLease::take_what_is_reached() {
     const auto is_reached = [this](const Ask& ask) { return ask.index && *ask.index <= applied_; };
     const auto newest = std::find_if(asks_.rbegin(), asks_.rend(), is_reached);
-    if (newest == asks_.rend()) return;
+    if (is_given_up_ || newest == asks_.rend()) return;
     const BootTime end = newest->at + settings_.length();
     // Older ones would end earlier.
     asks_.erase(asks_.begin(), newest.base());
@@ -65,7 +65,7 @@ void HeldLease::take_what_is_reached() {
 }
 
 void HeldLease::hold_alone() {
-    if (end_.load() >= alone_from) return;
+    if (is_given_up_ || end_.load() >= alone_from) return;
     asks_.clear();
     end_.store(next_alone_, std::memory_order_release);
     next_alone_ -= BootTime::duration(1);
@@ -74,6 +74,12 @@ void HeldLease::hold_alone() {
 void HeldLease::hold_no_longer_alone() {
     if (end_.load() < alone_from) return;
     end_.store(clock_.now() + settings_.length(), std::memory_order_release);
+}
+
+std::uint64_t HeldLease::give_up() {
+    is_given_up_ = true;
+    end_.store(never, std::memory_order_release);
+    return nonce_;
 }
 
 ReadLease HeldLease::read_lease() const {

@@ -45,6 +45,11 @@ public:
     void hold_alone();
     void hold_no_longer_alone();
 
+    // Ends the lease, and takes no other. Call it once no check is running any more. Returns the
+    // nonce of the last ask, for LeaseBook::give_back.
+    std::uint64_t give_up();
+    bool is_given_up() const { return is_given_up_; }
+
     // Any thread, without a lock or a wait. For each look-up in this order: `read_lease`, the
     // look-up, `is_current` (read_lease.hpp says why).
     ReadLease read_lease() const;
@@ -74,6 +79,7 @@ private:
     const LeaseSettings settings_;
     std::uint64_t nonce_;  // of the last ask
     std::uint64_t applied_ = 0;
+    bool is_given_up_ = false;
     std::deque<Ask> asks_;  // oldest first
     BootTime asked_at_ = never;
     BootTime next_alone_ = BootTime::max();

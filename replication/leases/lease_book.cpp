@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 namespace keyledger { inline namespace replication {
 
@@ -11,11 +12,13 @@ LeaseBook::LeaseBook(NodeId self, const LeaseSettings& settings)
 }
 
 void LeaseBook::know(const Members& members, BootTime now) {
-    for (auto& [node, holder] : holders_) holder.is_member = false;
+    for (auto& [node, holder] : holders_) holder.is_member = holder.is_learner = false;
     for (const auto& list : {members.voters, members.learners}) {
         for (const NodeId node : list) holders_[node].is_member = true;
     }
+    for (const NodeId node : members.learners) holders_[node].is_learner = true;
     for (auto& [node, holder] : holders_) {
+        if (!holder.is_learner) holder.probation.reset();
         // What it has asked for is not granted any more.
         if (holder.is_member) continue;
         std::erase_if(holder.leases, [](const Lease& lease) { return lease.round != 0; });
@@ -38,7 +41,10 @@ void LeaseBook::follow() {
         for (const Lease& lease : holder.leases)
             if (lease.round == 0) earlier_end_ = std::max(earlier_end_, lease.end);
         holder.leases.clear();
+        holder.gave_back_earlier = false;
+        holder.probation.reset();
     }
+    deadlines_.clear();
     forget_what_is_over({});
 }
 
@@ -46,6 +52,7 @@ bool LeaseBook::ask(NodeId node, std::uint64_t nonce, BootTime now) {
     forget_what_is_over(now);
     const auto found = holders_.find(node);
     if (!leads_ || found == holders_.end() || !found->second.is_member) return false;
+    if (!admit(found->second, now)) return false;
     std::vector<Lease>& leases = found->second.leases;
     if (leases.size() >= leases_per_node_max) return false;
     // What this node shows was committed before the round begins.
@@ -84,17 +91,104 @@ void LeaseBook::lose(std::uint64_t round) {
     }
 }
 
-void LeaseBook::applied(NodeId node, std::uint64_t index) {
+void LeaseBook::give_back(NodeId node, std::uint64_t nonce) {
     const auto found = holders_.find(node);
-    if (found == holders_.end()) return;
-    found->second.applied = std::max(found->second.applied, index);
+    if (!leads_ || found == holders_.end()) return;
+    // Each run counts its nonces up from a random 64-bit number. The difference may wrap around.
+    constexpr std::uint64_t same_run_within = 1024;
+    std::erase_if(found->second.leases,
+                  [nonce](const Lease& lease) { return nonce - lease.nonce < same_run_within; });
+    found->second.gave_back_earlier = true;
+}
+
+void LeaseBook::applied(NodeId node, std::uint64_t index, BootTime now) {
+    enforce_deadlines(now);
+    const auto found = holders_.find(node);
+    if (found == holders_.end() || index <= found->second.applied) return;
+    found->second.applied = index;
+    if (leads_ && node == self_) deadline_from(now).shown = index;
+}
+
+void LeaseBook::awaited(BootTime now) {
+    enforce_deadlines(now);
+    if (leads_) deadline_from(now).awaited = awaited_ = holders_.at(self_).applied;
+}
+
+void LeaseBook::measured(NodeId node, Duration round_trip, BootTime now) {
+    enforce_deadlines(now);
+    const auto found = holders_.find(node);
+    if (found != holders_.end()) found->second.has_slow_link = round_trip > settings_.slow_after;
+}
+
+bool LeaseBook::is_slow(NodeId node) const {
+    const auto found = holders_.find(node);
+    return found != holders_.end() && found->second.probation;
+}
+
+// Notes an ask, and says whether the holder is quick enough for a lease.
+bool LeaseBook::admit(Holder& holder, BootTime now) {
+    const auto pause = now - std::exchange(holder.asked_at, now);
+    if (!holder.probation) {
+        // It is about to miss a deadline. With another lease it would delay the next change too.
+        return !(holder.is_learner && holder.has_slow_link && holder.applied < awaited_);
+    }
+    if (holder.has_slow_link || pause > settings_.renewed_after() + settings_.slow_after)
+        holder.probation->kept_up_since = now;
+    if (now < holder.probation->kept_up_since + holder.probation->length) return false;
+    holder.probation.reset();
+    holder.repeats_until = now + repeated_within;
+    return true;
+}
+
+// Changes that are close together share a deadline, so there are about twenty at most.
+LeaseBook::Deadline& LeaseBook::deadline_from(BootTime now) {
+    const BootTime due = now + settings_.slow_after;
+    if (deadlines_.empty() || deadlines_.back().due < due)
+        deadlines_.push_back({.due = due + settings_.slow_after / 20});
+    return deadlines_.back();
+}
+
+// This runs before the book takes in any news, so it needs no timer.
+void LeaseBook::enforce_deadlines(BootTime now) {
+    for (; !deadlines_.empty() && deadlines_.front().due <= now; deadlines_.pop_front())
+        enforce(deadlines_.front());
+}
+
+void LeaseBook::enforce(const Deadline& deadline) {
+    const auto delays = [&deadline](const Lease& lease) {
+        return lease.index < deadline.awaited && deadline.due < lease.end;
+    };
+    std::vector<Holder*> late;
+    bool any_in_time = false;
+    for (auto& [node, holder] : holders_) {
+        if (node == self_) continue;
+        if (holder.probation && holder.applied < deadline.shown)
+            holder.probation->kept_up_since = deadline.due;
+        if (holder.applied >= deadline.awaited)
+            any_in_time = true;
+        else if (std::ranges::any_of(holder.leases, delays))
+            late.push_back(&holder);
+    }
+    // If all of several are late, the likely cause is this node or the size of the change. That
+    // must not take a whole fleet out of service.
+    if (!any_in_time && late.size() > 1) return;
+    for (Holder* holder : late) {
+        if (!holder->is_learner || holder->probation) continue;
+        const bool is_repeated = deadline.due < holder->repeats_until;
+        holder->probation = {deadline.due, is_repeated ? repeated_probation : first_probation};
+    }
+}
+
+BootTime LeaseBook::earlier_end(const Holder& holder) const {
+    return holder.gave_back_earlier ? BootTime{} : earlier_end_;
 }
 
 std::uint64_t LeaseBook::everywhere_through(BootTime now) const {
     if (!leads_) return 0;
     std::uint64_t through = holders_.at(self_).applied;
     for (const auto& [node, holder] : holders_) {
-        std::uint64_t known = now < earlier_end_ ? 0 : std::numeric_limits<std::uint64_t>::max();
+        std::uint64_t known =
+            now < earlier_end(holder) ? 0 : std::numeric_limits<std::uint64_t>::max();
         for (const Lease& lease : holder.leases) {
             if (now < lease.end) known = std::min(known, lease.index);
         }
@@ -117,7 +211,7 @@ Reach LeaseBook::reach(std::uint64_t index, BootTime now) const {
 
 // When the last lease is over by which it may answer without knowing this index.
 BootTime LeaseBook::end_below(const Holder& holder, std::uint64_t index) const {
-    BootTime end = earlier_end_;
+    BootTime end = earlier_end(holder);
     for (const Lease& lease : holder.leases) {
         if (lease.index < index) end = std::max(end, lease.end);
     }
@@ -125,6 +219,7 @@ BootTime LeaseBook::end_below(const Holder& holder, std::uint64_t index) const {
 }
 
 void LeaseBook::forget_what_is_over(BootTime now) {
+    enforce_deadlines(now);
     for (auto& [node, holder] : holders_) {
         std::erase_if(holder.leases, [now](const Lease& lease) { return lease.end <= now; });
     }

@@ -5,13 +5,18 @@
 // A node may answer checks by a lease: (C, end), good while it shows the ledger as of Raft index C
 // or later and its own clock is before the end. So a change at index R is known to every check from
 // the moment on when each node shows R, or has no lease left with a C below R.
+//
+// A learner that keeps a change waiting for more than `slow_after` is slow: it gets no lease, and
+// so delays no later change, until it has kept up for a while.
 
 #include "replication/leases/boot_clock.hpp"
 #include "replication/leases/lease_settings.hpp"
 #include "replication/raft/raft_types.hpp"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <vector>
@@ -44,6 +49,11 @@ class LeaseBook {
 public:
     // Leases of one node that are remembered at a time. One that asks more often gets none.
     static constexpr std::size_t leases_per_node_max = 16;
+    // How long a slow learner must keep up. The first time is short, since it refuses checks
+    // meanwhile, and a single outage or crash doesn't predict another.
+    static constexpr std::chrono::seconds first_probation{5}, repeated_probation{30};
+    // A delay counts as repeated if it comes this soon after the end of a probation.
+    static constexpr std::chrono::seconds repeated_within{60};
 
     LeaseBook(NodeId self, const LeaseSettings& settings);
 
@@ -61,7 +71,7 @@ public:
     bool leads() const { return leads_; }
 
     // A node asks for a lease; this one too, unless it is the only voter. False: it gets none,
-    // since this node does not lead, the other is no member, or asks too often.
+    // since this node does not lead, the other is no member, is slow, or asks too often.
     bool ask(NodeId node, std::uint64_t nonce, BootTime now);
     // The number of a round that is to begin now, in which a majority confirms that this node still
     // leads. It is for all that were asked before: call it once for all that has come in. Nothing
@@ -71,10 +81,23 @@ public:
     std::vector<LeaseGrant> confirm(std::uint64_t round, std::uint64_t index);
     // No answer came. Who waited for it wants another round.
     void lose(std::uint64_t round);
+    // A run of the node has stopped answering checks for good; `nonce` is that of its last ask. No
+    // change waits for its leases any more, but those of a later run stay. This also covers leases
+    // of earlier leaders, so the caller must know that no later run can have one: for example,
+    // because the message names this leader's term.
+    void give_back(NodeId node, std::uint64_t nonce);
 
     // A node shows the ledger as of this index: all its look-ups find at least that, from before it
     // said so. For this node itself too. What comes late or twice changes nothing.
-    void applied(NodeId node, std::uint64_t index);
+    void applied(NodeId node, std::uint64_t index, BootTime now);
+
+    // A caller begins to wait until all that this node shows is known everywhere.
+    void awaited(BootTime now);
+    // The latest round trip to the node. Without it, a slow link would seem to keep up whenever
+    // nothing changes.
+    void measured(NodeId node, Duration round_trip, BootTime now);
+    // As of the last call that changed the book.
+    bool is_slow(NodeId node) const;
 
     // Each change up to this index is known to every check from now on. 0 where this node does not
     // lead. Look at it after each `applied`, and when an `at_latest` has come.
@@ -90,12 +113,32 @@ private:
         std::uint64_t round;  // the first that began after it was asked for; 0 if granted
         BootTime end;
     };
+    struct Probation {
+        BootTime kept_up_since;
+        std::chrono::seconds length;
+    };
     struct Holder {
         bool is_member = false;
+        bool is_learner = false;
+        bool gave_back_earlier = false;  // `earlier_end_` doesn't apply to it
+        bool has_slow_link = false;
         std::uint64_t applied = 0;
         std::vector<Lease> leases;
+        BootTime asked_at{};
+        std::optional<Probation> probation;
+        BootTime repeats_until{};
+    };
+    // By `due`, a holder that keeps up has confirmed `shown`. A caller waits for `awaited`.
+    struct Deadline {
+        BootTime due;
+        std::uint64_t shown = 0, awaited = 0;
     };
 
+    bool admit(Holder& holder, BootTime now);
+    Deadline& deadline_from(BootTime now);
+    void enforce_deadlines(BootTime now);
+    void enforce(const Deadline& deadline);
+    BootTime earlier_end(const Holder& holder) const;
     BootTime end_below(const Holder& holder, std::uint64_t index) const;
     void forget_what_is_over(BootTime now);
 
@@ -106,6 +149,8 @@ private:
     BootTime earlier_end_{};    // of leases that were granted before this node led, or led no more
     std::uint64_t rounds_ = 0;  // that have begun, ever
     bool round_wanted_ = false;
+    std::deque<Deadline> deadlines_;  // earliest first
+    std::uint64_t awaited_ = 0;       // the highest index that a caller has waited for
 };
 
 }}  // namespace keyledger::replication

@@ -15,6 +15,9 @@ struct LeaseSettings {
     // At least, and by default, four election timeouts: else each change of leader would leave all
     // nodes without a lease for a while.
     Duration max_staleness{};
+    // An edge that keeps a change waiting for longer gets no lease for a while (lease_book.hpp).
+    // Only the leader's value counts, so this one may differ between nodes.
+    Duration slow_after = std::chrono::seconds(1);
 
     // A lease, by the clock of who holds it.
     std::chrono::nanoseconds length() const {

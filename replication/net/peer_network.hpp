@@ -35,6 +35,9 @@ enum class PeerSubject : std::uint8_t {
     address = 11,     // question: where another node is; the answer says nothing
     clocks = 12,      // notice: what a node's clocks say
     report = 13,      // notice: a node's disk, version and certificate
+    lease_back = 14,  // notice: a node that stops returns its read lease
+    probe = 15,       // notice: bytes to send back, which measures the round trip
+    echo = 16,        // notice: those bytes
 };
 
 struct PeerAddress {
@@ -94,7 +97,7 @@ public:
                         std::function<void(std::string)> answer) = 0;
 };
 
-// Has a thread of its own. Each node dials each other one, and says and asks on the link that it
+// Has a thread of its own. A node dials all that it knows, and says and asks on the link that it
 // dialled; on one that it accepted it answers. `receiver` and `log` outlive it.
 //
 // The log tells why two nodes don't come together, on both, once for each change of the reason.

@@ -60,6 +60,16 @@ class FaultyCluster(Cluster):
         finally:
             self.links.heal()
 
+    @contextlib.contextmanager
+    def slowed(self, node, seconds):
+        """Everything to and from the node arrives so much later."""
+        for other in self.nodes:
+            self.links.delays[node.id, other.id] = self.links.delays[other.id, node.id] = seconds
+        try:
+            yield
+        finally:
+            self.links.heal()
+
     def replace(self, node):
         """Another one joins, and takes the place of this one, which is removed and ends."""
         new = self.make_node()

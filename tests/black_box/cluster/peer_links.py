@@ -1,4 +1,4 @@
-"""What lies between the nodes of a cluster, and can be cut, one way or both.
+"""What lies between the nodes of a cluster, and can be cut or slowed, one way or both.
 
 Each node has a door: an address that the others dial in place of its own, and a thread for each way
 of each connection through it. What is sent where a way is cut is held, not refused, as it is by a
@@ -7,9 +7,11 @@ a connection has ended. Needs neither root nor any tool of the system.
 """
 
 import contextlib
+import queue
 import socket
 import struct
 import threading
+import time
 
 # How a node begins a connection (replication/net/peer_hello.hpp): up to who it is.
 HELLO = struct.Struct(">6sHIIQ")
@@ -22,6 +24,8 @@ class Links:
         self._changed = threading.Condition()
         self._cut = set()
         self._ended = False
+        self.delays = {}  # seconds, by way
+        self.dialled = set()  # the ways on which a connection was ever opened
 
     def cut(self, *ways):
         with self._changed:
@@ -30,6 +34,7 @@ class Links:
     def heal(self):
         with self._changed:
             self._cut.clear()
+            self.delays.clear()
             self._changed.notify_all()
 
     def end(self):
@@ -76,6 +81,7 @@ class Door:
             # Each says who it is without waiting for the other.
             hellos = [end.recv(HELLO.size, socket.MSG_WAITALL) for end in ends]
             dialler, owner = [str(HELLO.unpack(hello)[4]) for hello in hellos]
+            self.links.dialled.add((dialler, owner))
             for end in ends:
                 end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             back = threading.Thread(target=self._carry, daemon=True,
@@ -94,9 +100,29 @@ class Door:
         """Until the source ends; the target hears of that, too, only where the way is open."""
         with contextlib.suppress(OSError):
             while data:
+                if way in self.links.delays:
+                    self._carry_late(source, target, way, data)
+                    break
                 self.links.wait_until_open(way)
                 target.sendall(data)
                 data = source.recv(65536)
         self.links.wait_until_open(way)
         with contextlib.suppress(OSError):
             target.shutdown(socket.SHUT_WR)
+
+    def _carry_late(self, source, target, way, first):
+        """Reads ahead, so that the delays of consecutive pieces don't add up."""
+        pieces = queue.SimpleQueue()
+
+        def read(data):
+            with contextlib.suppress(OSError):
+                while data:
+                    pieces.put((time.monotonic(), data))
+                    data = source.recv(65536)
+            pieces.put(None)
+
+        self._start(read, first)
+        for sent, data in iter(pieces.get, None):
+            time.sleep(max(0, sent + self.links.delays.get(way, 0) - time.monotonic()))
+            self.links.wait_until_open(way)
+            target.sendall(data)

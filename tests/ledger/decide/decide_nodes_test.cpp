@@ -149,6 +149,17 @@ TEST_CASE("there are no more members than a cluster can have, and removed ones d
     ledger.when(AddNode{node(1000)}).then(node(1000));
 }
 
+TEST_CASE("voters have spare places in a cluster that is full of edges") {
+    Given ledger = given(made(document("system")));
+    NodeAdded edge = node(1);
+    edge.edge = true;
+    for (; edge.node <= member_nodes_max; ++edge.node) ledger.when(AddNode{edge});
+    ledger.when(AddNode{edge}).then(Refusal::too_many_nodes);
+    for (std::uint64_t id = 200; id < 200 + spare_voter_places; ++id)
+        ledger.when(AddNode{node(id)}).then(node(id));
+    ledger.when(AddNode{node(1000)}).then(Refusal::too_many_nodes);
+}
+
 TEST_CASE("who is bound to a workspace has no say in the cluster") {
     Given ledger = given(made(document("system")), stated(node(7)), stated(node(8)));
     const Authority bound = bound_authority(1, "acme");

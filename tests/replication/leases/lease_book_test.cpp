@@ -19,7 +19,7 @@ LeaseBook long_leading(const Members& members = all) {
     LeaseBook book(self, {});
     book.know(members, start - 1h);
     book.lead({}, start - 1h);
-    book.applied(self, 10);
+    book.applied(self, 10, start);
     return book;
 }
 
@@ -28,6 +28,21 @@ std::vector<LeaseGrant> grant(LeaseBook& book, NodeId node, std::uint64_t index,
     const auto round = book.begin_round();
     REQUIRE(round);
     return book.confirm(*round, index);
+}
+
+// Commits a change that the follower confirms at once, and says whether it has to wait.
+bool change_waits(LeaseBook& book, std::uint64_t index, BootTime now) {
+    book.applied(self, index, now);
+    book.awaited(now);
+    book.applied(follower, index, now);
+    return book.everywhere_through(now) < index;
+}
+
+// The edge asks twice a second. Returns how long it took to get a lease, or `limit`.
+Duration ask_until_granted(LeaseBook& book, BootTime& now, Duration limit = 1min) {
+    Duration waited{};
+    for (; waited < limit && !book.ask(edge, 7, now); waited += 500ms) now += 500ms;
+    return waited;
 }
 
 using Nodes = std::vector<NodeId>;
@@ -86,11 +101,11 @@ TEST_CASE("a change that each node shows is known everywhere at once") {
     LeaseBook book = long_leading();
     grant(book, follower, 10, start);
     grant(book, edge, 10, start);
-    book.applied(self, 11);
+    book.applied(self, 11, start);
     CHECK(book.everywhere_through(start) == 10);
-    book.applied(edge, 11);
+    book.applied(edge, 11, start);
     CHECK(book.reach(11, start) == Reach{start + lease_at_most, {follower}});
-    book.applied(follower, 12);
+    book.applied(follower, 12, start);
     CHECK(book.everywhere_through(start) == 11);
     CHECK(book.reach(11, start) == Reach{});
 }
@@ -99,8 +114,8 @@ TEST_CASE("a node that does not show a change is waited for until its lease is o
     LeaseBook book = long_leading();
     grant(book, follower, 10, start);
     grant(book, edge, 10, start + 300ms);
-    book.applied(self, 11);
-    book.applied(edge, 11);
+    book.applied(self, 11, start);
+    book.applied(edge, 11, start);
     CHECK(book.reach(11, start + 1s) == Reach{start + lease_at_most, {follower}});
     CHECK(book.ask(edge, 8, start + lease_at_most - 1ns));
     CHECK(book.everywhere_through(start + lease_at_most - 1ns) == 10);
@@ -110,7 +125,7 @@ TEST_CASE("a node that does not show a change is waited for until its lease is o
 TEST_CASE("later renewals do not lengthen the wait") {
     LeaseBook book = long_leading();
     grant(book, follower, 10, start);
-    book.applied(self, 11);
+    book.applied(self, 11, start);
     const Reach before = book.reach(11, start);
     CHECK(before.at_latest == start + lease_at_most);
 
@@ -127,7 +142,7 @@ TEST_CASE("an ask from before a change counts as below it until its round says o
     LeaseBook book = long_leading();
     REQUIRE(book.ask(follower, 1, start));
     const auto round = book.begin_round();
-    book.applied(self, 11);
+    book.applied(self, 11, start);
     CHECK(book.reach(11, start).at_latest == start + lease_at_most);
     CHECK(book.reach(10, start).at_latest == BootTime{});
     SECTION("it was committed when the round began") {
@@ -149,15 +164,15 @@ TEST_CASE("a change that this node does not show itself is known nowhere") {
 TEST_CASE("a new leader waits for the leases of earlier ones") {
     LeaseBook book(self, {});
     book.know(all, start);
-    book.applied(self, 10);
+    book.applied(self, 10, start);
     CHECK(book.everywhere_through(start) == 0);
     book.lead({self, follower, edge}, start);
     CHECK(book.reach(10, start) == Reach{start + lease_at_most, {follower, edge}});
     CHECK(book.everywhere_through(start + lease_at_most - 1ns) == 0);
     CHECK(book.everywhere_through(start + lease_at_most) == 10);
     // Not for who shows the change.
-    book.applied(follower, 10);
-    book.applied(edge, 10);
+    book.applied(follower, 10, start);
+    book.applied(edge, 10, start);
     CHECK(book.everywhere_through(start) == 10);
 }
 
@@ -165,7 +180,7 @@ TEST_CASE("a new leader waits for who was removed before, and may have a lease")
     constexpr NodeId removed{9};
     LeaseBook book(self, {});
     book.know({.voters = {self}, .learners = {}}, start);
-    book.applied(self, 10);
+    book.applied(self, 10, start);
     book.lead({self, removed}, start);
     CHECK(book.ask(self, 1, start));
     CHECK(book.reach(10, start) == Reach{start + lease_at_most, {removed}});
@@ -178,8 +193,8 @@ TEST_CASE("a node that was removed counts until its leases are over") {
     grant(book, edge, 10, start);
     grant(book, follower, 10, start);
     book.know({.voters = {self, follower}, .learners = {}}, start + 1s);
-    book.applied(self, 11);
-    book.applied(follower, 11);
+    book.applied(self, 11, start);
+    book.applied(follower, 11, start);
     CHECK(book.reach(11, start + 1s) == Reach{start + lease_at_most, {edge}});
     CHECK_FALSE(book.ask(edge, 8, start + 1s));
     CHECK(book.everywhere_through(start + lease_at_most - 1ns) == 10);
@@ -194,14 +209,14 @@ TEST_CASE("what a removed node has asked for is not granted any more") {
     const auto round = book.begin_round();
     book.know({.voters = {self, follower}, .learners = {}}, start);
     CHECK(book.confirm(round.value(), 10).empty());
-    book.applied(self, 11);
+    book.applied(self, 11, start);
     CHECK(book.everywhere_through(start) == 11);
 }
 
 TEST_CASE("a node that joins has no lease that anybody must wait for") {
     LeaseBook book = long_leading({.voters = {self}, .learners = {}});
     book.know(all, start);
-    book.applied(self, 11);
+    book.applied(self, 11, start);
     CHECK(book.everywhere_through(start) == 11);
     CHECK(book.reach(11, start) == Reach{BootTime{}, {follower, edge}});
 }
@@ -225,10 +240,10 @@ TEST_CASE("who leads no more still waits for the leases that it has granted") {
     LeaseBook book = long_leading();
     grant(book, follower, 10, start);
     REQUIRE(book.ask(edge, 2, start + 1s));
-    book.applied(self, 11);
+    book.applied(self, 11, start);
     book.follow();
     CHECK(book.reach(11, start + 1s) == Reach{start + lease_at_most, {follower, edge}});
-    book.applied(follower, 11);
+    book.applied(follower, 11, start);
     CHECK(book.reach(11, start + 1s) == Reach{start + lease_at_most, {edge}});
     CHECK(book.reach(11, start + lease_at_most) == Reach{BootTime{}, {edge}});
     // The next time that it leads, it knows nothing of the leases in between.
@@ -241,9 +256,9 @@ TEST_CASE("a node that has said more than it shows after a crash is not believed
     // and the next lease begins with all that was committed.
     LeaseBook book = long_leading();
     grant(book, follower, 10, start);
-    book.applied(self, 11);
-    book.applied(follower, 11);
-    book.applied(follower, 10);
+    book.applied(self, 11, start);
+    book.applied(follower, 11, start);
+    book.applied(follower, 10, start);
     CHECK(book.everywhere_through(start) == 11);
     CHECK(grant(book, follower, 11, start).front().index >= 11);
     CHECK(book.everywhere_through(start) == 11);
@@ -256,6 +271,84 @@ TEST_CASE("who asks without end is remembered within bounds, and served again la
     CHECK(taken == LeaseBook::leases_per_node_max);
     CHECK(book.ask(edge, 1, start));
     CHECK(book.ask(follower, 1, start + lease_at_most));
+}
+
+TEST_CASE("a returned lease delays nothing, but the lease of a later run does") {
+    LeaseBook book = long_leading();
+    grant(book, edge, 10, start);
+    REQUIRE(change_waits(book, 11, start));
+    for (const std::uint64_t other_run : {6U, 1'000'000U}) book.give_back(edge, other_run);
+    CHECK(book.everywhere_through(start) == 10);
+    book.give_back(edge, 8);
+    CHECK(book.everywhere_through(start) == 11);
+}
+
+TEST_CASE("a return covers the leases of earlier leaders, until the next election") {
+    LeaseBook book = long_leading();
+    book.lead({}, start);
+    book.give_back(edge, 7);
+    CHECK_FALSE(change_waits(book, 11, start));
+    book.lead({}, start);
+    CHECK(change_waits(book, 12, start));
+}
+
+TEST_CASE("a flapping edge delays one change") {
+    LeaseBook book = long_leading();
+    BootTime now = start;
+    int delayed = 0;
+    for (std::uint64_t index = 11; index < 50; ++index) {
+        ask_until_granted(book, now, 4s);
+        if (change_waits(book, index, now)) ++delayed;
+        now += 1'500ms;
+        book.applied(edge, index, now);
+    }
+    CHECK(delayed == 1);
+}
+
+TEST_CASE("a slow edge gets a lease after it has kept up, and a repeated delay takes longer") {
+    LeaseBook book = long_leading();
+    BootTime now = start;
+    std::uint64_t index = 10;
+    const auto probation_after_delay = [&] {
+        REQUIRE(book.ask(edge, 7, now));
+        REQUIRE(change_waits(book, ++index, now));
+        now += 3s;
+        book.applied(edge, index, now);
+        CHECK(book.is_slow(edge));
+        return ask_until_granted(book, now);
+    };
+    CHECK(probation_after_delay() == LeaseBook::first_probation);
+    CHECK(probation_after_delay() == LeaseBook::repeated_probation);
+    now += LeaseBook::repeated_within;
+    CHECK(probation_after_delay() == LeaseBook::first_probation);
+}
+
+TEST_CASE("an edge behind a slow link doesn't keep up just because nothing changes") {
+    LeaseBook book = long_leading();
+    book.measured(edge, 1'400ms, start);
+    grant(book, edge, 10, start);
+    REQUIRE(change_waits(book, 11, start));
+    CHECK_FALSE(book.ask(edge, 8, start + 500ms));
+    BootTime now = start + 1'400ms;
+    book.applied(edge, 11, now);
+    CHECK(ask_until_granted(book, now) == 1min);
+    book.measured(edge, 100ms, now);
+    CHECK(ask_until_granted(book, now) <= LeaseBook::first_probation);
+}
+
+TEST_CASE("only an edge that is to blame for a wait is slow") {
+    LeaseBook book = long_leading();
+    grant(book, edge, 10, start);
+    grant(book, follower, 10, start);
+    book.applied(self, 11, start);
+    SECTION("nobody waits") { book.applied(follower, 11, start); }
+    SECTION("all are late") { book.awaited(start); }
+    SECTION("a voter is late") {
+        book.awaited(start);
+        book.applied(edge, 11, start + 1s);
+    }
+    CHECK(book.ask(edge, 8, start + 2s));
+    CHECK(book.ask(follower, 8, start + 2s));
 }
 
 TEST_CASE("a lease is four election timeouts long, longer if so set, and never shorter") {

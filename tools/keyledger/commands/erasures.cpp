@@ -6,6 +6,7 @@
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -152,6 +153,22 @@ ExitCode show_new_erasure(const Api& api, const std::string& subject, const Json
     return has_erased ? shown : api.fail("nothing was erased", ExitCode::not_found);
 }
 
+// An erasure counts as finished without these edges, so the table alone would promise too much.
+ExitCode list_with_absent_edges(Api& api) {
+    std::set<std::string> edges;
+    const auto collect = [&edges](const JsonValue& erasure) {
+        for (const JsonValue& edge : items_at(erasure, "absentEdges"))
+            edges.insert(cell_text(edge.find("id")) + " at " + cell_text(edge.find("api")));
+    };
+    const ExitCode listed = api.list(std::string(erasures_path), {}, erasure_columns, collect);
+    for (const std::string& edge : edges)
+        api.fail("warning: edge " + edge +
+                     " is absent, and its disk may still hold erased data: start it, or wipe the "
+                     "disk and remove it from the cluster",
+                 ExitCode::success);
+    return listed;
+}
+
 }  // namespace
 
 ExitCode erase_person(Api& api) {
@@ -186,8 +203,7 @@ ExitCode erase_person(Api& api) {
 }
 
 ExitCode list_past_erasures(Api& api) {
-    if (!api.line().has("for-restore"))
-        return api.list(std::string(erasures_path), {}, erasure_columns);
+    if (!api.line().has("for-restore")) return list_with_absent_edges(api);
     const HttpCall call = api.call("GET", std::string(erasures_path) + "?format=list");
     if (api.prints_curl()) return api.print_curl(call);
     const HttpAnswer answer = api.ask_patiently(call);

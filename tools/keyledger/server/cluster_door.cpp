@@ -100,6 +100,8 @@ std::variant<Membership, std::string> membership_of(const JsonValue& document, s
     found.cluster_id = text_at(document, "clusterId");
     for (const JsonValue& node : items_at(document, "nodes")) {
         const std::uint64_t id = number_of(text_at(node, "id"));
+        // An edge may be far away or long gone, and has no signing key to give.
+        if (const JsonValue* edge = node.find("edge"); edge && edge->truth) continue;
         std::string peer = text_at(node, "peer");
         if (id != 0 && id != self && !peer.empty())
             found.members.push_back({NodeId{id}, std::move(peer)});
