@@ -28,11 +28,11 @@ CONFIG = "trusted_networks = []\ntrusted_proxies = []\n"
 CONSOLE = {"X-Keyledger-Console": "1", "Sec-Fetch-Site": "same-origin"}
 # Recorded in the background, or for reading.
 UNJUDGED_EVENTS = {"KeysUsed", "HistoryRead", "NoticeRaised", "DeliveriesStated"}
-KINDS = ("root", "admin", "session", "link", "portal", "ordinary", "anonymous")
+KINDS = ("root", "admin", "session", "link", "portal", "ordinary", "anonymous", "edge")
 # Seeds take turns, since a run goes deeper if it stays with one subject. `weights` are of KINDS.
 Focus = collections.namedtuple("Focus", "weights share_of_system")
-ON_CUSTOMERS = Focus((25, 16, 5, 1, 48, 2, 3), 0.08)
-ON_STAFF = Focus((14, 48, 20, 5, 8, 2, 3), 0.7)
+ON_CUSTOMERS = Focus((25, 16, 5, 1, 48, 2, 3, 1), 0.08)
+ON_STAFF = Focus((14, 48, 20, 5, 8, 2, 3, 2), 0.7)
 ATTEMPTS = 5
 HISTORY_MAX = 30
 CLOCK_MARGIN = 0.5  # how far the server's clock may be behind the test's
@@ -188,7 +188,7 @@ class Walk:
         eventually(has_arrived, what="the move of the clock")
 
     def _set_up(self):
-        """Two workspaces with opposite settings, and some random accounts and keys."""
+        """Two workspaces with opposite settings, an edge group, and random accounts and keys."""
         for slug, settings in (
             ("plain", {}),
             ("strict", {"emptyScopes": "all", "maxKeyLifetime": "20m"}),
@@ -196,6 +196,8 @@ class Walk:
             body = {"slug": slug, "name": slug, "prefix": slug, "environments": ENVIRONMENTS}
             request = Request(self.operations["createWorkspace"], {}, body | settings)
             yield from self._take_step(self.root, request)
+        body = {"name": "edges", "workspaces": ["plain"]}
+        yield from self._take_step(self.root, Request(self.operations["createEdgeGroup"], {}, body))
         for workspace in ("plain", "strict") * 2:
             yield from self._try(self.root, self.operations["createAccount"], workspace)
         for workspace in (SYSTEM, SYSTEM, "plain", "strict") * 4:
@@ -422,7 +424,7 @@ class Walk:
         versions = collections.Counter()
         for caller in self.model.callers[1:]:
             versions[caller.key] += 1
-            name = f"{versions[caller.key]} of {caller.key or 'the portal'}"
+            name = f"{versions[caller.key]} of {caller.key or 'the ' + caller.kind}"
             text = text.replace(caller.token, f"<token {name}>")
             text = text.replace(digest_of(caller.token), f"<digest {name}>")
         numbers = {key: f"key#{number}" for number, key in enumerate(self.model.keys, 1)}

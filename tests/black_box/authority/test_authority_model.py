@@ -45,7 +45,7 @@ class AuthorityModel(unittest.TestCase):
                 sum(count for (caller, _), count in counts.items() if caller == kind)
                 for counts in (coverage.requests, coverage.successes)
             )
-            share = 0.05 if kind == "anonymous" else 0.2
+            share = {"anonymous": 0.05, "edge": 0}.get(kind, 0.2)
             self.assertGreater(succeeded, share * sent, kind)
         on_customers = STEPS * sum(focus_of(seed) is ON_CUSTOMERS for seed in SEEDS)
         self.assertGreaterEqual(coverage.successes["portal", "createKey"], 0.01 * on_customers)

@@ -89,6 +89,8 @@ FAULTS = (
 def lose_cluster(world: World, features: list[Feature]) -> None:
     """Follows the runbook "An old backup was restored". Clients wait meanwhile, as it demands."""
     backup, erasures = world.directory / "backup", world.directory / "erasures"
+    for feature in features:
+        feature.before_backup()
     old = world.wait_for_leader()
     world.wait_until_applied()
     world.command("backup", "--to", backup, node=old)

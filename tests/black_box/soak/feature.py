@@ -24,6 +24,9 @@ class Feature:
     def act(self) -> None:
         """Uses the feature, while all others do and a fault happens. The clock doesn't jump."""
 
+    def before_backup(self) -> None:
+        """Waits for work under way, which the restore would otherwise lose."""
+
     def after_backup(self) -> None:
         """Makes changes that a restore will lose, and that the runbook must bring back."""
 

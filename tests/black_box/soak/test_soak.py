@@ -15,6 +15,7 @@ from harness.moved_clock import HOUR
 from soak import faults
 from soak.feature import Feature
 from soak.features.agreement import Agreement
+from soak.features.edges import LightEdges
 from soak.features.erasures import Erasures
 from soak.features.imports import Imports
 from soak.features.keys import KeyLife
@@ -40,6 +41,7 @@ FEATURES = (
     Charges,
     Portal,
     Proofs,
+    LightEdges,
 )
 CYCLES = budget(1, 5)
 

@@ -1,0 +1,173 @@
+#include "http/edge/usage_reporter.hpp"
+
+#include "ledger/base/log_value.hpp"
+#include "replication/edges/usage_report.hpp"
+#include "replication/net/ledger_coroutines.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <spdlog/logger.h>
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+namespace {
+
+// The deadline doubles after each timeout, so that a large request gets through a narrow link.
+constexpr Duration report_deadline_min = std::chrono::seconds(2);
+constexpr Duration report_deadline_max = std::chrono::seconds(32);
+constexpr Duration report_pause_min = std::chrono::milliseconds(50);
+constexpr Duration report_pause_max = std::chrono::seconds(1);
+
+boost::asio::awaitable<void> run_report_work(const std::function<void()>& work) {
+    work();
+    co_return;
+}
+
+}  // namespace
+
+UsageReporter::UsageReporter(Upstream& upstream, UseBatcher& uses, const EdgeIdentity& identity,
+                             const Clock& clock, Random& random, spdlog::logger& logger,
+                             ReportSettings settings)
+    : upstream_(upstream),
+      uses_(uses),
+      identity_(identity),
+      clock_(clock),
+      random_(random),
+      logger_(logger),
+      settings_(settings),
+      spool_(identity, logger, settings.spool_bytes_max),
+      reported_until_(clock.now()),
+      interval_(upstream.executor()),
+      pause_(upstream.executor()),
+      deadline_(upstream.executor()) {}
+
+void UsageReporter::start() {
+    is_started_ = is_reporting_ = true;
+    boost::asio::co_spawn(upstream_.executor(), report_regularly(), rethrow);
+}
+
+boost::asio::awaitable<bool> UsageReporter::stop() {
+    if (!is_started_) co_return uses_.checks_counted() == 0;
+    is_stopping_ = true;
+    interval_.cancel();
+    pause_.cancel();
+    deadline_.expires_after(settings_.stop_within);
+    while (is_reporting_ || is_delivering_) {
+        const auto woken = co_await deadline_.async_wait(as_tuple);
+        if (std::get<0>(woken)) continue;
+        deadline_.expires_at(std::chrono::steady_clock::time_point::max());
+        cancel_.cancel();
+        pause_.cancel();
+    }
+    // The worker is idle now.
+    if (spool_.is_empty()) co_return true;
+    logger_.warn("reports_left checks={}", unreported_checks());
+    co_return false;
+}
+
+std::uint64_t UsageReporter::unreported_checks() const {
+    // In this order, no check is settled that wasn't counted.
+    const std::uint64_t settled = spool_.settled_checks();
+    return uses_.checks_counted() - settled;
+}
+
+boost::asio::awaitable<void> UsageReporter::on_worker(const std::function<void()>& work) {
+    return boost::asio::co_spawn(worker_, run_report_work(work), boost::asio::use_awaitable);
+}
+
+boost::asio::awaitable<void> UsageReporter::report_regularly() {
+    const std::function<void()> open = [this] { spool_.open(); };
+    co_await on_worker(open);
+    bool is_last = false;
+    bool has_reports = false;
+    const std::function<void()> report = [&] {
+        // Without room, checks go on folding in memory, which grows only with the number of keys.
+        if ((spool_.save() && !spool_.is_full()) || is_last) make_reports();
+        has_reports = !spool_.is_empty();
+    };
+    while (!is_last) {
+        is_last = is_stopping_;
+        interval_.expires_after(settings_.interval);
+        co_await on_worker(report);
+        if (has_reports && !std::exchange(is_delivering_, true))
+            boost::asio::co_spawn(upstream_.executor(), deliver(), rethrow);
+        if (!is_stopping_) co_await interval_.async_wait(as_tuple);
+    }
+    is_reporting_ = false;
+    deadline_.cancel();
+}
+
+void UsageReporter::make_reports() {
+    // The clock is read first, so that the rows hold every check that was counted before `until`.
+    const Timestamp until = clock_.now();
+    const Timestamp from = std::min(std::exchange(reported_until_, until), until);
+    const std::vector<UseRow> rows = uses_.take();
+    // The ledger learns of a lost report from the number of the next one, even an empty one.
+    if (rows.empty() && !spool_.has_untold_loss()) return;
+    ReportHeader header{.edge = identity_.edge,
+                        .boot = identity_.boot,
+                        .number = next_number_,
+                        .from = from,
+                        .until = until};
+    spool_.add(encode_reports(rows, header, identity_.key, random_));
+    next_number_ = header.number;
+}
+
+// Runs until the spool is empty.
+boost::asio::awaitable<void> UsageReporter::deliver() {
+    Shipment shipment;
+    bool is_empty = false;
+    const std::function<void()> prepare = [&] {
+        shipment = spool_.next();
+        if (spool_.has_untold_loss()) make_reports();
+        is_empty = spool_.is_empty();
+    };
+    Duration pause = report_pause_min;
+    Duration deadline = report_deadline_min;
+    while (!cancel_.is_cancelled) {
+        co_await on_worker(prepare);
+        if (is_empty) break;
+        const auto began = std::chrono::steady_clock::now();
+        bool is_settled = false;
+        if (!shipment.body.empty()) is_settled = co_await send(shipment, deadline);
+        if (is_settled || cancel_.is_cancelled) {
+            pause = report_pause_min;
+            continue;
+        }
+        if (std::chrono::steady_clock::now() - began >= deadline)
+            deadline = std::min(2 * deadline, report_deadline_max);
+        pause_.expires_after(std::exchange(pause, std::min(2 * pause, report_pause_max)));
+        co_await pause_.async_wait(as_tuple);
+    }
+    is_delivering_ = false;
+    deadline_.cancel();
+}
+
+boost::asio::awaitable<bool> UsageReporter::send(const Shipment& shipment, Duration deadline) {
+    HttpCall request{.method = "POST",
+                     .target = "/v1/edge/usage",
+                     .headers = {},
+                     .body = shipment.body,
+                     .may_repeat = true};
+    request.headers.push_back({"Content-Type", "application/octet-stream"});
+    auto calling = upstream_.call(std::move(request), deadline, &cancel_);
+    const HttpAnswer answer = co_await std::move(calling);
+    // A 200 alone could come from a proxy's maintenance page.
+    const bool is_abandoned = answer.body == reports_abandoned;
+    if (answer.status != 200 || (answer.body != reports_recorded && !is_abandoned)) {
+        if (!answer.interrupted && !std::exchange(is_failing_, true))
+            logger_.warn("reports_delayed what={}", log_value(upstream_problem(answer)));
+        co_return false;
+    }
+    if (std::exchange(is_failing_, false)) logger_.info("reports_resumed");
+    if (is_abandoned) logger_.error("reports_abandoned boot={}", shipment.boot);
+    const std::uint64_t last =
+        is_abandoned ? std::numeric_limits<std::uint64_t>::max() : shipment.last_number;
+    const std::function<void()> settle = [&] { spool_.settle(shipment.boot, last); };
+    co_await on_worker(settle);
+    co_return true;
+}
+
+}}  // namespace keyledger::http

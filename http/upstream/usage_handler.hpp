@@ -1,0 +1,10 @@
+#pragma once
+// POST /v1/edge/usage: the leader records a light edge's reports.
+
+#include "http/door/admin_door.hpp"
+
+namespace keyledger { inline namespace http {
+
+boost::asio::awaitable<void> record_edge_usage(AdminDoor& door, Exchange& exchange);
+
+}}  // namespace keyledger::http

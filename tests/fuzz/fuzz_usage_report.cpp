@@ -1,0 +1,28 @@
+// Bytes that are taken for a usage report give the same rows when they are written and read again.
+
+#include "ledger/base/openssl_random.hpp"
+#include "replication/edges/usage_report.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    using namespace keyledger;
+    static const SignerKey key = SignerKey::generate("edge", system_random());
+    std::string_view bytes(reinterpret_cast<const char*>(data), size);
+    auto report = take_report(bytes);
+    const auto rows = report ? unpack_rows(*report) : std::nullopt;
+    if (!rows) return 0;
+
+    const std::string written = encode_reports(*rows, report->header, key, system_random());
+    std::string_view rest = written;
+    std::vector<UseRow> again;
+    while (const auto part = take_report(rest)) {
+        const auto more = unpack_rows(*part);
+        if (!more || !part->has_its_rows()) std::abort();
+        again.insert(again.end(), more->begin(), more->end());
+    }
+    if (!rest.empty() || again != *rows) std::abort();
+    return 0;
+}
