@@ -337,6 +337,11 @@ NoticeRaised 6
 DeliveriesStated 4 [EventSeq] [EventSeq]
 KeyCredited 1
 KeyRehashed 0 - -
+EdgeGroupSet 3 - - - OlderEdgeToken
+EdgeStarted 4 - - -
+EdgeStopped 3
+UsageReported 0 [ReportHeader]
+FeedSealed 1 [SealedFeed]
 Event 10 - - - - - Idempotency -
 Idempotency 0 - -
 OlderWebhookSecret 3
@@ -362,6 +367,9 @@ Environment 0 - - RateLimit
 ScopeEntry 0 - -
 ErrorDialect 0 - - [NamedText] [NamedText]
 NamedText 0 - -
+OlderEdgeToken 1 -
+ReportHeader 6 - - -
+SealedFeed 3 -
 """
 SHAPES = {
     name: (int(words), len(targets), [(i, to) for i, to in enumerate(targets) if to != "-"])

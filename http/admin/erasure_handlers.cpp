@@ -9,6 +9,7 @@
 #include "ledger/rules/node_formats.hpp"
 #include "projections/history/erasure_search.hpp"
 #include "projections/history/past_erasures.hpp"
+#include "replication/cluster/cluster.hpp"
 #include "replication/retention/values_eraser.hpp"
 
 #include <boost/asio/steady_timer.hpp>
@@ -37,6 +38,22 @@ constexpr std::size_t values_per_erasure_max = 50'000;
 // Keys that change while they are looked at are looked at again.
 constexpr int looks_max = 8;
 constexpr std::chrono::milliseconds look_delay{100};
+// Nodes report to each other every second.
+constexpr std::chrono::seconds edge_absent_after{3};
+
+using AbsentEdges = std::set<std::uint64_t>;
+
+// The full edges for which no erasure waits. Only the leader knows who is silent.
+AbsentEdges absent_edges(const Exchange& exchange) {
+    AbsentEdges absent;
+    if (!exchange.cluster) return absent;
+    for (const ClusterNode& node : exchange.cluster->status().nodes) {
+        if (node.edge && node.silent &&
+            node.since_contact.value_or(*node.silent) >= edge_absent_after)
+            absent.insert(static_cast<std::uint64_t>(node.node));
+    }
+    return absent;
+}
 
 std::vector<std::string> all_workspaces(const Tables& tables) {
     const ReadGuard reading = tables.read();
@@ -146,27 +163,48 @@ void write_erasing_node(JsonWriter& writer, std::uint64_t id, const std::string&
         .end_object();
 }
 
-bool is_finished(const Tables& tables, const PastErasure& erasure) {
+// The running light edges that got some of the values, and have not confirmed the erasure.
+std::vector<EdgeRun> awaited_light_edges(const Tables& tables, const PastErasure& erasure) {
+    const auto edges = tables.edges();
+    const auto is_part = [&](std::uint64_t seq) {
+        return seq >= erasure.seq && seq <= erasure.last;
+    };
+    std::vector<EdgeRun> awaited;
+    for (const auto& [edge, run] : edges->running)
+        if (std::ranges::any_of(run.erasures_due, is_part)) awaited.push_back(run);
+    return awaited;
+}
+
+bool is_finished(const Tables& tables, const PastErasure& erasure, const AbsentEdges& absent) {
+    if (!awaited_light_edges(tables, erasure).empty()) return false;
     const auto state = tables.retention();
     return std::ranges::all_of(
-        nodes_with_ledger(*tables.formats(), *tables.nodes()),
-        [&](std::uint64_t node) { return state->has_erased(node, erasure.last + 1); });
+        nodes_with_ledger(*tables.formats(), *tables.nodes()), [&](std::uint64_t node) {
+            return state->has_erased(node, erasure.last + 1) || absent.contains(node);
+        });
 }
 
 // Nodes that were removed from the cluster can't say any more what they have deleted.
-void write_nodes(JsonWriter& writer, const Tables& tables, const PastErasure& erasure) {
+void write_nodes(JsonWriter& writer, const Tables& tables, const PastErasure& erasure,
+                 const AbsentEdges& absent) {
     const auto members = tables.nodes();
     const auto state = tables.retention();
     const auto has_erased = [&](std::uint64_t node) {
         return state->has_erased(node, erasure.last + 1);
     };
-    writer.field("finished", is_finished(tables, erasure)).key("nodes").begin_array();
+    writer.field("finished", is_finished(tables, erasure, absent)).key("nodes").begin_array();
     for (const std::uint64_t node : nodes_with_ledger(*tables.formats(), *members)) {
         const auto member = members->find(node);
         write_erasing_node(writer, node,
                            member == members->end() ? std::string() : member->second.api,
                            has_erased(node) ? std::nullopt : std::optional(erasure.time));
     }
+    for (const EdgeRun& run : awaited_light_edges(tables, erasure))
+        write_erasing_node(writer, run.edge, run.name, erasure.time);
+    writer.end_array().key("absentEdges").begin_array();
+    for (const auto& [node, member] : *members)
+        if (absent.contains(node) && !member.removed && !has_erased(node))
+            write_erasing_node(writer, node, member.api, erasure.time);
     writer.end_array().key("removedNodes").begin_array();
     for (const auto& [node, member] : *members)
         if (member.removed && !has_erased(node))
@@ -175,11 +213,11 @@ void write_nodes(JsonWriter& writer, const Tables& tables, const PastErasure& er
 }
 
 void write_erasure(JsonWriter& writer, const Tables& tables, const PastErasure& erasure,
-                   const ErasureFindings* found = nullptr) {
+                   const AbsentEdges& absent, const ErasureFindings* found = nullptr) {
     writer.begin_object().field("seq", erasure.seq).field("time", erasure.time);
     write_erased_counts(writer, tables, erasure.times, erasure.values.size());
     writer.field("workingKeys", nullptr).field("revoked", erasure.revoked);
-    write_nodes(writer, tables, erasure);
+    write_nodes(writer, tables, erasure, absent);
     write_what_is_left(writer, found);
     writer.end_object();
 }
@@ -198,7 +236,7 @@ void answer_without_erasure(Exchange& exchange, const Tables& tables,
     write_erased_counts(writer, tables, times, found.values.size());
     writer.field("workingKeys", found.working_keys).field("revoked", 0);
     writer.field("finished", times.empty() && found.values.empty() && !must_repeat);
-    for (const char* const nobody : {"nodes", "removedNodes"})
+    for (const char* const nobody : {"nodes", "absentEdges", "removedNodes"})
         writer.key(std::string_view(nobody)).begin_array().end_array();
     write_what_is_left(writer, &found);
     writer.end_object();
@@ -224,8 +262,10 @@ asio::awaitable<void> answer_erasure(const AdminDoor& door, Exchange& exchange, 
     }
     std::string body;
     JsonWriter writer(body);
-    write_erasure(writer, door.tables(), *erasure, found);
-    answer_json(exchange, is_finished(door.tables(), *erasure) ? 200 : unfinished, std::move(body));
+    const AbsentEdges absent = absent_edges(exchange);
+    write_erasure(writer, door.tables(), *erasure, absent, found);
+    const int status = is_finished(door.tables(), *erasure, absent) ? 200 : unfinished;
+    answer_json(exchange, status, std::move(body));
 }
 
 // A preview erases nothing that could be repeated, but takes the same headers.
@@ -314,11 +354,13 @@ asio::awaitable<void> list_erasures(AdminDoor& door, Exchange& exchange) {
         answer_text(exchange, std::move(body));
         co_return;
     }
+    const AbsentEdges absent = absent_edges(exchange);
     const auto read = [&] {
         JsonWriter writer(body);
         const auto erasures = erasures_of(door.history(), page.position, page.limit);
         writer.begin_object().key("items").begin_array();
-        for (const PastErasure& erasure : erasures) write_erasure(writer, door.tables(), erasure);
+        for (const PastErasure& erasure : erasures)
+            write_erasure(writer, door.tables(), erasure, absent);
         writer.end_array();
         const bool may_have_more = erasures.size() == page.limit;
         write_next_cursor(writer,

@@ -24,10 +24,9 @@ bool EventFormat::identify_ledger(const History& history) {
 
 bool EventFormat::append(std::string& out, PastEvent past, const RowFilter& shows_row) const {
     EventBody& body = past.event.body;
-    // Leases only account for allowed checks, and can be as frequent.
-    const bool is_lease =
-        std::holds_alternative<QuotaLeased>(body) || std::holds_alternative<QuotaReturned>(body);
-    if (is_lease && checks != ShownChecks::all) return false;
+    // Leases and the reports of edges only account for checks, and can be as frequent.
+    const bool is_accounting = key_of_lease(body) || std::holds_alternative<UsageReported>(body);
+    if (is_accounting && checks != ShownChecks::all) return false;
     // Hidden rows leave the event itself, so that no format can count them in its sums.
     if (auto* used = std::get_if<KeysUsed>(&body)) {
         if (checks == ShownChecks::none) return false;

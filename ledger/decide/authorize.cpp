@@ -24,7 +24,8 @@ struct Demand {
 template <
     OneOf<OpenSession, UseKey, RecordUses, RecordStart, RecordStop, RecordHistoryReads,
           SealStreamHeads, RotateLogKey, RecordTablesDigest, LeaseQuota, ReturnQuota,
-          SummarizeUsage, RemoveDetails, FinishErasure, RaiseNotices, StateDeliveries, RehashKeys>
+          SummarizeUsage, RemoveDetails, FinishErasure, RaiseNotices, StateDeliveries, RehashKeys,
+          StartEdge, StopEdge, RecordEdgeUses, SealFeeds>
         C>
 Demand no_scope_allows(const C&) {
     return {};
@@ -51,7 +52,8 @@ Demand demand_of(const Command& command) {
             else if constexpr (OneOf<C, ChangeWebhook, RemoveWebhook>)
                 return {{workspaces}};
             else if constexpr (OneOf<C, AddNode, RemoveNode, SetRetention, ConfirmArchive,
-                                     EraseValues>)
+                                     EraseValues, CreateEdgeGroup, ChangeEdgeGroup,
+                                     RemoveEdgeGroup, ForgetEdge>)
                 return {{cluster}, system_slug};
             else
                 return no_scope_allows(c);
@@ -143,6 +145,18 @@ Result<void> authorize_admin_key(const Circumstances& given, const Draft& event)
     return require_own_restrictions(authority, after, changed != nullptr);
 }
 
+// A group's token reads keys, workspaces and their events, and spends quotas. A caller that gets a
+// token, or lets an existing one reach more, must be allowed to do all of that itself.
+Result<void> authorize_edge_group(const Circumstances& given, const EdgeGroupSet& set) {
+    const EdgeGroup* before = given.state.edges().find_group(set.group);
+    const bool gives_no_more = before && before->token == set.token &&
+                               (set.disclose & ~before->disclose) == 0 &&
+                               std::ranges::includes(before->workspaces, set.workspaces);
+    if (set.removes() || gives_no_more) return {};
+    return require_own_scopes(*given.authority,
+                              {"keys:read", "keys:verify", "workspaces:read", "events:read"}, "");
+}
+
 Result<void> authorize_event(const Circumstances& given, const Draft& event) {
     const Authority& authority = *given.authority;
     const Command& command = given.submission.command;
@@ -152,6 +166,8 @@ Result<void> authorize_event(const Circumstances& given, const Draft& event) {
     const auto* leak = std::get_if<RevokeDigests>(&command);
     if (leak && leak->shown == Shown::tokens && authority.reaches(event.workspace)) return {};
     if (!signs_in_or_out(authority, command)) TRY(require_workspace(authority, event.workspace));
+    if (const auto* set = std::get_if<EdgeGroupSet>(&event.body))
+        return authorize_edge_group(given, *set);
     if (event.workspace != system_slug || event.stream.kind != StreamKind::key) return {};
     return authorize_admin_key(given, event);
 }

@@ -2,10 +2,12 @@
 
 #include "ledger/base/unicode.hpp"
 #include "ledger/decide/authorize.hpp"
+#include "ledger/decide/decide_edges.hpp"
 #include "ledger/decide/decide_erasures.hpp"
 #include "ledger/decide/decide_keys.hpp"
 #include "ledger/decide/decide_nodes.hpp"
 #include "ledger/decide/decide_quotas.hpp"
+#include "ledger/decide/decide_reports.hpp"
 #include "ledger/decide/decide_retention.hpp"
 #include "ledger/decide/decide_sessions.hpp"
 #include "ledger/decide/decide_uses.hpp"
@@ -40,6 +42,10 @@ Result<Decision> decision_on(const Circumstances&, const RecordHistoryReads& com
 
 Result<Decision> decision_on(const Circumstances&, const SealStreamHeads& command) {
     return stated(command.heads);
+}
+
+Result<Decision> decision_on(const Circumstances&, const SealFeeds& command) {
+    return stated(command.sealed);
 }
 
 Result<Decision> decision_on(const Circumstances&, const RecordTablesDigest& command) {

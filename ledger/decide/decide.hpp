@@ -2,6 +2,7 @@
 // Turns a command into the events it causes, or refuses it.
 
 #include "ledger/rules/command.hpp"
+#include "ledger/rules/edges.hpp"
 #include "ledger/rules/event.hpp"
 #include "ledger/rules/judge.hpp"
 #include "ledger/rules/member_node.hpp"
@@ -33,6 +34,11 @@ public:
     virtual const WorkspaceState* workspace(std::string_view slug) const = 0;
     // The key that has a secret of that digest, or had one and has forgotten it; null if none.
     virtual const KeyState* key_of_digest(const Digest& digest) const = 0;
+    // Empty if there is no such key.
+    virtual std::string_view workspace_of_key(const KeyId& id) const {
+        const KeyState* state = key(id);
+        return state ? std::string_view(state->workspace) : std::string_view();
+    }
     virtual KeyUse use(const KeyId& id) const = 0;
     // The uses of these keys are asked for next, in this order: whoever must wait for each may
     // begin with the first uses_expected_at_once.
@@ -66,6 +72,10 @@ public:
     virtual const QuotaLeases& quota_leases(const KeyId& id) const = 0;
     virtual const RetentionState& retention() const = 0;
     virtual const Webhooks& webhooks() const = 0;
+    // last_flush() and last_run() also answer for these edges.
+    virtual const Edges& edges() const = 0;
+    // Zero unless the run is running or interrupted.
+    virtual EdgeProgress edge_progress(const EdgeRunId& run) const = 0;
     // Whether the key's rate window has room at `now`; and takes one place in it if it has. The
     // window is shared with checks that need no event, so that room seen may be gone when it is
     // taken.

@@ -103,6 +103,9 @@ Result<Decision> decision_on(const Circumstances& given, const FinishErasure& co
     const RetentionState& now = given.state.retention();
     const auto& [node, until] = command.finished;
     if (now.has_erased(node, until) || until > now.erased_until) return Decision{};
+    if (const EdgeRun* run = given.state.edges().newest_run(node)) {
+        if (run->erasures_due.empty() || run->erasures_due.front() >= until) return Decision{};
+    }
     Decision decision;
     decision.events.push_back(on_ledger_stream(command.finished));
     return decision;

@@ -9,6 +9,9 @@ namespace keyledger { inline namespace ledger {
 
 // A thread may have counted a use a little after a later one, but not so long after it.
 inline constexpr Duration counted_late_max = std::chrono::seconds(1);
+// A node or light edge that is removed while it runs answers until its lease ends, and those uses
+// are lost. This is four of the longest election timeouts, plus 1 % because clocks differ.
+inline constexpr Duration answers_on_max = std::chrono::milliseconds(40'400);
 
 Result<Decision> decision_on(const Circumstances& given, const AddNode& command);
 // A node that has not said that it stopped takes uses with it: a gap says so.

@@ -8,6 +8,8 @@ namespace keyledger { inline namespace ledger {
 namespace {
 
 constexpr std::size_t stated_run_bytes = 32;
+static_assert((member_nodes_max + running_edges_max + interrupted_runs_max) * stated_run_bytes <=
+              summary_part_bytes_max);
 
 bool is_kept_long_enough(Duration kept) {
     return kept == Duration{} || kept >= details_kept_min;
@@ -30,6 +32,12 @@ std::vector<StatedRun> newest_runs(const LedgerView& state) {
                         .last_flush = state.last_flush(node, run->boot),
                         .last_counted = run->last_counted});
     }
+    const auto add_edge = [&](const EdgeRun& run) {
+        const auto [last_report, last_counted] = state.edge_progress(run.id());
+        if (last_report > 0) runs.push_back({run.edge, run.boot, last_report, last_counted});
+    };
+    for (const auto& [edge, run] : state.edges().running) add_edge(run);
+    for (const auto& [id, run] : state.edges().ended) add_edge(run);
     return runs;
 }
 
@@ -67,8 +75,10 @@ Result<Decision> decision_on(const Circumstances& given, const SummarizeUsage& c
         if (bytes > summary_part_bytes_max) break;
         ++fitting;
     }
-    // Only with leases or starts of many hundred nodes. Without a summary nothing is removed.
-    if (fitting == 0 && bytes > summary_part_bytes_max) return Decision{};
+    // The runs may fill the first part. If a key's leases alone are too many, there is no summary,
+    // and nothing is removed.
+    if (fitting == 0 && !part.rows.empty() && stated_bytes(part.rows[0]) > summary_part_bytes_max)
+        return Decision{};
     if (fitting < part.rows.size()) {
         part.next = command.places[fitting];
         part.rows.resize(fitting);

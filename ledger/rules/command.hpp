@@ -130,6 +130,7 @@ struct UseKey {
     std::uint64_t cost = 1;
     std::optional<Idempotency> idempotency{};  // for the submission
     std::string origin{};                      // of the web page; empty: none
+    std::string repeat_name{};  // the token's digest and the Idempotency-Key, which give the slot
 };
 
 // Takes what work has cost from the key's quota and its account's, below zero if need be.
@@ -272,6 +273,46 @@ struct StateDeliveries {
     DeliveriesStated deliveries;
 };
 
+// `workspaces` may come in any order, here and in ChangeEdgeGroup.
+struct CreateEdgeGroup {
+    EdgeGroupSet group;
+};
+// Members that are not given stay as they are.
+struct ChangeEdgeGroup {
+    EdgeGroupId group;
+    std::optional<std::string> name{};
+    std::optional<std::vector<std::string>> workspaces{};
+    std::optional<std::uint32_t> disclose{};
+    std::optional<Digest> token{};
+    Duration grace{};  // for the token that `token` replaces
+};
+// Also ends the runs of its edges, each with a UsageGap.
+struct RemoveEdgeGroup {
+    EdgeGroupId group;
+};
+
+// Ends an earlier run of the edge with a UsageGap. A repeat does nothing.
+struct StartEdge {
+    EdgeStarted start;
+};
+// The ledger has all reports of the run. This and ForgetEdge do nothing unless the run is running.
+struct StopEdge {
+    std::uint64_t edge = 0, boot = 0;
+};
+// Ends the run with a UsageGap. Its late reports still count.
+struct ForgetEdge {
+    std::uint64_t edge = 0, boot = 0;
+};
+// One report of an edge, which arrived with the token of `group`.
+struct RecordEdgeUses {
+    EdgeGroupId group;
+    ReportHeader header;
+    std::vector<UseRow> rows;
+};
+struct SealFeeds {
+    FeedSealed sealed;
+};
+
 using AnyCommand =
     std::variant<CreateWorkspace, ChangeWorkspace, CreateKey, ImportKeys, ScopeKey, ChangeKey,
                  RotateKey, RetireSecrets, SuspendKey, ResumeKey, RevokeKey, RevokeKeys,
@@ -279,7 +320,9 @@ using AnyCommand =
                  SealStreamHeads, RotateLogKey, RecordTablesDigest, AddNode, RemoveNode, LeaseQuota,
                  ReturnQuota, SetRetention, SummarizeUsage, RemoveDetails, ConfirmArchive,
                  EraseValues, FinishErasure, CreateWebhook, ChangeWebhook, RemoveWebhook,
-                 RaiseNotices, StateDeliveries, ChargeKey, CreditKey, OpenSession, RehashKeys>;
+                 RaiseNotices, StateDeliveries, ChargeKey, CreditKey, OpenSession, RehashKeys,
+                 CreateEdgeGroup, ChangeEdgeGroup, RemoveEdgeGroup, StartEdge, StopEdge, ForgetEdge,
+                 RecordEdgeUses, SealFeeds>;
 
 // Copied and destroyed in command.cpp, for the reason that EventBody has.
 struct Command : AnyCommand {

@@ -32,7 +32,7 @@ std::span<const NotErased> not_erased() {
         {"exports", "exports and reports that were already made"},
         {"allowed_origins", "the allowed origins of keys"},
         {"read_filters", "scopes, resources and origins in recorded reads of the history"},
-        {"operator_labels", "labels of archives, and names and addresses of nodes"},
+        {"operator_labels", "labels of archives and edge groups, and names and addresses of nodes"},
         {"shared_accounts", "accounts that others share, apart from texts that name the person"},
         {"values_in_use", "other owners, their current metadata, and current webhook URLs"},
         {"other_spellings", "texts in other records that name the person in another way"},

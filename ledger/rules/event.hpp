@@ -3,6 +3,7 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/time.hpp"
+#include "ledger/rules/edge_facts.hpp"
 #include "ledger/rules/event_kind.hpp"
 #include "ledger/rules/held_units.hpp"
 #include "ledger/rules/key_state.hpp"
@@ -312,7 +313,8 @@ using AnyFact =
                  LedgerStopped, HistoryRead, StreamHeadsSealed, LogKeyRotated, TablesDigest,
                  NodeAdded, NodeRemoved, QuotaLeased, QuotaReturned, RetentionSet, UsageSummarized,
                  DetailsRemoved, EventsArchived, ValuesErased, ErasureFinished, WebhookSet,
-                 NoticeRaised, DeliveriesStated, KeyCredited, KeyRehashed, EventRemoved>;
+                 NoticeRaised, DeliveriesStated, KeyCredited, KeyRehashed, EdgeGroupSet,
+                 EdgeStarted, EdgeStopped, UsageReported, FeedSealed, EventRemoved>;
 // All but EventRemoved, the last one.
 inline constexpr std::size_t stored_kinds = std::variant_size_v<AnyFact> - 1;
 

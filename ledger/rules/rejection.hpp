@@ -53,6 +53,15 @@ enum class Refusal : std::uint8_t {
     owner_suspended,    // a customer gets no new key while one of theirs is suspended
     quota_not_shared,   // a customer's new key would add to their quota
     disk_low,            // nothing new is created on a disk that is nearly full
+    edge_group_not_found,
+    edge_group_name_taken,
+    edge_group_has_system,
+    too_many_edge_groups,
+    too_many_edges,
+    edge_not_found,
+    edge_not_silent,
+    edge_run_ended,  // or is unknown: the edge must start a new run, with a larger boot
+    edge_refused,    // its number is taken, or what it says is malformed or outside its group
 };
 
 struct Rejection {

@@ -75,6 +75,11 @@ struct Event {
     keyCredited @48 :KeyCredited;
     # Since format 4.
     keyRehashed @49 :KeyRehashed;
+    edgeGroupSet @50 :EdgeGroupSet;
+    edgeStarted @51 :EdgeStarted;
+    edgeStopped @52 :EdgeStopped;
+    usageReported @53 :UsageReported;
+    feedSealed @54 :FeedSealed;
   }
 }
 
@@ -481,4 +486,66 @@ struct ErrorDialect {
 struct NamedText {
   name @0 :Text;
   text @1 :Text;
+}
+
+# Light edges, since format 4.
+
+struct EdgeGroupSet {
+  idHigh @0 :UInt64;
+  idLow @1 :UInt64;
+  disclose @2 :UInt64;  # bit 1 << Setting, ledger/rules/key_fields.hpp
+  name @3 :Text;
+  workspaces @4 :List(Text);  # null if the group is removed
+  token @5 :Data;             # a digest
+  olderToken @6 :OlderEdgeToken;
+}
+
+struct OlderEdgeToken {
+  validUntil @0 :Int64;
+  digest @1 :Data;
+}
+
+struct EdgeStarted {
+  edge @0 :UInt64;
+  boot @1 :UInt64;
+  groupHigh @2 :UInt64;
+  groupLow @3 :UInt64;
+  publicKey @4 :Data;  # Ed25519, stored like a digest
+  name @5 :Text;
+  version @6 :Text;
+}
+
+struct EdgeStopped {
+  edge @0 :UInt64;
+  boot @1 :UInt64;
+  clean @2 :UInt64;  # 0 or 1
+}
+
+struct UsageReported {
+  reports @0 :List(ReportHeader);
+}
+
+struct ReportHeader {
+  edge @0 :UInt64;  # never 0
+  boot @1 :UInt64;
+  number @2 :UInt64;
+  from @3 :Int64;
+  until @4 :Int64;
+  checks @5 :UInt64;
+  rows @6 :Data;  # a digest
+  # The two halves of the Ed25519 signature, each stored like a digest.
+  signatureR @7 :Data;
+  signatureS @8 :Data;
+}
+
+struct FeedSealed {
+  atSeq @0 :UInt64;
+  heads @1 :List(SealedFeed);
+}
+
+struct SealedFeed {
+  groupHigh @0 :UInt64;
+  groupLow @1 :UInt64;
+  seq @2 :UInt64;  # never 0
+  hash @3 :Data;
 }

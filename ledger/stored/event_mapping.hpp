@@ -23,6 +23,8 @@
 
 #include <ledger/stored/event_layout.hpp>
 
+#include <array>
+#include <bit>
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -458,6 +460,55 @@ bool map(auto io, schema::DeliveriesStated field, Of<DeliveriesStated> auto& fac
 bool map(auto io, schema::EventSeq field, Of<std::uint64_t> auto& seq) {
     std::uint64_t next = seq + 1;
     return io(field.next(next)) && next != 0 && derive(seq, next - 1);
+}
+
+// Light edges.
+
+bool map(auto io, schema::EdgeGroupSet field, Of<EdgeGroupSet> auto& fact) {
+    auto& [group, name, workspaces, disclose, token, older_token] = fact;
+    return io(field.id(group.uuid), field.disclose(disclose), field.name(name),
+              field.workspaces(workspaces), field.token(token), field.older_token(older_token));
+}
+
+bool map(auto io, schema::OlderEdgeToken field, Of<OlderEdgeToken> auto& token) {
+    auto& [digest, valid_until] = token;
+    return io(field.valid_until(valid_until), field.digest(digest));
+}
+
+bool map(auto io, schema::EdgeStarted field, Of<EdgeStarted> auto& fact) {
+    auto& [edge, boot, group, public_key, name, version] = fact;
+    return io(field.edge(edge), field.boot(boot), field.group(group.uuid),
+              field.public_key(public_key), field.name(name), field.version(version));
+}
+
+bool map(auto io, schema::EdgeStopped field, Of<EdgeStopped> auto& fact) {
+    auto& [edge, boot, clean] = fact;
+    return io(field.edge(edge), field.boot(boot), field.clean(clean));
+}
+
+bool map(auto io, schema::UsageReported field, Of<UsageReported> auto& fact) {
+    auto& [reports] = fact;
+    return io(field.reports(reports));
+}
+
+bool map(auto io, schema::ReportHeader field, Of<ReportHeader> auto& report) {
+    auto& [edge, boot, number, from, until, checks, rows, signature] = report;
+    auto halves = std::bit_cast<std::array<Digest, 2>>(signature);
+    return io(field.edge(edge), field.boot(boot), field.number(number), field.from(from),
+              field.until(until), field.checks(checks), field.rows(rows),
+              field.signature_r(halves[0]), field.signature_s(halves[1])) &&
+           derive(signature, std::bit_cast<EdgeSignature>(halves)) && edge != 0;
+}
+
+bool map(auto io, schema::FeedSealed field, Of<FeedSealed> auto& fact) {
+    auto& [at_seq, heads] = fact;
+    return io(field.at_seq(at_seq), field.heads(heads));
+}
+
+bool map(auto io, schema::SealedFeed field, Of<SealedFeed> auto& feed) {
+    auto& [group, head] = feed;
+    auto& [seq, hash] = head;
+    return io(field.group(group.uuid), field.seq(seq), field.hash(hash)) && seq != 0;
 }
 
 }}}  // namespace keyledger::ledger::wire

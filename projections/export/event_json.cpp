@@ -3,6 +3,7 @@
 #include "ledger/rules/overloaded.hpp"
 #include "ledger/stored/personal.hpp"
 #include "ledger/values/old_hash.hpp"
+#include "projections/export/edge_json.hpp"
 #include "projections/export/notice_json.hpp"
 #include "projections/export/value_json.hpp"
 
@@ -267,6 +268,11 @@ private:
 
     void members(const NoticeRaised& raised) { write_notice_members(writer_, raised); }
     void members(const DeliveriesStated& stated) { write_delivery_members(writer_, stated); }
+
+    template <OneOf<EdgeGroupSet, EdgeStarted, EdgeStopped, UsageReported, FeedSealed> Fact>
+    void members(const Fact& fact) {
+        write_edge_members(writer_, fact);
+    }
 
     void members(const EventRemoved&) {}
 

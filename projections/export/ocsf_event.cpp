@@ -68,7 +68,8 @@ Activity activity_of(const EventBody& body) {
             [](const OneOf<UsageGap, StreamHeadsSealed, LogKeyRotated, TablesDigest, NodeAdded,
                            NodeRemoved, QuotaLeased, QuotaReturned, RetentionSet, UsageSummarized,
                            EventsArchived, ErasureFinished, WebhookSet, NoticeRaised,
-                           DeliveriesStated, EventRemoved> auto&) { return log_stated; },
+                           DeliveriesStated, EdgeGroupSet, EdgeStarted, EdgeStopped, UsageReported,
+                           FeedSealed, EventRemoved> auto&) { return log_stated; },
         },
         body);
 }

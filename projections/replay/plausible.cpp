@@ -1,5 +1,6 @@
 #include "projections/replay/plausible.hpp"
 
+#include "ledger/rules/edges.hpp"
 #include "ledger/rules/overloaded.hpp"
 #include "ledger/rules/quota.hpp"
 #include "ledger/values/calendar.hpp"
@@ -109,12 +110,20 @@ bool is_plausible(const Event& event) {
                 return e.uses >= Duration{} && e.uses <= duration_max && e.reads >= Duration{} &&
                        e.reads <= duration_max;
             },
+            [](const EdgeGroupSet& e) {
+                return is_well_formed(e) && (!e.older_token || is_past(e.older_token->valid_until));
+            },
+            [](const EdgeStarted& e) { return is_well_formed(e); },
+            [](const UsageReported& e) {
+                return std::ranges::all_of(e.reports, [](const ReportHeader& report) {
+                    return is_well_formed(report);
+                });
+            },
             [](const OneOf<KeyScoped, KeySuspended, KeyResumed, KeyRevoked, LedgerStarted,
                            LedgerStopped, StreamHeadsSealed, LogKeyRotated, TablesDigest, NodeAdded,
                            NodeRemoved, QuotaReturned, EventsArchived, ValuesErased,
-                           ErasureFinished, WebhookSet, DeliveriesStated, EventRemoved> auto&) {
-                return true;
-            },
+                           ErasureFinished, WebhookSet, DeliveriesStated, EdgeStopped, FeedSealed,
+                           EventRemoved> auto&) { return true; },
         },
         event.body);
 }

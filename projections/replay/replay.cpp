@@ -64,6 +64,12 @@ std::optional<std::string> wrong_with_names(const Tables& tables, const Event& e
     } else if (const auto* erased = std::get_if<ValuesErased>(&event.body)) {
         for (const ErasedKey& one : erased->keys)
             if (!tables.find_key(one.key)) return "erases values of a key that does not exist";
+    } else if (const auto* set = std::get_if<EdgeGroupSet>(&event.body)) {
+        for (const std::string& slug : set->workspaces)
+            if (!tables.find_workspace(slug)) return "names a workspace that does not exist";
+    } else if (const auto* started = std::get_if<EdgeStarted>(&event.body)) {
+        if (!tables.edges()->find_group(started->group))
+            return "names an edge group that does not exist";
     } else if (const KeyId* leased = key_of_lease(event.body)) {
         if (!tables.find_key(*leased)) return "leases quota units of a key that does not exist";
     }

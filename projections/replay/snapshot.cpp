@@ -3,7 +3,9 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/random.hpp"
 #include "projections/replay/pieces_ahead.hpp"
+#include "projections/replay/snapshot_edges.hpp"
 #include "projections/replay/snapshot_rows.hpp"
+#include "projections/tables/feed_record.hpp"
 #include "projections/tables/record_codec.hpp"
 
 #include <algorithm>
@@ -310,6 +312,8 @@ std::string base_chunk(const Tables::Base& base) {
     append_formats(chunk, base.formats);
     append_leases(chunk, base.quota_leases);
     append_retention(chunk, base.retention);
+    append_edges(chunk, base.edges);
+    append_feed_heads(chunk, base.feeds);
     append_number(chunk, static_cast<std::uint64_t>(base.missing));
     append_number(chunk, base.summary_mismatches);
     append_number(chunk, base.keys);
@@ -349,6 +353,8 @@ std::optional<Tables::Base> read_base_chunk(std::string_view chunk) {
     load_formats(reader, base.formats);
     load_leases(reader, base.quota_leases);
     load_retention(reader, base.retention);
+    base.edges = read_edges(reader);
+    base.feeds = read_feed_heads(reader);
     base.missing = MissingDetails{static_cast<std::uint8_t>(reader.number(2))};
     base.summary_mismatches = reader.number();
     base.keys = reader.number(base.next_seq);  // each was created by an event

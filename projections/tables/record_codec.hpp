@@ -18,7 +18,7 @@
 
 namespace keyledger { inline namespace projections {
 
-inline constexpr std::uint32_t record_format_version = 12;
+inline constexpr std::uint32_t record_format_version = 13;
 
 // All of a key but its erasable values, whose commitments its head covers: for the tables' digest.
 void append_facts(std::string& out, const KeyState& key);

@@ -47,6 +47,9 @@ void PendingView::clear() {
     formats_ = tables_.formats();
     retention_ = tables_.retention();
     webhooks_ = tables_.webhooks();
+    edges_ = tables_.edges();
+    edge_progress_.clear();
+    stopped_edges_.clear();
     log_key_ = tables_.log_key();
     next_seq_ = tables_.next_seq();
     ledger_time_ = tables_.ledger_time();
@@ -86,6 +89,33 @@ void PendingView::on_webhook(const Envelope& envelope, const WebhookSet& set) {
     auto webhooks = std::make_shared<Webhooks>(*webhooks_);
     evolve(*webhooks, envelope, set);
     webhooks_ = std::move(webhooks);
+}
+
+void PendingView::on_edges(const Envelope& envelope, const auto& fact) {
+    auto edges = std::make_shared<Edges>(*edges_);
+    evolve(*edges, envelope, fact);
+    edges_ = std::move(edges);
+    if constexpr (std::is_same_v<decltype(fact), const EdgeStopped&>) {
+        evolve(leases_, fact);
+        stopped_edges_.insert(fact.edge);
+    }
+}
+
+void PendingView::on_reports(const Envelope& envelope, const UsageReported& reported) {
+    for (const ReportHeader& report : reported.reports) {
+        const EdgeRunId run{report.edge, report.boot};
+        evolve(edge_progress_.try_emplace(run, edge_progress(run)).first->second, envelope, report);
+    }
+}
+
+void PendingView::on_retention(const Envelope& envelope, const auto& fact) {
+    if constexpr (std::is_same_v<decltype(fact), const ValuesErased&>) on_erasure(fact);
+    if constexpr (std::is_same_v<decltype(fact), const ErasureFinished&>) {
+        if (edges_->running.contains(fact.node)) return on_edges(envelope, fact);
+    }
+    auto retention = std::make_shared<RetentionState>(*retention_);
+    evolve(*retention, envelope, fact);
+    retention_ = std::move(retention);
 }
 
 void PendingView::on_run(const Event& event) {
@@ -177,17 +207,14 @@ void PendingView::apply(const Event& event, const Digest& leaf) {
                    },
                    [&](const LogKeyRotated& e) { log_key_ = e.after; },
                    [&](const WebhookSet& e) { on_webhook(envelope, e); },
-                   [&](const OfRetention auto& e) {
-                       if constexpr (std::is_same_v<decltype(e), const ValuesErased&>)
-                           on_erasure(e);
-                       auto retention = std::make_shared<RetentionState>(*retention_);
-                       evolve(*retention, envelope, e);
-                       retention_ = std::move(retention);
-                   },
+                   [&](const OfEdges auto& e) { on_edges(envelope, e); },
+                   [&](const UsageReported& e) { on_reports(envelope, e); },
+                   [&](const OfRetention auto& e) { on_retention(envelope, e); },
                    [&](const OfOneKey auto& e) { on_key(e); },
                    // These change no key and no workspace.
                    [](const OneOf<UsageGap, HistoryRead, StreamHeadsSealed, TablesDigest,
-                                  NoticeRaised, DeliveriesStated, EventRemoved> auto&) {},
+                                  NoticeRaised, DeliveriesStated, FeedSealed,
+                                  EventRemoved> auto&) {},
                },
                event.body);
     advance(event, leaf);
@@ -258,6 +285,11 @@ const KeyState* PendingView::key_of_digest(const Digest& digest) const {
     return entry ? key(entry->id) : nullptr;
 }
 
+std::string_view PendingView::workspace_of_key(const KeyId& id) const {
+    const KeyEntry* entry = tables_.find_key(id);
+    return entry ? std::string_view(entry->workspace.slug) : LedgerView::workspace_of_key(id);
+}
+
 KeyUse PendingView::use(const KeyId& id) const {
     const auto found = uses_.find(id);
     KeyUse use = found != uses_.end() ? found->second : tables_.find_key(id)->use();
@@ -272,7 +304,12 @@ void PendingView::expect_uses(std::span<const UseRow> rows) const {
 
 const QuotaLeases& PendingView::quota_leases(const KeyId& id) const {
     const auto found = leases_.find(id);
-    return found != leases_.end() ? found->second : tables_.quota_leases(id);
+    if (found != leases_.end()) return found->second;
+    if (stopped_edges_.empty()) return tables_.quota_leases(id);
+    QuotaLeases& leases = leases_[id] = tables_.quota_leases(id);
+    std::erase_if(
+        leases, [&](const QuotaLease& one) { return stopped_edges_.contains(one.holder.node); });
+    return leases;
 }
 
 const KeyState& PendingView::latest(const KeyEntry& committed, KeyState& room) const {
@@ -311,7 +348,22 @@ void PendingView::each_key_of_owner(std::string_view workspace, std::string_view
     for (const KeyId& id : moved_) visit_owned(keys_.at(id));
 }
 
+EdgeProgress PendingView::edge_progress(const EdgeRunId& run) const {
+    const EdgeRun* known = edges_->find_run(run);
+    if (!known || known->state == EdgeRunState::stopped) return {};
+    const auto pending = edge_progress_.find(run);
+    if (pending != edge_progress_.end()) return pending->second;
+    EdgeProgress progress = tables_.edge_progress(run);
+    // The run may have started in this batch.
+    progress.last_counted = std::max(progress.last_counted, known->started);
+    return progress;
+}
+
 std::uint64_t PendingView::last_flush(std::uint64_t node, std::uint64_t boot) const {
+    if (const EdgeRun* run = edges_->find_run({node, boot})) {
+        return run->state == EdgeRunState::stopped ? std::numeric_limits<std::uint64_t>::max()
+                                                   : edge_progress(run->id()).last_report;
+    }
     const auto pending = flushes_.find({node, boot});
     if (pending != flushes_.end()) return pending->second;
     const auto run = tables_.runs().find(node);
@@ -322,6 +374,11 @@ std::uint64_t PendingView::last_flush(std::uint64_t node, std::uint64_t boot) co
 }
 
 std::optional<LedgerView::Run> PendingView::last_run(std::uint64_t node) const {
+    if (const EdgeRun* run = edges_->newest_run(node)) {
+        return Run{.boot = run->boot,
+                   .last_counted = edge_progress(run->id()).last_counted,
+                   .stopped = run->state != EdgeRunState::running};
+    }
     if (const auto pending = runs_.find(node); pending != runs_.end()) return pending->second;
     const auto run = tables_.runs().find(node);
     if (run == tables_.runs().end()) return {};

@@ -49,6 +49,7 @@ public:
     const KeyState* key(const KeyId& id) const override;
     std::optional<Envelope> envelope(std::uint64_t seq) const override;
     const KeyState* key_of_digest(const Digest& digest) const override;
+    std::string_view workspace_of_key(const KeyId& id) const override;
     KeyUse use(const KeyId& id) const override;
     void expect_uses(std::span<const UseRow> rows) const override;
     std::uint64_t next_seq() const override { return next_seq_; }
@@ -64,6 +65,8 @@ public:
     const QuotaLeases& quota_leases(const KeyId& id) const override;
     const RetentionState& retention() const override { return *retention_; }
     const Webhooks& webhooks() const override { return *webhooks_; }
+    const Edges& edges() const override { return *edges_; }
+    EdgeProgress edge_progress(const EdgeRunId& run) const override;
     bool rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const override;
     bool take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) override;
     void return_rate(const KeyId& id, const RateLimit& limit, Timestamp now) override;
@@ -85,6 +88,9 @@ private:
     void advance(const Event& event, const Digest& leaf);
     void on_erasure(const ValuesErased& erased);
     void on_webhook(const Envelope& envelope, const WebhookSet& set);
+    void on_edges(const Envelope& envelope, const auto& fact);
+    void on_reports(const Envelope& envelope, const UsageReported& reported);
+    void on_retention(const Envelope& envelope, const auto& fact);
     void on_run(const Event& event);
     const RateCell* rate_cell(const KeyId& id) const;
 
@@ -95,7 +101,8 @@ private:
     // Those that have changed, but for what `unapplied_` says of them.
     boost::unordered_flat_map<KeyId, KeyUse, KeyIdHash> uses_;
     PendingFlushes unapplied_;
-    std::map<KeyId, QuotaLeases> leases_;
+    mutable std::map<KeyId, QuotaLeases> leases_;
+    std::set<std::uint64_t> stopped_edges_;  // the tables still have their quota leases
     boost::unordered_flat_map<Digest, KeyId, KeyedDigestHash> digests_;
     std::vector<KeyId> created_;
     // Created keys that may not be in `keys_` yet, with the places of their events in `sealed_`.
@@ -110,6 +117,9 @@ private:
     std::shared_ptr<const NodeFormats> formats_;
     std::shared_ptr<const RetentionState> retention_;
     std::shared_ptr<const Webhooks> webhooks_;
+    // Without the erasures that this batch makes due: no edge can have confirmed those yet.
+    std::shared_ptr<const Edges> edges_;
+    std::map<EdgeRunId, EdgeProgress> edge_progress_;  // of the runs that have reported here
     std::string log_key_;
     mutable std::set<std::string> unknown_zones_;
     std::uint64_t next_seq_ = 0;

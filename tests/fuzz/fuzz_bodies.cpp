@@ -10,6 +10,8 @@
 #include "http/notices/webhook_body.hpp"
 #include "http/notices/webhook_url.hpp"
 #include "http/requests/bodies.hpp"
+#include "http/requests/edge_signature.hpp"
+#include "http/requests/group_body.hpp"
 #include "http/requests/limit_bodies.hpp"
 #include "http/requests/query.hpp"
 #include "http/responses/documents.hpp"
@@ -18,6 +20,7 @@
 #include "http/responses/problem.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/characters.hpp"
+#include "ledger/rules/edges.hpp"
 #include "ledger/values/scope.hpp"
 #include "ledger/values/web_origin.hpp"
 
@@ -236,6 +239,21 @@ void check_webhook_bodies(std::string_view text) {
     }
 }
 
+void check_edge_requests(std::string_view text) {
+    require(!signer_of_request(text, {}));
+    is_read(parse_group_rotation(text));
+    is_read(parse_group_patch(text));
+    const auto body = parse_new_group(text);
+    if (!is_read(body)) return;
+    EdgeGroupSet set{.name = body->stated.name.value(),
+                     .workspaces = body->stated.workspaces.value(),
+                     .disclose = body->stated.disclose.value_or(0)};
+    require(!set.removes());
+    std::erase(set.workspaces, system_slug);
+    std::ranges::sort(set.workspaces);
+    require(is_well_formed(set));
+}
+
 void check_leaks(std::string_view text) {
     const TokenLookup lookup = [](std::string_view token) {
         const Digest digest = digest_of_token(token);
@@ -291,6 +309,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     keyledger::check_json(text);
     keyledger::check_bodies(text);
     keyledger::check_webhook_bodies(text);
+    keyledger::check_edge_requests(text);
     keyledger::check_leaks(text);
     keyledger::check_template(text);
     keyledger::check_query(text);

@@ -41,7 +41,7 @@ void check_all(std::size_t count, Say say) {
 
 TEST_CASE("every text is there in both languages") {
     check_all<Refusal>(
-        static_cast<std::size_t>(Refusal::disk_low) + 1,
+        static_cast<std::size_t>(Refusal::edge_refused) + 1,
         [](Locale locale, Refusal refusal) { return text_of(locale, refusal, arguments); });
     check_all<FieldProblem>(field_problems_count, [](Locale locale, FieldProblem problem) {
         return text_of(locale, problem, arguments);
@@ -67,7 +67,7 @@ TEST_CASE("a text without its arguments is still a sentence") {
     CHECK(text_of(Locale::en, Refusal::key_not_found, {}) == "No such key");
     CHECK(text_of(Locale::en, Refusal::beyond_authority, {}) ==
           "This exceeds the permissions of your own API key");
-    for (std::size_t i = 0; i <= static_cast<std::size_t>(Refusal::disk_low); ++i) {
+    for (std::size_t i = 0; i <= static_cast<std::size_t>(Refusal::edge_refused); ++i) {
         for (const Locale locale : {Locale::en, Locale::es}) {
             const std::string text = text_of(locale, static_cast<Refusal>(i), {});
             CHECK(text.find('{') == std::string::npos);

@@ -142,8 +142,17 @@ TEST_CASE("each refusal has the status that is published, and a name of its own"
                                                          {Refusal::is_session, 409},
                                                          {Refusal::owner_suspended, 403},
                                                          {Refusal::quota_not_shared, 409},
-                                                         {Refusal::disk_low, 507}};
-    REQUIRE(published.size() == static_cast<std::size_t>(Refusal::disk_low) + 1);
+                                                         {Refusal::disk_low, 507},
+                                                         {Refusal::edge_group_not_found, 404},
+                                                         {Refusal::edge_group_name_taken, 409},
+                                                         {Refusal::edge_group_has_system, 400},
+                                                         {Refusal::too_many_edge_groups, 409},
+                                                         {Refusal::too_many_edges, 409},
+                                                         {Refusal::edge_not_found, 404},
+                                                         {Refusal::edge_not_silent, 409},
+                                                         {Refusal::edge_run_ended, 409},
+                                                         {Refusal::edge_refused, 409}};
+    REQUIRE(published.size() == static_cast<std::size_t>(Refusal::edge_refused) + 1);
     std::set<std::string_view> names;
     for (const auto& [refusal, status] : published) {
         names.insert(to_text(refusal));

@@ -59,6 +59,14 @@ void ModelView::apply(const Event& event, const Digest& leaf) {
                 evolve(leases[fact.of_key], fact);
                 evolve(uses.at(fact.of_key), fact);
             },
+            [&](const OfEdges auto& fact) {
+                evolve(light_edges, envelope, fact);
+                if constexpr (requires { fact.clean; }) evolve(leases, fact);
+            },
+            [&](const UsageReported& fact) {
+                for (const auto& one : fact.reports)
+                    evolve(reported[{one.edge, one.boot}], envelope, one);
+            },
             [&](const OfRetention auto& fact) {
                 if constexpr (std::is_same_v<decltype(fact), const ValuesErased&>)
                     for (const ErasedKey& one : fact.keys) evolve(keys.at(one.key).settings, one);
@@ -113,7 +121,19 @@ void ModelView::each_key(std::string_view workspace,
     }
 }
 
+EdgeProgress ModelView::edge_progress(const EdgeRunId& run) const {
+    const EdgeRun* known = light_edges.find_run(run);
+    if (!known || known->state == EdgeRunState::stopped) return {};
+    EdgeProgress progress = reported.contains(run) ? reported.at(run) : EdgeProgress{};
+    progress.last_counted = std::max(progress.last_counted, known->started);
+    return progress;
+}
+
 std::uint64_t ModelView::last_flush(std::uint64_t node, std::uint64_t boot) const {
+    if (const EdgeRun* edge = light_edges.find_run({node, boot})) {
+        return edge->state == EdgeRunState::stopped ? std::numeric_limits<std::uint64_t>::max()
+                                                    : edge_progress(edge->id()).last_report;
+    }
     const auto run = runs.find(node);
     if (run == runs.end() || boot > run->second.boot) return 0;
     return boot < run->second.boot ? std::numeric_limits<std::uint64_t>::max()
@@ -121,6 +141,10 @@ std::uint64_t ModelView::last_flush(std::uint64_t node, std::uint64_t boot) cons
 }
 
 std::optional<LedgerView::Run> ModelView::last_run(std::uint64_t node) const {
+    if (const EdgeRun* edge = light_edges.newest_run(node)) {
+        return LedgerView::Run{edge->boot, edge_progress(edge->id()).last_counted,
+                               edge->state != EdgeRunState::running};
+    }
     const auto run = runs.find(node);
     if (run == runs.end()) return {};
     return LedgerView::Run{run->second.boot, run->second.last_counted, run->second.stopped};
@@ -211,7 +235,8 @@ void Then::then_events(const std::vector<EventBody>& expected) const {
         Stream stream;
         if (const KeyId* key = key_of(event.body)) {
             stream = {.kind = StreamKind::key, .key = *key};
-        } else if (std::holds_alternative<KeysUsed>(event.body) || key_of_lease(event.body)) {
+        } else if (std::holds_alternative<KeysUsed>(event.body) || key_of_lease(event.body) ||
+                   std::holds_alternative<UsageReported>(event.body)) {
             stream.kind = StreamKind::uses;
         } else if (std::holds_alternative<HistoryRead>(event.body) ||
                    std::holds_alternative<NoticeRaised>(event.body) ||

@@ -42,6 +42,8 @@ public:
     const std::string& log_key() const override { return named_key; }
     const RetentionState& retention() const override { return kept; }
     const Webhooks& webhooks() const override { return hooks; }
+    const Edges& edges() const override { return light_edges; }
+    EdgeProgress edge_progress(const EdgeRunId& run) const override;
     const QuotaLeases& quota_leases(const KeyId& id) const override;
     bool rate_open(const KeyId& id, const RateLimit& limit, Timestamp now) const override;
     bool take_rate(const KeyId& id, const RateLimit& limit, Timestamp now) override;
@@ -68,6 +70,8 @@ public:
     std::map<KeyId, QuotaLeases> leases;
     RetentionState kept;
     Webhooks hooks;
+    Edges light_edges;
+    std::map<EdgeRunId, EdgeProgress> reported;
     std::uint64_t seq = 0;
     // By key: the window that was taken from last, and how many places.
     std::map<KeyId, std::pair<std::int64_t, std::uint32_t>> taken;

@@ -225,6 +225,30 @@ KeysUsed charged() {
     return {.flush = {.node = 1, .boot = 2, .number = 0}, .rows = {row}};
 }
 
+constexpr std::uint64_t golden_edge = 7801255862106112;
+
+EdgeGroupSet group_set() {
+    return {.group = {uuid(0x66)},
+            .name = "us",
+            .workspaces = {"acme", "shop"},
+            .disclose = bit_of(Setting::owner),
+            .token = digest(0x10),
+            .older_token = OlderEdgeToken{digest(0x40), at("2026-12-01T00:00:00Z")}};
+}
+
+ReportHeader report_header() {
+    ReportHeader header{.edge = golden_edge,
+                        .boot = 2,
+                        .number = 7,
+                        .from = at("2026-11-21T20:00:00Z"),
+                        .until = at("2026-11-21T20:00:01Z"),
+                        .checks = 450,
+                        .rows = digest(0x10)};
+    std::uint8_t next = 0x80;
+    for (std::uint8_t& byte : header.signature) byte = next++;
+    return header;
+}
+
 }  // namespace
 
 std::vector<Event> golden_events() {
@@ -328,6 +352,11 @@ std::vector<Event> golden_events() {
             .values = {{.seq = 100, .time = at("2026-11-21T20:00:00Z"), .ordinal = 9, .row = 3}}}),
         full(with_old_hash),
         full(KeyRehashed{key, digest(0x10), digest(0x40)}),
+        full(group_set()),
+        full(EdgeStarted{golden_edge, 2, {uuid(0x66)}, digest(0x20), "us-1", "0.1.0+reads.4"}),
+        full(EdgeStopped{.edge = golden_edge, .boot = 2, .clean = true}),
+        full(UsageReported{{report_header()}}),
+        full(FeedSealed{118'500, {{{uuid(0x66)}, {118'410, digest(0x30)}}}}),
     };
 }
 

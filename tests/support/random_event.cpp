@@ -311,6 +311,24 @@ public:
         fact = {{bytes<16>()}, u64(), u64(), several(any_seq), several(any_seq)};
     }
 
+    void fill(EdgeGroupSet& fact) {
+        fact = {{bytes<16>()}, text(), texts(), number<std::uint32_t>(), bytes<32>()};
+        fact.older_token = maybe([&] { return OlderEdgeToken{bytes<32>(), time()}; });
+    }
+    void fill(EdgeStarted& fact) {
+        fact = {u64(), u64(), {bytes<16>()}, bytes<32>(), text(), text()};
+    }
+    void fill(EdgeStopped& fact) { fact = {u64(), u64(), coin()}; }
+    void fill(UsageReported& fact) {
+        fact.reports = several([&]() -> ReportHeader {
+            return {1 + seq(), u64(), u64(), time(), time(), u64(), bytes<32>(), bytes<64>()};
+        });
+    }
+    void fill(FeedSealed& fact) {
+        fact.at_seq = u64();
+        fact.heads = several([&] { return SealedFeed{{bytes<16>()}, {1 + seq(), bytes<32>()}}; });
+    }
+
     void fill(EventRemoved&) {}  // never written
     void fill(Envelope& envelope) {
         envelope.seq = u64();

@@ -85,6 +85,7 @@ class Model:
     def __init__(self):
         self.keys, self.workspaces = {}, {}
         self.webhooks, self.erasures, self.seqs = [], [], [1, 2]
+        self.edge_groups = []
         self.callers = [Caller("anonymous")]
         self.imports = {}  # the token of each digest that was made up
         self.marks = collections.defaultdict(set)  # where each is kept: (workspace, stream)
@@ -155,6 +156,8 @@ class Model:
             self.callers += step.issued
             if step.operation.id == "createWebhook":
                 self.webhooks.append(step.answer.json["id"])
+            if step.operation.id == "createEdgeGroup":
+                self.edge_groups.append(step.answer.json["id"])
 
     def _issued(self, step):
         """The callers that a response makes possible."""

@@ -124,6 +124,7 @@ class LiveValues:
         return {
             "KeyId": lambda: (self.key if name == "id" else self._key())["id"],
             "WebhookId": lambda: pick(self.model.webhooks[-3:] or ["wh_" + "0" * 26]),
+            "EdgeGroupId": lambda: pick(self.model.edge_groups[-3:] or ["eg_" + "0" * 26]),
             "Digest": lambda: digest_of(self.token()),
             "Scope": self._scope,
             "Seq": self._seq,

@@ -17,7 +17,7 @@ DECLARED = {
     "allowed_ips": "AddressRange",
     "allowed_origins": "Settings.allowedOrigins",
     "operator_labels": """EventsArchived.label NodeAdded.peer NodeAdded.api NodeAdded.cosigner
-        LogKeyRotated.before LogKeyRotated.after""",
+        LogKeyRotated.before LogKeyRotated.after EdgeGroupSet.name EdgeStarted.name""",
     "read_filters": "HistoryRead.filter",
     "request_hashes": "Idempotency.slot Idempotency.request",
     "request_ids": "Event.requestId",
@@ -26,7 +26,8 @@ DECLARED = {
         KeyCreated.environment KeyCreated.scopes KeyScoped.before KeyScoped.after
         WorkspaceDocument.slug WorkspaceDocument.name WorkspaceDocument.prefix Portal.origins
         Environment.name Environment.tag ScopeEntry.name ScopeEntry.description
-        ErrorDialect.contentType ErrorDialect.body NamedText.name NamedText.text""",
+        ErrorDialect.contentType ErrorDialect.body NamedText.name NamedText.text
+        EdgeGroupSet.workspaces""",
 }
 # Hashes, texts that the server chooses, and records of only numbers and other records.
 IMPERSONAL = """Event.previous KeyCreated.digest KeyCreated.hint KeyCreated.oldHash
@@ -35,7 +36,10 @@ IMPERSONAL = """Event.previous KeyCreated.digest KeyCreated.hint KeyCreated.oldH
     KeyChanged KeySuspended KeyResumed KeyRevoked KeyCredited KeysUsed UsageGap LedgerStopped
     TablesDigest NodeRemoved QuotaLeased QuotaReturned RetentionSet UsageSummarized DetailsRemoved
     ValuesErased ErasureFinished NoticeRaised DeliveriesStated StatedUse StatedLease StatedSecret
-    DayOfUse StatedRun ErasedKey ErasedValue KeyRef EventSeq Moment RateLimit OlderWebhookSecret"""
+    DayOfUse StatedRun ErasedKey ErasedValue KeyRef EventSeq Moment RateLimit OlderWebhookSecret
+    EdgeGroupSet.token OlderEdgeToken.digest EdgeStarted.publicKey EdgeStarted.version EdgeStopped
+    UsageReported ReportHeader.rows ReportHeader.signatureR ReportHeader.signatureS FeedSealed
+    SealedFeed.hash"""
 FAMILIES_WITHOUT_ERASABLE_VALUES = "streams history idempotency usage meta tree access index"
 
 

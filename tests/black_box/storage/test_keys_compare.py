@@ -5,6 +5,7 @@ import subprocess
 from typing import Any
 
 from harness.cases import Key, MovedClockCase, seconds_of
+from harness.light_edge import make_group
 from harness.program import Server, run_program
 from harness.receiver import ALLOW_LOOPBACK, Receiver
 
@@ -105,6 +106,27 @@ class KeysCompare(MovedClockCase):
     def account(self, limit: int) -> str:
         body = {"name": "Globex", "environment": "live", "quota": per(limit, "1d")}
         return self.expect(self.root.post(f"/v1/workspaces/{self.home}/accounts", body), 201)["id"]
+
+    def test_edge_groups_are_narrowed_again_and_a_replaced_token_is_reported(self) -> None:
+        slugs, groups = [self.home, self.workspace()], "/v1/edge-groups"
+        removed, narrowed, rotated = (
+            make_group(self.server, name, slugs, ["owner"]).id for name in "abc"
+        )
+        self.back_up()
+        self.expect(self.root.delete(f"{groups}/{removed}"), 204)
+        narrower = {"workspaces": [self.home], "disclose": ["name"]}
+        self.expect(self.root.patch(f"{groups}/{narrowed}", narrower))
+        self.expect(self.root.post(f"{groups}/{rotated}:rotate", {"grace": "0s"}))
+        new = make_group(self.server, "d", slugs).id
+        self.restore()
+        found = self.repeat(code=CONFLICT)
+        self.assertEqual((found[new]["lost"], found[rotated]["manual"]), (["created"], ["token"]))
+        self.problem(self.root.get(f"{groups}/{removed}"), 404)
+        group = self.expect(self.root.get(f"{groups}/{narrowed}"))
+        self.assertEqual((group["workspaces"], group["disclose"]), ([self.home], []))
+        for grace, is_listed in (("1h", True), ("0s", False)):
+            self.expect(self.root.post(f"{groups}/{rotated}:rotate", {"grace": grace}))
+            self.assertEqual(rotated in self.compare(), is_listed)
 
     def test_ended_tokens_end_again_and_the_others_keep_working(self) -> None:
         leaked, one_of_three, graceful, replaced = (self.key(self.home) for _ in range(4))

@@ -178,6 +178,7 @@ class FromRelease:
         """The leader runs the released program, and the follower today's."""
         rules = {
             f"/v1/webhooks/wh_{'0' * 26}:rotate": (409, "upgrade_unfinished"),
+            "/v1/edge-groups": (409, "upgrade_unfinished"),
             f"/v1/keys/key_{'1' * 26}:suspend": (404, "key_not_found"),
         }
         if self.release.format < 3:

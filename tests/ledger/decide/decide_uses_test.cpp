@@ -294,6 +294,8 @@ TEST_CASE("room in the rate window that another check takes meanwhile denies, an
         }
         const RetentionState& retention() const override { return view_.retention(); }
         const Webhooks& webhooks() const override { return view_.webhooks(); }
+        const Edges& edges() const override { return view_.edges(); }
+        EdgeProgress edge_progress(const EdgeRunId&) const override { return {}; }
         bool rate_open(const KeyId&, const RateLimit&, Timestamp) const override { return true; }
         bool take_rate(const KeyId&, const RateLimit&, Timestamp) override { return false; }
 

@@ -73,7 +73,8 @@ TEST_CASE("not even the root key can ask for what the server does by itself") {
     Given ledger = ledger_with_admins();
     for (const Command& command :
          {Command(UseKey{}), Command(RecordUses{}), Command(RotateLogKey{}), Command(LeaseQuota{}),
-          Command(RemoveDetails{}), Command(FinishErasure{}), Command(RaiseNotices{})}) {
+          Command(RemoveDetails{}), Command(FinishErasure{}), Command(RaiseNotices{}),
+          Command(StartEdge{}), Command(StopEdge{}), Command(RecordEdgeUses{})}) {
         CAPTURE(command.index());
         ledger.when(asked_by(resolved(ledger, 1), command)).then(Refusal::beyond_authority);
     }

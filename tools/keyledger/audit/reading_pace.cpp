@@ -20,6 +20,7 @@ bool records_reading(std::string_view entry) {
     }
     return std::holds_alternative<HistoryRead>(event->body) ||
            std::holds_alternative<DeliveriesStated>(event->body) ||
+           std::holds_alternative<FeedSealed>(event->body) ||
            std::holds_alternative<StreamHeadsSealed>(event->body);
 }
 

@@ -50,6 +50,14 @@ std::optional<JsonValue> narrower_in_workspace(const JsonValue& here, const Json
     return there.kind == JsonKind::null || (ours && ours <= theirs) ? here : there;
 }
 
+// When a group's token ends. That is in the past if the group doesn't have the token.
+Timestamp end_of_group_token(const JsonValue& group, const std::string& id) {
+    if (text_at(group, "tokenId") == id) return Timestamp::max();
+    const JsonValue& older = value_at(group, "olderToken");
+    if (text_at(older, "id") != id) return {};
+    return time_at(older, "validUntil").value_or(Timestamp{});
+}
+
 }  // namespace
 
 void Difference::miss(const std::string& name, const JsonValue& value) {
@@ -112,6 +120,36 @@ Difference webhook_difference(const JsonValue& here, const LostRecord& lost,
     if (has_replaced_secret) difference.leave("secret", json_truth(true));
     // A new path or new headers can't be seen at all.
     difference.lose("changed", lost.after);
+    return difference;
+}
+
+Difference edge_group_difference(const JsonValue& here, const JsonValue& there,
+                                 const JsonValue& shared, Timestamp now) {
+    Difference difference;
+    if (value_at(there, "removed").truth) {
+        difference.miss("removed", json_truth(true));
+        difference.repair.ends = true;
+        return difference;
+    }
+    for (const std::string name : {"workspaces", "disclose"}) {
+        const JsonValue &ours = value_at(here, name), &theirs = value_at(there, name);
+        if (is_same_setting(theirs, value_at(shared, name))) continue;
+        const JsonValue both = common_items(
+            ours, theirs, [](const JsonValue& one, const JsonValue& other) { return one == other; });
+        if (both.items.empty() && name == "workspaces")
+            difference.leave(name, theirs);
+        else
+            difference.narrow(ours, theirs, both);
+    }
+    const auto outlasts = [&](const std::string& id) {
+        return end_of_group_token(here, id) > std::max(now, end_of_group_token(there, id));
+    };
+    // A rotation can't be repeated automatically, because the edges need the new token.
+    if (outlasts(text_at(shared, "tokenId")) ||
+        outlasts(text_at(value_at(shared, "olderToken"), "id")))
+        difference.leave("token", json_truth(true));
+    if (text_at(here, "name") != text_at(there, "name"))
+        difference.lose("name", value_at(there, "name"));
     return difference;
 }
 

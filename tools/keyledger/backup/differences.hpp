@@ -11,7 +11,7 @@
 namespace keyledger { inline namespace tools {
 
 struct Repair {
-    bool ends = false;  // the key is revoked, or the webhook removed
+    bool ends = false;  // the key is revoked, or the webhook or edge group removed
     JsonValue patch = json_object();
     // The rest is for keys.
     std::optional<JsonValue> scopes;
@@ -54,6 +54,9 @@ Difference key_difference(const JsonValue& here, const LostKey& lost,
 Difference workspace_difference(const JsonValue& here, const LostRecord& lost);
 Difference webhook_difference(const JsonValue& here, const LostRecord& lost,
                               bool has_replaced_secret);
+// `shared` is the group's last EdgeGroupSet that both copies have.
+Difference edge_group_difference(const JsonValue& here, const JsonValue& there,
+                                 const JsonValue& shared, Timestamp now);
 
 // The item of a list whose member "name" is that, or JSON's null.
 const JsonValue& item_named(const JsonValue& list, const std::string& name);

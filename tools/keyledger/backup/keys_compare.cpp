@@ -37,6 +37,7 @@ public:
         const Understood caller = api_.understand(me, {"id"});
         if (!caller.value) return caller.exit_code;
         caller_ = text_at(*caller.value, "id");
+        now_ = server_time_at(me);
         const JsonValue& resource = value_at(*caller.value, "resource");
         if (text_at(resource, "kind") == "workspace") bound_to_ = text_at(resource, "id");
         lost_.is_exact &= !bound_to_;
@@ -47,8 +48,10 @@ public:
                 ExitCode::success);
         for (const auto& [id, key] : lost_.keys) compare_key(id, key);
         for (const auto& [slug, workspace] : lost_.workspaces) compare_workspace(slug, workspace);
-        if (lost_.is_exact)
+        if (lost_.is_exact) {
             for (const auto& [id, webhook] : lost_.webhooks) compare_webhook(id, webhook);
+            for (const auto& [id, group] : lost_.edge_groups) compare_edge_group(id, group);
+        }
         for (const LostEvent& event : lost_.others) list_event(event);
         show_found();
         if (failed_) return *failed_;
@@ -158,6 +161,27 @@ private:
         const ExitCode read = api_.each_item("/v1/events", {{"type", "WebhookSet"}}, take);
         if (read != ExitCode::success) failed_ = read;
         return ours == shared && ours != theirs;
+    }
+
+    // The events show the group's state, so the caller needs no further scope.
+    void compare_edge_group(const std::string& id, const LostRecord& lost) {
+        JsonValue shared, here;
+        std::uint64_t revision = 0;
+        const auto take = [&](const JsonValue& event) -> std::optional<ExitCode> {
+            if (text_at(value_at(event, "data"), "groupId") != id) return {};
+            here = value_at(event, "data");
+            put_member(here, "revision", json_number(++revision));
+            if (number_at(event, "seq") < lost_.shared_until) shared = here;
+            return {};
+        };
+        const ExitCode read = api_.each_item("/v1/events", {{"type", "EdgeGroupSet"}}, take);
+        if (read != ExitCode::success) failed_ = read;
+        Difference difference;
+        if (revision > 0 && !value_at(here, "removed").truth)
+            difference = edge_group_difference(here, lost.after, shared, now_);
+        else if (revision == 0 && !value_at(lost.after, "removed").truth)
+            difference.lose("created", lost.after);
+        report({"edge group", id, "", RepairTurn::edge_group}, here, lost, std::move(difference));
     }
 
     void list_event(const LostEvent& event) {

@@ -79,6 +79,11 @@ struct LossAdder {
         if (!id.empty()) stamped(lost.webhooks[id]).after = data;
         return !id.empty();
     }
+    bool set_edge_group() const {
+        const std::string id = text_at(data, "groupId");
+        if (!id.empty()) stamped(lost.edge_groups[id]).after = data;
+        return !id.empty();
+    }
     bool list() const {
         LostEvent& other = stamped(lost.others.emplace_back());
         other.type = text_at(event, "type");
@@ -105,6 +110,7 @@ constexpr LossRule loss_rules[] = {
     {KeyCredited::event_kind, &LossAdder::credit},
     {KeysUsed::event_kind, &LossAdder::use},
     {WebhookSet::event_kind, &LossAdder::set_webhook},
+    {EdgeGroupSet::event_kind, &LossAdder::set_edge_group},
 
     {LogKeyRotated::event_kind, &LossAdder::list},
     {ValuesErased::event_kind, &LossAdder::list},
@@ -119,13 +125,17 @@ constexpr LossRule loss_rules[] = {
     {NodeRemoved::event_kind},
     {LedgerStarted::event_kind},
     {LedgerStopped::event_kind},
+    {EdgeStarted::event_kind},
+    {EdgeStopped::event_kind},
     // KeysUsed has the units that were spent.
     {QuotaLeased::event_kind},
     {QuotaReturned::event_kind},
     {UsageSummarized::event_kind},
+    {UsageReported::event_kind},
     // The server does this work again.
     {KeyRehashed::event_kind},
     {StreamHeadsSealed::event_kind},
+    {FeedSealed::event_kind},
     {TablesDigest::event_kind},
     {ErasureFinished::event_kind},
     {NoticeRaised::event_kind},

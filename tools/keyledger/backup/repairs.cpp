@@ -59,6 +59,8 @@ private:
             send("PATCH", "/v1/workspaces/" + id, repair.patch);
         } else if (planned.turn == RepairTurn::webhook) {
             send(repair.ends ? "DELETE" : "PATCH", "/v1/webhooks/" + id, repair.patch);
+        } else if (planned.turn == RepairTurn::edge_group) {
+            send(repair.ends ? "DELETE" : "PATCH", "/v1/edge-groups/" + id, repair.patch);
         } else if (repair.ends) {
             send("POST", "/v1/keys/" + id + ":revoke");
             done = &revoked_;

@@ -138,6 +138,23 @@ std::string deliveries_detail(const JsonValue& data) {
     return out;
 }
 
+std::string reports_detail(const JsonValue& data) {
+    std::string out;
+    for (const JsonValue& report : items_at(data, "reports")) {
+        append(out, "; ",
+               "edge " + text_at(report, "edge") + ", report " + cell_text(report.find("number")) +
+                   ", checks " + cell_text(report.find("checks")));
+    }
+    return out;
+}
+
+std::string feeds_detail(const JsonValue& data) {
+    std::string out;
+    for (const JsonValue& head : items_at(data, "heads"))
+        append(out, "; ", text_at(head, "groupId") + " is at event " + cell_text(head.find("seq")));
+    return out;
+}
+
 }  // namespace
 
 std::string notice_types_text(const JsonValue& webhook) {
@@ -152,6 +169,8 @@ std::string event_detail(const JsonValue& event) {
     if (type == "WebhookSet") return webhook_detail(*data);
     if (type == "NoticeRaised") return notice_detail(*data);
     if (type == "DeliveriesStated") return deliveries_detail(*data);
+    if (type == "UsageReported") return reports_detail(*data);
+    if (type == "FeedSealed") return feeds_detail(*data);
     const JsonValue* const rows = data->find("rows");
     const JsonValue* const before = data->find("before");
     const JsonValue* const after = data->find("after");

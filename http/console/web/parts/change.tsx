@@ -120,6 +120,10 @@ export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
       return `${text.changeCredited}: ${number(Number(data.units))}`;
     case 'KeysUsed':
       return uses(Array.isArray(data.rows) ? data.rows.filter(isRecord) : []);
+    case 'EdgeGroupSet':
+    case 'EdgeStarted':
+    case 'EdgeStopped':
+      return `${text.eventTypes[type]}: ${String(data.name ?? data.edge)}`;
     case 'WebhookSet':
       return webhookSet(event);
     case 'NoticeRaised':

@@ -18,7 +18,7 @@ const kinds = {
   all:
     'WorkspaceCreated,WorkspaceChanged,KeyCreated,KeyScoped,KeyChanged,KeyRotated,KeySuspended,' +
     'KeyResumed,KeyRevoked,LogKeyRotated,NodeAdded,NodeRemoved,RetentionSet,ValuesErased,' +
-    'WebhookSet,KeyCredited',
+    'WebhookSet,KeyCredited,EdgeGroupSet',
   created: 'KeyCreated',
   granted: 'KeyScoped,KeyChanged,KeyCredited',
   rotated: 'KeyRotated',
@@ -27,7 +27,7 @@ const kinds = {
   webhooks: 'WebhookSet',
   server:
     'LogKeyRotated,NodeAdded,NodeRemoved,LedgerStarted,LedgerStopped,UsageGap,RetentionSet,' +
-    'DetailsRemoved,ValuesErased',
+    'DetailsRemoved,ValuesErased,EdgeGroupSet,EdgeStarted,EdgeStopped',
 };
 type Kind = keyof typeof kinds;
 const isKind = (name: string | null): name is Kind => name !== null && name in kinds;

@@ -27,7 +27,7 @@ const kinds = {
   webhooks: 'WebhookSet,NoticeRaised,DeliveriesStated',
   server:
     'LedgerStarted,LedgerStopped,UsageGap,LogKeyRotated,NodeAdded,NodeRemoved,RetentionSet,' +
-    'DetailsRemoved,ValuesErased',
+    'DetailsRemoved,ValuesErased,EdgeGroupSet,EdgeStarted,EdgeStopped',
 };
 type Kind = keyof typeof kinds;
 const allKinds = Object.keys(kinds) as Kind[];

@@ -32,6 +32,11 @@ export const eventTypes = say<Record<string, string>>(
     EventsArchived: 'Archive confirmed',
     ValuesErased: 'Personal data erased',
     ErasureFinished: 'Erased data deleted by a node',
+    EdgeGroupSet: 'Edge group changed',
+    EdgeStarted: 'Edge started',
+    EdgeStopped: 'Edge stopped',
+    UsageReported: 'Checks reported by an edge',
+    FeedSealed: 'Edge feed sealed',
   },
   {
     KeyCreated: 'Creación',
@@ -62,6 +67,11 @@ export const eventTypes = say<Record<string, string>>(
     EventsArchived: 'Archivo confirmado',
     ValuesErased: 'Borrado de datos personales',
     ErasureFinished: 'Datos borrados en un nodo',
+    EdgeGroupSet: 'Cambio de un grupo de nodos ligeros',
+    EdgeStarted: 'Arranque de un nodo ligero',
+    EdgeStopped: 'Parada de un nodo ligero',
+    UsageReported: 'Consultas de un nodo ligero',
+    FeedSealed: 'Sellado de los cambios de un grupo',
   },
 );
 export const changeCreatedWith = say('Created with {scopes}', 'Creación con {scopes}');
