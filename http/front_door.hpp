@@ -12,7 +12,7 @@ namespace keyledger { inline namespace http {
 // Outlives the server's threads.
 class FrontDoor final : public Service {
 public:
-    // Once, on any thread. `application` outlives the server's threads too.
+    // Any thread may call it, also to replace the application. That must outlive its requests.
     void open(Service& application) { inside_.store(&application, std::memory_order_release); }
 
     std::size_t body_bytes_max(const Request& request) const override;

@@ -35,7 +35,8 @@ void show_readiness(const NodeFacts& node, Exchange& exchange) {
     Response& response = exchange.response;
     const bool whole = node.quarantine.empty();
     const bool serving = !node.stopping.load();
-    const bool current = !exchange.cluster || exchange.cluster->is_current();
+    const ReadLeaseHolder* holder = exchange.cluster ? exchange.cluster : exchange.read_leases;
+    const bool current = !holder || holder->is_current();
     const bool ready = whole && serving && current;
     const std::string_view word = !whole     ? "quarantined"
                                   : !serving ? "stopping"
@@ -52,7 +53,7 @@ void show_readiness(const NodeFacts& node, Exchange& exchange) {
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().field("ready", ready);
-    if (whole && serving && !current) {
+    if (whole && serving && !current && exchange.cluster) {
         const ClusterStatus cluster = exchange.cluster->status();
         // It may have become current again since.
         writer.field("reason", to_text(cluster.stale.value_or(StaleReason::catching_up)));

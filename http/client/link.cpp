@@ -1,13 +1,12 @@
 #include "http/client/link.hpp"
 
-#include "replication/net/tls_identity.hpp"
+#include "http/client/client_tls.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>
-#include <boost/asio/ssl/host_name_verification.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
@@ -153,10 +152,8 @@ private:
 
     error_code shake_hands() {
         if constexpr (has_tls) {
-            if (SSL_set_tlsext_host_name(stream_.native_handle(), url_.host.c_str()) != 1) {
-                return asio::error::no_memory;
-            }
-            stream_.set_verify_callback(asio::ssl::host_name_verification(url_.host));
+            if (!expect_host(*stream_.native_handle(), url_.host))
+                return asio::error::invalid_argument;
             return wait([this](auto done) {
                 stream_.async_handshake(asio::ssl::stream_base::client, done);
             });
@@ -168,18 +165,9 @@ private:
     // Why there is no TLS: mostly since nothing here vouches for the server's certificate.
     std::string distrust(const error_code& error) {
         if constexpr (has_tls) {
-            const long found = SSL_get_verify_result(stream_.native_handle());
-            if (found == X509_V_ERR_UNSPECIFIED)  // by host_name_verification alone
-                return "its certificate is not valid for " + url_.host;
-            // Another authority would help with neither.
-            if (found == X509_V_ERR_CERT_HAS_EXPIRED)
-                return "its certificate has expired, or this machine's clock is ahead";
-            if (found == X509_V_ERR_CERT_NOT_YET_VALID)
-                return "its certificate is not valid yet, or this machine's clock is behind";
-            if (found != X509_V_OK)
-                return std::string("its certificate is not trusted: ") +
-                       X509_verify_cert_error_string(found) +
-                       "; if a private CA signed it, use --ca or KEYLEDGER_CA";
+            std::string why =
+                why_distrusted(*stream_.native_handle(), url_.host, "--ca or KEYLEDGER_CA");
+            if (!why.empty()) return why;
         }
         return text_of(error);
     }
@@ -187,22 +175,6 @@ private:
     LinkMaker::Waits& waits_;
     ServerUrl url_;
     Stream stream_;
-};
-
-// OpenSSL's context, with the stream that was made of it.
-class TlsLink final : public Link {
-public:
-    TlsLink(LinkMaker::Waits& waits, const ServerUrl& url, asio::ssl::context context)
-        : context_(std::move(context)), link_(waits, url, waits.context, context_) {}
-
-    std::string connect() override { return link_.connect(); }
-    std::string write(std::string_view bytes) override { return link_.write(bytes); }
-    LinkRead read(char* out, std::size_t bytes_max) override { return link_.read(out, bytes_max); }
-    bool is_quiet() override { return link_.is_quiet(); }
-
-private:
-    asio::ssl::context context_;
-    StreamLink<TlsStream> link_;
 };
 
 }  // namespace
@@ -221,17 +193,15 @@ std::unique_ptr<Link> LinkMaker::make(const ServerUrl& url, std::string& problem
     if (url.scheme == UrlScheme::http) {
         return std::make_unique<StreamLink<TcpStream>>(*waits_, url, waits_->context);
     }
-    error_code error;
-    asio::ssl::context context(asio::ssl::context::tls_client);
-    SSL_CTX_set_min_proto_version(context.native_handle(), TLS1_2_VERSION);
-    context.set_verify_mode(trusts_anybody_ ? asio::ssl::verify_none : asio::ssl::verify_peer,
-                            error);
-    if (trusts_system_) context.set_default_verify_paths(error);
-    if (error) problem = error.message();
-    if (!error && !authority_.empty())
-        problem = use_authority(*context.native_handle(), "authority", authority_);
-    if (!problem.empty()) return nullptr;
-    return std::make_unique<TlsLink>(*waits_, url, std::move(context));
+    const TlsLoaded tls = client_tls(authority_, trusts_system_);
+    problem = tls.error;
+    if (!tls.context) return nullptr;
+    if (trusts_anybody_) SSL_CTX_set_verify(tls.context.get(), SSL_VERIFY_NONE, nullptr);
+    SSL* const session = SSL_new(tls.context.get());  // the stream frees it
+    if (session)
+        return std::make_unique<StreamLink<TlsStream>>(*waits_, url, waits_->context, session);
+    problem = tls_error("can't set up TLS");
+    return nullptr;
 }
 
 void LinkMaker::stop_on_interrupt() {

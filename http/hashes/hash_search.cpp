@@ -87,7 +87,7 @@ std::optional<Digest> HashSearch::accept(std::string_view token, const Digest& p
     const KeyEntry* key = hashes_.tables.find_digest(stand_in);
     if (!key) return {};  // the token is the oldest of very many, and was forgotten
     if (purpose_ == Purpose::check && identifies_token && can_be_rehashed(key->state()))
-        hashes_.rehasher.request({key->id, digest_of_token(token), proof});
+        hashes_.rehasher.request({key->id, digest_of_token(token), proof}, token);
     return stand_in;
 }
 

@@ -17,12 +17,12 @@ namespace keyledger { inline namespace http {
 
 // What all searches of a node share.
 struct OldHashes {
-    OldHashes(const Tables& all, Sequencer& sequencer) : tables(all), rehasher(sequencer) {}
+    OldHashes(const Tables& all, Rehasher& replacing) : tables(all), rehasher(replacing) {}
 
     const Tables& tables;
     std::vector<Pepper> peppers;  // set before the server starts; imports use the first
     HashPool pool;
-    Rehasher rehasher;
+    Rehasher& rehasher;
 };
 
 // The searches of one request. Call find() for its tokens; while must_wait(), await wait() and

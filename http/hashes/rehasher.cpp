@@ -4,7 +4,7 @@
 
 namespace keyledger { inline namespace http {
 
-void Rehasher::request(const KeyRehashed& rehashed) {
+void NodeRehasher::request(const KeyRehashed& rehashed, std::string_view /*token*/) {
     {
         const std::scoped_lock lock(mutex_);
         waiting_.try_emplace(rehashed.key, rehashed);
@@ -13,7 +13,7 @@ void Rehasher::request(const KeyRehashed& rehashed) {
     send_next();
 }
 
-void Rehasher::send_next() {
+void NodeRehasher::send_next() {
     constexpr std::size_t keys_per_command = 1000;
     RehashKeys command;
     {

@@ -6,16 +6,24 @@
 
 #include <map>
 #include <mutex>
+#include <string_view>
 
 namespace keyledger { inline namespace http {
 
-// Any thread may call it. It outlives the ledger thread. A request that is lost or refused is made
-// again at the token's next use.
+// Any thread may call it. A request that is lost or refused is made again at the token's next use.
 class Rehasher {
 public:
-    explicit Rehasher(Sequencer& sequencer) : sequencer_(sequencer) {}
+    virtual ~Rehasher() = default;
 
-    void request(const KeyRehashed& rehashed);
+    virtual void request(const KeyRehashed& rehashed, std::string_view token) = 0;
+};
+
+// For a node that has the ledger. It outlives the ledger thread.
+class NodeRehasher final : public Rehasher {
+public:
+    explicit NodeRehasher(Sequencer& sequencer) : sequencer_(sequencer) {}
+
+    void request(const KeyRehashed& rehashed, std::string_view token) override;
 
 private:
     void send_next();

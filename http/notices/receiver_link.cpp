@@ -1,5 +1,6 @@
 #include "http/notices/receiver_link.hpp"
 
+#include "http/client/client_tls.hpp"
 #include "http/notices/own_address.hpp"
 #include "ledger/base/clock.hpp"
 #include "replication/net/ledger_coroutines.hpp"
@@ -24,13 +25,6 @@ namespace {
 constexpr std::chrono::seconds connect_time_max{5};
 // The status decides. The body is read only so that the connection can be used again.
 constexpr std::chrono::seconds drain_time_max{1};
-
-bool expect_host(SSL& tls, const std::string& host) {
-    if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(&tls), host.c_str()) == 1) return true;
-    SSL_set_hostflags(&tls, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
-    return SSL_set_tlsext_host_name(&tls, host.c_str()) == 1 &&
-           SSL_set1_host(&tls, host.c_str()) == 1;
-}
 
 // These are fixed texts: nothing that the receiver sent is repeated.
 std::string cause_of_tls_failure(const SSL& tls, const boost::system::error_code& error) {

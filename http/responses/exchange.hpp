@@ -7,6 +7,7 @@
 #include "ledger/rules/event.hpp"
 #include "ledger/rules/rejection.hpp"
 #include "replication/commit/unavailable.hpp"
+#include "replication/leases/read_lease.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -35,7 +36,7 @@ struct Exchange {
     // empty.
     std::string_view effective{};
     // Whose read lease the checks of this request need. Null: they need none.
-    const Cluster* read_leases = nullptr;
+    const ReadLeaseHolder* read_leases = nullptr;
     // Of such a change: who may go on answering checks as before it, as a JSON array; empty if
     // nobody does.
     std::string stale_nodes{};

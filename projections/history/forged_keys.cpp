@@ -40,7 +40,7 @@ bool ForgerySearch::forges(const Event& event) const {
     const Actor& actor = event.envelope.actor;
     const bool is_by_admin = actor.kind == ActorKind::admin_key;
     if (is_by_admin && found_.contains(actor.id)) return true;
-    const StoredKeys records(tables_, history_);
+    const StoredKeys records(tables_, &history_);
     if (const auto* created = std::get_if<KeyCreated>(&body)) {
         const KeyState key = born(event.envelope, *created, {});
         if (!is_sign_in(key)) return false;

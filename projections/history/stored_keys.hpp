@@ -13,7 +13,8 @@ namespace keyledger { inline namespace projections {
 // Lives for one question, on one thread: it keeps a copy of every key that it has returned.
 class StoredKeys final : public KeyRecords {
 public:
-    StoredKeys(const Tables& tables, const History& history) : tables_(tables), history_(history) {}
+    // Without a history, no session or link can be resolved.
+    StoredKeys(const Tables& tables, const History* history) : tables_(tables), history_(history) {}
 
     const KeyState* key(const KeyId& id) const override {
         const ReadGuard reading = tables_.read();
@@ -22,13 +23,13 @@ public:
     }
 
     std::optional<Envelope> envelope(std::uint64_t seq) const override {
-        std::optional<PastEvent> past = history_.event(seq);
+        std::optional<PastEvent> past = history_ ? history_->event(seq) : std::nullopt;
         return past ? std::optional(std::move(past->event.envelope)) : std::nullopt;
     }
 
 private:
     const Tables& tables_;
-    const History& history_;
+    const History* history_;
     mutable std::forward_list<KeyState> copies_;
 };
 

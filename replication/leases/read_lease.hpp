@@ -1,7 +1,10 @@
 #pragma once
 // A read lease: until it ends, the node that holds it may answer reads from its own tables.
 
+#include "ledger/base/time.hpp"
+
 #include <cstdint>
+#include <optional>
 
 namespace keyledger { inline namespace replication {
 
@@ -17,5 +20,19 @@ namespace keyledger { inline namespace replication {
 //
 // The value is the lease's end, and means something only to the HeldLease that it came from.
 enum class ReadLease : std::int64_t {};
+
+// A node or light edge, as the threads that answer checks see it. Any thread may call it.
+class ReadLeaseHolder {
+public:
+    virtual ~ReadLeaseHolder() = default;
+
+    virtual ReadLease read_lease() const = 0;
+    virtual bool is_current(ReadLease lease) const = 0;
+    // How old what was seen under an expired lease may be: all that was committed before that was
+    // seen. Nothing if that can't be told, since this node had no lease since its start.
+    virtual std::optional<Duration> age(ReadLease lease) const = 0;
+    // Whether this node would answer a check now, as /readyz says it.
+    bool is_current() const { return is_current(read_lease()); }
+};
 
 }}  // namespace keyledger::replication

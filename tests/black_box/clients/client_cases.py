@@ -43,6 +43,7 @@ import http.client
 
 from gateways.preflights import PERMISSION, PREFLIGHT, cors_headers
 from harness.forwarding import TRACE, TRACEPARENT
+from harness.light_edge import LightEdge, make_group, url_of
 from harness.lossy_proxy import LossyProxy
 from harness.program import eventually, free_port
 
@@ -316,6 +317,23 @@ class ClientCases(GuardCases):
         self.assertEqual(self.remaining(key.id), 99)
         client.close()
         eventually(lambda: self.remaining(key.id) == 96, ATTEMPT_SECONDS, "the charge")
+
+    def test_a_light_edge_serves_the_middleware_and_charges(self):
+        key, caller = self.customer(owner="ada", quota={"limit": 10}), self.admin(["keys:verify"])
+        edge = LightEdge(self.server, make_group(self.server, "near", ["acme"], ["owner"]))
+        self.addCleanup(edge.close)
+        driver = self.driver(url=url_of(edge.start()), token=caller.token)
+        seen = self.expect(driver.visit(key.token))["key"]
+        self.assertEqual((seen["keyId"], seen["owner"]), (key.id, "ada"))
+        self.assertFalse(seen.get("name"))
+        for _ in range(2):
+            driver.do("charge", id=key.id, cost=9, idempotencyKey="job-at-the-edge")
+        self.assertEqual(self.remaining(key.id), 0)
+        self.denied(driver.visit(key.token), 429, "quota_exceeded")
+        self.act(key.id, "revoke")
+        self.denied(driver.visit(key.token), 401, "revoked")
+        self.assertEqual(driver.error("getKey", id=key.id)["status"], 404)
+        edge.stop()
 
     def test_the_life_of_a_key(self):
         do = self.shared.do

@@ -134,7 +134,7 @@ class HostileClients:
 
     def test_the_app_may_have_a_token_of_its_own_in_authorization(self):
         changed = self.gateway_class(
-            self.server.port, self.app.port, self.gateway_class.authorization_is_the_apps
+            self.checker.port, self.app.port, self.gateway_class.authorization_is_the_apps
         )
         self.addCleanup(changed.close)
         client = self.client_of(changed.hostreach)

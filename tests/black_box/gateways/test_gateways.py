@@ -11,7 +11,7 @@ import urllib.parse
 
 from harness.cases import LedgerCase, made_up_token
 from harness.client import Client, RawConnection
-from harness.program import PATIENCE, ROOT, run_program, within
+from harness.program import PATIENCE, ROOT, eventually, run_program, within
 
 from gateways import gateways
 from gateways.browser_gateway_cases import WebPages
@@ -81,8 +81,14 @@ class Recipe(HostileClients, WebPages, SharedLimits):
                 raise AssertionError(made)
         cls.app = gateways.App()
         cls.addClassCleanup(cls.app.close)
-        cls.gateway = cls.gateway_class(cls.server.port, cls.app.port)
+        cls.checker = cls.start_checker()
+        cls.gateway = cls.gateway_class(cls.checker.port, cls.app.port)
         cls.addClassCleanup(cls.gateway.close)
+
+    @classmethod
+    def start_checker(cls):
+        """The server that the gateway asks."""
+        return cls.server
 
     def setUp(self):
         self.app.seen.clear()
@@ -331,26 +337,27 @@ class Recipe(HostileClients, WebPages, SharedLimits):
 
     def test_a_keyledger_that_does_not_answer_lets_nobody_through(self):
         key = self.hostreach()
-        self.server.child.pause()
+        self.checker.child.pause()
         try:
             self.unavailable()
         finally:
-            self.server.child.signal(signal.SIGCONT)
+            self.checker.child.signal(signal.SIGCONT)
+        eventually(lambda: self.client_of(self.checker.port).get("/readyz").status == 200, 40)
         self.passed(self.client.get("/leads", headers=bearer(key.token)))
 
     def test_a_keyledger_that_is_down_or_has_no_trust_lets_nobody_through(self):
         key = self.hostreach()
-        listen = f"127.0.0.1:{self.server.port}"
-        self.server.stop()
+        listen = f"127.0.0.1:{self.checker.port}"
+        self.checker.stop()
         try:
             self.unavailable()
-            self.server.start({"KEYLEDGER_TRUSTED_NETWORKS": "192.0.2.0/24"}, listen)
+            self.checker.start({"KEYLEDGER_TRUSTED_NETWORKS": "192.0.2.0/24"}, listen)
             try:
                 self.unavailable()
             finally:
-                self.server.stop()
+                self.checker.stop()
         finally:
-            self.server.start(listen=listen)
+            self.checker.start(listen=listen)
             self.connect()
         self.passed(self.client.get("/leads", headers=bearer(key.token)))
 
@@ -385,7 +392,7 @@ class Haproxy(Recipe, LedgerCase):
 
     def test_an_error_in_the_script_lets_nobody_through(self):
         broken = {"local said = ask(txn)": 'local said = error("broken")'}
-        haproxy = gateways.Haproxy(self.server.port, self.app.port, broken)
+        haproxy = gateways.Haproxy(self.checker.port, self.app.port, broken)
         self.addCleanup(haproxy.close)
         for port, path in ((haproxy.hostreach, "/leads"), (haproxy.horneross, "/agents")):
             answer = self.client_of(port).get(path)

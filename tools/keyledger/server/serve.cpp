@@ -1,9 +1,9 @@
 #include "tools/keyledger/server/serve.hpp"
 
+#include "http/edge/edge_identity.hpp"
 #include "http/front_door.hpp"
 #include "replication/cluster/stopped_node.hpp"
 #include "replication/disk/disk_watch.hpp"
-#include "replication/net/certificate_watch.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_disk.hpp"
 #include "tools/keyledger/datadir/directory_access.hpp"
@@ -11,6 +11,8 @@
 #include "tools/keyledger/server/dev_ledger.hpp"
 #include "tools/keyledger/server/join.hpp"
 #include "tools/keyledger/server/running_node.hpp"
+#include "tools/keyledger/server/serve_edge.hpp"
+#include "tools/keyledger/server/serve_process.hpp"
 #include "tools/keyledger/server/serve_settings.hpp"
 #include "tools/keyledger/server/served_directory.hpp"
 #include "tools/keyledger/server/served_ledger.hpp"
@@ -19,16 +21,11 @@
 #include "tools/keyledger/settings/file_limit.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
-#ifdef KEYLEDGER_TCMALLOC
-#include <gperftools/malloc_extension_c.h>
-#endif
 #include <spdlog/spdlog.h>
 #include <sys/resource.h>
 
 #include <algorithm>
 #include <chrono>
-#include <csignal>
-#include <ctime>
 #include <memory>
 #include <optional>
 #include <string>
@@ -36,25 +33,6 @@
 
 namespace keyledger { inline namespace tools {
 namespace {
-
-constexpr std::chrono::seconds between_certificate_looks{1};
-
-// Taken by this thread alone, which waits for them; all threads that are started later inherit it.
-sigset_t block_signals() {
-    sigset_t signals;
-    sigemptyset(&signals);
-    for (const int signal : {SIGTERM, SIGINT, SIGHUP}) sigaddset(&signals, signal);
-    pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-    return signals;
-}
-
-// What the start took and needs no more: a tenth of all, where there are a million keys. tcmalloc
-// keeps it otherwise.
-void give_back_memory() {
-#ifdef KEYLEDGER_TCMALLOC
-    MallocExtension_ReleaseFreeMemory();
-#endif
-}
 
 // As far as it goes. Who has no file left can't keep a ledger: so as many connections are taken as
 // leave it its own.
@@ -69,38 +47,6 @@ Settings with_file_limit(Settings settings, spdlog::logger& logger) {
         logger.warn("connections_limited connections_max={} files_max={}", most, limit.rlim_max);
     connections = most;
     return settings;
-}
-
-// Until the program is told to stop. SIGHUP opens the log and the certificates anew.
-void wait_for_stop(const sigset_t& signals, RunningNode& running, spdlog::logger& logger) {
-    constexpr timespec between_looks{.tv_sec = 0, .tv_nsec = 250'000'000};
-    CertificateWatch certificates(logger);
-    const auto now = [] {
-        return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
-    };
-    certificates.say_in_use(running.certificates(), now());
-    auto certificates_due = std::chrono::steady_clock::now();
-    for (;;) {
-        if (std::chrono::steady_clock::now() >= certificates_due) {
-            certificates.warn(running.certificates(), now());
-            certificates_due += between_certificate_looks;
-        }
-        const int signal = sigtimedwait(&signals, nullptr, &between_looks);
-        running.make_wanted_root_key();
-        running.forget_rotated_key();
-        running.keep_erasure_list();
-        running.report_summary_mismatches();
-        if (signal < 0) continue;
-        if (signal != SIGHUP) {
-            logger.info("stopping signal={}", signal == SIGTERM ? "SIGTERM" : "SIGINT");
-            return;
-        }
-        reopen_log(logger);
-        const std::string problem = running.reload_certificates();
-        if (!problem.empty()) logger.error("certificates_not_reloaded what=\"{}\"", problem);
-        certificates.say_in_use(running.certificates(), now());
-        certificates_due = std::chrono::steady_clock::now();
-    }
 }
 
 // What was committed, and not applied before the last stop, is in the tables when it returns.
@@ -195,26 +141,7 @@ StartedLedger start_ledger(const Settings& settings, Tables& tables, AppliedSign
     return started.replica ? std::move(started) : refuse(ExitCode::integrity);
 }
 
-// Goes on answering, so that a load balancer can see that it is to send no more. Another signal
-// ends that.
-void linger(const Settings& settings, spdlog::logger& logger) {
-    if (settings.stop_delay <= Duration::zero()) return;
-    logger.info("stop_delayed for={}", ledger::to_text(settings.stop_delay));
-    sigset_t signals;
-    sigemptyset(&signals);
-    for (const int signal : {SIGTERM, SIGINT}) sigaddset(&signals, signal);
-    const auto end = std::chrono::steady_clock::now() + settings.stop_delay;
-    for (;;) {
-        const auto left = end - std::chrono::steady_clock::now();
-        const auto seconds = std::chrono::floor<std::chrono::seconds>(left);
-        if (left <= left.zero()) return;
-        const timespec wait{.tv_sec = seconds.count(), .tv_nsec = (left - seconds).count()};
-        if (sigtimedwait(&signals, nullptr, &wait) >= 0) return;
-    }
-}
-
-ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const sigset_t& signals,
-                      const DevLedger* dev) {
+ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLedger* dev) {
     FrontDoor door;
     auto server = std::make_unique<Server>(server_settings(asked), door, logger);
     const Started listening = server->start();
@@ -254,7 +181,17 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const sigse
     print_all(ready);
     logger.info("serving addresses={} seq={}", addresses_of(settings, listening.ports),
                 tables.applied());
-    wait_for_stop(signals, running, logger);
+    wait_for_stop({.certificates = [&] { return running.certificates(); },
+                   .reload = [&] { return running.reload_certificates(); },
+                   .keep_up =
+                       [&] {
+                           running.make_wanted_root_key();
+                           running.forget_rotated_key();
+                           running.keep_erasure_list();
+                           running.report_summary_mismatches();
+                           return true;
+                       }},
+                  logger);
     running.announce_end();
     linger(settings, logger);
     running.end();
@@ -265,9 +202,15 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const sigse
 }  // namespace
 
 ExitCode run_serve(const Settings& asked, spdlog::logger& logger) {
-    const sigset_t signals = block_signals();
+    block_signals();
     const Settings settings = with_file_limit(asked, logger);
-    if (!settings.dev) return serve_ledger(settings, logger, signals, nullptr);
+    if (!settings.upstream.urls.empty()) return serve_edge(settings, logger);
+    if (!settings.dev && is_edge_directory(settings.data)) {
+        logger.critical("not_serving what=\"{} belongs to a light edge, which needs --upstream\"",
+                        settings.data);
+        return ExitCode::configuration;
+    }
+    if (!settings.dev) return serve_ledger(settings, logger, nullptr);
     std::vector<WorkspaceDocument> workspaces;
     std::vector<std::string> profiles = settings.profiles;
     if (settings.demo) profiles.assign(demo_profiles.begin(), demo_profiles.end());
@@ -288,7 +231,7 @@ ExitCode run_serve(const Settings& asked, spdlog::logger& logger) {
     const DevLedger& dev = *made.ledger;
     Settings with_data = settings;
     with_data.data = dev.directory;
-    const ExitCode exit_code = serve_ledger(with_data, logger, signals, &dev);
+    const ExitCode exit_code = serve_ledger(with_data, logger, &dev);
     remove_dev_ledger(dev);
     return exit_code;
 }

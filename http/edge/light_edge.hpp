@@ -1,0 +1,109 @@
+#pragma once
+// One run of a light edge: its tables, the check path, and the parts that talk to the voters.
+
+#include "http/edge/edge_limits.hpp"
+#include "http/edge/edge_rehasher.hpp"
+#include "http/edge/feed_follower.hpp"
+#include "http/edge/lease_client.hpp"
+#include "http/edge/upstream_client.hpp"
+#include "http/edge/usage_reporter.hpp"
+#include "http/hashes/hash_search.hpp"
+#include "http/verify/data_plane.hpp"
+#include "replication/commit/applied_signal.hpp"
+#include "replication/edges/edge_clock.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <functional>
+#include <vector>
+
+namespace keyledger { inline namespace http {
+
+struct EdgeSettings {
+    std::vector<ServerUrl> urls{};
+    TrustSettings trust{};
+    UsageDetail detail{};
+    ReportSettings reports{};
+    std::vector<Pepper> peppers{};
+};
+
+// What outlasts the runs of one process.
+struct EdgeProcess {
+    EdgeSettings settings;
+    boost::asio::any_io_executor executor;  // of the upstream thread
+    spdlog::logger& logger;
+    std::function<void()> on_change;  // of a run's EdgeStanding
+    UpstreamKeys keys;
+    std::size_t preferred_server = 0;  // so that a reload avoids the server that caused it
+    SharedValue<UpstreamCredentials> credentials = SharedValue<UpstreamCredentials>();
+    EdgeClock clock{system_clock()};
+};
+
+// The upstream thread writes it, and any thread may read it.
+struct EdgeStanding {
+    std::atomic<bool> is_loaded{false};
+    // The ledger knows the run, and so would declare the loss of its checks after a crash.
+    std::atomic<bool> had_lease{false};
+    std::atomic<bool> has_mismatch{false};
+    std::atomic<bool> must_reload{false};
+    // How often the token or the verifier key was wrong, and which of them it was last.
+    std::atomic<std::size_t> refusals{0};
+    std::atomic<FeedFailure> refusal{FeedFailure::other};
+
+    bool may_check() const { return had_lease && !has_mismatch; }
+};
+
+class LightEdge {
+public:
+    LightEdge(EdgeProcess& process, EdgeIdentity identity, std::size_t http_threads);
+
+    // These three run on the upstream thread. Call begin() once the tables are loaded and the
+    // previous run has stopped, and stop() after the last check.
+    void load();
+    void begin();
+    boost::asio::awaitable<void> stop();
+
+    // These two run on HTTP threads, and wait for a short time at most.
+    boost::asio::awaitable<void> wait_for_first_lease();
+    boost::asio::awaitable<bool> catch_up();
+
+    // The tables show all that concerns the group, up to this event.
+    std::uint64_t seq() const { return std::max(tables_.applied(), lease_.ledger_seq()); }
+    std::uint64_t slow_hashes() const { return old_hashes_.pool.hashes_computed(); }
+    std::uint64_t unreported_checks() const { return reporter_.unreported_checks(); }
+    const EdgeStanding& standing() const { return standing_; }
+    const Tables& tables() const { return tables_; }
+    const FeedFollower& feed() const { return feed_; }
+    const LeaseClient& lease() const { return lease_; }
+    const Checker& checker() const { return checker_; }
+    const CallerTrust& trust() const { return trust_; }
+    const Authenticator& authenticator() const { return authenticator_; }
+    DataPlane& data() { return data_; }
+    Upstream& upstream() { return upstream_; }
+
+private:
+    LeaseHooks lease_hooks();
+    void announce(std::atomic<bool>& fact) const;
+
+    EdgeProcess& process_;
+    const EdgeIdentity identity_;
+    EdgeStanding standing_;
+    UpstreamClient upstream_;
+    Tables tables_;
+    AppliedSignal first_lease_{tables_};  // stopped at the first lease, which ends all its waits
+    UseBatcher uses_;
+    FeedFollower feed_;
+    LeaseClient lease_;
+    UsageReporter reporter_;
+    EdgeLimits limits_;
+    const Checker checker_;
+    const CallerTrust trust_;
+    const LogKeys no_keys_{std::make_shared<const HeldKeys>()};  // so no portal session is valid
+    const PortalSessions portals_{checker_, no_keys_};
+    const Authenticator authenticator_{checker_, trust_, limits_, portals_};
+    EdgeRehasher rehasher_{upstream_, tables_};
+    OldHashes old_hashes_{tables_, rehasher_};
+    DataPlane data_;
+};
+
+}}  // namespace keyledger::http

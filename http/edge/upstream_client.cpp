@@ -1,0 +1,173 @@
+#include "http/edge/upstream_client.hpp"
+
+#include "http/edge/upstream_link.hpp"
+#include "http/json/json_document.hpp"
+#include "http/upstream/edge_access.hpp"
+#include "ledger/base/sha256.hpp"
+#include "replication/net/ledger_coroutines.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+
+#include <algorithm>
+
+namespace keyledger { inline namespace http {
+namespace {
+
+namespace asio = boost::asio;
+using std::chrono::steady_clock;
+
+constexpr std::chrono::seconds upstream_connect_max{3};
+// Servers and load balancers commonly close idle connections after a minute.
+constexpr std::chrono::seconds upstream_idle_max{45};
+constexpr std::size_t upstream_idle_links_max = 32;
+constexpr std::size_t upstream_answer_bytes_max = std::size_t{8} * 1024 * 1024;
+
+}  // namespace
+
+// The idle connections to one server.
+struct UpstreamClient::Pool {
+    ServerUrl url;
+    std::vector<std::shared_ptr<UpstreamLink>> idle{};
+    std::size_t failures = 0;  // chooses the address to try first
+    bool is_opening_spare = false;
+
+    std::shared_ptr<UpstreamLink> take() {
+        std::erase_if(idle, [](const auto& link) { return !link->is_open(); });
+        while (!idle.empty()) {
+            std::shared_ptr<UpstreamLink> link = std::move(idle.back());
+            idle.pop_back();
+            if (link->is_quiet()) return link;
+        }
+        return nullptr;
+    }
+
+    void keep(const std::shared_ptr<UpstreamLink>& link) {
+        if (idle.size() >= upstream_idle_links_max) return;
+        link->close_at(steady_clock::now() + upstream_idle_max);
+        idle.push_back(link);
+    }
+};
+
+struct UpstreamClient::Call {
+    HttpCall request;
+    Take take;
+    Duration deadline;
+    UpstreamCancel& cancel;
+    steady_clock::time_point end = steady_clock::now() + deadline;
+    bool may_try_again = true;
+    bool has_reused_link = false;
+};
+
+UpstreamClient::UpstreamClient(asio::any_io_executor executor, const std::vector<ServerUrl>& urls,
+                               std::size_t& current,
+                               const SharedValue<UpstreamCredentials>& credentials,
+                               const EdgeIdentity& identity)
+    : executor_(std::move(executor)),
+      credentials_(credentials),
+      identity_(identity),
+      current_(current) {
+    for (const ServerUrl& url : urls) servers_.push_back(std::make_shared<Pool>(Pool{url}));
+}
+
+void UpstreamClient::add_credentials(HttpCall& request) const {
+    if (!request.target.starts_with("/v1/edge/")) return;
+    const auto credentials = credentials_.load();
+    const SignedEdgeRequest covered{sha256(credentials->token), identity_.boot, request.method,
+                                    request.target, request.body};
+    request.headers.push_back({"Authorization", "Bearer " + credentials->token});
+    request.headers.push_back(
+        {std::string(edge_header), sign_edge_request(identity_.key, covered)});
+}
+
+asio::awaitable<HttpAnswer> UpstreamClient::stream(HttpCall request, Take take, Duration deadline,
+                                                   UpstreamCancel* cancel) {
+    add_credentials(request);
+    UpstreamCancel never;
+    Call call{std::move(request), std::move(take), deadline, cancel ? *cancel : never};
+    HttpAnswer answer;
+    // A server may close an idle connection at any moment, which is worth one more attempt.
+    for (std::size_t tried = 0;
+         tried < servers_.size() + (call.has_reused_link ? 1 : 0) && !call.cancel.is_cancelled;
+         ++tried) {
+        const std::size_t place = current_;
+        const std::shared_ptr<Pool>& server = servers_[place];
+        answer = co_await attempt(server, call);
+        call.cancel.on_cancel = nullptr;
+        if (call.cancel.is_cancelled || (answer.status != 0 && answer.status < 500)) break;
+        // Calls that fail together must not skip the next server.
+        if (place == current_) prefer_next();
+        // Behind one name or load balancer, only a new connection can reach another server.
+        ++server->failures;
+        server->idle.clear();
+        if (answer.status != 0) break;
+        answer.problem = base_url(server->url) + ": " + answer.problem;
+        if (!call.may_try_again || steady_clock::now() >= call.end) break;
+    }
+    answer.interrupted = call.cancel.is_cancelled;
+    if (answer.interrupted) answer.problem = "cancelled";
+    co_return answer;
+}
+
+asio::awaitable<HttpAnswer> UpstreamClient::attempt(const std::shared_ptr<Pool>& server,
+                                                    Call& call) {
+    HttpAnswer failed;
+    const std::string text = request_text(server->url, call.request, failed.problem);
+    if (!failed.problem.empty()) co_return failed;
+    const TlsContext tls = credentials_.load()->tls;
+    std::shared_ptr<UpstreamLink> link = server->take();
+    const bool is_new = !link;
+    call.has_reused_link |= !is_new;
+    if (is_new) link = std::make_shared<UpstreamLink>(executor_, server->url);
+    call.cancel.on_cancel = [link] { link->close(); };
+    if (is_new) {
+        link->close_at(std::min(call.end, steady_clock::now() + upstream_connect_max));
+        failed.problem = co_await link->open(tls, server->failures);
+        if (!failed.problem.empty()) co_return failed;
+    }
+    if (server->idle.empty() && !std::exchange(server->is_opening_spare, true))
+        asio::co_spawn(executor_, open_spare(server, tls), rethrow);
+
+    link->close_at(call.end);
+    AnswerReader reader(call.take, upstream_answer_bytes_max);
+    const auto silence_max = call.take ? std::optional(call.deadline) : std::nullopt;
+    failed.problem = co_await link->ask(text, reader, silence_max);
+    if (failed.problem.empty()) {
+        if (reader.keeps_connection()) server->keep(link);
+        co_return std::move(reader.answer());
+    }
+    const bool has_begun = reader.answer().status != 0;
+    call.may_try_again = !has_begun && (call.request.may_repeat || call.request.method == "GET");
+    if (is_new && !has_begun && link->is_open() && server->url.scheme == UrlScheme::http)
+        failed.problem += " (does it expect https?)";
+    co_return failed;
+}
+
+// The request also reads TLS session tickets, which would make the connection look disturbed.
+asio::awaitable<void> UpstreamClient::open_spare(std::shared_ptr<Pool> server, TlsContext tls) {
+    const auto executor = co_await asio::this_coro::executor;
+    const auto link = std::make_shared<UpstreamLink>(executor, server->url);
+    link->close_at(steady_clock::now() + 2 * upstream_connect_max);
+    std::string problem = co_await link->open(tls, server->failures);
+    HttpCall probe;
+    probe.target = "/livez";
+    const std::string text = request_text(server->url, probe, problem);
+    AnswerReader reader({}, upstream_answer_bytes_max);
+    if (problem.empty()) problem = co_await link->ask(text, reader, std::nullopt);
+    if (problem.empty() && reader.keeps_connection()) server->keep(link);
+    server->is_opening_spare = false;
+}
+
+std::string upstream_problem(const HttpAnswer& answer) {
+    if (answer.status == 0) return answer.problem;
+    std::string problem = "the server answered " + std::to_string(answer.status);
+    const std::optional<JsonValue> document = parse_answer(answer.body);
+    const JsonValue* const detail = document ? document->find("detail") : nullptr;
+    constexpr std::size_t detail_bytes_max = 500;
+    if (detail && detail->text.size() <= detail_bytes_max) problem += ": " + detail->text;
+    // The text stands between quotes in a line of the log.
+    std::ranges::replace_if(
+        problem, [](unsigned char c) { return c < ' ' || c == '"' || c == '\\'; }, '\'');
+    return problem;
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,56 @@
+#pragma once
+// The routes of a light edge: checks, charges, health and metrics. All others get 404.
+
+#include "http/body_memory.hpp"
+#include "http/edge/light_edge.hpp"
+
+#include <atomic>
+#include <functional>
+#include <memory>
+
+namespace keyledger { inline namespace http {
+
+// One serves all HTTP threads, for one run of the edge.
+class EdgeApplication final : public Service {
+public:
+    EdgeApplication(LightEdge& edge, const BodyMemory& bodies, std::size_t body_bytes_max,
+                    std::function<std::string()> metrics);
+
+    std::size_t body_bytes_max(const Request& request) const override;
+    BodyAllowance allow_body(const Request& request) override;
+    Later answer(const Request& request, Response& response) override;
+    void refuse(TransportFault fault, const Request& request, Response& response) override;
+
+    // From now on /readyz says 503.
+    void set_stopping() { facts_.stopping.store(true); }
+    // Returns when all requests that it has begun are answered. Each has a deadline of its own.
+    void wait_until_idle() const;
+
+private:
+    struct EndWait {
+        void operator()(std::atomic<std::size_t>* count) const {
+            if (--*count == 0) count->notify_all();
+        }
+    };
+    struct Waiting {
+        Routed routed;
+        Exchange exchange;
+        std::optional<UseKey> use{};
+        std::unique_ptr<std::atomic<std::size_t>, EndWait> counted{};
+    };
+
+    Exchange exchange(const Request& request, Response& response) const;
+    std::size_t body_bytes_max(const Routed& routed, const Request& request) const;
+    bool answer_now(Waiting& waiting);
+    void answer_page(Exchange& exchange) const;
+    boost::asio::awaitable<void> answer_later(Waiting waiting);
+    boost::asio::awaitable<bool> reach(Exchange& exchange);
+
+    LightEdge& edge_;
+    const BodyMemory& bodies_;
+    const std::size_t body_bytes_max_;
+    NodeFacts facts_;
+    std::atomic<std::size_t> waiting_{0};
+};
+
+}}  // namespace keyledger::http

@@ -1,0 +1,35 @@
+#include "http/upstream/rehash_handler.hpp"
+
+#include "http/door/admin_door.hpp"
+#include "http/hashes/hash_search.hpp"
+#include "http/upstream/edge_access.hpp"
+
+#include <sstream>
+
+namespace keyledger { inline namespace http {
+
+boost::asio::awaitable<void> rehash_for_edge(AdminDoor& door, Exchange& exchange) {
+    const std::optional<EdgeCaller> caller = require_edge(door.tables(), exchange, door.now());
+    if (!caller) co_return;
+    std::vector<std::pair<std::string, Token>> tokens;
+    std::istringstream lines{std::string(exchange.request.body)};
+    for (std::string workspace, encoded; lines >> workspace;) {
+        std::optional<std::string> token = lines >> encoded ? from_base64(encoded) : std::nullopt;
+        if (!token || tokens.size() == rehashed_tokens_max)
+            co_return answer_problem(exchange, ApiError::invalid_request);
+        if (caller->group->has_workspace(workspace))
+            tokens.emplace_back(workspace, Token(*std::move(token)));
+    }
+    HashSearch search(door.old_hashes(), HashSearch::Purpose::check);
+    for (;;) {
+        for (const auto& [workspace, token] : tokens) {
+            const ReadGuard reading = door.tables().read();
+            search.find(token.text(), workspace, door.now());
+        }
+        if (!search.must_wait()) break;
+        co_await search.wait();
+    }
+    exchange.response.status = 204;
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,174 @@
+"""Light edges, their groups, and a loopback link that delays or cuts their connections."""
+
+import collections
+import contextlib
+import queue
+import socket
+import socketserver
+import threading
+import time
+
+from harness.cases import LedgerCase, logs_on_failure, numbers
+from harness.program import HarnessError, Server, eventually
+
+Group = collections.namedtuple("Group", "id name token key")
+
+
+def make_group(server, name, workspaces, disclose=(), root_token=None):
+    """Creates an edge group. Its `key` is the ledger's verifier key."""
+    with contextlib.closing(server.client(root_token or server.root_token)) as root:
+        body = {"name": name, "workspaces": list(workspaces), "disclose": list(disclose)}
+        made = root.post("/v1/edge-groups", body)
+        if made.status != 201:
+            raise HarnessError(f"the edge group was not created: {made}")
+        key = root.get("/v1/ledger/key").body.decode().split()[0]
+    return Group(made.json["id"], name, made.json["token"], key)
+
+
+def url_of(upstream):
+    return upstream if isinstance(upstream, str) else f"http://{upstream.host}:{upstream.port}"
+
+
+class LightEdge(Server):
+    """`upstreams` is a server, a Link, a URL, or a list of them. start() waits for a lease."""
+
+    def __init__(self, upstreams, group, *flags, environment=None):
+        super().__init__(flags, environment=environment)
+        self.upstreams = upstreams if isinstance(upstreams, list | tuple) else [upstreams]
+        self.group = group
+        self.data = self.directory / "edge"
+        self.token_file = self.directory / "token"
+        self.token_file.write_text(group.token + "\n")
+
+    def command(self, listen):
+        return [
+            *("serve", "--data", self.data, "--listen", listen),
+            *("--upstream", ",".join(map(url_of, self.upstreams))),
+            *("--upstream-token-file", self.token_file, "--upstream-key", self.group.key),
+            *self.arguments,
+        ]
+
+    def get(self, path):
+        with contextlib.closing(self.client()) as client:
+            return client.get(path)
+
+    def is_ready(self):
+        return self.get("/readyz").status == 200
+
+    def wait_until_ready(self, deadline=20):
+        eventually(self.is_ready, deadline, "a ready edge")
+
+    def wait_until_stale(self):
+        eventually(lambda: not self.is_ready(), 20, "a stale edge")
+
+    def metric(self, name):
+        """The value of one line of /metrics; `name` includes its labels."""
+        lines = self.get("/metrics").body.decode().splitlines()
+        return next(float(line.split()[-1]) for line in lines if line.startswith(name + " "))
+
+
+class Link(socketserver.ThreadingTCPServer):
+    """Stands between edges and a server, which it follows to its new port after a restart."""
+
+    daemon_threads = True
+    request_queue_size = 128
+
+    def __init__(self, server, round_trip=0.0):
+        super().__init__(("127.0.0.1", 0), LinkConnection)
+        self.upstream = server
+        self.host, self.port = self.server_address
+        self.url = url_of(self)
+        self.round_trip = round_trip  # in seconds; a test may change it at any time
+        self.sent, self.received = bytearray(), bytearray()  # as the edges see it
+        self.drops_requests = self.drops_answers = False
+        self.sockets = set()
+        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def cut(self, answers_only=False):
+        """Silently drops all bytes, as a broken network does."""
+        self.drops_requests, self.drops_answers = not answers_only, True
+
+    def mend(self):
+        self.drops_requests = self.drops_answers = False
+        self.reset()
+
+    def reset(self):
+        """Closes all connections."""
+        for end in list(self.sockets):
+            with contextlib.suppress(OSError):
+                end.shutdown(socket.SHUT_RDWR)
+
+    def close(self):
+        self.shutdown()
+        self.reset()
+        self.server_close()
+
+
+class LinkConnection(socketserver.BaseRequestHandler):
+    def handle(self):
+        link, server = self.server, self.server.upstream
+        if not server.is_running():  # its old port may belong to another test by now
+            return
+        address = (server.host, server.port)
+        with contextlib.suppress(OSError), socket.create_connection(address) as far:
+            near = self.request
+            link.sockets.update((near, far))
+            answers = (far, near, link.received, lambda: link.drops_answers)
+            back = threading.Thread(target=self.carry, args=answers, daemon=True)
+            back.start()
+            self.carry(near, far, link.sent, lambda: link.drops_requests)
+            back.join()
+            link.sockets.difference_update((near, far))
+
+    def carry(self, source, sink, record, is_cut):
+        under_way = queue.SimpleQueue()
+
+        def deliver():
+            has_gap = False
+            with contextlib.suppress(OSError):
+                sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                for due, data in iter(under_way.get, None):
+                    time.sleep(max(0, due - time.monotonic()))
+                    has_gap = has_gap or is_cut()
+                    if not has_gap:
+                        record.extend(data)
+                        sink.sendall(data)
+                if not is_cut():
+                    sink.shutdown(socket.SHUT_WR)
+
+        courier = threading.Thread(target=deliver, daemon=True)
+        courier.start()
+        with contextlib.suppress(OSError):
+            while data := source.recv(65536):
+                under_way.put((time.monotonic() + self.server.round_trip / 2, data))
+        under_way.put(None)
+        courier.join()
+
+
+class EdgeCase(LedgerCase):
+    """One voter for the class. Edges and links end with the test that made them."""
+
+    def run(self, result=None):
+        self.edges = []
+        try:
+            with logs_on_failure(self, result, self.edges):
+                return super().run(result)
+        finally:
+            for edge in self.edges:
+                edge.close()
+
+    def group(self, *workspaces, disclose=()):
+        return make_group(self.server, f"group-{next(numbers)}", workspaces, disclose)
+
+    def link(self, round_trip=0.0):
+        link = Link(self.server, round_trip)
+        self.addCleanup(link.close)
+        return link
+
+    def new_edge(self, group, *flags, upstreams=None):
+        """An edge that is not started yet."""
+        self.edges.append(LightEdge(upstreams or self.server, group, *flags))
+        return self.edges[-1]
+
+    def edge(self, group, *flags, upstreams=None):
+        return self.new_edge(group, *flags, upstreams=upstreams).start()
