@@ -1,7 +1,5 @@
 #include "http/door/history_thread.hpp"
 
-#include "ledger/base/thread_pace.hpp"
-
 #include <boost/asio/associated_cancellation_slot.hpp>
 #include <boost/asio/associated_executor.hpp>
 #include <boost/asio/async_result.hpp>
@@ -32,9 +30,9 @@ struct HistoryThread::Reading {
     std::thread thread;
 };
 
-HistoryThread::HistoryThread(const char* name) : reading_(std::make_unique<Reading>()) {
-    reading_->thread = std::thread([&io = reading_->io, name] {
-        begin_thread(name, Pace::patient);
+HistoryThread::HistoryThread(const char* name, Pace pace) : reading_(std::make_unique<Reading>()) {
+    reading_->thread = std::thread([&io = reading_->io, name, pace] {
+        begin_thread(name, pace);
         io.run();
     });
 }

@@ -2,6 +2,8 @@
 // Where the past is read for those who ask over HTTP: a thread of its own with a lower priority, so
 // that a check never waits behind a long look into the log. Another one makes backups.
 
+#include "ledger/base/thread_pace.hpp"
+
 #include <boost/asio/awaitable.hpp>
 
 #include <memory>
@@ -17,7 +19,7 @@ namespace keyledger { inline namespace http {
 class HistoryThread {
 public:
     // `name` is shown where the system lists threads; at most 15 characters.
-    explicit HistoryThread(const char* name = "history");
+    explicit HistoryThread(const char* name = "history", Pace pace = Pace::patient);
     ~HistoryThread();  // stops
     HistoryThread(const HistoryThread&) = delete;
     HistoryThread& operator=(const HistoryThread&) = delete;

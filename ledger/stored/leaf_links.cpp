@@ -90,6 +90,7 @@ bool read_body(schema::KeyChanged field, const StructView& body, LeafLinks& link
 
 bool read_body(schema::KeysUsed field, const StructView& body, LeafLinks& links) {
     using Row = schema::UseRow;
+    links.flush = {body[field.node], body[field.boot], body[field.number]};
     return each_element(body, field.rows, [&](const StructView& row) {
         count_commitments(row, links, Row::address);
         // A row without checks adds 1 to the total, or a proof could leave it out unnoticed.
@@ -180,6 +181,8 @@ bool read_place(std::string_view stored, LeafLinks& links) {
     links.summary.reset();
     links.removal.reset();
     links.seal.reset();
+    links.flush = {};
+    links.concerns_reports = false;
     links.commitments = 0;
     links.is_removed = is_removed(leaf);
     if (links.is_removed) return read_place(leaf, links);
@@ -191,6 +194,9 @@ bool read_place(std::string_view stored, LeafLinks& links) {
     links.time = at(event[field.time]);
     links.stream_revision = event[field.stream_revision];
     links.stream.key = {event[field.stream_key]};
+    links.concerns_reports = event[StoredBody::tag] == StoredBody::tag_of<schema::EdgeStarted> ||
+                             event[StoredBody::tag] == StoredBody::tag_of<schema::UsageReported> ||
+                             event[StoredBody::tag] == StoredBody::tag_of<schema::UsageGap>;
     count_commitments(event, links, field.actor_address, field.reason);
     return number(event[field.stream_kind], StreamKind::audit, links.stream.kind) &&
            read_digest(event, field.previous, links.previous) &&
@@ -202,6 +208,16 @@ std::optional<StreamKind> stream_kind_of(std::string_view leaf) {
     StreamKind kind{};
     if (!event || !number((*event)[schema::Event::stream_kind], StreamKind::audit, kind)) return {};
     return kind;
+}
+
+std::string_view leaf_workspace(std::string_view leaf) {
+    const auto event = root_struct(leaf);
+    if (!event) return {};
+    const wire::Pointer text = (*event)[schema::Event::workspace];
+    if (!text.is_list_of(wire::Elements::bytes) || text.length() == 0 ||
+        !is_inside_message(event->message, text.target(), whole_words(text.length())))
+        return {};
+    return event->message.substr(text.target() * leaf_word_bytes, text.length() - 1);  // ends in 0
 }
 
 std::optional<KeyId> created_key(std::string_view leaf) {

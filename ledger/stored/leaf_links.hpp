@@ -65,6 +65,8 @@ struct LeafLinks {
     std::optional<SummaryLink> summary;
     std::optional<RemovalLink> removal;
     std::optional<SealLink> seal;
+    FlushTag flush;                 // of a KeysUsed
+    bool concerns_reports = false;  // it is an EdgeStarted, a UsageReported or a UsageGap
     std::size_t commitments = 0;  // how many erasable values it commits to
 };
 
@@ -74,6 +76,9 @@ bool read_links(std::string_view leaf, LeafLinks& links);
 
 // Reads nothing else. Nothing for a removed event, or other bytes that are not a leaf. Any thread.
 std::optional<StreamKind> stream_kind_of(std::string_view leaf);
+
+// The workspace in the envelope, as a view into `leaf`. Empty for other bytes. Any thread.
+std::string_view leaf_workspace(std::string_view leaf);
 
 // The key that the event creates; nothing if it is of another kind. Any thread.
 std::optional<KeyId> created_key(std::string_view leaf);

@@ -186,10 +186,15 @@ std::optional<Flaw> RunningCheck::add(std::string_view entry) {
     if (!read_links(entry, links_) || links_.is_removed) return Flaw{seq, "is damaged"};
     if (const char* wrong = state_.chains.add(links_, hash)) return Flaw{seq, wrong};
     if (const char* wrong = state_.seals.add(links_)) return Flaw{seq, wrong};
+    if (const char* wrong = state_.feeds.add(entry, links_, hash)) return Flaw{seq, wrong};
     return {};
 }
 
 void RunningCheck::append_to(std::string& out) {
+    const std::string feeds = state_.feeds.to_bytes();
+    append_varint(out, 0);
+    append_varint(out, feeds.size());
+    out += feeds;
     const std::string range = state_.tree.to_bytes();
     append_varint(out, range.size());
     out += range;
@@ -209,8 +214,13 @@ void RunningCheck::append_to(std::string& out) {
 
 std::optional<RunningCheck> RunningCheck::read(std::string_view bytes) {
     CheckReader in(bytes);
+    std::optional<FeedCheck> feeds = FeedCheck::without_system_keys();
+    if (bytes.starts_with('\0')) {
+        in.number();
+        feeds = FeedCheck::from_bytes(in.bytes(in.number()));
+    }
     auto tree = CompactRange::from_bytes(in.bytes(in.number()));
-    if (!tree) return {};
+    if (!tree || !feeds) return {};
     Chains::State chains{.next_seq = tree->size(), .time = {}, .streams = {}, .keys = {}};
     chains.time = Timestamp(Duration(static_cast<std::int64_t>(in.number())));
     for (Chains::Head& stream : chains.streams) {
@@ -224,7 +234,8 @@ std::optional<RunningCheck> RunningCheck::read(std::string_view bytes) {
     if (!in.is_at_end()) return {};
     return RunningCheck({.tree = std::move(*tree),
                          .chains = Chains(std::move(chains)),
-                         .seals = SealCheck(std::move(seals))});
+                         .seals = SealCheck(std::move(seals)),
+                         .feeds = std::move(*feeds)});
 }
 
 }}  // namespace keyledger::projections

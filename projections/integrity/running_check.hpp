@@ -4,6 +4,7 @@
 
 #include "ledger/proof/merkle_tree.hpp"
 #include "projections/integrity/chains.hpp"
+#include "projections/integrity/feed_check.hpp"
 #include "projections/integrity/seal_check.hpp"
 #include "projections/integrity/verify.hpp"
 
@@ -22,6 +23,7 @@ public:
         CompactRange tree;
         Chains chains;
         SealCheck seals;
+        FeedCheck feeds{};
     };
     RunningCheck() = default;
     explicit RunningCheck(State state) : state_(std::move(state)) {}
@@ -33,8 +35,9 @@ public:
     Timestamp time() const { return state_.chains.time(); }  // of the newest event
     std::size_t keys() const { return state_.chains.keys().size(); }
 
-    // check  := range:(length:number bytes) time:number stream*4 keys:number key* taken_in:number
-    //           steps:number step*
+    // check  := [feeds] range:(length:number bytes) time:number stream*4 keys:number key*
+    //           taken_in:number steps:number step*
+    // feeds  := 0 length:number bytes         a FeedCheck; older programs wrote none
     // stream := revision:number leaf:32
     // key    := id:16 leaf:32 tip sealed      by id; `sealed` is the tip that the last seal has
     // tip    := revision:number last_seq:number total:number

@@ -86,7 +86,9 @@ std::optional<Flaw> LedgerCheck::add(std::string_view leaf,
     if (auto wrong = check_removal()) return wrong;
     const Digest hash = stored_leaf_hash(leaf);
     if (const char* wrong = chains_.add(links_, hash)) return at(seq, wrong);
+    if (const char* wrong = reports_.add(leaf, links_)) return at(seq, wrong);
     const char* wrong = chains_.lacks_uses() ? nullptr : seals_.add(links_);
+    if (!wrong) wrong = feeds_.add(leaf, links_, hash);
     if (wrong) return at(seq, wrong);
     tree_.append(hash, tiles);
     return {};

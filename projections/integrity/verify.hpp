@@ -8,8 +8,10 @@
 #include "ledger/proof/merkle_tree.hpp"
 #include "projections/integrity/chains.hpp"
 #include "projections/integrity/erasures.hpp"
+#include "projections/integrity/feed_check.hpp"
 #include "projections/integrity/lost_totals.hpp"
 #include "projections/integrity/removals.hpp"
+#include "projections/integrity/report_check.hpp"
 #include "projections/integrity/seal_check.hpp"
 
 #include <cstddef>
@@ -65,6 +67,8 @@ private:
     TreeWriter tree_;
     Chains chains_;
     SealCheck seals_;
+    FeedCheck feeds_;
+    ReportCheck reports_;
     Removals removals_;
     Erasures erasures_;
     std::optional<LostTotals> lost_;  // once uses were removed

@@ -50,6 +50,11 @@ Hash128 hash128(const std::string& record) {
     return {load_u64(bytes.substr(0, 8)), load_u64(bytes.substr(8, 8))};
 }
 
+// A row that comes very late would set the cell back to its own window, and free the current one.
+void count_in_window(RateCell& cell, const RateLimit& rate, const UseRow& row, Timestamp recorded) {
+    if (recorded - row.last <= 2 * rate.window) cell.add(row.spent, rate, row.last);
+}
+
 }  // namespace
 
 KeyEntry::~KeyEntry() {
@@ -224,20 +229,20 @@ void Tables::apply_uses(const Event& event, const KeysUsed& used) {
         if (!counts_rate) continue;
         const WorkspaceState& workspace = *entry.workspace.state.load(std::memory_order_relaxed);
         const RateLimit* rate = effective_rate_limit(state, workspace.document);
-        if (rate) entry.rate.add(row.spent, *rate, row.last);
-        if (state.settings.account) count_account_rate(*state.settings.account, row);
+        if (rate) count_in_window(entry.rate, *rate, row, event.envelope.time);
+        if (state.settings.account) count_account_rate(*state.settings.account, row, event);
     }
-    if (used.flush.number == 0) return;
+    if (used.flush.number == 0 || edges()->find_run({used.flush.node, used.flush.boot})) return;
     NodeRun& run = runs_[used.flush.node];
     run.last_flush = std::max(run.last_flush, used.flush.number);
     for (const UseRow& row : used.rows) run.last_counted = std::max(run.last_counted, row.last);
 }
 
-void Tables::count_account_rate(const KeyId& id, const UseRow& row) {
+void Tables::count_account_rate(const KeyId& id, const UseRow& row, const Event& event) {
     const KeyEntry* account = find_key(id);
     if (!account) return;  // the key's record came from a snapshot, and is newer than the event
     const std::optional<RateLimit> rate = account->state().settings.rate_limit;
-    if (rate) account->rate.add(row.spent, *rate, row.last);
+    if (rate) count_in_window(account->rate, *rate, row, event.envelope.time);
 }
 
 void Tables::apply_lease(const Event& event, const auto& fact) {
@@ -345,6 +350,17 @@ void Tables::apply(const Event& event, const Digest& leaf) {
                    [&](const LogKeyRotated& e) { log_key_ = e.after; },
                    [&](const StreamHeadsSealed& e) { sealed_at_ = e.at_seq; },
                    [&](const WebhookSet& e) { apply_webhook(envelope, e); },
+                   [&](const OfEdges auto& e) { edges_.apply(envelope, e); },
+                   [&](const EdgeStopped& e) {
+                       edges_.apply(envelope, e);
+                       evolve(quota_leases_, e);
+                       std::erase_if(quota_leases_, [](auto& one) { return one.second.empty(); });
+                   },
+                   [&](const UsageReported& e) { edges_.apply(envelope, e); },
+                   [&](const ErasureFinished& e) {
+                       if (edges()->running.contains(e.node)) return edges_.apply(envelope, e);
+                       apply_retention(envelope, e);
+                   },
                    [&](const EventRemoved&) {
                        if (envelope.stream.kind == StreamKind::uses)
                            missing_ = MissingDetails::not_stated;
@@ -359,10 +375,25 @@ void Tables::apply(const Event& event, const Digest& leaf) {
                    [&](const OfOneKey auto& e) { apply_life_cycle(event, e.key, leaf); },
                    // These change no key and no workspace.
                    [](const OneOf<UsageGap, HistoryRead, TablesDigest, NoticeRaised,
-                                  DeliveriesStated> auto&) {},
+                                  DeliveriesStated, FeedSealed> auto&) {},
                },
                event.body);
+    if (feeds_.apply(event, leaf)) have_feeds_changed_ = true;
     end_event(envelope, leaf);
+}
+
+void Tables::apply_from_feed(Event& event, const Digest& leaf) {
+    assert(event.envelope.seq >= next_seq_);
+    next_seq_ = event.envelope.seq;
+    // The feed may lack a command's first event, which has the count, so always expect another.
+    event.envelope.command_events = 2;
+    apply(event, leaf);
+}
+
+std::optional<GroupFeed> Tables::feed(const EdgeGroupId& group) const {
+    const std::shared_ptr<const GroupFeeds> all = feeds();
+    const auto found = all->find(group);
+    return found == all->end() ? std::nullopt : std::optional(found->second);
 }
 
 void Tables::end_event(const Envelope& envelope, const Digest& leaf) {
@@ -380,7 +411,10 @@ void Tables::end_event(const Envelope& envelope, const Digest& leaf) {
 // AppliedSignal::notify.
 void Tables::publish() {
     show_changed();  // of a command whose other events are damaged
+    const bool shows_feeds = std::exchange(have_feeds_changed_, false);
+    if (shows_feeds) shown_feeds_.store(std::make_shared<const GroupFeeds>(feeds_.groups));
     if (next_seq_ > 0) applied_.store(next_seq_ - 1);
+    if (shows_feeds) feeds_changed_at_.store(applied());
     reclaimer_.collect();
 }
 
@@ -402,6 +436,7 @@ void Tables::apply_summary(const Event& event, const UsageSummarized& summarized
         if (missing_ == MissingDetails::none) summary_mismatches_ += 1;
     }
     for (const StatedRun& stated : summarized.runs) {
+        edges_.apply(stated);
         const auto found = runs_.find(stated.node);
         if (found == runs_.end() || found->second.boot != stated.boot) continue;
         NodeRun& run = found->second;
@@ -414,13 +449,16 @@ void Tables::apply_summary(const Event& event, const UsageSummarized& summarized
 
 // The key's revision stays: none of its events says so.
 void Tables::apply_erasure(std::uint64_t seq, const ValuesErased& erased) {
+    std::set<std::string_view> workspaces;
     for (const ErasedKey& one : erased.keys) {
         KeyEntry& entry = key_entry(one.key);
+        workspaces.insert(entry.workspace.slug);
         if (one.lost == 0 || holds(entry, seq)) continue;
         KeyState state = entry.state();
         evolve(state.settings, one);
         set_state(entry, state);
     }
+    edges_.note_erasure(seq, workspaces);
 }
 
 // A wrong clock shows as a jump: nothing is removed for some time after one.
@@ -543,6 +581,8 @@ Tables::Base Tables::base() const {
             .quota_leases = quota_leases_,
             .retention = *retention_.load(),
             .webhooks = *webhooks_.load(),
+            .edges = edges_.contents(),
+            .feeds = feeds_,
             .missing = missing_,
             .summary_mismatches = summary_mismatches(),
             .keys = keys_.size()};
@@ -559,6 +599,9 @@ void Tables::load_base(const Base& base) {
     quota_leases_ = base.quota_leases;
     retention_.store(std::make_shared<const RetentionState>(base.retention));
     webhooks_.store(std::make_shared<const Webhooks>(base.webhooks));
+    edges_.load(base.edges);
+    feeds_ = base.feeds;
+    shown_feeds_.store(std::make_shared<const GroupFeeds>(feeds_.groups));
     missing_ = base.missing;
     summary_mismatches_.store(base.summary_mismatches);
     by_id_.reserve(base.keys);

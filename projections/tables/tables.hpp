@@ -4,6 +4,7 @@
 
 #include "ledger/base/shared_value.hpp"
 #include "ledger/rules/event.hpp"
+#include "ledger/rules/feed_heads.hpp"
 #include "ledger/rules/key_state.hpp"
 #include "ledger/rules/member_node.hpp"
 #include "ledger/rules/node_formats.hpp"
@@ -14,6 +15,7 @@
 #include "ledger/rules/workspace.hpp"
 #include "projections/indexes/event_index.hpp"
 #include "projections/indexes/use_tail.hpp"
+#include "projections/tables/edge_table.hpp"
 #include "projections/tables/former_values.hpp"
 #include "projections/tables/grants.hpp"
 #include "projections/tables/growing_array.hpp"
@@ -156,6 +158,17 @@ public:
     std::shared_ptr<const RetentionState> retention() const { return retention_.load(); }
     // Never null.
     std::shared_ptr<const Webhooks> webhooks() const { return webhooks_.load(); }
+    // Edge groups and the runs of light edges. Never null.
+    std::shared_ptr<const Edges> edges() const { return edges_.edges(); }
+    // Zero unless the run is running or interrupted.
+    EdgeProgress edge_progress(const EdgeRunId& run) const { return edges_.progress(run); }
+    // The feed of each edge group, at least as new as an `applied()` that was read before.
+    // Never null.
+    std::shared_ptr<const GroupFeeds> feeds() const { return shown_feeds_.load(); }
+    // Nothing if there is no such group.
+    std::optional<GroupFeed> feed(const EdgeGroupId& group) const;
+    // The value of `applied()` when `feeds()` last changed.
+    std::uint64_t feeds_changed_at() const { return feeds_changed_at_.load(); }
     // Where summaries differ from what this node had counted itself, which must never be.
     std::uint64_t summary_mismatches() const { return summary_mismatches_.load(); }
     std::uint64_t keys_count() const { return keys_.size(); }
@@ -175,6 +188,9 @@ public:
     // at once, with the last of its events; it counts as applied from `publish` on, after the whole
     // batch.
     void apply(const Event& event, const Digest& leaf);
+    // For a light edge, which gets only some events: `event` is at next_seq() or later. Changes to
+    // one key that follow each other show together, by the next `publish`.
+    void apply_from_feed(Event& event, const Digest& leaf);
     void publish();
     // Shows what a command has done to a key by now, though more of its events are to come: who
     // replays the log looks at each event's key before the next.
@@ -217,6 +233,8 @@ public:
         std::map<KeyId, QuotaLeases> quota_leases;
         RetentionState retention;
         Webhooks webhooks;
+        EdgeTable::Contents edges{};
+        FeedHeads feeds{};
         MissingDetails missing = MissingDetails::none;
         std::uint64_t summary_mismatches = 0;
         std::uint64_t keys = 0;  // how many will be loaded at least
@@ -261,7 +279,7 @@ private:
     void apply_life_cycle(const Event& event, const KeyId& id, const Digest& leaf);
     void apply_workspace(const Event& event, const std::string& slug);
     void apply_uses(const Event& event, const KeysUsed& used);
-    void count_account_rate(const KeyId& id, const UseRow& row);
+    void count_account_rate(const KeyId& id, const UseRow& row, const Event& event);
     void apply_lease(const Event& event, const auto& fact);
     void set_quota_leases(const KeyId& id, QuotaLeases leases);
     void change_leases(const KeyId& id, const auto&... fact);
@@ -297,6 +315,9 @@ private:
     SharedValue<NodeFormats> formats_{std::make_shared<const NodeFormats>()};
     SharedValue<RetentionState> retention_{std::make_shared<const RetentionState>()};
     SharedValue<Webhooks> webhooks_{std::make_shared<const Webhooks>()};
+    EdgeTable edges_;
+    SharedValue<GroupFeeds> shown_feeds_{std::make_shared<const GroupFeeds>()};
+    std::atomic<std::uint64_t> feeds_changed_at_{0};
     std::atomic<std::uint64_t> summary_mismatches_{0};
 
     std::uint64_t next_seq_ = 0;
@@ -314,6 +335,8 @@ private:
     std::array<StreamHead, 4> heads_{};
     std::map<std::uint64_t, NodeRun> runs_;
     std::map<KeyId, QuotaLeases> quota_leases_;  // of keys that any node holds units of
+    FeedHeads feeds_;
+    bool have_feeds_changed_ = false;  // since the last `publish`
     std::string log_key_;
     std::uint64_t sealed_at_ = 0;
     MissingDetails missing_ = MissingDetails::none;

@@ -20,9 +20,10 @@ namespace asio = boost::asio;
 
 // Shared by the waiting coroutine and a wake-up that is on its way to the waiter's thread.
 struct AppliedSignal::Waiter {
-    Waiter(asio::any_io_executor executor, std::uint64_t awaited)
-        : timer(std::move(executor)), seq(awaited) {}
+    Waiter(asio::any_io_executor executor, Progress watched, std::uint64_t awaited)
+        : timer(std::move(executor)), progress(watched), seq(awaited) {}
     asio::steady_timer timer;
+    Progress progress;
     std::uint64_t seq;
 };
 
@@ -60,28 +61,37 @@ AppliedSignal::AppliedSignal(const Tables& tables)
     : tables_(tables), state_(std::make_unique<State>()) {}
 AppliedSignal::~AppliedSignal() = default;
 
-// The waiter is counted before `applied` is read again, and `notify` reads the count after the
-// tables were published: one of the two sees the other.
 asio::awaitable<bool> AppliedSignal::wait(std::uint64_t seq, std::chrono::milliseconds timeout) {
-    if (tables_.applied() >= seq) co_return true;
+    return wait_for(&Tables::applied, seq, timeout);
+}
+
+asio::awaitable<bool> AppliedSignal::wait_for_feeds(std::uint64_t seq,
+                                                    std::chrono::milliseconds timeout) {
+    return wait_for(&Tables::feeds_changed_at, seq, timeout);
+}
+
+// The waiter is counted before `progress` is read again, and `notify` reads the count after the
+// tables were published: one of the two sees the other.
+asio::awaitable<bool> AppliedSignal::wait_for(Progress progress, std::uint64_t seq,
+                                              std::chrono::milliseconds timeout) {
+    if ((tables_.*progress)() >= seq) co_return true;
     auto executor = co_await asio::this_coro::executor;
-    auto waiter = std::make_shared<Waiter>(executor, seq);
+    auto waiter = std::make_shared<Waiter>(executor, progress, seq);
     waiter->timer.expires_after(timeout);
     const Registration registration(*state_, waiter);
-    if (tables_.applied() < seq && !state_->stopped.load()) {
+    if ((tables_.*progress)() < seq && !state_->stopped.load()) {
         // Whoever wakes it does so by a post to this thread, and so after this wait has begun.
         co_await waiter->timer.async_wait(as_tuple);
     }
-    co_return tables_.applied() >= seq;
+    co_return (tables_.*progress)() >= seq;
 }
 
 void AppliedSignal::notify() {
     if (state_->count.load() == 0) return;
-    const std::uint64_t applied = tables_.applied();
     const std::scoped_lock lock(state_->mutex);
     // Woken once, however many batches follow before it runs.
-    state_->count.fetch_sub(std::erase_if(state_->waiters, [applied](const auto& waiter) {
-        if (waiter->seq > applied) return false;
+    state_->count.fetch_sub(std::erase_if(state_->waiters, [this](const auto& waiter) {
+        if (waiter->seq > (tables_.*waiter->progress)()) return false;
         wake(waiter);
         return true;
     }));

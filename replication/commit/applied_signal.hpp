@@ -22,6 +22,9 @@ public:
 
     // True once `seq` is applied; false if that has not happened after `timeout`.
     boost::asio::awaitable<bool> wait(std::uint64_t seq, std::chrono::milliseconds timeout);
+    // The same for Tables::feeds_changed_at, so that uses don't wake the edges' feeds.
+    boost::asio::awaitable<bool> wait_for_feeds(std::uint64_t seq,
+                                                std::chrono::milliseconds timeout);
 
     // After each batch that was published.
     void notify();
@@ -33,6 +36,9 @@ private:
     struct Waiter;
     struct State;
     struct Registration;
+    using Progress = std::uint64_t (Tables::*)() const;
+    boost::asio::awaitable<bool> wait_for(Progress progress, std::uint64_t seq,
+                                          std::chrono::milliseconds timeout);
     static void wake(const std::shared_ptr<Waiter>& waiter);
 
     const Tables& tables_;

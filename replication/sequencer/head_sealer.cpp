@@ -84,6 +84,7 @@ void HeadSealer::run() {
         if (!leads) sealed_until_ = 0;
         if (leads && (sealed_until_ == 0 || keeper_->is_changed() || *wanted > sealed_until_))
             seal();
+        if (leads) seal_feeds();
         wanted = wait(leads);
     }
 }
@@ -151,6 +152,17 @@ bool HeadSealer::follow(std::uint64_t newest) {
         keeper_->add(links);
     }
     return true;
+}
+
+// Each group gets an event of its own, because its edges receive that event.
+void HeadSealer::seal_feeds() {
+    const std::uint64_t applied = tables_.applied();
+    const std::shared_ptr<const GroupFeeds> feeds = tables_.feeds();
+    for (const auto& [group, feed] : *feeds) {
+        if (feed.sealed_head == feed.head.seq) continue;
+        FeedSealed event{.at_seq = std::max(applied, feed.head.seq), .heads = {{group, feed.head}}};
+        sequencer_.submit_own(SealFeeds{std::move(event)}, [](const Submitted&) {});
+    }
 }
 
 // What is sealed is published once its event is in the ledger.

@@ -65,6 +65,7 @@ private:
     std::optional<std::uint64_t> wait(bool has_led);
     bool follow(std::uint64_t newest);
     void seal();
+    void seal_feeds();
 
     const EventLog& log_;
     const Tables& tables_;
