@@ -13,6 +13,7 @@ import yaml  # type: ignore[import-untyped]
 from system import ROOT
 
 OLDEST = "1.25"
+EDGES = ("edges.enabled=true", "edges.verifierKey=example+01234567+AAAA")
 
 
 @unittest.skipUnless(shutil.which("helm"), "there is no helm")
@@ -66,6 +67,58 @@ class Chart(unittest.TestCase):
     def test_no_ledger_is_made_where_there_is_one(self) -> None:
         kinds = {one["kind"] for one in self.render("ledger.create=false")}
         self.assertFalse({"Job", "PersistentVolumeClaim"} & kinds)
+
+    def edges(self, *settings: str) -> dict[str, Any]:
+        """Validates the edges' objects, and returns their specifications by kind."""
+        objects = self.render(*EDGES, *settings)
+        found = [one for one in objects if one["metadata"]["name"] == "keys-edges"]
+        for one in found:
+            kubernetes_validate.validate(one, OLDEST, strict=True)
+        return {one["kind"]: one["spec"] for one in found}
+
+    def test_a_release_without_values_for_edges_has_none(self) -> None:
+        self.assertEqual(self.render("edges=null"), self.render())
+        self.assertNotIn("Deployment", {one["kind"] for one in self.render()})
+
+    def test_the_autoscaler_alone_sets_the_number_of_edges(self) -> None:
+        fixed = self.edges("edges.replicas=0")
+        self.assertEqual(fixed["Deployment"]["replicas"], 0)
+        self.assertNotIn("HorizontalPodAutoscaler", fixed)
+        scaled = self.edges("edges.autoscaling.enabled=true", "edges.autoscaling.maxReplicas=50")
+        self.assertNotIn("replicas", scaled["Deployment"])
+        self.assertEqual(scaled["HorizontalPodAutoscaler"]["maxReplicas"], 50)
+
+    def test_edges_get_no_secret_of_the_nodes_and_trust_no_address(self) -> None:
+        edges = self.edges("settings.KEYLEDGER_TRUSTED_NETWORKS=10.1.0.0/16")
+        pod = edges["Deployment"]["template"]["spec"]
+        secrets = [one["secret"] for one in pod["volumes"] if "secret" in one]
+        self.assertEqual(
+            {one["secretName"]: one.get("items") for one in secrets},
+            {
+                "keyledger-edge-token": None,
+                "keyledger-edges": None,
+                "keyledger-nodes": [{"key": "ca.crt", "path": "ca.crt"}],
+            },
+        )
+        nobody = {"name": "KEYLEDGER_TRUSTED_NETWORKS", "value": ""}
+        self.assertIn(nobody, pod["containers"][0]["env"])
+
+    def test_edges_can_be_installed_without_nodes(self) -> None:
+        alone = ("edges.only=true", "edges.upstream={https://a.example,https://b.example}")
+        names = {one["metadata"]["name"] for one in self.render(*EDGES, *alone)}
+        self.assertEqual(names, {"keys-edges"})
+        edges = self.edges(*alone, "edges.plainHttp=true", "edges.serveStale=true")
+        pod = edges["Deployment"]["template"]["spec"]
+        self.assertEqual([one["name"] for one in pod["volumes"]], ["data", "group"])
+        (container,) = pod["containers"]
+        self.assertEqual(container["env"][0]["value"], "https://a.example,https://b.example")
+        probe = container["readinessProbe"]["httpGet"]
+        self.assertEqual((probe["scheme"], probe["path"]), ("HTTP", "/livez"))
+
+    def test_wrong_values_for_edges_are_named(self) -> None:
+        for setting in ("verifierKey=", "only=true", "tlsSecretName=keyledger-nodes"):
+            with self.assertRaisesRegex(AssertionError, "edges." + setting.split("=")[0]):
+                self.render(*EDGES, "edges." + setting)
 
 
 if __name__ == "__main__":

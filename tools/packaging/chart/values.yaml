@@ -46,3 +46,42 @@ resources:
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}
+
+# Light edges: a Deployment that checks the keys of one edge group. docs/edges.md has the steps.
+edges:
+  enabled: false
+  # Install only the edges, for a ledger that runs elsewhere. This needs `upstream`.
+  only: false
+  # The API URLs of the voters. The default is this release's nodes.
+  upstream: []
+  # The ledger's verifier key, from GET /v1/ledger/key.
+  verifierKey: ""
+  # The Secret whose `token` is the group's token.
+  tokenSecretName: keyledger-edge-token
+  # The Secret whose `ca.crt` signed the voters' API certificate; no other entry is mounted. The default is
+  # tls.secretName if that is the nodes' API certificate, and otherwise the system's authorities.
+  caSecretName: ""
+  # A Secret of the type kubernetes.io/tls with the edges' certificate. Don't let the nodes' issuer sign it: the
+  # nodes would accept it as one of their own.
+  tlsSecretName: keyledger-edges
+  # Serve HTTP without TLS, behind a service mesh that encrypts.
+  plainHttp: false
+  # Keep edges that are cut off in the Service, for workspaces with `"onStale": "serve"`.
+  serveStale: false
+  # Ignored with autoscaling.
+  replicas: 2
+  autoscaling:
+    enabled: false
+    minReplicas: 2
+    maxReplicas: 20
+    # Percent of resources.requests.cpu.
+    targetCPUUtilization: 60
+  # The nodes' `settings` don't apply to edges. No address is trusted here either, unless you list it.
+  settings: {}
+  # Allow 600 bytes a key: an edge holds two copies while it reloads.
+  resources:
+    requests: {cpu: 500m, memory: 1Gi}
+    limits: {memory: 1Gi}
+  nodeSelector: {}
+  tolerations: []
+  podAnnotations: {}

@@ -36,3 +36,24 @@ securityContext:
   capabilities:
     drop: [ALL]
 {{- end }}
+
+{{- define "keyledger.edgeLabels" -}}
+{{ include "keyledger.labels" . }}
+app.kubernetes.io/component: edge
+{{- end }}
+
+{{- /*
+Takes a map of settings. The server trusts loopback by default, but a service mesh's sidecar passes on every caller
+from there. These defaults aren't in values.yaml, which `helm upgrade --reuse-values` doesn't read.
+*/}}
+{{- define "keyledger.settings" -}}
+{{- $settings := . | default dict }}
+{{- range $variable := list "KEYLEDGER_TRUSTED_NETWORKS" "KEYLEDGER_TRUSTED_PROXIES" }}
+{{- if not (hasKey $settings $variable) }}
+- {name: {{ $variable }}, value: ""}
+{{- end }}
+{{- end }}
+{{- range $variable, $value := $settings }}
+- {name: {{ $variable }}, value: {{ $value | quote }}}
+{{- end }}
+{{- end }}

@@ -1,4 +1,4 @@
-{{- if .Values.tls.certManager.enabled }}
+{{- if and .Values.tls.certManager.enabled (not (.Values.edges).only) }}
 {{- $name := include "keyledger.name" . }}
 apiVersion: cert-manager.io/v1
 kind: Certificate

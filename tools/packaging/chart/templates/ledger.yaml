@@ -7,7 +7,7 @@ installation that failed can be repeated.
 {{- $claim := printf "data-%s-0" $name }}
 {{- $pods := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
 {{- $second := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-1" $name) }}
-{{- if and .Values.ledger.create (not $pods) (not $second) }}
+{{- if and .Values.ledger.create (not (.Values.edges).only) (not $pods) (not $second) }}
 {{- /* Helm deletes an existing hook before it creates it again, and this volume may hold a ledger. */}}
 {{- if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim) }}
 apiVersion: v1

@@ -1,3 +1,4 @@
+{{- if not (.Values.edges).only }}
 {{- $name := include "keyledger.name" . }}
 {{- $peers := printf "%s-peers.%s.svc" $name .Release.Namespace }}
 apiVersion: apps/v1
@@ -62,18 +63,7 @@ spec:
             - {name: KEYLEDGER_JOIN_TOKEN_FILE, value: /run/secrets/root-key/root.key}
             # The time until the Service sends nothing more.
             - {name: KEYLEDGER_STOP_DELAY, value: 5s}
-            {{- /*
-            The server trusts loopback by default, but a service mesh's sidecar passes on every caller from there.
-            These defaults aren't in values.yaml, which `helm upgrade --reuse-values` doesn't read.
-            */}}
-            {{- range $variable := list "KEYLEDGER_TRUSTED_NETWORKS" "KEYLEDGER_TRUSTED_PROXIES" }}
-            {{- if not (hasKey ($.Values.settings | default dict) $variable) }}
-            - {name: {{ $variable }}, value: ""}
-            {{- end }}
-            {{- end }}
-            {{- range $variable, $value := .Values.settings }}
-            - {name: {{ $variable }}, value: {{ $value | quote }}}
-            {{- end }}
+            {{- include "keyledger.settings" .Values.settings | trim | nindent 12 }}
           ports:
             - {name: api, containerPort: 8470}
             - {name: peers, containerPort: 8480}
@@ -121,3 +111,4 @@ spec:
   selector:
     matchLabels: {{- include "keyledger.labels" . | nindent 6 }}
       app.kubernetes.io/component: node
+{{- end }}

@@ -1,3 +1,4 @@
+{{- if not (.Values.edges).only }}
 {{- $name := include "keyledger.name" . }}
 apiVersion: v1
 kind: Service
@@ -24,3 +25,4 @@ spec:
   ports:
     - {name: api, port: 8470, targetPort: api}
     - {name: peers, port: 8480, targetPort: peers}
+{{- end }}

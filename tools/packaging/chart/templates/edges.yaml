@@ -1,0 +1,154 @@
+{{- /* The defaults are repeated here because `helm upgrade --reuse-values` doesn't read a newer values.yaml. */}}
+{{- $edges := .Values.edges | default dict }}
+{{- if and $edges.only (not (and $edges.enabled $edges.upstream)) }}
+{{- fail "edges.only needs edges.enabled and edges.upstream" }}
+{{- end }}
+{{- if $edges.enabled }}
+{{- $name := include "keyledger.name" . }}
+{{- $scaling := $edges.autoscaling | default dict }}
+{{- $scheme := $edges.plainHttp | default false | ternary "HTTP" "HTTPS" }}
+{{- $upstream := $edges.upstream | default (list (printf "https://%s.%s.svc:8470" $name .Release.Namespace)) }}
+{{- $ca := $edges.caSecretName }}
+{{- if not (or $ca $edges.only .Values.tls.apiSecretName) }}
+{{- $ca = .Values.tls.secretName }}
+{{- end }}
+{{- $certificate := $edges.tlsSecretName | default "keyledger-edges" }}
+{{- if eq $certificate .Values.tls.secretName }}
+{{- fail "edges.tlsSecretName must not be tls.secretName: with that key, an edge could pose as a node" }}
+{{- end }}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}-edges
+  labels: {{- include "keyledger.edgeLabels" . | nindent 4 }}
+spec:
+  {{- if not $scaling.enabled }}
+  replicas: {{ dig "replicas" 2 $edges }}
+  {{- end }}
+  strategy:
+    rollingUpdate: {maxUnavailable: 0, maxSurge: 25%}
+  selector:
+    matchLabels: {{- include "keyledger.edgeLabels" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "keyledger.edgeLabels" . | nindent 8 }}
+      {{- with $edges.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      enableServiceLinks: false
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 60
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      securityContext: {{- include "keyledger.podSecurity" . | nindent 8 }}
+      {{- with $edges.nodeSelector }}
+      nodeSelector: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with $edges.tolerations }}
+      tolerations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- include "keyledger.edgeLabels" . | nindent 14 }}
+      containers:
+        - name: keyledger
+          {{- include "keyledger.container" . | nindent 10 }}
+          env:
+            - {name: KEYLEDGER_UPSTREAM, value: {{ join "," $upstream | quote }}}
+            - name: KEYLEDGER_UPSTREAM_KEY
+              value: {{ required "edges.verifierKey is missing: GET /v1/ledger/key returns it" $edges.verifierKey | quote }}
+            - {name: KEYLEDGER_UPSTREAM_TOKEN_FILE, value: /run/secrets/group/token}
+            {{- if $ca }}
+            - {name: KEYLEDGER_UPSTREAM_CA, value: /run/secrets/upstream/ca.crt}
+            {{- end }}
+            {{- if $edges.plainHttp }}
+            - {name: KEYLEDGER_PLAIN_HTTP, value: "true"}
+            {{- else }}
+            - {name: KEYLEDGER_TLS_CERT, value: /run/secrets/api/tls.crt}
+            - {name: KEYLEDGER_TLS_KEY, value: /run/secrets/api/tls.key}
+            {{- end }}
+            # The time until the Service sends nothing more.
+            - {name: KEYLEDGER_STOP_DELAY, value: 5s}
+            {{- include "keyledger.settings" $edges.settings | trim | nindent 12 }}
+          ports:
+            - {name: api, containerPort: 8470}
+          startupProbe:
+            httpGet: {path: /readyz, port: api, scheme: {{ $scheme }}}
+            periodSeconds: 1
+            failureThreshold: 600
+          # An edge that is cut off must not be restarted: it could not load its keys again.
+          livenessProbe:
+            httpGet: {path: /livez, port: api, scheme: {{ $scheme }}}
+            periodSeconds: 10
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: {path: {{ if $edges.serveStale }}/livez{{ else }}/readyz{{ end }}, port: api, scheme: {{ $scheme }}}
+            periodSeconds: 2
+            timeoutSeconds: 2
+          resources: {{- toYaml ($edges.resources | default .Values.resources) | nindent 12 }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/keyledger}
+            - {name: group, mountPath: /run/secrets/group, readOnly: true}
+            {{- if $ca }}
+            - {name: upstream, mountPath: /run/secrets/upstream, readOnly: true}
+            {{- end }}
+            {{- if not $edges.plainHttp }}
+            - {name: api, mountPath: /run/secrets/api, readOnly: true}
+            {{- end }}
+      volumes:
+        # Unsent reports survive a crash of the container, but not the deletion of the pod.
+        - name: data
+          emptyDir: {}
+        - name: group
+          secret: {secretName: {{ $edges.tokenSecretName | default "keyledger-edge-token" }}, defaultMode: 0440}
+        {{- if $ca }}
+        - name: upstream
+          secret: {secretName: {{ $ca }}, items: [{key: ca.crt, path: ca.crt}], defaultMode: 0440}
+        {{- end }}
+        {{- if not $edges.plainHttp }}
+        - name: api
+          secret: {secretName: {{ $certificate }}, defaultMode: 0440}
+        {{- end }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-edges
+  labels: {{- include "keyledger.edgeLabels" . | nindent 4 }}
+spec:
+  selector: {{- include "keyledger.edgeLabels" . | nindent 4 }}
+  ports:
+    - {name: api, port: 8470, targetPort: api}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}-edges
+  labels: {{- include "keyledger.edgeLabels" . | nindent 4 }}
+spec:
+  maxUnavailable: 25%
+  selector:
+    matchLabels: {{- include "keyledger.edgeLabels" . | nindent 6 }}
+{{- if $scaling.enabled }}
+---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata:
+  name: {{ $name }}-edges
+  labels: {{- include "keyledger.edgeLabels" . | nindent 4 }}
+spec:
+  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: {{ $name }}-edges}
+  minReplicas: {{ $scaling.minReplicas | default 2 }}
+  maxReplicas: {{ $scaling.maxReplicas | default 20 }}
+  metrics:
+    - type: Resource
+      resource:
+        name: cpu
+        target: {type: Utilization, averageUtilization: {{ $scaling.targetCPUUtilization | default 60 }}}
+{{- end }}
+{{- end }}
