@@ -173,3 +173,65 @@ groups:
         annotations:
           summary: No node has sent a backup for more than a day
           action: Run `keyledger backup` by hand; docs/runbooks.md, Backups have stopped.
+
+  # The leader reports keyledger_edges. The other metrics come from each light edge.
+  - name: keyledger-edges
+    rules:
+      - alert: KeyledgerEdgeGroupDown
+        expr: >-
+          max by (job, group) (keyledger_edges{state="current"}) == 0
+          and max by (job, group) (keyledger_edges) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No light edge of the group {{ $labels.group }} has a lease"
+          action: docs/runbooks.md, A light edge is silent or stale.
+
+      - alert: KeyledgerEdgeFeedMismatch
+        expr: keyledger_edge_feed_mismatch == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The keys of {{ $labels.instance }} don't match the signed feed"
+          action: docs/runbooks.md, A light edge reports a mismatch.
+
+      - alert: KeyledgerEdgesSilent
+        expr: max by (job, group) (keyledger_edges{state="silent"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} light edges of the group {{ $labels.group }} are silent"
+          action: docs/runbooks.md, A light edge is silent or stale.
+
+      - alert: KeyledgerEdgesSlow
+        expr: max by (job, group) (keyledger_edges{state="slow"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} light edges of the group {{ $labels.group }} are too slow"
+          action: docs/runbooks.md, A light edge is slow.
+
+      - alert: KeyledgerEdgeStale
+        expr: keyledger_edge_lease_held == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The light edge {{ $labels.instance }} has no lease"
+          action: docs/runbooks.md, A light edge is silent or stale.
+
+      - alert: KeyledgerEdgeFeedBehind
+        expr: keyledger_edge_feed_lag_seconds > 5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The light edge {{ $labels.instance }} lacks changes to its keys"
+          action: docs/runbooks.md, A light edge is slow.
+
+      - alert: KeyledgerEdgeReportsStuck
+        expr: >-
+          keyledger_edge_unreported_checks > on (job, instance)
+          sum by (job, instance) (increase(keyledger_checks_total[6m]))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} checks of {{ $labels.instance }} are not in the ledger"
+          action: docs/runbooks.md, A light edge can't report.

@@ -5,7 +5,7 @@ import re
 import shutil
 import unittest
 
-from harness.cases import LedgerCase
+from harness.light_edge import EdgeCase
 from harness.program import PATIENCE, ROOT, run_program
 
 RULES = ROOT / "docs" / "keyledger.rules.yml"
@@ -31,9 +31,10 @@ def expressions(dashboard):
             yield panel["title"], target["expr"].replace("$__rate_interval", "5m")
 
 
-class Metrics(LedgerCase):
+class Metrics(EdgeCase):
     def test_the_server_has_every_metric_that_alerts_and_dashboard_use(self):
-        page = self.anonymous.get("/metrics").body.decode()
+        edge = self.edge(self.group(self.workspace()))
+        page = (self.anonymous.get("/metrics").body + edge.get("/metrics").body).decode()
         there = set(re.findall(r"^(keyledger_[a-z_]+)[{ ]", page, re.MULTILINE)) | SOMETIMES
         asked = {
             name
@@ -47,6 +48,12 @@ class Metrics(LedgerCase):
         }
         self.assertGreater(len(used), 15)
         self.assertEqual(used - there, set())
+
+    def test_the_runbooks_that_alerts_name_exist(self):
+        named = set(re.findall(r"docs/runbooks\.md, (.+)\.", RULES.read_text()))
+        headings = re.findall("## (.+)", (ROOT / "docs" / "runbooks.md").read_text())
+        self.assertGreater(len(named), 5)
+        self.assertEqual(named - set(headings), set())
 
 
 class Prometheus(unittest.TestCase):
