@@ -1,25 +1,10 @@
 #include "http/verify/account_limits.hpp"
 
+#include "http/verify/upstream_limits.hpp"
+#include "http/wire/message.hpp"
 #include "ledger/rules/quota.hpp"
 
 namespace keyledger { inline namespace http {
-
-namespace {
-
-bool deny_by_rate(Check& check, Limit limit) {
-    check.outcome = Outcome::rate_limited;
-    check.exceeded = limit;
-    read_rates(check);
-    return false;
-}
-
-void give_back_rates(const Check& check) {
-    const auto& shared = check.account->state.settings.rate_limit;
-    if (check.rate) check.key->rate.give_back(*check.rate, check.now);
-    if (shared) check.account->entry->rate.give_back(*shared, check.now);
-}
-
-}  // namespace
 
 void look_up_account(const Tables& tables, Check& check) {
     thread_local CheckedAccount account;
@@ -32,52 +17,120 @@ void look_up_account(const Tables& tables, Check& check) {
     check.account = &account;
 }
 
-void read_rates(Check& check) {
-    CheckedAccount& account = *check.account;
-    if (check.rate) check.rate_remaining = check.key->rate.remaining(*check.rate, check.now);
-    if (const auto& shared = account.state.settings.rate_limit)
-        account.rate_remaining = account.entry->rate.remaining(*shared, check.now);
+const RateLimit* CheckRates::account_rate() const {
+    if (!check_.account) return nullptr;
+    const auto& rate = check_.account->state.settings.rate_limit;
+    return rate ? &*rate : nullptr;
 }
 
-bool take_rates(Check& check) {
-    CheckedAccount& account = *check.account;
-    RateCell& own = check.key->rate;
-    const auto& shared = account.state.settings.rate_limit;
-    if (check.rate && !own.open(*check.rate, check.now)) return deny_by_rate(check, Limit::rate);
-    if (shared && !account.entry->rate.open(*shared, check.now))
-        return deny_by_rate(check, Limit::account_rate);
-    // Other threads count in the same windows, so the room may be gone by now.
-    if (check.rate) {
-        const auto left = own.take(*check.rate, check.now);
-        if (!left) return deny_by_rate(check, Limit::rate);
-        check.rate_remaining = *left;
+void CheckRates::read() {
+    const auto remaining = [this](const KeyEntry& entry, const RateLimit& limit) {
+        return shares_ ? shares_->remaining({entry.id, entry.rate, limit}, check_.now)
+                       : entry.rate.remaining(limit, check_.now);
+    };
+    if (check_.rate) check_.rate_remaining = remaining(*check_.key, *check_.rate);
+    if (const RateLimit* shared = account_rate())
+        check_.account->rate_remaining = remaining(*check_.account->entry, *shared);
+}
+
+bool CheckRates::take() {
+    const RateLimit* shared = account_rate();
+    if (check_.rate) {
+        own_ = take_one(*check_.key, *check_.rate, Limit::rate);
+        if (!own_.is_taken() && shared) read();
+        check_.rate_remaining = own_.left;
+        if (!own_.is_taken()) return false;
     }
     if (!shared) return true;
-    const auto left = account.entry->rate.take(*shared, check.now);
-    account.rate_remaining = left.value_or(0);
-    if (left) return true;
-    if (check.rate) own.give_back(*check.rate, check.now);
-    return deny_by_rate(check, Limit::account_rate);
+    shared_ = take_one(*check_.account->entry, *shared, Limit::account_rate);
+    if (!shared_.is_taken()) {
+        give_back();
+        read();
+    }
+    check_.account->rate_remaining = shared_.left;
+    return shared_.is_taken();
 }
 
-bool pay_with_account(QuotaPurses& purses, Check& check) {
-    CheckedAccount& account = *check.account;
-    const bool is_shared = account.state.settings.quota.has_value();
-    if (is_shared == check.state->settings.quota.has_value()) return false;
-    const KeyState& payer = is_shared ? account.state : *check.state;
+RatePlace CheckRates::take_one(const KeyEntry& entry, const RateLimit& limit, Limit name) {
+    RatePlace place;
+    if (shares_)
+        place = shares_->take({entry.id, entry.rate, limit}, check_.now);
+    else if (const auto left = entry.rate.take(limit, check_.now))
+        place = {RatePlace::Kind::own, *left};
+    if (place.is_taken()) return place;
+
+    check_.outcome = Outcome::rate_limited;
+    check_.exceeded = name;
+    check_.lacks_places = place.kind == RatePlace::Kind::must_draw;
+    // A stale edge is probably cut off, so waiting would only delay the denial.
+    if (check_.lacks_places && check_.wait && check_.freshness == Freshness::current) {
+        check_.wait->need = LimitWait::Need::rate_places;
+        check_.wait->key = entry.id;
+    }
+    return place;
+}
+
+void CheckRates::give_back() {
+    const auto undo = [this](const KeyEntry& entry, const RateLimit& limit, RatePlace place) {
+        if (shares_)
+            shares_->give_back({entry.id, entry.rate, limit}, place, check_.now);
+        else
+            entry.rate.give_back(limit, check_.now);
+    };
+    if (own_.is_taken()) undo(*check_.key, *check_.rate, own_);
+    if (shared_.is_taken()) undo(*check_.account->entry, *account_rate(), shared_);
+}
+
+bool pay_from_lease(QuotaPurses& purses, RateShares* shares, Check& check) {
+    CheckedAccount* account = check.account;
+    const bool is_shared = account && account->state.settings.quota;
+    if (check.asked.durable || is_shared == check.state->settings.quota.has_value()) return false;
+    const KeyState& payer = is_shared ? account->state : *check.state;
     const QuotaLimit& quota = *payer.settings.quota;
     if (!quota.lease) return false;
-    if (!take_rates(check)) return true;
-    const QuotaPayment payment = purses.pay(is_shared ? *account.entry : *check.key, payer, nullptr,
-                                            check.asked.cost, check.now);
-    if (payment.kind != QuotaPayment::Kind::paid) {
-        give_back_rates(check);
+    const KeyUse& use = is_shared ? account->use : check.use;
+    const std::int64_t in_ledger = quota_remaining(quota, use, check.now);
+    if (in_ledger < 0) return false;  // a charge has left a debt
+
+    CheckRates rates(check, shares);
+    if (!rates.take()) {
+        add_held_units(purses, check);
+        // A light edge starts without counts. It asks once, and not for each check of a flood.
+        if (shares && check.use.total == 0 && use.total == 0) wait_for_balances(check);
+        return true;
+    }
+    const bool may_repeat =
+        check.verify_request && header(*check.verify_request, "Idempotency-Key");
+    const auto held = purses.pay(is_shared ? *account->entry : *check.key, payer, check.asked.cost,
+                                 check.now, may_repeat ? PayWhen::busy : PayWhen::possible);
+    if (!held) {
+        rates.give_back();
         return false;
     }
-    (is_shared ? account.quota_remaining : check.quota_remaining) =
-        quota_remaining(quota, is_shared ? account.use : check.use, check.now) +
-        static_cast<std::int64_t>(payment.left);
+    (is_shared ? account->quota_remaining : check.quota_remaining) =
+        in_ledger + static_cast<std::int64_t>(*held);
     return true;
+}
+
+void wait_for_balances(Check& check) {
+    LimitWait* wait = check.wait;
+    if (!wait || wait->has_balances || wait->must_wait() || check.freshness != Freshness::current)
+        return;
+    wait->need = LimitWait::Need::balances;
+    wait->key = check.key->id;
+}
+
+void add_held_units(const QuotaPurses& purses, Check& check) {
+    const auto add = [&](const KeyState& key, const KeyUse& use,
+                         std::optional<std::int64_t>& left) {
+        const auto& quota = key.settings.quota;
+        if (!quota || !quota->lease) return;
+        left = left.value_or(quota_remaining(*quota, use, check.now)) +
+               static_cast<std::int64_t>(purses.held(key, check.now));
+    };
+    add(*check.state, check.use, check.quota_remaining);
+    if (CheckedAccount* account = check.account)
+        add(account->state, account->use, account->quota_remaining);
 }
 
 }}  // namespace keyledger::http

@@ -1,7 +1,8 @@
 #pragma once
-// The limits of a key that has an account. Other keys never come here.
+// Applies the limits of a key together with those of its account.
 
 #include "http/verify/check.hpp"
+#include "replication/edges/rate_shares.hpp"
 #include "replication/leases/quota_purses.hpp"
 
 namespace keyledger { inline namespace http {
@@ -9,15 +10,36 @@ namespace keyledger { inline namespace http {
 // Sets `check.account`. The key is found, and names one.
 void look_up_account(const Tables& tables, Check& check);
 
-// Sets what is left in both rate windows.
-void read_rates(Check& check);
+// A check's places in the rate windows of its key and its account.
+class CheckRates {
+public:
+    // Only a light edge has shares.
+    CheckRates(Check& check, RateShares* shares) : check_(check), shares_(shares) {}
 
-// Takes a place in the key's rate window and in the account's, or in neither: then the check is
-// denied, and this returns false.
-bool take_rates(Check& check);
+    // Sets what is left in both windows.
+    void read();
+    // Takes a place in both windows or in neither. False: the check is denied, or must wait.
+    bool take();
+    void give_back();
+
+private:
+    const RateLimit* account_rate() const;
+    RatePlace take_one(const KeyEntry& entry, const RateLimit& limit, Limit name);
+
+    Check& check_;
+    RateShares* shares_;
+    RatePlace own_, shared_;
+};
 
 // Pays from this node's lease, if exactly one of the two has a quota and that is leased. False if
 // the leader must decide.
-bool pay_with_account(QuotaPurses& purses, Check& check);
+bool pay_from_lease(QuotaPurses& purses, RateShares* shares, Check& check);
+
+// Makes the check wait for a light edge's leader, unless it has done so or can't.
+void wait_for_balances(Check& check);
+
+// The ledger counts leased units as used. This adds those that this node still holds to the
+// check's `remaining`.
+void add_held_units(const QuotaPurses& purses, Check& check);
 
 }}  // namespace keyledger::http

@@ -1,12 +1,10 @@
 #include "http/verify/authenticate.hpp"
 
-#include "http/forward/leader.hpp"
 #include "http/verify/credential.hpp"
 #include "http/verify/limit_headers.hpp"
 #include "http/verify/session_cookie.hpp"
 #include "ledger/values/scope.hpp"
 #include "ledger/values/secret.hpp"
-#include "replication/cluster/cluster.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
@@ -81,14 +79,14 @@ Actor Caller::actor() const {
     return actor;
 }
 
-std::variant<Caller, UseKey> Authenticator::judge_now(Presented presented,
-                                                      std::string_view scope,
-                                                      const Exchange& exchange,
-                                                      StaleCaller stale) const {
+std::variant<Caller, UseKey> Authenticator::judge_now(Presented presented, std::string_view scope,
+                                                      const Exchange& exchange, StaleCaller stale,
+                                                      LimitWait& limits) const {
     const ReadGuard reading = checker_.tables().read();
     CheckRequest asked = check_of(presented, {&scope, scope.empty() ? 0U : 1U});
     asked.accepts_stale = stale == StaleCaller::accepted;
     Check check(asked);
+    check.wait = &limits;
     checker_.decide(check, exchange.thread, exchange.read_leases);
     if (check.needs_commit) return checker_.command_for(check);
     return caller_of(check, checker_);
@@ -96,11 +94,17 @@ std::variant<Caller, UseKey> Authenticator::judge_now(Presented presented,
 
 asio::awaitable<Caller> Authenticator::caller(Presented presented, std::string_view scope,
                                               const Exchange& exchange, StaleCaller stale) const {
-    std::variant<Caller, UseKey> judged = judge_now(presented, scope, exchange, stale);
+    LimitWait limits;
+    std::variant<Caller, UseKey> judged = judge_now(presented, scope, exchange, stale, limits);
+    while (limits.must_wait()) {
+        const bool may_retry = co_await checker_.wait(limits);
+        if (!may_retry) co_return Caller{.authority = {}, .unavailable = ApiError::unavailable};
+        judged = judge_now(presented, scope, exchange, stale, limits);
+    }
     if (auto* known = std::get_if<Caller>(&judged)) co_return std::move(*known);
     auto& use = std::get<UseKey>(judged);
     const Digest digest = use.digest;
-    const Submitted submitted = co_await submit_use(sequencer_, exchange, std::move(use));
+    const Submitted submitted = co_await committer_.commit(exchange, std::move(use));
     const auto* receipt = std::get_if<Receipt>(&submitted);
     // Whatever became of the use, nothing came of the request.
     if (!receipt) co_return Caller{.authority = {}, .unavailable = ApiError::unavailable};
@@ -141,11 +145,11 @@ bool Authenticator::is_known_customer(const Request& request, std::string_view w
 std::optional<Caller> Authenticator::customer(Exchange& exchange) const {
     const Credential credential = credential_of(exchange.request);
     if (!has_credential(credential, exchange)) return {};
-    const Cluster* const cluster = exchange.read_leases;
-    const ReadLease lease = cluster ? cluster->read_lease() : ReadLease{};
+    const ReadLeaseHolder* const holder = exchange.read_leases;
+    const ReadLease lease = holder ? holder->read_lease() : ReadLease{};
     auto found = portals_.find(credential.token, exchange.portal);
     // What this node knows of the company's key may be outdated.
-    if (cluster && !cluster->is_current(lease)) {
+    if (holder && !holder->is_current(lease)) {
         answer_unavailable(exchange, ApiError::stale);
         return {};
     }

@@ -6,8 +6,8 @@
 #include "http/verify/caller_trust.hpp"
 #include "http/verify/checker.hpp"
 #include "http/verify/portal_sessions.hpp"
+#include "http/verify/use_committer.hpp"
 #include "ledger/rules/command.hpp"
-#include "replication/sequencer/sequencer.hpp"
 
 #include <boost/asio/awaitable.hpp>
 
@@ -49,9 +49,9 @@ enum class StaleCaller : std::uint8_t { refused, accepted };
 // hold. One for all HTTP threads.
 class Authenticator {
 public:
-    Authenticator(const Checker& checker, const CallerTrust& trust, Sequencer& sequencer,
+    Authenticator(const Checker& checker, const CallerTrust& trust, UseCommitter& committer,
                   const PortalSessions& portals)
-        : checker_(checker), trust_(trust), sequencer_(sequencer), portals_(portals) {}
+        : checker_(checker), trust_(trust), committer_(committer), portals_(portals) {}
 
     // The presented key, asked for `scope`; for none in particular if that is empty. One that is
     // refused since this node is stale was judged all the same, and not counted.
@@ -77,13 +77,14 @@ public:
 private:
     // Who it is, or what must be committed before that can be said.
     std::variant<Caller, UseKey> judge_now(Presented presented, std::string_view scope,
-                                           const Exchange& exchange, StaleCaller stale) const;
+                                           const Exchange& exchange, StaleCaller stale,
+                                           LimitWait& limits) const;
     std::string_view scope_to_check(const AccessRule& rule, std::string_view token) const;
     std::optional<Caller> customer(Exchange& exchange) const;
 
     const Checker& checker_;
     const CallerTrust& trust_;
-    Sequencer& sequencer_;
+    UseCommitter& committer_;
     const PortalSessions& portals_;
 };
 

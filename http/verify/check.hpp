@@ -14,6 +14,7 @@
 namespace keyledger { inline namespace http {
 
 class HashSearch;
+struct LimitWait;
 struct Request;
 
 // Whether the tables of this node showed all that the cluster had promised by then.
@@ -60,6 +61,9 @@ struct Check {
     std::optional<Digest> digest;  // of the token
     // Null: keys with old hashes are unknown. If it ends with a doubt, nothing was decided.
     HashSearch* search = nullptr;
+    // Null: the check can't wait for a light edge's leader, and makes do with what the edge has.
+    LimitWait* wait = nullptr;
+    const Request* verify_request = nullptr;  // only that route takes an Idempotency-Key
 
     Outcome outcome = asked.token_fault.value_or(Outcome::unknown);
     bool needs_commit = false;  // not decided yet: the sequencer must (Checker::command_for)
@@ -79,7 +83,9 @@ struct Check {
     const RateLimit* rate = nullptr;
     std::uint32_t rate_remaining = 0;
     Limit exceeded = Limit::none;  // the one that denied it: ask exceeded_limit()
+    bool lacks_places = false;     // denied only because a light edge couldn't draw more
     std::optional<std::int64_t> quota_remaining;
+    bool lacks_balances = false;  // a light edge has not asked what is left of the quotas
 };
 
 // `Check::exceeded` is set only where there was a choice, and never by a leader of an older

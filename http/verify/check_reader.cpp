@@ -2,6 +2,7 @@
 
 #include "http/requests/query.hpp"
 #include "http/verify/credential.hpp"
+#include "http/verify/use_committer.hpp"
 #include "http/verify/verify_body.hpp"
 #include "http/wire/idempotency_key.hpp"
 #include "http/wire/media_type.hpp"
@@ -218,8 +219,9 @@ bool CheckReader::read_idempotency(Exchange& exchange, UseKey& use) const {
         answer_bad_header(exchange, idempotency_key_header, FieldProblem::malformed_header);
         return false;
     }
-    use.idempotency = Idempotency{.slot = sha256({"check\n", ledger::view_of(use.digest), *key}),
-                                  .request = sha256(request.body)};
+    use.repeat_name = std::string(ledger::view_of(use.digest)) + *key;
+    use.idempotency =
+        Idempotency{.slot = check_slot(use.repeat_name), .request = sha256(request.body)};
     return true;
 }
 

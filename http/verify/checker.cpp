@@ -7,7 +7,6 @@
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/values/limits.hpp"
 #include "ledger/values/secret.hpp"
-#include "replication/cluster/cluster.hpp"
 
 #include <algorithm>
 #include <span>
@@ -34,19 +33,6 @@ bool takes_units(const Check& check) {
     return check.state->settings.quota || (check.account && check.account->state.settings.quota);
 }
 
-// For a check that no quota applies to, or that takes nothing.
-void count_rate(Check& check, bool spends) {
-    if (check.account) [[unlikely]] {
-        spends ? void(take_rates(check)) : read_rates(check);
-    } else if (spends && check.rate) {
-        const auto left = check.key->rate.take(*check.rate, check.now);
-        if (!left) check.outcome = Outcome::rate_limited;
-        check.rate_remaining = left.value_or(0);
-    } else if (check.rate) {
-        check.rate_remaining = check.key->rate.remaining(*check.rate, check.now);
-    }
-}
-
 // Adds what only some keys are asked. Other checks don't pay for the copy.
 void complete_question(Check& check) {
     const KeySettings& settings = check.state->settings;
@@ -65,8 +51,8 @@ void complete_question(Check& check) {
 
 // The read lease first, then the tables, and the clocks after them: a thread that was suspended in
 // between sees a later time, never an older record, and learns that what it saw was stale.
-void Checker::decide(Check& check, std::size_t thread, const Cluster* cluster) const {
-    const ReadLease lease = cluster ? cluster->read_lease() : ReadLease{};
+void Checker::decide(Check& check, std::size_t thread, const ReadLeaseHolder* holder) const {
+    const ReadLease lease = holder ? holder->read_lease() : ReadLease{};
     look_up(check);
     if (!check.key && check.search && check.search->doubt()) return;
     check.now = now();
@@ -78,21 +64,26 @@ void Checker::decide(Check& check, std::size_t thread, const Cluster* cluster) c
             !authority_of(stored_keys(), *check.state, *check.digest, check.now)) [[unlikely]]
             check.outcome = Outcome::revoked;
     }
-    const bool is_current = !cluster || cluster->is_current(lease);
+    const bool is_current = !holder || holder->is_current(lease);
 
     const bool spends = check.asked.spends && check.outcome == Outcome::valid;
     if (spends && (takes_units(check) || check.asked.durable)) {
         // A commit needs no read lease; units that were leased to this node do.
-        check.needs_commit = !is_current || !pay_from_lease(check);
+        check.needs_commit = !is_current || !pay_from_lease(purses_, shares_, check);
         if (check.needs_commit) return;
     } else {
         if (!is_current) {
             check.freshness = tolerates_stale(check) ? Freshness::tolerated : Freshness::stale;
-            check.age = cluster->age(lease);
+            check.age = holder->age(lease);
             if (check.freshness == Freshness::stale) return;
         }
-        count_rate(check, spends);
+        if (spends)
+            CheckRates(check, shares_).take();
+        else if (check.key)
+            read_limits(check);
     }
+    if (check.wait && check.wait->must_wait()) [[unlikely]]
+        return;
     if (check.key) count(check, spends && check.outcome == Outcome::valid, thread);
     count_outcome(check.outcome, thread);
 }
@@ -149,21 +140,13 @@ bool Checker::tolerates_stale(const Check& check) const {
     return named && named->state.load()->document.on_stale == OnStale::serve;
 }
 
-// From what this node holds of the key's quota. False if it must be decided and committed.
-bool Checker::pay_from_lease(Check& check) const {
-    if (check.asked.durable) return false;
-    if (check.account) return pay_with_account(purses_, check);
-    const auto& quota = check.state->settings.quota;
-    if (!quota || !quota->lease) return false;
-    using Kind = QuotaPayment::Kind;
-    const QuotaPayment payment =
-        purses_.pay(*check.key, *check.state, check.rate, check.asked.cost, check.now);
-    if (payment.kind == Kind::none) return false;
-    if (payment.kind == Kind::rate_limited) check.outcome = Outcome::rate_limited;
-    check.rate_remaining = payment.rate_left;
-    check.quota_remaining =
-        quota_remaining(*quota, check.use, check.now) + static_cast<std::int64_t>(payment.left);
-    return true;
+// For a check that takes nothing. A light edge sees no uses, so it asks what is left of a quota.
+void Checker::read_limits(Check& check) const {
+    CheckRates(check, shares_).read();
+    if (!takes_units(check)) return;
+    add_held_units(purses_, check);
+    check.lacks_balances = upstream_ && !(check.wait && check.wait->has_balances);
+    if (check.lacks_balances && check.outcome == Outcome::valid) wait_for_balances(check);
 }
 
 // For the ledger's events, which are written later; and for the metrics.
@@ -216,13 +199,11 @@ void Checker::decide_committed(Check& check, const Digest& digest, const UseVerd
     check.now = now();
     if (check.key) {
         check.outcome = verdict.outcome;
-        if (check.rate) check.rate_remaining = check.key->rate.remaining(*check.rate, check.now);
+        CheckRates(check, shares_).read();
         if (check.state->settings.quota) check.quota_remaining = verdict.quota_remaining;
         check.exceeded = verdict.exceeded;
-        if (check.account) {
-            read_rates(check);
-            check.account->quota_remaining = verdict.account_remaining;
-        }
+        if (check.account) check.account->quota_remaining = verdict.account_remaining;
+        add_held_units(purses_, check);
         if (verdict.outcome != Outcome::valid) count(check, false, thread);
     }
     count_outcome(check.outcome, thread);

@@ -2,12 +2,14 @@
 // Is this credential good, now? Looks it up, judges it, and counts the answer.
 
 #include "http/verify/check.hpp"
+#include "http/verify/upstream_limits.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/decide/decide.hpp"
 #include "ledger/rules/command.hpp"
 #include "projections/history/stored_keys.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/leases/quota_purses.hpp"
+#include "replication/leases/read_lease.hpp"
 #include "replication/sequencer/use_batcher.hpp"
 
 #include <array>
@@ -16,28 +18,29 @@
 #include <cstdint>
 #include <vector>
 
-namespace keyledger { inline namespace replication {
-class Cluster;
-}}  // namespace keyledger::replication
-
 namespace keyledger { inline namespace http {
 
 // One for all HTTP threads. All outlive it. Hold a ReadGuard around each call that takes a Check,
 // and for as long as the Check is read. `thread` is the number of the HTTP thread that calls.
 class Checker {
 public:
-    Checker(const Tables& tables, const History& history, UseBatcher& uses, QuotaPurses& purses,
-            const Clock& clock, std::size_t threads)
+    // A light edge has no history, and only a light edge has an upstream.
+    Checker(const Tables& tables, const History* history, UseBatcher& uses, QuotaPurses& purses,
+            const Clock& clock, std::size_t threads, UpstreamLimits* upstream = nullptr)
         : tables_(tables),
           history_(history),
           uses_(uses),
           purses_(purses),
           clock_(clock),
+          upstream_(upstream),
+          shares_(upstream ? &upstream->shares() : nullptr),
           outcomes_(threads) {}
 
     // Says what a check comes to, and counts it, unless it needs a commit or is stale. With a
-    // cluster it is stale if this node's read lease did not last until the key was looked up.
-    void decide(Check& check, std::size_t thread, const Cluster* cluster) const;
+    // holder it is stale if its read lease did not last until the key was looked up.
+    void decide(Check& check, std::size_t thread, const ReadLeaseHolder* holder) const;
+    // For a check that `decide` left waiting. False: it has waited too long to try again.
+    boost::asio::awaitable<bool> wait(LimitWait& waiting) const { return upstream_->wait(waiting); }
 
     // For a check that needs a commit: the command that decides it. And after the commit, for the
     // same question as a new Check: what the sequencer said, with what the tables say now. A denial
@@ -54,21 +57,22 @@ public:
 
     Timestamp now() const;
     const Tables& tables() const { return tables_; }
-    const History& history() const { return history_; }
     StoredKeys stored_keys() const { return {tables_, history_}; }
 
 private:
     void look_up(Check& check) const;
     bool tolerates_stale(const Check& check) const;
-    bool pay_from_lease(Check& check) const;
+    void read_limits(Check& check) const;
     void count(const Check& check, bool spent, std::size_t thread) const;
     void count_outcome(Outcome outcome, std::size_t thread) const;
 
     const Tables& tables_;
-    const History& history_;
+    const History* history_;
     UseBatcher& uses_;
     QuotaPurses& purses_;
     const Clock& clock_;
+    UpstreamLimits* upstream_;
+    RateShares* shares_;
     // Each thread's own, written by it alone.
     struct alignas(64) Outcomes {
         std::array<std::atomic<std::uint64_t>, outcomes_count> counts{};

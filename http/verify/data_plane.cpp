@@ -1,6 +1,5 @@
 #include "http/verify/data_plane.hpp"
 
-#include "http/forward/leader.hpp"
 #include "http/hashes/hash_search.hpp"
 #include "http/verify/credential.hpp"
 #include "ledger/base/characters.hpp"
@@ -50,8 +49,9 @@ bool DataPlane::answer_now(DataRoute route, std::string_view rest, Exchange& exc
         return false;
     if (!is_trusted(route, exchange)) return false;
     HashSearch search(old_hashes_, HashSearch::Purpose::check);
-    use = answer_check(route, rest, {}, search, exchange);
-    return !use && !search.must_wait();
+    LimitWait limits;
+    use = answer_check(route, rest, {}, search, limits, exchange);
+    return !use && !search.must_wait() && !limits.must_wait();
 }
 
 // Verify and introspect name their caller in Authorization; authorize and ext-authz, where that is
@@ -82,7 +82,7 @@ bool DataPlane::is_trusted(DataRoute route, const Exchange& exchange) const {
 
 std::optional<UseKey> DataPlane::answer_check(DataRoute route, std::string_view rest,
                                               const Admitted& caller, HashSearch& search,
-                                              Exchange& exchange) {
+                                              LimitWait& limits, Exchange& exchange) {
     const ReadGuard reading = checker_.tables().read();
     CheckRequest asked;
     if (!reader_.read(route, rest, caller, exchange, asked)) return {};
@@ -93,11 +93,14 @@ std::optional<UseKey> DataPlane::answer_check(DataRoute route, std::string_view 
         return {};
     }
     check.search = &search;
+    check.wait = &limits;
+    if (route == DataRoute::verify) check.verify_request = &exchange.request;
     if (!asked.token_fault) checker_.decide(check, exchange.thread, exchange.read_leases);
     if (const std::optional<ApiError> doubt = search.doubt()) [[unlikely]] {
         if (!search.must_wait()) answer_unavailable(exchange, *doubt);
         return {};
     }
+    if (limits.must_wait()) return {};
     if (check.needs_commit) {
         UseKey use = checker_.command_for(check);
         // A retry must be recognized whether or not the stand-in was replaced in between.
@@ -138,15 +141,21 @@ asio::awaitable<void> DataPlane::answer(DataRoute route, std::string_view rest, 
             co_return;
         }
         HashSearch search(old_hashes_, HashSearch::Purpose::check);
-        use = answer_check(route, rest, caller, search, exchange);
-        while (search.must_wait()) {
-            co_await search.wait();
-            use = answer_check(route, rest, caller, search, exchange);
+        LimitWait limits;
+        use = answer_check(route, rest, caller, search, limits, exchange);
+        while (search.must_wait() || limits.must_wait()) {
+            if (search.must_wait()) {
+                co_await search.wait();
+            } else {
+                const bool may_retry = co_await checker_.wait(limits);
+                if (!may_retry) co_return answer_unavailable(exchange, ApiError::unavailable);
+            }
+            use = answer_check(route, rest, caller, search, limits, exchange);
         }
         if (!use) co_return;
     }
     const Digest digest = use->digest;
-    const Submitted submitted = co_await submit_use(sequencer_, exchange, std::move(*use));
+    const Submitted submitted = co_await committer_.commit(exchange, std::move(*use));
     if (const auto* refused = std::get_if<Rejection>(&submitted)) {
         answer_problem(exchange, *refused);
         co_return;

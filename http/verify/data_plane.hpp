@@ -20,7 +20,7 @@
 #include "http/verify/checker.hpp"
 #include "http/verify/credential.hpp"
 #include "http/verify/data_route.hpp"
-#include "replication/sequencer/sequencer.hpp"
+#include "http/verify/use_committer.hpp"
 
 #include <boost/asio/awaitable.hpp>
 
@@ -37,11 +37,11 @@ struct OldHashes;
 class DataPlane {
 public:
     DataPlane(const Checker& checker, const CallerTrust& trust, const Authenticator& authenticator,
-              Sequencer& sequencer, OldHashes& old_hashes, std::size_t threads)
+              UseCommitter& committer, OldHashes& old_hashes, std::size_t threads)
         : checker_(checker),
           trust_(trust),
           authenticator_(authenticator),
-          sequencer_(sequencer),
+          committer_(committer),
           old_hashes_(old_hashes),
           reader_(checker.tables(), trust),
           writer_(checker.tables(), threads) {}
@@ -67,18 +67,18 @@ private:
                                        Admitted& caller);
     std::optional<bool> answers_stale(DataRoute route, std::string_view rest,
                                       const Admitted& caller, Exchange& exchange) const;
-    // Reads, decides and answers; or returns what must be committed first; or leaves a search that
-    // must be waited for.
+    // Reads, decides and answers; or returns what must be committed first; or leaves a search or
+    // limits that must be waited for.
     std::optional<UseKey> answer_check(DataRoute route, std::string_view rest,
                                        const Admitted& caller, HashSearch& search,
-                                       Exchange& exchange);
+                                       LimitWait& limits, Exchange& exchange);
     void answer_committed(DataRoute route, std::string_view rest, const Admitted& caller,
                           const Digest& digest, const UseVerdict& verdict, Exchange& exchange);
 
     const Checker& checker_;
     const CallerTrust& trust_;
     const Authenticator& authenticator_;
-    Sequencer& sequencer_;
+    UseCommitter& committer_;
     OldHashes& old_hashes_;
     CheckReader reader_;
     CheckWriter writer_;

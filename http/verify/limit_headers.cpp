@@ -50,14 +50,14 @@ public:
     explicit AppliedLimits(const Check& check) {
         const Timestamp now = check.now;
         if (check.rate) add(rate_of(Limit::rate, *check.rate, check.rate_remaining, now));
-        if (const auto* key = check.state; key && key->settings.quota)
+        if (const auto* key = check.state; key && key->settings.quota && !check.lacks_balances)
             add(quota_of(Limit::quota, *key->settings.quota, check.use, check.quota_remaining,
                          now));
         const CheckedAccount* account = check.account;
         if (!account) return;
         if (const auto& rate = account->state.settings.rate_limit)
             add(rate_of(Limit::account_rate, *rate, account->rate_remaining, now));
-        if (const auto& quota = account->state.settings.quota)
+        if (const auto& quota = account->state.settings.quota; quota && !check.lacks_balances)
             add(quota_of(Limit::account_quota, *quota, account->use, account->quota_remaining,
                          now));
     }
@@ -117,6 +117,7 @@ constexpr Timestamp never_allowed = Timestamp::max();
 Timestamp rate_allows_at(const Check& check, Limit name, const RateLimit& rate,
                          std::uint32_t left) {
     if (left > 0 && name != exceeded_limit(check)) return check.now;
+    if (check.lacks_places && name == exceeded_limit(check)) return check.now;
     return rate.limit > 0 ? window_end(check.now, rate.window) : never_allowed;
 }
 

@@ -57,10 +57,6 @@ bool read(ondemand::value value, std::string_view& out, bool (*fits)(std::string
 bool is_credential(std::string_view) {
     return true;
 }
-bool is_resource_id(std::string_view text) {
-    return !text.empty() && characters_in(text) <= resource_id_characters_max &&
-           !has_control_character(text, Controls::refused);
-}
 
 bool read_scope_list(ondemand::value value, CheckRequest& out) {
     thread_local std::array<std::string_view, scopes_per_key_max> scopes;
@@ -274,6 +270,11 @@ std::vector<FieldFault> explain_verify_body(std::string_view body) {
     });
     if (!parsed) return parsed.faults();
     return {};
+}
+
+bool is_resource_id(std::string_view text) {
+    return !text.empty() && characters_in(text) <= resource_id_characters_max &&
+           !has_control_character(text, Controls::refused);
 }
 
 }}  // namespace keyledger::http

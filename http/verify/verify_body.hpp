@@ -19,4 +19,6 @@ bool parse_verify_body(std::string_view body, CheckRequest& out);
 // was read of such a body is never used.
 std::vector<FieldFault> explain_verify_body(std::string_view body);
 
+bool is_resource_id(std::string_view text);
+
 }}  // namespace keyledger::http

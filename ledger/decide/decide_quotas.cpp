@@ -29,11 +29,6 @@ bool may_grow(const QuotaLease* held, const LeaseTag& holder, std::int64_t windo
            held->key_revision == key.revision;
 }
 
-std::size_t members(const MemberNodes& nodes) {
-    return static_cast<std::size_t>(
-        std::ranges::count_if(nodes, [](const auto& node) { return !node.second.removed; }));
-}
-
 }  // namespace
 
 // Until all nodes can read leases, who leads decides each check of such a key, as of any other
@@ -46,11 +41,13 @@ Result<Decision> decision_on(const Circumstances& given, const LeaseQuota& comma
     if (!quota || !quota->lease || !is_running(given.state, command.holder)) return Decision{};
     const KeyUse use = given.state.use(key->id);
     const std::int64_t window = current_window(given, *quota, use.quota_window);
-    const QuotaLease* held = find_lease(given.state.quota_leases(key->id), command.holder.node);
+    const QuotaLeases& leases = given.state.quota_leases(key->id);
+    const QuotaLease* held = find_lease(leases, command.holder.node);
     if (!may_grow(held, command.holder, window, *key)) return Decision{};
-    const std::uint64_t remaining = quota_leasable(*quota, use, given.now);
-    const std::uint64_t units =
-        std::min(command.units, quota_share(remaining, members(given.state.nodes())));
+    if (!held && leases.size() >= quota_holders_max) return Decision{};
+    const std::uint64_t share = quota_share(quota_leasable(*quota, use, given.now),
+                                            holders_of(leases, command.holder, window).others + 1);
+    const std::uint64_t units = std::min(command.units, share);
     if (units == 0) return Decision{};
     Timestamp until = given.now + quota_lease_time;
     if (quota->window) until = std::min(until, window_end(given.now, *quota->window));

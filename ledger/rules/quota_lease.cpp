@@ -12,9 +12,20 @@ const QuotaLease* find_lease(const QuotaLeases& leases, std::uint64_t node) {
     return found == leases.end() ? nullptr : &*found;
 }
 
-// All nodes may take their share, and as much is left for those that come later.
-std::uint64_t quota_share(std::uint64_t remaining, std::size_t nodes) {
-    const std::uint64_t share = remaining / (2 * std::max<std::size_t>(nodes, 1));
+LeaseHolders holders_of(const QuotaLeases& leases, const LeaseTag& run, std::int64_t window) {
+    LeaseHolders holders;
+    for (const QuotaLease& lease : leases) {
+        if (lease.holder.node != run.node)
+            holders.others += lease.window == window ? 1 : 0;
+        else if (lease.holder.boot == run.boot)
+            holders.own = lease;
+    }
+    return holders;
+}
+
+// All holders may take their share, and as much is left for those that come later.
+std::uint64_t quota_share(std::uint64_t remaining, std::size_t holders) {
+    const std::uint64_t share = remaining / (2 * std::max<std::size_t>(holders, 1));
     return share < quota_lease_units_min ? 0 : share;
 }
 

@@ -9,20 +9,30 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace keyledger { inline namespace ledger {
 
-inline constexpr Duration quota_lease_time = std::chrono::seconds(10);
+inline constexpr Duration quota_lease_time = std::chrono::minutes(1);
 // Fewer are not worth an event: who wants them spends from the ledger, a commit a check.
 inline constexpr std::uint64_t quota_lease_units_min = 10;
 
 // The node's; null if it has none.
 const QuotaLease* find_lease(const QuotaLeases& leases, std::uint64_t node);
 
-// How many units one node is given, of those that are left, where so many nodes may want some; 0 if
-// too few are left to be leased.
-std::uint64_t quota_share(std::uint64_t remaining, std::size_t nodes);
+// The leases of one key must fit into one event of a summary.
+inline constexpr std::size_t quota_holders_max = 500;
+
+// A key's leases as one run of a node sees them.
+struct LeaseHolders {
+    std::optional<QuotaLease> own{};
+    std::uint32_t others = 0;  // nodes that hold units of `window`
+};
+LeaseHolders holders_of(const QuotaLeases& leases, const LeaseTag& run, std::int64_t window);
+
+// The most that one of so many holders is given of the remaining units; 0 if too few are left.
+std::uint64_t quota_share(std::uint64_t remaining, std::size_t holders);
 
 void evolve(QuotaLeases& leases, const QuotaLeased& leased, Timestamp time);
 void evolve(QuotaLeases& leases, const QuotaReturned& returned);

@@ -77,4 +77,25 @@ void RateCell::add(std::uint32_t count, const RateLimit& limit, Timestamp time) 
     } while (!bits_.compare_exchange_weak(bits, added, std::memory_order_relaxed));
 }
 
+void RateCell::add(std::uint32_t count, const RateLimit& limit, Timestamp first, Timestamp last) {
+    // Flushes of full nodes are shorter, and count whole.
+    constexpr Duration overlap_max{100};
+    const Duration before_window = window_end(last, limit.window) - limit.window - first;
+    add(before_window > overlap_max ? 1 : count, limit, last);
+}
+
+void RateCell::raise(std::uint64_t other, const RateLimit& limit, Timestamp now) {
+    const Count theirs = unpacked(other);
+    std::uint64_t bits = bits_.load(std::memory_order_relaxed);
+    do {
+        const Count own = current(bits, limit, now);
+        if (own.window != theirs.window || own.taken >= theirs.taken) return;
+    } while (!bits_.compare_exchange_weak(bits, other, std::memory_order_relaxed));
+}
+
+std::uint32_t RateCell::taken_in(std::uint32_t window) const {
+    const Count stored = unpacked(bits());
+    return stored.window == window ? stored.taken : 0;
+}
+
 }}  // namespace keyledger::projections

@@ -23,6 +23,13 @@ public:
 
     // Checks that another boot or node has counted, of which the newest was at `time`.
     void add(std::uint32_t count, const RateLimit& limit, Timestamp time);
+    // The same for checks between two times. A light edge's report can span much of two windows,
+    // and then only its last check is known to be in the newer one.
+    void add(std::uint32_t count, const RateLimit& limit, Timestamp first, Timestamp last);
+    // Counts at least as many places in the window of `now` as another node's bits() do.
+    void raise(std::uint64_t other, const RateLimit& limit, Timestamp now);
+    // Places taken in the window with that index; 0 unless it is the newest one counted.
+    std::uint32_t taken_in(std::uint32_t window) const;
 
     // (window << 32 | count), to be kept in a snapshot.
     std::uint64_t bits() const { return bits_.load(std::memory_order_relaxed); }

@@ -7,43 +7,51 @@
 #include "replication/leases/boot_clock.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
 
 namespace keyledger { inline namespace replication {
 
-// What became of a check that would spend from a lease.
-struct QuotaPayment {
-    enum class Kind : std::uint8_t {
-        none,          // nothing was spent: the ledger must decide
-        rate_limited,  // nothing was spent, since the key's rate window is full
-        paid
-    } kind = Kind::none;
-    std::uint64_t left = 0;       // of what this node holds
-    std::uint32_t rate_left = 0;  // of the rate window, if there is one
+// Only the ledger recognizes a retry, so a check with an Idempotency-Key is paid from a lease only
+// while the key is too busy for a commit each.
+enum class PayWhen : std::uint8_t { possible, busy };
+
+// Bounds the leases of keys that are not busy. The defaults suit a full node, which sends the
+// leader one command at a time, its uses among them.
+struct SlowLeases {
+    std::size_t asks_max = 2;  // on their way into the ledger
+    std::size_t keys_max = 500;
 };
 
-// `pay` is for any thread; the rest lives on the ledger thread. A key's purse is behind a lock that
-// it shares with few others, and for a few instructions.
+// `pay` and `held` are for any thread; the rest lives on the thread that writes the tables. A key's
+// purse is behind a lock that it shares with few others, and for a few instructions.
 class QuotaPurses {
 public:
-    explicit QuotaPurses(const BootClock& clock);  // outlives it
+    explicit QuotaPurses(const BootClock& clock, SlowLeases slow = {});  // the clock outlives it
     ~QuotaPurses();
     QuotaPurses(const QuotaPurses&) = delete;
     QuotaPurses& operator=(const QuotaPurses&) = delete;
 
-    // Takes a place in the rate window and `cost` units, or neither. `state` is the key as the
-    // check found it at `now`: units that were leased for another revision of it are not for this
-    // check.
-    QuotaPayment pay(const KeyEntry& key, const KeyState& state, const RateLimit* rate,
-                     std::uint64_t cost, Timestamp now);
+    // Takes `cost` units and returns how many this node still holds; nothing if the ledger must
+    // decide. `state` is the key as the check found it at `now`: units that were leased for another
+    // revision of it are not for this check.
+    std::optional<std::uint64_t> pay(const KeyEntry& key, const KeyState& state, std::uint64_t cost,
+                                     Timestamp now, PayWhen when = PayWhen::possible);
+    std::uint64_t held(const KeyState& state, Timestamp now) const;
 
     // What the node has to say now: it asks for units where checks want them, before those that it
     // has run out, and gives back what nobody wants or what is over. Each must be said in this
     // order, and `said` called with its key once it is in the ledger.
     std::vector<Command> tend(const Tables& tables, Timestamp now);
     void said(const KeyId& key);
+
+    // For a light edge, whose tables have no leases: it learns of them from the leader's answers.
+    using FindHolders = std::function<LeaseHolders(const KeyId&)>;
+    std::vector<Command> tend(const Tables& tables, Timestamp now, const FindHolders& find);
+    void take_up(const KeyId& key, const LeaseHolders& holders);
+    std::vector<KeyId> open_keys() const;
 
     // Spends no more, for ever; what is then to be said.
     std::vector<Command> close(const Tables& tables);
@@ -52,10 +60,16 @@ private:
     struct Purse;
     struct Shard;
     Shard& shard_of(const KeyId& key) const;
-    std::optional<Command> next_word(const Tables& tables, Purse& purse, Timestamp now);
+    std::optional<Command> next_word(const Tables& tables, Purse& purse,
+                                     const LeaseHolders& holders, Timestamp now);
+    std::uint64_t units_to_ask(const Purse& purse, const QuotaLimit& quota, std::uint64_t share,
+                               Timestamp now) const;
     Command give_back(const Tables& tables, Purse& purse);
 
     const BootClock& clock_;
+    const SlowLeases slow_;
+    std::size_t open_ = 0;      // purses, at the last tend
+    std::size_t speaking_ = 0;  // purses with a command on its way
     std::vector<std::unique_ptr<Shard>> shards_;
     std::uint64_t number_ = 0;  // of the newest ask of this start
 };

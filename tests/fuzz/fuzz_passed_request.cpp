@@ -4,6 +4,7 @@
 #include "http/forward/passed_request.hpp"
 #include "http/wire/allowed_characters.hpp"
 #include "http/wire/request_target.hpp"
+#include "replication/edges/allowance_messages.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -44,12 +45,24 @@ void check_use(const UseKey& use) {
     require(same.scopes == use.scopes && same.resource == use.resource && same.cost == use.cost);
 }
 
+template <class Message>
+void check_limits(const std::string& bytes) {
+    const auto message = decode_limits<Message>(bytes);
+    if (!message) return;
+    const std::string written = encode_limits(*message);
+    const auto again = decode_limits<Message>(written);
+    require(again && encode_limits(*again) == written);
+}
+
 }  // namespace
 }  // namespace keyledger
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace keyledger;
     const std::string bytes(reinterpret_cast<const char*>(data), size);
+    check_limits<AllowanceRequest>(bytes);
+    check_limits<EdgeCheckRequest>(bytes);
+    check_limits<LimitsAnswer>(bytes);
     if (const auto question = decode_question(bytes)) {
         if (const auto* use = std::get_if<UseKey>(&*question)) check_use(*use);
         if (question->index() == 0) check_request(*std::get<0>(*question)->request());

@@ -105,9 +105,10 @@ TEST_CASE("units come back from their holder alone") {
 
 TEST_CASE("a node is given its share of what is left, and none of what is too little") {
     Given ledger = ledger_with(leased_key(1000));
-    // Nobody has said who is a member: it is the one node.
     ledger.when(lease(5000)).then(leased(500));
     CHECK(remaining(ledger) == 500);
+    ledger.when(lease(5000, 1, other));
+    CHECK(remaining(ledger) == 500 - 500 / 4);
     CHECK(quota_share(1000, 3) == 166);
     CHECK(quota_share(60, 3) == quota_lease_units_min);
     CHECK(quota_share(59, 3) == 0);

@@ -19,17 +19,15 @@ namespace keyledger::quota_purses_test {
 namespace {
 
 using namespace std::chrono_literals;
-using Kind = QuotaPayment::Kind;
 
 struct World {
     RandomHistory ledger{1};
     TestBootClock boot_clock;
 
-    explicit World(QuotaLimit quota, std::optional<RateLimit> rate = {}) {
+    explicit World(QuotaLimit quota) {
         ledger.commit({asked(CreateWorkspace{document("leasing")})});
         CreateKey key = new_key(1, "leasing");
         key.settings.quota = quota;
-        key.settings.rate_limit = rate;
         ledger.commit({asked(key)});
     }
     void advance(Duration by) {
@@ -93,12 +91,11 @@ public:
         for (Command& word : purses_->close(*tables_)) words_.push_back(std::move(word));
         say_all();
     }
-    QuotaPayment pay(std::uint64_t cost = 1) {
+    std::optional<std::uint64_t> pay(std::uint64_t cost = 1, PayWhen when = PayWhen::possible) {
         const KeyEntry& key = *tables_->find_key(key_id(1));
         const KeyState state = key.state();
         if (!state.settings.quota) return {};
-        const auto& rate = state.settings.rate_limit;
-        return purses_->pay(key, state, rate ? &*rate : nullptr, cost, world_.ledger.clock.now());
+        return purses_->pay(key, state, cost, world_.ledger.clock.now(), when);
     }
     // Asks for a lease as checks make it do, and gets it.
     void lease(std::uint64_t demand) {
@@ -124,42 +121,54 @@ const QuotaLimit thousand{.limit = 1000, .window = {}, .lease = true};
 TEST_CASE("checks are paid from a lease once they have shown that they want one") {
     World world(thousand);
     Node node(world, 7);
-    CHECK(node.pay().kind == Kind::none);
+    CHECK(!node.pay());
     node.lease(20);
     CHECK(world.remaining() == 1000 - 42);
-    for (std::uint64_t left = 42; left > 0; --left) {
-        const QuotaPayment paid = node.pay();
-        REQUIRE(paid.kind == Kind::paid);
-        REQUIRE(paid.left == left - 1);
-    }
-    CHECK(node.pay().kind == Kind::none);
+    for (std::uint64_t left = 42; left > 0; --left) REQUIRE(node.pay() == left - 1);
+    CHECK(!node.pay());
     CHECK(world.remaining() == 1000 - 42);
     node.stop();
     CHECK(world.remaining() == 1000 - 42);
 }
 
-TEST_CASE("a key that is used now and then is not leased") {
+TEST_CASE("a slow key is leased from its first check on, until a minute after its last") {
+    const int seconds_apart = GENERATE(1, 15);
     World world(thousand);
     Node node(world, 7);
-    for (int i = 0; i < 20; ++i) {
-        node.lease(3);
-        world.advance(1s);
+    node.lease(1);
+    const auto idle = [&](int seconds) {
+        for (int i = 0; i < seconds; ++i) {
+            world.advance(1s);
+            node.lease(0);
+        }
+    };
+    idle(50);
+    for (int i = 0; i < 30; ++i) {
+        REQUIRE(node.pay());
+        idle(seconds_apart);
     }
-    CHECK(world.remaining() == 1000);
+    idle(60);
+    CHECK(world.remaining() == 970);
 }
 
-TEST_CASE("a full rate window takes nothing from the purse, and an empty purse nothing from it") {
-    const RateLimit rate{.limit = 5, .window = 1h};
-    World world(thousand, rate);
+TEST_CASE("a check that may be a retry is paid from a lease only while the key is busy") {
+    World world(thousand);
     Node node(world, 7);
-    node.lease(20);
-    CHECK(node.pay(100).kind == Kind::none);
-    for (std::uint32_t left = 5; left > 0; --left) CHECK(node.pay().rate_left == left - 1);
-    const QuotaPayment refused = node.pay();
-    CHECK(refused.kind == Kind::rate_limited);
-    CHECK(refused.left == 35);
-    node.stop();
-    CHECK(world.remaining() == 995);
+    node.lease(1);
+    for (int i = 2; i < 10; ++i) CHECK(!node.pay(1, PayWhen::busy));
+    CHECK(node.pay(1, PayWhen::busy));
+}
+
+TEST_CASE("idle holders return their units when the quota runs low") {
+    World world(thousand);
+    std::deque<Node> nodes;
+    for (std::uint64_t id = 1; id <= 10; ++id) nodes.emplace_back(world, id).lease(1);
+    REQUIRE(world.remaining() == 900);
+    world.ledger.commit({asked(use_of(digest_of(1), 900))});
+    world.advance(250ms);
+    for (Node& node : nodes) node.show(UINT64_MAX);
+    for (Node& node : nodes) node.lease(0);
+    CHECK(world.remaining() == 100);
 }
 
 TEST_CASE("a holder stops at nine tenths of its time, counted from before it asked") {
@@ -170,20 +179,20 @@ TEST_CASE("a holder stops at nine tenths of its time, counted from before it ask
     world.advance(500ms);
     node.say_all();
     node.tend();
-    CHECK(node.pay().kind == Kind::paid);
-    world.advance(8'499ms);
-    CHECK(node.pay().kind == Kind::paid);
+    CHECK(node.pay());
+    world.advance(53'499ms);
+    CHECK(node.pay());
     world.advance(1ms);
-    CHECK(node.pay().kind == Kind::none);
+    CHECK(!node.pay());
     node.tend();
     node.say_all();
     CHECK(world.remaining() == 998);
 }
 
-TEST_CASE("what nobody wants any more is given back") {
+TEST_CASE("a large lease is given back when its checks stop") {
     World world(thousand);
     Node node(world, 7);
-    node.lease(20);
+    node.lease(60);
     CHECK(world.remaining() < 1000);
     world.advance(1s);
     node.tend();
@@ -198,9 +207,9 @@ TEST_CASE("a lease is not spent for a key that has changed") {
     Node node(world, 7);
     node.lease(20);
     world.change(QuotaLimit{.limit = 1001, .window = {}, .lease = true});
-    CHECK(node.pay().kind == Kind::paid);
+    CHECK(node.pay());
     node.show(UINT64_MAX);
-    CHECK(node.pay().kind == Kind::none);
+    CHECK(!node.pay());
     node.tend();
     node.say_all();
     CHECK(world.remaining() == 1000);
@@ -216,9 +225,9 @@ TEST_CASE("a lease that was given back before it was seen is not spent") {
     node.tend();
     node.stop();
     CHECK(world.remaining() == 1000);
-    CHECK(node.pay().kind == Kind::none);
+    CHECK(!node.pay());
     node.tend();
-    CHECK(node.pay().kind == Kind::none);
+    CHECK(!node.pay());
 }
 
 TEST_CASE("a node that ends without a word leaves its units spent, and never overshoots") {
@@ -227,9 +236,9 @@ TEST_CASE("a node that ends without a word leaves its units spent, and never ove
     node.lease(50);
     const std::uint64_t left = world.remaining();
     CHECK(left < 1000);
-    CHECK(node.pay().kind == Kind::paid);
+    CHECK(node.pay());
     node.start();
-    CHECK(node.pay().kind == Kind::none);
+    CHECK(!node.pay());
     node.stop();
     CHECK(world.remaining() == left);
 }
@@ -278,7 +287,8 @@ TEST_CASE("no schedule overshoots a quota, and without a crash all of it comes b
                 world.advance(Duration(static_cast<std::int64_t>(up_to(400))));
                 break;
             case 13:
-                if (up_to(9) == 0) world.advance(Duration(static_cast<std::int64_t>(up_to(8'000))));
+                if (up_to(9) == 0)
+                    world.advance(Duration(static_cast<std::int64_t>(up_to(40'000))));
                 break;
             case 14: {
                 UseKey use = use_of(digest_of(1), up_to(5));
@@ -307,7 +317,7 @@ TEST_CASE("no schedule overshoots a quota, and without a crash all of it comes b
             }
             default: {
                 const std::uint64_t cost = up_to(3);
-                if (node.pay(cost).kind == Kind::paid) accepted(cost);
+                if (node.pay(cost)) accepted(cost);
             }
         }
     }

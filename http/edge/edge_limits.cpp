@@ -1,0 +1,347 @@
+#include "http/edge/edge_limits.hpp"
+
+#include "ledger/base/log_value.hpp"
+#include "replication/net/ledger_coroutines.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <spdlog/logger.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+namespace {
+
+namespace asio = boost::asio;
+
+constexpr Duration limits_tend_interval{50};
+constexpr Duration balance_poll_interval = std::chrono::seconds(1);
+constexpr Duration allowance_deadline = std::chrono::seconds(3);
+constexpr Duration limit_wait_max = std::chrono::seconds(5);
+// Each call has a connection to itself.
+constexpr std::size_t calls_of_kind_max = 8;
+constexpr std::size_t check_request_bytes_max = std::size_t{48} * 1024;
+// So many balances are polled in ten seconds.
+constexpr SlowLeases edge_slow_leases{.asks_max = allowance_items_max,
+                                      .keys_max = 10 * allowance_items_max};
+
+HttpCall limits_call(std::string target, std::string body) {
+    return {.method = "POST",
+            .target = std::move(target),
+            .headers = {{"Content-Type", "application/octet-stream"}},
+            .body = std::move(body)};
+}
+
+HttpCall allowance_call(AllowanceRequest request) {
+    // Places that were returned twice would be handed out twice.
+    const bool may_repeat = request.draws.empty();
+    HttpCall call = limits_call("/v1/edge/allowance", encode_limits(std::move(request)));
+    call.may_repeat = may_repeat;
+    return call;
+}
+
+std::size_t sent_bytes_max(const UseKey& use) {
+    constexpr std::size_t short_fields_bytes = 256;
+    std::size_t bytes = short_fields_bytes + use.origin.size() + use.repeat_name.size();
+    for (const std::string& scope : use.scopes) bytes += scope.size() + 2;
+    return use.resource ? bytes + use.resource->id.size() : bytes;
+}
+
+Submitted submitted_by(const EdgeVerdict& verdict, std::uint64_t seq) {
+    if (verdict.kind == VerdictKind::undecided) return Unavailable::not_leading;
+    if (verdict.kind == VerdictKind::outcome_unknown) return Unavailable::outcome_unknown;
+    if (verdict.kind == VerdictKind::mismatched) return Rejection{Refusal::idempotency_mismatch};
+    Receipt receipt;
+    receipt.seq = seq;
+    receipt.replayed = verdict.kind == VerdictKind::replayed;
+    receipt.use = verdict.use;
+    return receipt;
+}
+
+// A place in one of the edge's own rate windows, for a check that the leader is deciding.
+struct ReservedPlace {
+    std::size_t use = 0;  // its position in the request
+    RateCell* cell = nullptr;
+    RateLimit limit{};
+};
+
+// The edge never sees the event of a committed check, so it counts the check when it sends it.
+std::vector<ReservedPlace> reserve_places(const Tables& tables, const std::vector<UseKey>& uses,
+                                          Timestamp now) {
+    std::vector<ReservedPlace> places;
+    for (std::size_t i = 0; i < uses.size(); ++i) {
+        for (const KeyEntry* entry = tables.find_digest(uses[i].digest); entry;) {
+            const KeyState key = entry->state();
+            const RateLimit* rate =
+                effective_rate_limit(key, entry->workspace.state.load()->document);
+            if (rate && entry->rate.take(*rate, now)) places.push_back({i, &entry->rate, *rate});
+            entry = key.settings.account ? tables.find_key(*key.settings.account) : nullptr;
+        }
+    }
+    return places;
+}
+
+}  // namespace
+
+EdgeLimits::EdgeLimits(Upstream& upstream, Tables& tables, const EdgeIdentity& identity,
+                       const Clock& clock, spdlog::logger& logger,
+                       std::function<std::uint64_t()> running_edges)
+    : executor_(upstream.executor()),
+      tables_(tables),
+      identity_(identity),
+      clock_(clock),
+      logger_(logger),
+      running_edges_(std::move(running_edges)),
+      purses_(system_boot_clock(), edge_slow_leases),
+      calls_(upstream),
+      work_(executor_),
+      ended_(executor_, std::chrono::steady_clock::time_point::max()) {}
+
+void EdgeLimits::start() {
+    tables_.set_own_run({identity_.edge, identity_.boot});
+    is_running_ = true;
+    asio::co_spawn(executor_, run(), rethrow);
+}
+
+asio::awaitable<void> EdgeLimits::stop() {
+    is_stopping_ = true;
+    work_.cancel();
+    if (is_running_) co_await ended_.async_wait(as_tuple);
+    queue_changes(purses_.close(tables_));
+    send_waiting();
+    co_await calls_.drain(allowance_deadline);
+    is_closed_ = true;
+    co_await calls_.cancel();
+    for (auto& [key, queue] : draws_) wake(queue);
+    wake(uses_);
+    wake(reads_);
+    if (!changes_.empty()) logger_.warn("quota_leases_not_returned count={}", changes_.size());
+}
+
+asio::awaitable<bool> EdgeLimits::wait(LimitWait& waiting) {
+    return asio::co_spawn(executor_, park(waiting), asio::use_awaitable);
+}
+
+asio::awaitable<Submitted> EdgeLimits::commit(const Exchange& /*exchange*/, UseKey use) {
+    return asio::co_spawn(executor_, park(std::move(use)), asio::use_awaitable);
+}
+
+asio::awaitable<bool> EdgeLimits::park(LimitWait& waiting) {
+    const auto need = std::exchange(waiting.need, LimitWait::Need::nothing);
+    const auto time = std::chrono::steady_clock::now();
+    if (!waiting.since) waiting.since = time;
+    if (!is_running_ || is_stopping_ || time - *waiting.since > limit_wait_max) co_return false;
+    Parked parked(executor_);
+    parked.waiting = &waiting;
+    (need == LimitWait::Need::balances ? reads_ : draws_[waiting.key]).push_back(&parked);
+    work_.cancel();
+    co_await parked.timer.async_wait(as_tuple);
+    co_return true;
+}
+
+asio::awaitable<Submitted> EdgeLimits::park(UseKey use) {
+    if (!is_running_ || is_stopping_) co_return Unavailable::not_leading;
+    Parked parked(executor_);
+    parked.use = std::move(use);
+    uses_.push_back(&parked);
+    work_.cancel();
+    co_await parked.timer.async_wait(as_tuple);
+    co_return std::move(parked.result);
+}
+
+void EdgeLimits::wake(Queue& queue, std::size_t count) {
+    for (; count > 0 && !queue.empty(); --count) {
+        queue.front()->wake();
+        queue.pop_front();
+    }
+}
+
+asio::awaitable<void> EdgeLimits::run() {
+    while (!is_stopping_) {
+        shares_.note_edges(running_edges_(), now());
+        if (std::chrono::steady_clock::now() >= work_.expiry()) {
+            tend();
+            work_.expires_after(limits_tend_interval);
+        }
+        send_waiting();
+        co_await work_.async_wait(as_tuple);
+    }
+    is_running_ = false;
+    ended_.cancel();
+}
+
+void EdgeLimits::tend() {
+    for (const KeyId& key : shares_.due(now())) draws_.try_emplace(key);
+    queue_changes(purses_.tend(tables_, now(), [this](const KeyId& key) {
+        const auto found = heard_.find(key);
+        return found == heard_.end() ? LeaseHolders{} : found->second.holders;
+    }));
+    poll_balances();
+}
+
+void EdgeLimits::send_waiting() {
+    if (is_closed_) return;
+    send_draws();
+    while (!uses_.empty() && use_calls_ < calls_of_kind_max) send_uses();
+    if (!reads_.empty() && read_calls_ < calls_of_kind_max) send_reads();
+    if (!changes_.empty() && change_calls_ == 0) send_changes();
+}
+
+void EdgeLimits::send_draws() {
+    if (draw_calls_ >= calls_of_kind_max) return;
+    const Timestamp time = now();
+    std::vector<RateDraw> draws;
+    for (auto entry = draws_.begin();
+         entry != draws_.end() && draws.size() < allowance_items_max;) {
+        auto& [key, queue] = *entry;
+        wake(queue, shares_.answerable(key, time));
+        if (const auto draw = shares_.draw(key, static_cast<std::uint32_t>(queue.size()), time))
+            draws.push_back(*draw);
+        entry = queue.empty() ? draws_.erase(entry) : std::next(entry);
+    }
+    if (draws.empty()) return;
+    const auto settle = [this, draws](const LimitsAnswer* answer) {
+        const bool is_granted = answer && answer->grants.size() == draws.size();
+        for (std::size_t i = 0; i < draws.size(); ++i) {
+            std::optional<RateGrant> grant;
+            if (is_granted) grant = answer->grants[i];
+            shares_.settle(draws[i], grant, now());
+        }
+        if (is_granted) return;
+        // The edge may be stale by now, which gives these checks another answer.
+        for (auto& [key, queue] : draws_) wake(queue);
+    };
+    send(allowance_call({.draws = draws}), allowance_deadline, draw_calls_, settle);
+}
+
+void EdgeLimits::send_uses() {
+    EdgeCheckRequest request;
+    Queue sent;
+    bool may_repeat = true;
+    for (std::size_t bytes = 0; !uses_.empty() && bytes < check_request_bytes_max;) {
+        UseKey& use = sent.emplace_back(uses_.front())->use;
+        uses_.pop_front();
+        bytes += sent_bytes_max(use);
+        // Without an Idempotency-Key, the leader would take a repeat for another check.
+        may_repeat = may_repeat && use.idempotency;
+        request.uses.push_back(std::move(use));
+    }
+    const Timestamp time = now();
+    const std::vector<ReservedPlace> places = reserve_places(tables_, request.uses, time);
+    auto finish = [this, sent, places, time](const LimitsAnswer* answer) mutable {
+        std::vector<EdgeVerdict> verdicts(sent.size(), {.kind = VerdictKind::outcome_unknown});
+        if (answer && answer->verdicts.size() == sent.size()) verdicts = answer->verdicts;
+        for (const ReservedPlace& place : places) {
+            const EdgeVerdict& verdict = verdicts[place.use];
+            if (verdict.kind != VerdictKind::decided || verdict.use.outcome != Outcome::valid)
+                place.cell->give_back(place.limit, time);
+        }
+        for (std::size_t i = 0; i < sent.size(); ++i)
+            sent[i]->result = submitted_by(verdicts[i], answer ? answer->seq : 0);
+        wake(sent);
+        // Queued checks would wait out a second deadline.
+        if (!answer) wake(uses_);
+    };
+    HttpCall call = limits_call("/v1/edge/check", encode_limits(std::move(request)));
+    call.may_repeat = may_repeat;
+    send(std::move(call), limit_wait_max, use_calls_, std::move(finish));
+}
+
+void EdgeLimits::send_reads() {
+    AllowanceRequest request;
+    Queue sent;
+    for (; !reads_.empty() && sent.size() < allowance_items_max; reads_.pop_front())
+        request.balances.push_back(sent.emplace_back(reads_.front())->waiting->key);
+    auto finish = [sent](const LimitsAnswer* answer) mutable {
+        for (Parked* parked : sent) parked->waiting->has_balances = answer != nullptr;
+        wake(sent);
+    };
+    send(allowance_call(std::move(request)), allowance_deadline, read_calls_, std::move(finish));
+}
+
+void EdgeLimits::queue_changes(const std::vector<Command>& commands) {
+    for (const Command& command : commands) {
+        if (const auto* ask = std::get_if<LeaseQuota>(&command)) {
+            changes_.push_back(
+                {.key = ask->key, .number = ask->holder.number, .units = ask->units});
+            continue;
+        }
+        const auto& [key, holder, spent] = std::get<ReturnQuota>(command);
+        changes_.push_back(
+            {.key = key, .is_return = true, .number = holder.number, .units = spent});
+    }
+}
+
+// Only one call runs at a time, since the ledger must get a key's changes in order.
+void EdgeLimits::send_changes() {
+    const std::size_t count = std::min(changes_.size(), allowance_items_max);
+    AllowanceRequest request;
+    std::copy_n(changes_.begin(), count, std::back_inserter(request.changes));
+    const auto finish = [this, count](const LimitsAnswer* answer) {
+        for (std::size_t i = 0; answer && i < count; ++i) {
+            purses_.said(changes_.front().key);
+            changes_.pop_front();
+        }
+    };
+    send(allowance_call(std::move(request)), leader_deadline, change_calls_, finish);
+}
+
+// A holder must learn when a quota runs low or is charged, so that it returns its units.
+void EdgeLimits::poll_balances() {
+    const BootTime time = system_boot_clock().now();
+    if (poll_calls_ > 0 || time - polled_at_ < balance_poll_interval) return;
+    polled_at_ = time;
+    // By now, no older answer is on its way.
+    std::erase_if(
+        heard_, [time](const auto& entry) { return time - entry.second.at > 3 * leader_deadline; });
+    std::vector<std::pair<BootTime, KeyId>> oldest;
+    for (const KeyId& key : purses_.open_keys()) oldest.emplace_back(heard_[key].at, key);
+    if (oldest.empty()) return;
+    std::ranges::sort(oldest);
+    oldest.resize(std::min(oldest.size(), allowance_items_max));
+    AllowanceRequest request;
+    for (const auto& [at, key] : oldest) request.balances.push_back(key);
+    send(allowance_call(std::move(request)), allowance_deadline, poll_calls_,
+         [](const LimitsAnswer* /*answer*/) {});
+}
+
+void EdgeLimits::send(HttpCall call, Duration deadline, std::size_t& running, Answered answered) {
+    running += 1;
+    auto done = [this, &running, answered = std::move(answered)](const HttpAnswer& response) {
+        running -= 1;
+        std::optional<LimitsAnswer> answer;
+        if (response.status == 200) answer = decode_limits<LimitsAnswer>(response.body);
+        if (!answer && !is_failing_ && !is_closed_)
+            logger_.warn("limits_unavailable problem={}", log_value(upstream_problem(response)));
+        is_failing_ = !answer;
+        // The checks that this wakes resume later, and so see the balances.
+        answered(answer ? &*answer : nullptr);
+        if (answer) take_balances(*answer);
+        send_waiting();
+    };
+    calls_.start(std::move(call), deadline, std::move(done));
+}
+
+void EdgeLimits::take_balances(const LimitsAnswer& answer) {
+    for (const KeyBalance& balance : answer.balances) {
+        const KeyEntry* entry = tables_.find_key(balance.key);
+        if (!entry) continue;
+        const KeyState key = entry->state();
+        // The counts of another revision would lose a credit, or the feed would add it again.
+        const bool is_same = key.revision == balance.revision;
+        const RateLimit* rate = effective_rate_limit(key, entry->workspace.state.load()->document);
+        if (rate && is_same) entry->rate.raise(balance.rate_bits, *rate, now());
+        if (!key.settings.quota) continue;
+        Heard& heard = heard_[key.id];
+        if (answer.seq < heard.seq) continue;
+        heard = {.seq = answer.seq, .at = system_boot_clock().now(), .holders = balance.holders};
+        if (is_same) tables_.restate_use(key.id, balance.use);
+        purses_.take_up(key.id, balance.holders);
+    }
+}
+
+Timestamp EdgeLimits::now() const {
+    return std::max(clock_.now(), tables_.ledger_time());
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,94 @@
+#pragma once
+// A light edge's requests to the leader about limits: rate places, quota leases, balances, and
+// checks that must be committed. Requests of one kind that wait at the same time share a call.
+
+#include "http/edge/background_calls.hpp"
+#include "http/edge/edge_identity.hpp"
+#include "http/verify/upstream_limits.hpp"
+#include "http/verify/use_committer.hpp"
+#include "replication/leases/quota_purses.hpp"
+
+#include <spdlog/fwd.h>
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <vector>
+
+namespace keyledger { inline namespace http {
+
+// Lives on the upstream thread, except for the overrides, which HTTP threads call.
+class EdgeLimits final : public UseCommitter, public UpstreamLimits {
+public:
+    EdgeLimits(Upstream& upstream, Tables& tables, const EdgeIdentity& identity, const Clock& clock,
+               spdlog::logger& logger, std::function<std::uint64_t()> running_edges);
+
+    void start();
+    // Returns the leased units, if the leader can be reached, and fails the checks that wait.
+    boost::asio::awaitable<void> stop();
+
+    QuotaPurses& purses() { return purses_; }
+    RateShares& shares() override { return shares_; }
+    boost::asio::awaitable<bool> wait(LimitWait& waiting) override;
+    boost::asio::awaitable<Submitted> commit(const Exchange& exchange, UseKey use) override;
+
+private:
+    // A check that waits. It lives in the frame of its coroutine, which only `wake` resumes.
+    struct Parked {
+        explicit Parked(const boost::asio::any_io_executor& executor)
+            : timer(executor, std::chrono::steady_clock::time_point::max()) {}
+        void wake() { timer.expires_at({}); }
+
+        boost::asio::steady_timer timer;
+        LimitWait* waiting = nullptr;
+        UseKey use;
+        Submitted result = Unavailable::not_leading;
+    };
+    using Queue = std::deque<Parked*>;
+    // The newest balance of a key with a quota.
+    struct Heard {
+        std::uint64_t seq = 0;
+        BootTime at{};
+        LeaseHolders holders{};
+    };
+    using Answered = std::function<void(const LimitsAnswer*)>;  // null if the call failed
+
+    boost::asio::awaitable<bool> park(LimitWait& waiting);
+    boost::asio::awaitable<Submitted> park(UseKey use);
+    boost::asio::awaitable<void> run();
+    void tend();
+    void send_waiting();
+    void send_draws();
+    void send_uses();
+    void send_reads();
+    void send_changes();
+    void poll_balances();
+    void send(HttpCall call, Duration deadline, std::size_t& running, Answered answered);
+    void take_balances(const LimitsAnswer& answer);
+    void queue_changes(const std::vector<Command>& commands);
+    static void wake(Queue& queue, std::size_t count = SIZE_MAX);
+    Timestamp now() const;
+
+    const boost::asio::any_io_executor executor_;
+    Tables& tables_;
+    const EdgeIdentity& identity_;
+    const Clock& clock_;
+    spdlog::logger& logger_;
+    const std::function<std::uint64_t()> running_edges_;
+    RateShares shares_;
+    QuotaPurses purses_;
+    BackgroundCalls calls_;
+    boost::asio::steady_timer work_, ended_;
+
+    std::map<KeyId, Queue> draws_;  // an empty queue stands for a draw that no check waits for
+    Queue uses_, reads_;
+    std::deque<LeaseChange> changes_;  // each stays until the ledger has it
+    std::map<KeyId, Heard> heard_;
+    std::size_t draw_calls_ = 0, use_calls_ = 0, read_calls_ = 0, change_calls_ = 0;
+    std::size_t poll_calls_ = 0;
+    BootTime polled_at_{};
+    bool is_running_ = false, is_stopping_ = false, is_closed_ = false, is_failing_ = false;
+};
+
+}}  // namespace keyledger::http

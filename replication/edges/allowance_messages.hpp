@@ -1,0 +1,87 @@
+#pragma once
+// The bodies of POST /v1/edge/allowance and POST /v1/edge/check. README.md has their format.
+
+#include "ledger/decide/decide.hpp"
+#include "ledger/rules/command.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace keyledger { inline namespace replication {
+
+// The longest list in a request.
+inline constexpr std::size_t allowance_items_max = 1000;
+
+// Draws places in a rate window of a key or account, or returns unused ones.
+struct RateDraw {
+    KeyId key{};
+    Duration length{};
+    std::uint32_t window = 0;    // its window_index()
+    std::uint32_t counted = 0;   // places that the edge knows to be taken, or holds
+    std::uint32_t needed = 0;    // for checks that are waiting
+    std::uint32_t expected = 0;  // for checks to come
+    std::uint32_t returned = 0;
+    std::uint64_t pool = 0;  // that the edge last drew from in this window; 0 if it hasn't
+};
+
+struct RateGrant {
+    std::uint32_t places = 0;
+    std::uint32_t left = 0;  // in the pool
+    std::uint64_t pool = 0;
+};
+
+// A LeaseQuota or ReturnQuota. The request's signature says who the holder is.
+struct LeaseChange {
+    KeyId key{};
+    bool is_return = false;
+    std::uint64_t number = 0;
+    std::uint64_t units = 0;  // wanted, or spent if it is a return
+};
+
+// The leader's counts for a key or account. An edge receives no uses, so it can't derive them.
+struct KeyBalance {
+    KeyId key{};
+    std::uint64_t revision = 0;
+    KeyUse use{};                 // without last_seq
+    std::uint64_t rate_bits = 0;  // RateCell::bits()
+    LeaseHolders holders{};
+};
+
+struct AllowanceRequest {
+    std::vector<RateDraw> draws{};
+    std::vector<LeaseChange> changes{};
+    std::vector<KeyId> balances{};
+};
+
+// `use.idempotency->slot` is not sent: the leader derives it from `use.repeat_name`.
+struct EdgeCheckRequest {
+    std::vector<UseKey> uses{};
+};
+
+// Sent by number: append only.
+enum class VerdictKind : std::uint8_t { undecided, outcome_unknown, mismatched, decided, replayed };
+
+struct EdgeVerdict {
+    VerdictKind kind = VerdictKind::undecided;
+    UseVerdict use{};  // without key and secret_version
+};
+
+// The response of both routes.
+struct LimitsAnswer {
+    std::uint64_t seq = 0;                // verdicts and balances reflect at least this event
+    std::vector<RateGrant> grants{};      // one for each draw
+    std::vector<EdgeVerdict> verdicts{};  // one for each use
+    std::vector<KeyBalance> balances{};
+};
+
+// Both are defined for AllowanceRequest, EdgeCheckRequest and LimitsAnswer.
+template <class Message>
+std::string encode_limits(Message message);
+template <class Message>
+std::optional<Message> decode_limits(std::string_view bytes);
+
+}}  // namespace keyledger::replication

@@ -1,0 +1,189 @@
+#include "replication/edges/rate_shares.hpp"
+
+#include <algorithm>
+#include <bit>
+
+namespace keyledger { inline namespace replication {
+namespace {
+
+// A block is sized to last this long, and is returned if no check comes for this long.
+constexpr Duration block_time = std::chrono::seconds(1);
+// Other edges may return places, so an empty pool is believed only for a while.
+constexpr Duration empty_pool_time = 3 * block_time;
+
+}  // namespace
+
+void RateShares::Block::advance(const RateLimit& current, Timestamp now) {
+    const auto index = static_cast<std::uint32_t>(window_index(now, current.window));
+    // As in RateCell, a thread whose clock reads a little earlier counts in the newer window.
+    if (current.window != limit.window || (window != index && window != index + 1)) {
+        window = index;
+        held = 0;
+        pool = 0;
+        pool_left.reset();
+        is_wanted = false;
+    }
+    if (current.limit != limit.limit) pool_left.reset();
+    if (current.limit < limit.limit) held = 0;
+    limit = current;
+    if (now - second < block_time) return;
+    taken_before = now - second < 2 * block_time ? taken : 0;
+    taken = 0;
+    second = now;
+}
+
+std::uint32_t RateShares::Block::expected(Timestamp now) const {
+    const Duration ahead = std::min(2 * block_time, window_end(now, limit.window) - now);
+    return static_cast<std::uint32_t>(ahead * std::max(taken, taken_before) / block_time);
+}
+
+std::uint32_t RateShares::Block::remaining(Timestamp now) const {
+    return std::min(cell->remaining(limit, now), held + pool_left.value_or(limit.limit));
+}
+
+bool RateShares::Block::is_exhausted(Timestamp now) const {
+    return pool_left == 0U && now - settled_at < empty_pool_time;
+}
+
+bool RateShares::Block::is_idle(Timestamp now) const {
+    return now - std::max(checked_at, settled_at) >= block_time;
+}
+
+bool RateShares::Block::is_due(Timestamp now) const {
+    if (is_drawing) return false;
+    if (is_idle(now)) return held > 0;
+    if (pool_left == 0U && now - settled_at < block_time) return false;
+    return is_wanted && held <= expected(now) / 2;
+}
+
+RateShares::Block* RateShares::Shard::find(const KeyId& key, Timestamp now) {
+    const auto found = blocks.find(key);
+    if (found == blocks.end()) return nullptr;
+    found->second.advance(found->second.limit, now);
+    return &found->second;
+}
+
+std::uint32_t RateShares::share_of(const RateLimit& limit) const {
+    const auto span = std::bit_width(static_cast<std::uint64_t>(limit.window.count()));
+    const std::uint32_t edges =
+        peaks_.at(static_cast<std::size_t>(span)).load(std::memory_order_relaxed);
+    return edges == 0 ? 0 : (limit.limit + edges - 1) / edges;
+}
+
+// The cell starts at the count in the edge's snapshot, so a restart brings no new share.
+RatePlace RateShares::take(const RateMeter& meter, Timestamp now) {
+    using Kind = RatePlace::Kind;
+    const RateLimit share{.limit = share_of(meter.limit), .window = meter.limit.window};
+    if (const auto left = meter.cell.take(share, now))
+        return {Kind::own, *left + meter.limit.limit - share.limit};
+    if (!meter.cell.open(meter.limit, now)) return {};
+
+    Shard& shard = shard_of(meter.key);
+    const std::scoped_lock lock(shard.mutex);
+    Block& block = shard.blocks[meter.key];
+    block.cell = &meter.cell;
+    block.advance(meter.limit, now);
+    block.checked_at = now;
+    block.is_wanted = true;
+    if (block.held == 0) return {block.is_exhausted(now) ? Kind::denied : Kind::must_draw};
+    if (!meter.cell.take(meter.limit, now)) return {};
+    block.held -= 1;
+    block.taken += 1;
+    return {Kind::drawn, block.remaining(now)};
+}
+
+void RateShares::give_back(const RateMeter& meter, RatePlace place, Timestamp now) {
+    meter.cell.give_back(meter.limit, now);
+    if (place.kind != RatePlace::Kind::drawn) return;
+    Shard& shard = shard_of(meter.key);
+    const std::scoped_lock lock(shard.mutex);
+    Block* block = shard.find(meter.key, now);
+    if (!block || block->window != window_index(now, meter.limit.window)) return;
+    block->held += 1;
+    block->taken -= std::min(block->taken, 1U);
+}
+
+std::uint32_t RateShares::remaining(const RateMeter& meter, Timestamp now) {
+    Shard& shard = shard_of(meter.key);
+    const std::scoped_lock lock(shard.mutex);
+    const Block* block = shard.find(meter.key, now);
+    return block && block->limit == meter.limit ? block->remaining(now)
+                                                : meter.cell.remaining(meter.limit, now);
+}
+
+void RateShares::note_edges(std::uint64_t running, Timestamp now) {
+    const auto count = static_cast<std::uint32_t>(std::min<std::uint64_t>(running, rate_limit_max));
+    // The previous number held until now.
+    if (!edge_counts_.empty()) edge_counts_.back().second = now;
+    while (!edge_counts_.empty() && edge_counts_.back().first <= count) edge_counts_.pop_back();
+    edge_counts_.emplace_back(count, now);
+    auto peak = edge_counts_.begin();
+    for (std::size_t span = peaks_.size(); span-- > 0;) {
+        while (now - peak->second > Duration(std::int64_t{1} << span)) ++peak;
+        if (peaks_[span] != peak->first) peaks_[span] = peak->first;
+    }
+}
+
+std::size_t RateShares::answerable(const KeyId& key, Timestamp now) {
+    Shard& shard = shard_of(key);
+    const std::scoped_lock lock(shard.mutex);
+    const Block* block = shard.find(key, now);
+    if (!block || block->is_exhausted(now)) return SIZE_MAX;
+    const RateLimit share{.limit = share_of(block->limit), .window = block->limit.window};
+    return block->held + block->cell->remaining(share, now);
+}
+
+std::vector<KeyId> RateShares::due(Timestamp now) {
+    std::vector<KeyId> keys;
+    for (Shard& shard : shards_) {
+        const std::scoped_lock lock(shard.mutex);
+        for (auto entry = shard.blocks.begin(); entry != shard.blocks.end();) {
+            Block& block = entry->second;
+            block.advance(block.limit, now);
+            if (block.is_due(now)) keys.push_back(entry->first);
+            const bool is_done =
+                block.held == 0 && !block.is_drawing && now - block.checked_at > empty_pool_time;
+            entry = is_done ? shard.blocks.erase(entry) : std::next(entry);
+        }
+    }
+    return keys;
+}
+
+std::optional<RateDraw> RateShares::draw(const KeyId& key, std::uint32_t waiting, Timestamp now) {
+    Shard& shard = shard_of(key);
+    const std::scoped_lock lock(shard.mutex);
+    Block* block = shard.find(key, now);
+    if (!block || block->is_drawing || (waiting == 0 && !block->is_due(now))) return {};
+    RateDraw asked{.key = key,
+                   .length = block->limit.window,
+                   .window = block->window,
+                   .needed = waiting,
+                   .pool = block->pool};
+    if (waiting == 0 && block->is_idle(now)) {
+        asked.returned = std::exchange(block->held, 0);
+    } else {
+        constexpr std::uint32_t block_places_min = 8;
+        const std::uint32_t wanted = std::max({block->expected(now), waiting, block_places_min});
+        asked.expected = wanted - std::min(block->held, wanted);
+    }
+    asked.counted = block->cell->taken_in(block->window) + block->held;
+    block->is_drawing = true;
+    block->is_wanted = false;
+    return asked;
+}
+
+void RateShares::settle(const RateDraw& asked, const std::optional<RateGrant>& grant,
+                        Timestamp now) {
+    Shard& shard = shard_of(asked.key);
+    const std::scoped_lock lock(shard.mutex);
+    Block* block = shard.find(asked.key, now);
+    if (!block) return;
+    block->is_drawing = false;
+    if (!grant || block->window != asked.window || block->limit.window != asked.length) return;
+    block->held += std::min(grant->places, asked.needed + asked.expected);
+    block->pool = grant->pool;
+    block->pool_left = grant->left;
+    block->settled_at = now;
+}
+
+}}  // namespace keyledger::replication

@@ -1,0 +1,96 @@
+#pragma once
+// A light edge's side of rate limits. In each window it allows ceil(limit / edges) checks without
+// asking, and beyond that only places that it has drawn from the leader's RatePools.
+
+#include "projections/tables/rate_cell.hpp"
+#include "replication/edges/allowance_messages.hpp"
+
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <mutex>
+#include <optional>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace keyledger { inline namespace replication {
+
+// The rate limit of a key or account, and its count in the tables.
+struct RateMeter {
+    const KeyId& key;
+    RateCell& cell;
+    const RateLimit& limit;
+};
+
+struct RatePlace {
+    enum class Kind : std::uint8_t { denied, must_draw, own, drawn } kind = Kind::denied;
+    std::uint32_t left = 0;  // in the window, as far as this node knows
+
+    bool is_taken() const { return kind == Kind::own || kind == Kind::drawn; }
+};
+
+// The cells outlive it. A check within the share takes no lock and leaves no state here.
+class RateShares {
+public:
+    // --- any thread ---
+    RatePlace take(const RateMeter& meter, Timestamp now);
+    void give_back(const RateMeter& meter, RatePlace place, Timestamp now);
+    std::uint32_t remaining(const RateMeter& meter, Timestamp now);
+
+    // --- the upstream thread ---
+    // Call this regularly. There is no share until it has been given a number above 0.
+    void note_edges(std::uint64_t running, Timestamp now);
+    // How many checks that got `must_draw` can be answered now, with a place or a denial.
+    std::size_t answerable(const KeyId& key, Timestamp now);
+    // Keys whose places are running low, or lie idle.
+    std::vector<KeyId> due(Timestamp now);
+    // Nothing if no draw is needed, or one is under way. Send it at most once, and then `settle`
+    // it, without a grant if no answer came.
+    std::optional<RateDraw> draw(const KeyId& key, std::uint32_t waiting, Timestamp now);
+    void settle(const RateDraw& asked, const std::optional<RateGrant>& grant, Timestamp now);
+
+private:
+    // What the edge has drawn for one key.
+    struct Block {
+        const RateCell* cell = nullptr;
+        RateLimit limit{};
+        std::uint32_t window = 0;
+        std::uint32_t held = 0;
+        std::uint64_t pool = 0;
+        std::optional<std::uint32_t> pool_left{};
+        bool is_drawing = false;
+        bool is_wanted = false;  // a check has come since the last draw
+        Timestamp checked_at{}, settled_at{};
+        // Places taken in the second that began at `second`, and in the one before.
+        std::uint32_t taken = 0, taken_before = 0;
+        Timestamp second{};
+
+        void advance(const RateLimit& current, Timestamp now);
+        std::uint32_t expected(Timestamp now) const;
+        std::uint32_t remaining(Timestamp now) const;
+        bool is_exhausted(Timestamp now) const;
+        bool is_idle(Timestamp now) const;
+        bool is_due(Timestamp now) const;
+    };
+    struct Shard {
+        std::mutex mutex;
+        std::unordered_map<KeyId, Block, KeyIdHash> blocks;
+
+        Block* find(const KeyId& key, Timestamp now);
+    };
+
+    Shard& shard_of(const KeyId& key) { return shards_[key.uuid.back() % shards_.size()]; }
+    std::uint32_t share_of(const RateLimit& limit) const;
+
+    std::array<Shard, 64> shards_;
+    // Element n is the most edges that ran in the last 2^n milliseconds. A share must not grow
+    // within a window: an edge that has left may have used its own.
+    std::array<std::atomic<std::uint32_t>, 40> peaks_{};
+    // Falling numbers of edges, each with the time when it was last seen.
+    std::deque<std::pair<std::uint32_t, Timestamp>> edge_counts_;
+};
+
+}}  // namespace keyledger::replication

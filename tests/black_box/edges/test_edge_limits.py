@@ -1,0 +1,261 @@
+"""Rate limits, quotas and durable checks at light edges."""
+
+import contextlib
+import hashlib
+
+from audit.forgery import Signer
+from harness.cases import usage_counts
+from harness.cluster_cases import ClusterCase
+from harness.light_edge import EdgeCase, LightEdge, make_group
+from harness.program import eventually, in_threads
+
+LEASED = {"limit": 1000, "window": None, "lease": True}
+
+
+def daily(limit):
+    return {"limit": limit, "window": "1d"}
+
+
+def send(node, *request, **named):
+    with contextlib.closing(node.client()) as client:
+        return client.request(*request, **named)
+
+
+def check(node, key, headers=(), **fields):
+    return send(node, "POST", "/v1/verify", {"token": key.token, **fields}, headers=headers)
+
+
+def drain(node, key, **fields):
+    """Returns how many checks are allowed before the first that is not."""
+    allowed = 0
+    with contextlib.closing(node.client()) as client:
+        while client.post("/v1/verify", {"token": key.token, **fields}).json.get("valid"):
+            allowed += 1
+    return allowed
+
+
+def catch_up(edges):
+    """Each edge gets a new lease, which has the number of edges."""
+    for edge in edges:
+        assert send(edge, "GET", "/livez", headers={"X-Ledger-At-Least": "latest"}).status == 200
+
+
+class LimitsCase(EdgeCase):
+    def fleet(self, count, **workspace):
+        """Only the first edge is behind `self.line`."""
+        self.home = self.workspace(**workspace)
+        self.own_group, self.line = self.group(self.home), self.link()
+        self.edge(self.own_group, upstreams=self.line)
+        for _ in range(count - 1):
+            self.edge(self.own_group)
+        catch_up(self.edges)
+        return list(self.edges)
+
+    def account(self, **fields):
+        body = {"name": "Acme", "environment": "live", **fields}
+        return self.expect(self.root.post(f"/v1/workspaces/{self.home}/accounts", body), 201)["id"]
+
+    def authorize(self, edge, key, scope=""):
+        return send(edge, "GET", f"/v1/authorize/{self.home}{scope}", token=key.token)
+
+    def remaining(self, key):
+        return self.document(key.id)["quota"]["remaining"]
+
+
+class Rates(LimitsCase):
+    def test_one_edge_gets_the_whole_limit_and_counts_it_down(self):
+        edge, *_ = self.fleet(3)
+        key = self.key(self.home, rateLimit=daily(30))
+        left = [check(edge, key).json["rateLimit"]["remaining"] for _ in range(10)]
+        self.assertNotIn(b"/v1/edge/allowance", self.line.sent)
+        left += [check(edge, key).json["rateLimit"]["remaining"] for _ in range(20)]
+        self.assertEqual(left, list(range(29, -1, -1)))
+        denied = self.authorize(edge, key)
+        self.assertEqual(denied.status, 429)
+        wait = denied.headers["Retry-After"]
+        self.assertEqual(denied.headers["RateLimit"], f'"default";r=0;t={wait}')
+        self.used(key.id, {"valid": 30, "rate_limited": 1})
+        self.expect(self.root.patch(f"/v1/keys/{key.id}", {"rateLimit": daily(45)}))
+        self.assertEqual(drain(edge, key), 15)
+        self.assertEqual(drain(edge, self.key(self.home, rateLimit=daily(60), quota=LEASED)), 60)
+
+    def test_a_burst_at_all_edges_keeps_the_bound_of_a_key_and_of_an_account(self):
+        edges = self.fleet(4)
+        account = self.account(rateLimit=daily(50))
+        for keys in (
+            [self.key(self.home, rateLimit=daily(50))] * 3,
+            [self.key(self.home, account=account, rateLimit=daily(40)) for _ in range(3)],
+        ):
+            allowed = in_threads(12, lambda i, keys=keys: drain(edges[i % 4], keys[i % 3]))
+            self.assertIn(sum(allowed), range(50, 2 * 50 + 4 + 1))
+
+    def test_edges_that_come_and_go_get_no_new_share(self):
+        (edge,) = self.fleet(1)
+        key = self.key(self.home, rateLimit=daily(20))
+        self.assertEqual(drain(edge, key), 20)
+        edge.stop()
+        self.assertEqual(drain(self.edge(self.own_group), key), 0)
+
+    def test_a_callers_own_limit_is_drawn_too(self):
+        edge, _ = self.fleet(2)
+        caller = self.admin(["keys:verify"], rateLimit=daily(6))
+        body = {"token": self.key(self.home).token}
+        answers = [send(edge, "POST", "/v1/verify", body, token=caller.token) for _ in range(7)]
+        self.assertEqual([answer.status for answer in answers], [200] * 6 + [429])
+
+    def test_a_cut_off_edge_that_serves_allows_only_its_share(self):
+        edge, _ = self.fleet(2, onStale="serve")
+        key = self.key(self.home, rateLimit=daily(20))
+        catch_up([edge])
+        self.line.cut()
+        edge.wait_until_stale()
+        self.assertEqual(drain(edge, key), 10)
+        self.assertEqual(self.authorize(edge, key).headers["Retry-After"], "1")
+        self.line.mend()
+        edge.wait_until_ready(45)
+        self.assertEqual(drain(edge, key), 10)
+
+
+class Quotas(LimitsCase):
+    def test_all_of_a_quota_is_spent_and_no_more(self):
+        nodes = [*self.fleet(2), self.server]
+        for fields, checks in (
+            ({"quota": daily(120)}, 30),
+            ({"quota": LEASED}, 250),
+            ({"account": self.account(quota=LEASED)}, 250),
+        ):
+            key, allowed = self.key(self.home, **fields), []
+
+            def is_spent(key=key, allowed=allowed, checks=checks):
+                allowed += in_threads(6, lambda i: drain(nodes[i % 3], key, cost=4))
+                return sum(allowed) >= checks
+
+            eventually(is_spent, 15)
+            is_spent()
+            self.assertEqual(sum(allowed), checks)
+
+    def test_answers_show_charges_credits_and_checks_made_elsewhere(self):
+        (edge,) = self.fleet(1)
+        key = self.key(self.home, quota={"limit": 10, "window": "month"})
+        self.verify(key.token, cost=3)
+        self.assertEqual(send(edge, "GET", "/v1/me", token=key.token).json["quota"]["remaining"], 7)
+        self.act(key.id, "charge", {"cost": 12})
+        self.assertEqual(check(edge, key).json["quota"], self.verify(key.token)["quota"])
+        denied = self.authorize(edge, key).headers
+        self.assertEqual(denied["RateLimit"], f'"quota";r=0;t={denied["Retry-After"]}')
+        self.act(key.id, "credit", {"units": 25})
+        quota = check(edge, key).json["quota"]
+        self.assertEqual((quota["remaining"], quota["credits"]), (19, 19))
+        self.assertNotIn("RateLimit", self.authorize(edge, key, "/other:scope").headers)
+
+    def lease(self, edge):
+        """A key for which the edge holds units, after one check."""
+        key = self.key(self.home, quota=LEASED)
+        self.assertEqual(check(edge, key).json["code"], "valid")
+        eventually(lambda: self.remaining(key) == 989, 10, "a lease")
+        me = ("GET", "/v1/me")
+        eventually(lambda: send(edge, *me, token=key.token).json["quota"]["remaining"] == 999)
+        return key
+
+    def test_a_slow_key_is_paid_at_the_edge_and_a_stop_returns_the_rest(self):
+        (edge,) = self.fleet(1)
+        key = self.lease(edge)
+        left = [check(edge, key).json["quota"]["remaining"] for _ in range(3)]
+        self.assertEqual(left, [998, 997, 996])
+        self.assertEqual(self.line.sent.count(b"POST /v1/edge/check"), 1)
+        for _ in range(2):
+            repeated = check(edge, key, {"Idempotency-Key": "order-1"})
+            self.assertEqual(repeated.json["quota"]["remaining"], 995)
+        edge.stop()
+        self.assertEqual(self.remaining(key), 995)
+
+    def test_idle_units_come_back_for_a_debt_or_a_costly_check(self):
+        (edge,) = self.fleet(1)
+        charged, costly = self.lease(edge), self.lease(edge)
+        self.act(charged.id, "charge", {"cost": 2000})
+        eventually(lambda: self.code(costly.token, cost=999) == "valid", 10)
+        eventually(lambda: self.remaining(charged) == -1001, 10)
+        self.assertEqual((drain(edge, charged), drain(edge, costly)), (0, 0))
+
+    def test_a_check_whose_answer_is_lost_is_spent_once(self):
+        (edge,) = self.fleet(1)
+        key = self.key(self.home, quota=daily(10))
+
+        def lose_answer(headers, left):
+            def work(thread):
+                if thread == 0:
+                    return check(edge, key, headers)
+                eventually(lambda: self.remaining(key) == left)
+                return self.line.mend()
+
+            self.line.cut(answers_only=True)
+            return in_threads(2, work)[0]
+
+        self.problem(lose_answer({}, 9), 503, "outcome_unknown")
+        repeat = {"Idempotency-Key": "order-1"}
+        lose_answer(repeat, 8)
+        eventually(lambda: check(edge, key, repeat).headers.get("Idempotent-Replayed"))
+        self.assertEqual(check(self.server, key, repeat).json["quota"]["remaining"], 8)
+        self.problem(check(edge, key, repeat, cost=2), 422)
+
+    def test_a_durable_check_survives_a_crash_of_the_edge(self):
+        (edge,) = self.fleet(1)
+        key = self.key(self.home, rateLimit=daily(5))
+        self.assertEqual(drain(edge, key, durable=True), 5)
+        self.assertEqual(drain(edge, key), 0)
+        edge.kill()
+        self.assertEqual(self.usage(key.id)["valid"], 5)
+
+    def post_as(self, edge, path, body):
+        signer = Signer.of_file(edge.data / "edge.key")
+        boot = int((edge.data / "edge.run").read_text())
+        token = hashlib.sha256(edge.group.token.encode()).hexdigest()
+        content = hashlib.sha256(f"POST {path}\n".encode() + body).hexdigest()
+        signature = signer.sign(f"keyledger edge request v1\n{token}\n{boot}\n{content}\n".encode())
+        headers = {"Keyledger-Edge": f"1 {boot} {signer.public.hex()} {signature.hex()}"}
+        return send(self.server, "POST", path, body, headers=headers, token=edge.group.token)
+
+    def test_an_edge_spends_and_leases_only_the_keys_of_its_group(self):
+        (edge,) = self.fleet(1)
+        for workspace, left in ((self.home, 1000 - 7 - 20), (self.workspace(), 1000)):
+            key = self.key(workspace, quota=LEASED)
+            digest = hashlib.sha256(key.token.encode()).digest()
+            digits = ["0123456789ABCDEFGHJKMNPQRSTVWXYZ".index(c) for c in key.id[4:]]
+            uuid = sum(digit << 5 * i for i, digit in enumerate(digits[::-1])).to_bytes(16, "big")
+            for path, body in (
+                ("/v1/edge/check", b"\1\1" + digest + bytes([0, 0, 0, 0, 0, 0, 7, 0, 0, 0])),
+                ("/v1/edge/allowance", b"\1\0\1" + uuid + bytes([0, 1, 20, 1]) + uuid),
+            ):
+                answer = self.post_as(edge, path, body)
+                self.assertEqual((answer.status, uuid in answer.body), (200, left < 1000))
+                self.problem(self.post_as(edge, path, body + b"\0"), 400)
+            self.assertEqual(self.remaining(key), left)
+
+
+class NewLeader(ClusterCase):
+    def test_limits_hold_across_a_change_of_leader(self):
+        leader = self.cluster.wait_for_leader()
+        self.cluster.wait_for_format(4)
+        home = self.workspace(leader)
+        group = make_group(leader, "all", [home])
+        first, second = edges = [LightEdge(node, group) for node in self.cluster.followers()]
+        for edge in edges:
+            self.addCleanup(edge.close)
+            edge.start()
+        limited = self.key(leader, home, rateLimit=daily(20))
+        leased = self.key(leader, home, quota=LEASED)
+        catch_up(edges)
+        self.assertEqual(drain(first, limited), 20)
+        allowed = [check(first, leased, cost=10).json["valid"]]
+        usage = f"/v1/keys/{limited.id}/usage"
+        eventually(lambda: usage_counts(leader.root().get(usage).json).get("valid") == 20)
+
+        leader.kill()
+        self.cluster.wait_for_leader(other_than=leader)
+        eventually(lambda: check(second, leased, cost=0).status == 200, 20)
+        eventually(
+            lambda: allowed.append(drain(second, leased, cost=10)) or sum(allowed) >= 100, 20
+        )
+        self.assertEqual(sum(allowed) + drain(first, leased, cost=10), 100)
+        second.wait_until_ready(45)
+        self.assertEqual(drain(second, limited), 10)

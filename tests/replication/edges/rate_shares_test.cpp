@@ -1,0 +1,194 @@
+// Light edges and their leader share one rate limit, with messages that are late or lost.
+
+#include "replication/edges/rate_shares.hpp"
+
+#include "replication/edges/rate_pools.hpp"
+#include "tests/support/randomness.hpp"
+
+#include <catch2/catch.hpp>
+
+#include <list>
+#include <map>
+#include <set>
+
+namespace keyledger::rate_shares_test {
+namespace {
+
+using namespace std::chrono_literals;
+using Kind = RatePlace::Kind;
+
+const KeyId limited_key{};
+
+struct Edge {
+    RateCell cell;
+    RateShares shares;
+    std::optional<RateDraw> asked;
+    std::optional<RateGrant> granted;
+    std::vector<Timestamp> unreported;
+};
+
+struct Fleet {
+    struct Window {
+        std::size_t allowed = 0, edges = 0;
+        std::set<std::uint64_t> leaders;
+    };
+
+    RateLimit limit;
+    Timestamp now{std::chrono::days(20'000)};
+    std::uint64_t term = 1;
+    std::optional<RatePools> pools{term};
+    RateCell recorded;
+    std::list<Edge> edges;
+    std::map<std::int64_t, Window> windows;
+
+    Fleet(RateLimit rate, std::size_t count) : limit(rate), edges(count) { advance(0ms); }
+
+    Window& window() { return windows[window_index(now, limit.window)]; }
+    void advance(Duration by) {
+        now += by;
+        for (Edge& edge : edges) edge.shares.note_edges(edges.size(), now);
+        window().edges = std::max(window().edges, edges.size());
+        window().leaders.insert(term);
+    }
+    void report(Edge& edge) {
+        for (const Timestamp time : std::exchange(edge.unreported, {}))
+            recorded.add(1, limit, time);
+    }
+    void start_edge() {
+        for (Edge& edge : edges) report(edge);
+        edges.emplace_back().cell.restore(recorded.bits());
+        advance(0ms);
+    }
+    void stop_edge() {
+        report(edges.front());
+        edges.pop_front();
+        advance(0ms);
+    }
+    void elect() {
+        pools.emplace(++term);
+        advance(0ms);
+    }
+    RatePlace take(Edge& edge) { return edge.shares.take({limited_key, edge.cell, limit}, now); }
+    Kind check(Edge& edge) {
+        const RatePlace place = take(edge);
+        if (place.is_taken()) {
+            window().allowed += 1;
+            edge.unreported.push_back(now);
+        }
+        return place.kind;
+    }
+    // Moves the edge's draw one step: it is sent, decided, or answered.
+    void step(Edge& edge, std::uint32_t waiting, bool is_lost = false) {
+        if (!edge.asked) {
+            edge.asked = edge.shares.draw(limited_key, waiting, now);
+        } else if (!edge.granted && !is_lost) {
+            edge.granted = pools->draw(*edge.asked, limit, recorded, now);
+        } else {
+            edge.shares.settle(*edge.asked, is_lost ? std::nullopt : edge.granted, now);
+            edge.asked.reset();
+            edge.granted.reset();
+        }
+    }
+    void round_trip(Edge& edge, std::uint32_t waiting) {
+        for (int i = 0; i < 3; ++i) step(edge, waiting);
+    }
+    // Checks until a denial, or until the window has allowed so many. Returns the round trips.
+    int drain(Edge& edge, std::size_t until = SIZE_MAX) {
+        int round_trips = 0;
+        for (Kind kind = Kind::own; kind != Kind::denied && window().allowed < until;) {
+            kind = check(edge);
+            if (kind != Kind::must_draw) continue;
+            round_trip(edge, 1);
+            round_trips += 1;
+        }
+        return round_trips;
+    }
+};
+
+}  // namespace
+
+TEST_CASE("one busy edge gets exactly the limit, in few round trips") {
+    const auto limit = GENERATE(0U, 1U, 50U, 10'000U);
+    const auto edges = GENERATE(1U, 2U, 100U);
+    Fleet fleet({limit, 1s}, edges);
+    for (int window = 0; window < 2; ++window) {
+        CHECK(fleet.drain(fleet.edges.front()) <= (edges == 1 ? 0 : 25));
+        CHECK(fleet.window().allowed == limit);
+        fleet.advance(1s);
+    }
+}
+
+TEST_CASE("places that lie idle at one edge go to another") {
+    Fleet fleet({1000, 1h}, 100);
+    fleet.drain(fleet.edges.front(), 300);
+    fleet.drain(fleet.edges.back());
+    REQUIRE(fleet.window().allowed < 1000);
+    fleet.advance(1s);
+    REQUIRE(fleet.edges.front().shares.due(fleet.now).size() == 1);
+    fleet.round_trip(fleet.edges.front(), 0);
+    fleet.advance(2s);
+    fleet.drain(fleet.edges.back());
+    CHECK(fleet.window().allowed == 1000 + 10);
+}
+
+TEST_CASE("a new leader continues from the recorded checks") {
+    Fleet fleet({1000, 1h}, 100);
+    fleet.drain(fleet.edges.front(), 900);
+    fleet.report(fleet.edges.front());
+    fleet.elect();
+    fleet.drain(fleet.edges.back());
+    CHECK(fleet.window().allowed == 1000 + 10);
+}
+
+TEST_CASE("a share grows only in a later window than the one in which edges left") {
+    Fleet fleet({100, 1min}, 10);
+    while (fleet.edges.size() > 1) fleet.stop_edge();
+    for (const std::size_t share : {10U, 100U}) {
+        fleet.advance(59s);
+        for (int i = 0; i < 200; ++i) fleet.check(fleet.edges.front());
+        CHECK(fleet.window().allowed == share);
+    }
+}
+
+TEST_CASE("the leader hands out nothing for a window that is not current") {
+    Fleet fleet({100, 1min}, 1);
+    const auto current = static_cast<std::uint32_t>(window_index(fleet.now, 1min));
+    for (const std::uint32_t window : {0U, current - 2, current, current + 1, UINT32_MAX}) {
+        const RateDraw asked{.length = 1min, .window = window, .needed = UINT32_MAX};
+        const RateGrant grant = fleet.pools->draw(asked, fleet.limit, fleet.recorded, fleet.now);
+        CHECK(grant.places == (window == current ? 100 : 0));
+    }
+}
+
+TEST_CASE("no schedule allows more than the shares and one limit for each leader") {
+    const std::uint64_t seed = test_seed() + GENERATE(range(0U, budget(40U, 3000U)));
+    INFO(seed);
+    std::mt19937_64 engine(seed);
+    const auto up_to = [&](std::size_t most) {
+        return static_cast<std::uint32_t>(draw<std::uint64_t>(engine, 0, most));
+    };
+    Fleet fleet({1 + up_to(200), seed % 2 == 0 ? 1s : 20s}, 1 + up_to(11));
+    for (int step = 0; step < 2000; ++step) {
+        Edge& edge = *std::next(fleet.edges.begin(), up_to(fleet.edges.size() - 1));
+        const std::uint32_t action = up_to(99);
+        if (action < 35) {
+            for (std::uint32_t i = up_to(20); i > 0; --i) fleet.check(edge);
+        } else if (action < 85) {
+            fleet.step(edge, up_to(1) * up_to(30), up_to(9) == 0);
+        } else if (action < 89) {
+            if (const RatePlace place = fleet.take(edge); place.is_taken())
+                edge.shares.give_back({limited_key, edge.cell, fleet.limit}, place, fleet.now);
+        } else if (action < 94) {
+            fleet.advance(fleet.limit.window * up_to(20) / 100);
+            edge.shares.due(fleet.now);
+        } else if (action < 99 && seed % 3 == 0) {
+            fleet.edges.size() > 1 && up_to(1) == 0 ? fleet.stop_edge() : fleet.start_edge();
+        } else if (action == 99 && seed % 5 == 0) {
+            fleet.elect();
+        }
+    }
+    for (const auto& [index, window] : fleet.windows)
+        REQUIRE(window.allowed <= (1 + window.leaders.size()) * fleet.limit.limit + window.edges);
+}
+
+}  // namespace keyledger::rate_shares_test
