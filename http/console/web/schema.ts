@@ -66,7 +66,44 @@ export type DialectTexts = {
   [key: string]: string;
 } | null;
 export type Digest = string;
+export type Disclosed = ("name" | "owner" | "metadata")[] | null;
 export type Duration = string;
+export type Edge = {
+  id: EdgeId;
+  name: string | null;
+  group: EdgeGroupName;
+  groupId: EdgeGroupId;
+  boot: string;
+  version: string;
+  ledgerFormat: number;
+  startedAt: Time;
+  lastReport: number;
+  reportedUntil: Time;
+  state: "current" | "slow" | "silent" | null;
+  applied: number | null;
+  lastContactMs: number | null;
+  roundTripMs: number | null;
+};
+export type EdgeGroup = {
+  id: EdgeGroupId;
+  name: EdgeGroupName;
+  workspaces: EdgeWorkspaces;
+  disclose: Disclosed;
+  token?: string | null;
+  tokenId: string;
+  olderToken: {
+    id: string;
+    validUntil: Time;
+  } | null;
+  revision: number;
+  createdAt: Time;
+  changedAt: Time;
+  edges: number;
+};
+export type EdgeGroupId = string;
+export type EdgeGroupName = string;
+export type EdgeId = string;
+export type EdgeWorkspaces = Slug[];
 export type EmptyScopes = "none" | "all";
 export type Environment = {
   name: Name;
@@ -85,6 +122,7 @@ export type Erasure = {
   revoked: number;
   finished: boolean;
   nodes: ErasureNode[];
+  absentEdges?: ErasureNode[];
   removedNodes: ErasureNode[];
   notErased: string[];
 };
@@ -124,7 +162,7 @@ export type EventType = "WorkspaceCreated" | "WorkspaceChanged" | "KeyCreated" |
   | "LogKeyRotated" | "TablesDigest" | "NodeAdded" | "NodeRemoved" | "QuotaLeased" | "QuotaReturned"
   | "RetentionSet" | "UsageSummarized" | "DetailsRemoved" | "EventsArchived" | "ValuesErased"
   | "ErasureFinished" | "WebhookSet" | "NoticeRaised" | "DeliveriesStated" | "KeyCredited"
-  | "KeyRehashed";
+  | "KeyRehashed" | "EdgeGroupSet" | "EdgeStarted" | "EdgeStopped" | "UsageReported" | "FeedSealed";
 export type Explanation = {
   keyId: KeyId;
   at: Time;
@@ -258,9 +296,11 @@ export type Problem = {
     | "too_many_keys" | "expiry_before_start" | "events_too_large" | "node_not_found"
     | "last_voting_node" | "voters_missing" | "too_many_nodes" | "node_was_removed" | "node_too_old"
     | "upgrade_unfinished" | "owner_has_keys" | "disk_low" | "webhook_not_found"
-    | "too_many_webhooks" | "unknown_account" | "is_account" | "no_quota" | "too_many_credits"
-    | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session"
-    | "owner_suspended" | "quota_not_shared";
+    | "edge_group_not_found" | "edge_group_name_taken" | "edge_group_has_system"
+    | "too_many_edge_groups" | "too_many_edges" | "edge_not_found" | "edge_not_silent"
+    | "edge_run_ended" | "edge_refused" | "too_many_webhooks" | "unknown_account" | "is_account"
+    | "no_quota" | "too_many_credits" | "expiry_too_late" | "exceeds_caller" | "credential_ended"
+    | "resource_reserved" | "is_session" | "owner_suspended" | "quota_not_shared";
   requestId: string;
   removedBy?: number | null;
   time?: Time;

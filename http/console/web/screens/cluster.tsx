@@ -1,31 +1,25 @@
 // The nodes, and what to do about one that does not respond.
 
-import { useEffect, useState, type ReactElement } from 'react';
+import { useState, type ReactElement } from 'react';
 import { CopyButton } from '../parts/copy';
 import { Table } from '../parts/table';
 import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
 import { When } from '../parts/words';
-import { useReading } from '../reading';
+import { useReading, useRefresh } from '../reading';
 import { may } from '../session';
 import * as text from '../text';
 import { duration, fill, number } from '../text/formats';
 import type { Cluster, Node } from '../types';
 import { nameOf, RemoveNode, Transfer } from './cluster_dialogs';
+import { Edges } from './edges';
 import { Erasures } from './erasures';
 import { Retention } from './retention';
-
-const readEvery = 5000;
 
 export function ClusterScreen(): ReactElement {
   const { body, problem, again } = useReading<Cluster>('cluster');
   const [open, setOpen] = useState<'transfer' | Node | null>(null);
-  useEffect(() => {
-    const timer = setInterval(() => {
-      if (!document.hidden) again();
-    }, readEvery);
-    return () => clearInterval(timer);
-  }, [again]);
+  useRefresh(again);
 
   const nodes = body?.nodes ?? [];
   const voters = nodes.filter((node) => node.role !== 'learner');
@@ -90,6 +84,7 @@ export function ClusterScreen(): ReactElement {
         ))}
       {body && <Nodes cluster={body} />}
       {body && nodes.length === 1 && <Alone />}
+      {body && <Edges />}
       {body && mayChange && <Erasures />}
       {open === 'transfer' && <Transfer nodes={voters} leader={body?.leader} onClose={close} />}
       {open && open !== 'transfer' && <RemoveNode node={open} onClose={close} />}

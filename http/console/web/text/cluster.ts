@@ -129,3 +129,25 @@ export const clusterClock = say(
   (seconds: string) => `Its clock is off by ${seconds} s`,
   (seconds: string) => `Su reloj se desvía ${seconds} s`,
 );
+
+export const edgesTitle = say('Light edges', 'Nodos ligeros');
+export const edgesGroups = say('Edge groups', 'Grupos de nodos ligeros');
+export const edgesGroup = say('Group', 'Grupo');
+export const edgesDisclosed = say('Personal data', 'Datos personales');
+export const edgesRoundTrip = say('Round trip', 'Ida y vuelta');
+export const edgesStarted = say('Started', 'Inicio');
+export const edgesSearch = say('Name, group or version', 'Nombre, grupo o versión');
+export const edgesStates = say(
+  { current: 'Current', slow: 'Slow', silent: 'Silent' },
+  { current: 'Al día', slow: 'Lento', silent: 'Sin contacto' },
+);
+export const edgesShown = say(
+  (shown: string, all: string) => `${shown} of ${all}`,
+  (shown: string, all: string) => `${shown} de ${all}`,
+);
+export const edgesHelp = say(
+  'Slow and silent edges may miss revocations, so by default they refuse checks. ' +
+    'Run “keyledger doctor” on them.',
+  'Un nodo lento o sin contacto puede perder revocaciones, y por defecto no comprueba claves. ' +
+    'Ejecute en él «keyledger doctor».',
+);
