@@ -25,13 +25,14 @@ FULL = (
     "saved_files",
     "newer_format",
     "terminal_hostile",
+    "trial_cluster",
 )
 
 # They need the released programs, which tests/released/build makes.
 UPGRADE = ("rolling_upgrade", "released_*")
 
-# They download whole toolchains.
-LONG = ("generated_clients", "real_collector", "real_witnesses")
+# They download whole toolchains, or repeat a long file against a light edge.
+LONG = ("edge_gateways", "generated_clients", "real_collector", "real_witnesses")
 
 # Each reaches code of the server that the others don't.
 ASAN = (

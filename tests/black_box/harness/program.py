@@ -55,22 +55,22 @@ def tool(name, package):
     return found
 
 
-def free_port():
+def free_port(count=1):
     """A port that nobody has now, for a server whose port others are told before it starts.
 
     Not one of those that the system gives out by itself: other tests, which run at the same time, would
     soon have it. Nor one that another test was given: an abstract socket of that name reserves it
-    until this process ends, also while its server is down.
+    until this process ends, also while its server is down. It is the first of `count` such ports.
     """
     while True:
         port = random.randrange(10_000, 32_000)
-        reservation = socket.socket(socket.AF_UNIX)
-        with socket.socket() as probe, contextlib.suppress(OSError):
-            reservation.bind(f"\0keyledger-test-port-{port}")
-            probe.bind(("127.0.0.1", port))
-            reserved_ports.append(reservation.detach())
+        with contextlib.suppress(OSError):
+            for each in range(port, port + count):
+                with socket.socket(socket.AF_UNIX) as reservation, socket.socket() as probe:
+                    reservation.bind(f"\0keyledger-test-port-{each}")
+                    probe.bind(("127.0.0.1", each))
+                    reserved_ports.append(reservation.detach())
             return port
-        reservation.close()
 
 
 def contended_seconds():

@@ -3,6 +3,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/rules/webhook.hpp"
 #include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/commands/deletion.hpp"
 #include "tools/keyledger/commands/webhook_headers.hpp"
 #include "tools/keyledger/commands/webhook_text.hpp"
 #include "tools/keyledger/input/read_file.hpp"
@@ -163,23 +164,9 @@ ExitCode rotate_webhook(Api& api) {
 
 ExitCode remove_webhook(Api& api) {
     const std::string& id = api.line().arguments.front();
-    RequestBody body(api.line());
-    body.remarks();
-    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
-    const HttpCall call =
-        api.call("DELETE", webhook_path(api), body.is_empty() ? std::string() : body.text());
-    if (api.prints_curl()) return api.print_curl(call);
     const std::string question =
         "Remove webhook " + id + "? Its secret is lost, and waiting notices are not sent.";
-    if (const auto refused = refused_by_person(api, "remove", question)) return *refused;
-    const HttpAnswer answer = api.ask(call);
-    if (answer.status / 100 != 2) return api.fail(answer);
-    if (answer.status != 204)
-        return api.fail("the server's response does not confirm the removal", ExitCode::error);
-    JsonValue removed = json_object();
-    add_member(removed, "id", json_text(id));
-    add_member(removed, "removed", json_truth(true));
-    return api.show(removed);
+    return delete_after_asking(api, webhooks_path, id, question);
 }
 
 ExitCode test_webhook(Api& api) {

@@ -1,5 +1,6 @@
 #include "tools/keyledger/doctor/doctor.hpp"
 
+#include "http/edge/edge_identity.hpp"
 #include "ledger/base/log_value.hpp"
 #include "replication/cluster/way_back.hpp"
 #include "tools/keyledger/api/api.hpp"
@@ -7,9 +8,11 @@
 #include "tools/keyledger/doctor/doctor_certificates.hpp"
 #include "tools/keyledger/doctor/doctor_checks.hpp"
 #include "tools/keyledger/doctor/doctor_cluster.hpp"
+#include "tools/keyledger/doctor/doctor_edges.hpp"
 #include "tools/keyledger/doctor/doctor_forgeries.hpp"
 #include "tools/keyledger/doctor/doctor_ledger.hpp"
 #include "tools/keyledger/doctor/doctor_log_files.hpp"
+#include "tools/keyledger/doctor/doctor_probe.hpp"
 #include "tools/keyledger/doctor/doctor_webhooks.hpp"
 #include "tools/keyledger/doctor/doctor_zones.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
@@ -28,8 +31,6 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// A node that is well answers in some milliseconds, and in a second where it waits for the leader.
-constexpr std::chrono::seconds answer_deadline{3};
 constexpr std::size_t subject_columns = 13;  // "clock, server"
 
 // Shows each finding when it is there: the next one may take a while.
@@ -55,21 +56,6 @@ public:
 private:
     bool has_failure_ = false, is_printed_ = true;
 };
-
-// The value of a gauge without labels in a page of metrics.
-std::optional<double> gauge_of(std::string_view page, const std::string& name) {
-    const std::string line = "\n" + name + " ";
-    const std::size_t at = page.find(line);
-    if (at == page.npos) return std::nullopt;
-    return std::strtod(std::string(page.substr(at + line.size(), 32)).c_str(), nullptr);
-}
-
-HttpAnswer probe(HttpClient& client, std::string target, const std::string& token = {}) {
-    HttpCall call;
-    call.target = std::move(target);
-    if (!token.empty()) call.headers.push_back({"Authorization", "Bearer " + token});
-    return client.call(call, {.time = answer_deadline});
-}
 
 // What the server said of itself, before anything else is judged.
 struct AskedServer {
@@ -103,9 +89,9 @@ void doubt_certificates(std::vector<Finding>& findings, const AskedServer& serve
                 "this machine's clock is wrong: correct it first, then run doctor again";
 }
 
-std::vector<Finding> look_at_metrics(const AskedServer& server, const Settings& settings) {
+std::vector<Finding> look_at_metrics(const AskedServer& server, const HttpAnswer& answer,
+                                     const Settings& settings) {
     std::vector<Finding> findings;
-    const HttpAnswer answer = probe(server.client, "/metrics");
     if (server.ahead) {
         const milliseconds length = *server.ahead;
         Finding finding = judge_clock("clock, server", length);
@@ -158,13 +144,13 @@ std::vector<Finding> look_at_cluster(const HttpAnswer& answer,
     return judge_cluster(*cluster);
 }
 
-// Nothing if the server is too old to have webhooks, or the token may not read them.
-std::vector<Finding> look_at_webhooks(HttpClient& client, const std::string& token) {
+// Empty if the server is too old to have the list, or the token may not read it.
+std::vector<JsonValue> probe_list(HttpClient& client, const char* path, const std::string& token) {
     if (token.empty()) return {};
-    const HttpAnswer answer = probe(client, "/v1/webhooks", token);
+    const HttpAnswer answer = probe(client, path, token);
     const std::optional<JsonValue> list = parse_answer(answer.body);
     if (answer.status != 200 || !list) return {};
-    return judge_webhooks(items_at(*list, "items"));
+    return items_at(*list, "items");
 }
 
 void look_at_server(const AskedServer& server, const std::string& token, const Settings& settings,
@@ -173,6 +159,11 @@ void look_at_server(const AskedServer& server, const std::string& token, const S
     if (server.readiness.status == 0 && is_ledger_bad)
         readiness.advice = "if this is the server of this ledger, repair the ledger first";
     if (!server.is_keyledger()) return report.add(readiness);
+    const HttpAnswer metrics = probe(server.client, "/metrics");
+    if (is_light_edge_page(metrics.body)) {
+        report.add(judge_light_edge(server.readiness, metrics.body));
+        return report.add(look_at_metrics(server, metrics, settings));
+    }
     HttpAnswer answer;
     if (!token.empty()) answer = probe(server.client, "/v1/cluster", token);
     const std::optional<JsonValue> cluster = parse_answer(answer.body);
@@ -180,7 +171,7 @@ void look_at_server(const AskedServer& server, const std::string& token, const S
     if (readiness.health != Health::ok && cluster && sees_other_ledger(*cluster))
         readiness.advice = "two ledgers are running: don't recover this one; see below";
     report.add(readiness);
-    report.add(look_at_metrics(server, settings));
+    report.add(look_at_metrics(server, metrics, settings));
     if (!settings.data.empty())
         if (const auto rotated =
                 look_for_rotation(settings, probe(server.client, "/v1/ledger/key").body))
@@ -191,7 +182,8 @@ void look_at_server(const AskedServer& server, const std::string& token, const S
         report.add(look_at_cluster(answer, cluster));
     // Only a leader can answer, and a server that is not ready may have none.
     if (server.readiness.status != 200) return;
-    report.add(look_at_webhooks(server.client, token));
+    report.add(judge_webhooks(probe_list(server.client, "/v1/webhooks", token)));
+    report.add(judge_edge_fleet(probe_list(server.client, "/v1/edges", token)));
     report.add(look_for_forged_keys(server.client, token));
     report.add(look_at_time_zones(server.client, token));
 }
@@ -208,7 +200,10 @@ ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
     DoctorReport report;
     report.add(look_at_file_limit(settings.limits.connections_max));
     bool is_ledger_bad = false;
-    if (!settings.data.empty()) {
+    if (!settings.upstream.urls.empty() || is_edge_directory(settings.data)) {
+        report.add(look_at_edge_directory(settings));
+        report.add(look_at_upstreams(settings.upstream));
+    } else if (!settings.data.empty()) {
         report.add(look_at_directory(settings));
         const std::vector<Finding> ledger = look_at_ledger(settings);
         is_ledger_bad = std::ranges::find(ledger, Health::fail, &Finding::health) != ledger.end();

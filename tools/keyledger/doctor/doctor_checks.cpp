@@ -219,6 +219,21 @@ std::vector<Finding> look_at_directory(const Settings& settings) {
     return {look_at_sync(data), look_at_room(settings), look_at_mode(data), look_at_times(data)};
 }
 
+std::vector<Finding> look_at_edge_directory(const Settings& settings) {
+    if (settings.data.empty()) return {};
+    std::error_code error;
+    const std::uint64_t free = std::filesystem::space(settings.data, error).available;
+    if (error == std::errc::no_such_file_or_directory)
+        return {{Health::ok, "directory", "the light edge creates it at its first start", {}}};
+    if (error) return {{Health::fail, "directory", error.message(), "check " + settings.data}};
+    Finding room{Health::ok, "disk room", room_text(free) + " free", {}};
+    if (free < settings.usage.spool_bytes_max) {
+        room.health = Health::warn;
+        room.advice = "free some space: unsent reports may take up to usage.spool_bytes_max";
+    }
+    return {look_at_sync(settings.data), std::move(room), look_at_mode(settings.data)};
+}
+
 // A start raises its limit as far as it may.
 Finding look_at_file_limit(std::uint64_t connections_max) {
     rlimit limit{};

@@ -36,6 +36,7 @@ Finding judge_ledger_fault(std::string what, bool is_damage, const std::string& 
 
 // These look. A data directory that holds no ledger is one finding, that fails.
 std::vector<Finding> look_at_directory(const Settings& settings);
+std::vector<Finding> look_at_edge_directory(const Settings& settings);
 Finding look_at_file_limit(std::uint64_t connections_max);
 
 }}  // namespace keyledger::tools

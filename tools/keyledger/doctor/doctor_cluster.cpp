@@ -38,7 +38,7 @@ struct Cause {
 };
 
 // `no_majority` is said with numbers.
-constexpr std::array<Cause, 9> causes{{
+constexpr std::array<Cause, 10> causes{{
     {"starting", "it is starting", "wait; its log shows the progress"},
     {"stopping", "it is shutting down", "start it again"},
     {"quarantined", "it is in quarantine: its ledger does not match the signed checkpoint",
@@ -55,6 +55,9 @@ constexpr std::array<Cause, 9> causes{{
      "logs of all nodes"},
     {"leader_unreachable", "the leader can't be reached from here",
      "repair the network between the two"},
+    {"too_slow", "it, or its link to the leader, is too slow for a read lease",
+     "check its network, disk and load; it answers again once it has kept up for 30 seconds at "
+     "most. If it is just far away, raise edges.slow_after on the voters"},
     {"catching_up", "it is catching up with the others",
      "wait a few seconds; if this continues, check its network and disk"},
 }};

@@ -212,10 +212,9 @@ constexpr CommandRow rows[] = {
      .about =
          "Checks the data directory of --data (disk, free space, permissions, clock), the TLS\n"
          "certificate, and the server at --url or KEYLEDGER_URL. With a token it also checks the\n"
-         "cluster (scope cluster:read), the webhooks (events:read), and the time zones of the "
-         "newest\n"
-         "keys' quotas (workspaces:read and keys:read). It changes nothing: its one temporary file "
-         "is\n"
+         "cluster and its edges (scope cluster:read), the webhooks (events:read), and the time\n"
+         "zones of the newest keys' quotas (workspaces:read and keys:read). With a light edge's\n"
+         "settings, it tries each upstream URL. It changes nothing: its one temporary file is\n"
          "deleted. Each line starts with ok, warn or fail; exit code 1 if any line says fail.\n",
      .example = "keyledger doctor --data /var/lib/keyledger\n"
                 "keyledger doctor --config /etc/keyledger.toml --url https://keys.example.com\n",

@@ -19,6 +19,8 @@ std::span<const CommandRow> client_command_rows();
 std::span<const CommandRow> limit_command_rows();
 // Those of `keyledger cluster`.
 std::span<const CommandRow> cluster_command_rows();
+// `keyledger edges`.
+std::span<const CommandRow> edge_command_rows();
 // `keyledger retention` and `keyledger archive`.
 std::span<const CommandRow> retention_command_rows();
 // `keyledger erase` and `keyledger erasures`.

@@ -11,9 +11,13 @@ namespace keyledger { inline namespace tools {
 namespace {
 
 // What `doctor` can say something about.
-constexpr std::array<std::string_view, 10> looked_at{
-    "config",        "data",      "signing_key", "tls_cert", "tls_key",
-    "tls_client_ca", "peer_cert", "peer_key",    "peer_ca",  "limits.connections_max"};
+constexpr std::array<std::string_view, 14> looked_at{"config",       "data",
+                                                     "signing_key",  "tls_cert",
+                                                     "tls_key",      "tls_client_ca",
+                                                     "peer_cert",    "peer_key",
+                                                     "peer_ca",      "limits.connections_max",
+                                                     "upstream",     "upstream_token_file",
+                                                     "upstream_key", "upstream_ca"};
 
 }  // namespace
 

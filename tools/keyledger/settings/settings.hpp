@@ -23,6 +23,8 @@ namespace keyledger { inline namespace tools {
 struct UsageSettings {
     Duration flush_interval = std::chrono::milliseconds(100);
     UsageDetail detail = UsageDetail::folded;
+    Duration report_interval = std::chrono::seconds(1);  // of a light edge
+    std::uint64_t spool_bytes_max = 256 * 1024 * 1024;   // likewise
 };
 
 struct LimitSettings {
@@ -59,6 +61,21 @@ struct ClusterSettings {
     bool edge = false;
     Duration election_timeout = std::chrono::milliseconds(500);
     std::string api_address;  // this node's API as others reach it; empty: the first listener
+};
+
+// With `urls`, the process is a light edge of these voters.
+struct UpstreamFlags {
+    std::vector<std::string> urls;
+    std::string token_file;
+    std::string key;  // the ledger's verifier key
+    std::string ca;
+    std::string edge_name;  // empty: the host's name
+};
+
+// How long the leader waits for edges.
+struct EdgeTimeouts {
+    Duration slow_after = std::chrono::seconds(1);
+    Duration forget_after = std::chrono::minutes(10);
 };
 
 // Who else signs the checkpoints.
@@ -110,6 +127,8 @@ struct Settings {
     SnapshotSettings snapshot;
     DiskSettings disk;
     ClusterSettings cluster;
+    UpstreamFlags upstream;
+    EdgeTimeouts edges;
     std::uint64_t format_max = ledger_format_newest;
     Duration seal_interval = std::chrono::minutes(5);
     Duration stop_delay{0};

@@ -1,5 +1,6 @@
 #include "tools/keyledger/settings/settings_check.hpp"
 
+#include "http/client/server_url.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/settings/witness_setting.hpp"
 
@@ -98,6 +99,43 @@ void check_cluster(LoadedSettings& loaded) {
     check_readable(loaded, "peer_ca", "peer-ca", cluster.peer_ca);
 }
 
+// A light edge has no ledger, so a setting about one shows that two kinds of server were mixed up.
+void check_upstream(LoadedSettings& loaded) {
+    const Settings& settings = loaded.settings;
+    const UpstreamFlags& upstream = settings.upstream;
+    const auto complain = [&](bool is_wrong, std::string_view name, std::string_view what) {
+        if (!is_wrong) return;
+        loaded.problems.push_back(place_of(loaded, name, name) + ": " + std::string(what));
+    };
+    if (upstream.urls.empty()) {
+        for (const char* name : {"upstream_token_file", "upstream_key", "upstream_ca", "edge_name"})
+            complain(loaded.places.contains(name), name, "needs upstream (--upstream)");
+        return;
+    }
+    complain(upstream.token_file.empty(), "upstream",
+             "also needs the token of an edge group: upstream_token_file (--upstream-token-file)");
+    complain(upstream.key.empty(), "upstream",
+             "also needs the ledger's verifier key: upstream_key (--upstream-key)");
+    for (const std::string& text : upstream.urls) {
+        const std::optional<ServerUrl> url = parse_server_url(text);
+        if (!url || url->scheme != UrlScheme::http || settings.plain_http) continue;
+        const bool is_ipv6 = url->host.find(':') != std::string::npos;
+        const auto endpoint = parse_endpoint((is_ipv6 ? "[" + url->host + "]" : url->host) + ":1");
+        complain(!endpoint || !is_local(*endpoint), "upstream",
+                 text + " would take the group's token across the network unencrypted; use https, "
+                        "or set --plain-http if the network itself encrypts");
+    }
+    constexpr std::string_view no_ledger =
+        "can't be combined with --upstream: a light edge has no ledger, and joins no cluster";
+    complain(settings.dev, "dev", no_ledger);
+    complain(settings.rebuild, "rebuild", no_ledger);
+    complain(settings.cluster.edge, "edge", no_ledger);
+    for (const char* name : {"join", "peer_listen", "signing_key", "checkpoint_copy", "witness"})
+        complain(loaded.places.contains(name), name, no_ledger);
+    check_readable(loaded, "upstream_token_file", "upstream-token-file", upstream.token_file);
+    check_readable(loaded, "upstream_ca", "upstream-ca", upstream.ca);
+}
+
 void check_witnesses(LoadedSettings& loaded) {
     const WitnessSettings& settings = loaded.settings.witness;
     const auto complain = [&](std::string_view name, std::string_view flag,
@@ -154,7 +192,10 @@ void check_data(LoadedSettings& loaded, SettingsUse use) {
     }
     const bool missing = settings.data.empty() && !settings.dev &&
                          (use == SettingsUse::serve || use == SettingsUse::init);
-    if (missing && use == SettingsUse::serve) {
+    if (missing && use == SettingsUse::serve && !settings.upstream.urls.empty()) {
+        loaded.problems.push_back(
+            "--data: is missing; name a directory for the edge's key and its unsent reports");
+    } else if (missing && use == SettingsUse::serve) {
         loaded.problems.push_back(
             "--data: is missing; name the data directory (`keyledger init --data DIR` creates "
             "one), or use --dev to try it out");
@@ -186,7 +227,8 @@ void check_settings(LoadedSettings& loaded, SettingsUse use) {
     if (use != SettingsUse::init) {
         check_tls(loaded);
         check_listeners(loaded);
-        check_cluster(loaded);
+        check_upstream(loaded);
+        if (loaded.settings.upstream.urls.empty()) check_cluster(loaded);
         check_witnesses(loaded);
         check_disk(loaded);
     }

@@ -1,6 +1,7 @@
 #include "tools/keyledger/settings/settings_table.hpp"
 
 #include "http/notices/proxy_rules.hpp"
+#include "ledger/values/identifiers.hpp"
 #include "tools/keyledger/settings/witness_setting.hpp"
 
 #include <algorithm>
@@ -65,6 +66,15 @@ std::string_view url_problem(std::string_view text) {
     const bool is_http = text.starts_with("http://") || text.starts_with("https://");
     if (!is_http) return "must begin with http:// or https://";
     return text.size() <= path_bytes_max ? "" : "is too long";
+}
+
+std::string_view upstream_key_problem(std::string_view text) {
+    if (parse_verifier_key(text)) return {};
+    return "must be a verifier key, NAME+HASH+KEY, as `keyledger edges key` prints it";
+}
+
+std::string_view edge_name_problem(std::string_view text) {
+    return is_name(text) ? "" : "must be 1 to 64 letters, digits, '.', '_' or '-'";
 }
 
 Field path(std::string& value) {
@@ -223,7 +233,7 @@ const SettingRow settings[] = {
      "File with the token to join with; its key needs the scope cluster:write",
      [](Settings& s) { return path(s.cluster.join_token_file); }},
     {"edge", serve, anywhere, "",
-     "Join as an edge: answers checks and reads, never votes, has no signing key",
+     "Join as a full edge: answers checks and reads, never votes, has no signing key",
      [](Settings& s) -> Field { return SwitchField{s.cluster.edge}; }},
     {"api_address", serve, anywhere, "URL",
      "URL at which clients and other nodes reach this node's API; the first listener if not given",
@@ -234,6 +244,26 @@ const SettingRow settings[] = {
      "Time without a leader before an election starts (up to double); must be the same on all "
      "nodes",
      [](Settings& s) { return duration(s.cluster.election_timeout, 200ms, 10s); }},
+    {"upstream", serve, anywhere, "URL",
+     "Run as a light edge of the voters with these API URLs (docs/edges.md)",
+     [](Settings& s) -> Field {
+         return TextsField{s.upstream.urls, "a URL", url_problem};
+     }},
+    {"upstream_token_file", serve, anywhere, "FILE", "File with the token of the edge's group",
+     [](Settings& s) { return path(s.upstream.token_file); }},
+    {"upstream_key", serve, anywhere, "VKEY",
+     "The ledger's verifier key, with which a light edge verifies all that it receives",
+     [](Settings& s) -> Field {
+         return TextField{s.upstream.key, "a verifier key", upstream_key_problem};
+     }},
+    {"upstream_ca", serve, anywhere, "FILE",
+     "Certificate authorities (PEM) of the voters' API, if the system doesn't trust them",
+     [](Settings& s) { return path(s.upstream.ca); }},
+    {"edge_name", serve, anywhere, "NAME",
+     "Name of this light edge in `keyledger edges list`; the host's name if not given",
+     [](Settings& s) -> Field {
+         return TextField{s.upstream.edge_name, "a name", edge_name_problem};
+     }},
     {"format_max", serve, anywhere, "N",
      "Highest ledger format to write, so that older versions can read the ledger "
      "(docs/upgrading.md)",
@@ -254,6 +284,18 @@ const SettingRow settings[] = {
      "folded: one row for identical checks within an interval; each: one row per check, with the "
      "client's address",
      [](Settings& s) { return choice(usage_details, s.usage.detail); }},
+    {"usage.report_interval", serve, anywhere, "DURATION",
+     "How often a light edge reports its checks; a crash loses at most one interval",
+     [](Settings& s) { return duration(s.usage.report_interval, 10ms, 1min); }},
+    {"usage.spool_bytes_max", serve, anywhere, "BYTES",
+     "Disk space for the reports that a light edge could not send yet",
+     [](Settings& s) { return bytes(s.usage.spool_bytes_max, 4 * kibibyte, 64 * gibibyte); }},
+    {"edges.slow_after", serve, anywhere, "DURATION",
+     "An edge that takes longer to confirm a change gets no lease until it keeps up again",
+     [](Settings& s) { return duration(s.edges.slow_after, 50ms, 1min); }},
+    {"edges.forget_after", serve, anywhere, "DURATION",
+     "Drop a light edge that has been silent for this long, and record a UsageGap",
+     [](Settings& s) { return duration(s.edges.forget_after, 1s, 168h); }},
     {"limits.connections_max", serve, anywhere, "N",
      "Maximum number of open connections, capped by the file limit; further ones get 503",
      [](Settings& s) -> Field {

@@ -1,0 +1,217 @@
+#include "tools/keyledger/commands/edges.hpp"
+
+#include "ledger/base/log_value.hpp"
+#include "ledger/proof/signed_note.hpp"
+#include "ledger/rules/edges.hpp"
+#include "tools/keyledger/commands/deletion.hpp"
+#include "tools/keyledger/terminal/progress.hpp"
+#include "tools/keyledger/terminal/terminal.hpp"
+
+#include <unistd.h>
+
+#include <array>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace keyledger { inline namespace tools {
+
+namespace {
+
+constexpr const char* edges_route = "/v1/edges";
+constexpr const char* groups_route = "/v1/edge-groups";
+
+std::string milliseconds_cell(const JsonValue& edge, std::string_view member) {
+    const std::optional<std::uint64_t> length = number_at(edge, member);
+    if (!length) return "-";
+    if (*length < 10'000) return std::to_string(*length) + " ms";
+    return length_text(std::chrono::milliseconds(*length));
+}
+
+constexpr std::array<Column, 7> light_edge_columns{{
+    {"ID", "id"},
+    {"NAME", "name"},
+    {"GROUP", "group"},
+    {"STATE", "state"},
+    {"ROUND TRIP", {}, [](const JsonValue& e) { return milliseconds_cell(e, "roundTripMs"); }},
+    {"LAST HEARD", {}, [](const JsonValue& e) { return milliseconds_cell(e, "lastContactMs"); }},
+    {"VERSION", "version"},
+}};
+
+constexpr std::array<Column, 5> edge_group_columns{{
+    {"ID", "id"},
+    {"NAME", "name"},
+    {"EDGES", "edges"},
+    {"DISCLOSE", "disclose"},
+    {"WORKSPACES", "workspaces"},
+}};
+
+// Reads a list that the server returns in one piece.
+Understood read_unpaged(Api& api, const char* route) {
+    Understood list = api.understand(api.ask({"GET", route, {}, {}}), {"items"});
+    if (list.value && !api.items_of(*list.value)) return {};
+    return list;
+}
+
+ExitCode print_unpaged(const Api& api, const std::vector<JsonValue>& items,
+                       std::span<const Column> columns) {
+    const bool is_table = api.list_format() == OutputFormat::table;
+    if (items.empty() && is_table && is_terminal(STDERR_FILENO)) print_error("none");
+    ItemStream stream(api.list_format(), columns);
+    return stream.show(items) && stream.end() ? ExitCode::success : ExitCode::error;
+}
+
+// If the ID is empty, the reason has been printed.
+struct ResolvedId {
+    std::string id{};
+    ExitCode exit_code = ExitCode::error;
+};
+
+ResolvedId resolve_listed_name(Api& api, const char* route, const std::string& kind,
+                               const std::string& name) {
+    if (name.empty()) return {{}, api.fail("the " + kind + "'s name is empty", ExitCode::usage)};
+    if (api.prints_curl())
+        return {{}, api.fail("--curl needs the " + kind + "'s ID, not its name", ExitCode::usage)};
+    const Understood list = read_unpaged(api, route);
+    if (!list.value) return {{}, list.exit_code};
+    std::vector<std::string> ids;
+    for (const JsonValue& item : items_at(*list.value, "items"))
+        if (text_at(item, "name") == name) ids.push_back(cell_text(item.find("id")));
+    if (ids.size() == 1) return {ids.front()};
+    if (ids.empty()) return {{}, api.fail("no " + kind + " has this name", ExitCode::not_found)};
+    return {{},
+            api.fail("more than one " + kind + " is named " + log_value(name) + "; use its ID",
+                     ExitCode::usage)};
+}
+
+ResolvedId resolve_edge_group(Api& api, const std::string& given) {
+    if (parse_edge_group_id(given)) return {given};
+    return resolve_listed_name(api, groups_route, "edge group", given);
+}
+
+std::string route_to(const char* route, const ResolvedId& item) {
+    return std::string(route) + "/" + url_encoded(item.id);
+}
+
+std::string group_and_token(const JsonValue& group) {
+    JsonValue shown = json_object();
+    copy_members(shown, group, {"id", "name", "workspaces", "disclose"});
+    return table_text(details_of(shown), 0) + "\n" + text_at(group, "token") +
+           "\n\nThis is the group's token. Store it now: it can't be shown again.\n"
+           "Edges read it from the file of `keyledger serve --upstream-token-file`.\n";
+}
+
+ExitCode show_group_token(Api& api, const HttpCall& call) {
+    if (api.prints_curl()) return api.print_curl(call);
+    const Understood group = api.understand(api.ask(call), {"id", "token"});
+    if (!group.value) return group.exit_code;
+    const std::string token = text_at(*group.value, "token");
+    if (token.empty() || !may_be_token(token)) {
+        return api.fail(
+            "the response has no token, since only the first request gets it; for a new one, run "
+            "`keyledger edges rotate-token " +
+                cell_text(group.value->find("id")) + "`",
+            ExitCode::error);
+    }
+    if (!api.line().has("quiet")) return api.show(*group.value, group_and_token);
+    return print_all(token + "\n") ? ExitCode::success : ExitCode::error;
+}
+
+}  // namespace
+
+ExitCode run_edges_list(Api& api) {
+    const std::optional<std::string> state = api.line().value("state");
+    if (state && state != "current" && state != "slow" && state != "silent")
+        return api.fail("--state: must be current, slow or silent", ExitCode::usage);
+    const std::optional<std::string> given = api.line().value("group");
+    if (api.prints_curl() && (state || given))
+        return api.fail("--curl can't be combined with --group or --state", ExitCode::usage);
+    if (api.prints_curl()) return api.print_curl(api.call("GET", edges_route));
+    const ResolvedId group = given ? resolve_edge_group(api, *given) : ResolvedId{};
+    if (given && group.id.empty()) return group.exit_code;
+    const Understood list = read_unpaged(api, edges_route);
+    if (!list.value) return list.exit_code;
+    std::vector<JsonValue> edges = items_at(*list.value, "items");
+    std::erase_if(edges, [&](const JsonValue& edge) {
+        return (state && text_at(edge, "state") != state) ||
+               (given && text_at(edge, "groupId") != group.id);
+    });
+    return print_unpaged(api, edges, light_edge_columns);
+}
+
+ExitCode run_edges_forget(Api& api) {
+    const std::string& given = api.line().arguments.front();
+    const ResolvedId edge = decimal_number(given)
+                                ? ResolvedId{given}
+                                : resolve_listed_name(api, edges_route, "edge", given);
+    if (edge.id.empty()) return edge.exit_code;
+    return delete_after_asking(api, edges_route, edge.id,
+                               "Forget edge " + given + "? The ledger records a gap in its usage.");
+}
+
+ExitCode run_edges_key(Api& api) {
+    const HttpAnswer answer = api.ask(api.call("GET", "/v1/ledger/key"));
+    if (answer.status != 200) return api.fail(answer);
+    const std::string key = answer.body.substr(0, answer.body.find('\n'));
+    if (!parse_verifier_key(key))
+        return api.fail("the server's response is not a verifier key", ExitCode::error);
+    return print_all(escape_controls(key) + "\n") ? ExitCode::success : ExitCode::error;
+}
+
+ExitCode run_edges_groups(Api& api) {
+    if (api.prints_curl()) return api.print_curl(api.call("GET", groups_route));
+    const Understood list = read_unpaged(api, groups_route);
+    if (!list.value) return list.exit_code;
+    return print_unpaged(api, items_at(*list.value, "items"), edge_group_columns);
+}
+
+ExitCode run_edges_create_group(Api& api) {
+    RequestBody body(api.line());
+    body.set("name", json_text(api.line().arguments.front()));
+    body.words("workspaces", "workspaces");
+    body.words("disclose", "disclose");
+    body.remarks();
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    return show_group_token(api, api.call("POST", groups_route, body.text()));
+}
+
+ExitCode run_edges_change_group(Api& api) {
+    RequestBody body(api.line());
+    body.text("name", "name");
+    body.words("workspaces", "workspaces");
+    body.words("disclose", "disclose");
+    const bool has_change = !body.is_empty();
+    body.remarks();
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    if (!has_change) {
+        return api.fail("nothing to change; see `keyledger help edges change-group`",
+                        ExitCode::usage);
+    }
+    const ResolvedId group = resolve_edge_group(api, api.line().arguments.front());
+    if (group.id.empty()) return group.exit_code;
+    return api.show(api.call("PATCH", route_to(groups_route, group), body.text()),
+                    {"id", "workspaces"});
+}
+
+ExitCode run_edges_rotate_token(Api& api) {
+    RequestBody body(api.line());
+    body.text("grace", "grace");
+    body.remarks();
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    const ResolvedId group = resolve_edge_group(api, api.line().arguments.front());
+    if (group.id.empty()) return group.exit_code;
+    const std::string route = route_to(groups_route, group) + ":rotate";
+    return show_group_token(api, api.call("POST", route, body.text()));
+}
+
+ExitCode run_edges_remove_group(Api& api) {
+    const std::string& given = api.line().arguments.front();
+    const ResolvedId group = resolve_edge_group(api, given);
+    if (group.id.empty()) return group.exit_code;
+    return delete_after_asking(
+        api, groups_route, group.id,
+        "Remove edge group " + given + "? Its edges lose their leases, and can't report any more.");
+}
+
+}}  // namespace keyledger::tools
