@@ -27,7 +27,8 @@ target_link_libraries(http_transport
 
 # For commands that ask a server, and for nodes that tell others.
 add_library(http_client STATIC
-    client/client_messages.cpp client/http_client.cpp client/link.cpp client/server_url.cpp)
+    client/client_messages.cpp
+    client/client_tls.cpp client/http_client.cpp client/link.cpp client/server_url.cpp)
 target_link_libraries(http_client PUBLIC project_options boost_net PRIVATE ledger net_base)
 
 # What goes in and out as JSON and text: pure functions, without routes or sockets.
@@ -36,8 +37,10 @@ add_library(http_documents STATIC
     responses/documents.cpp
     responses/field_messages_en.cpp
     responses/field_messages_es.cpp
+    requests/edge_signature.cpp
     requests/erasure_body.cpp
     requests/field_reader.cpp
+    requests/group_body.cpp
     admin/key_patch.cpp
     requests/limit_bodies.cpp
     requests/key_settings.cpp
@@ -160,12 +163,35 @@ add_library(http STATIC
     admin/portal_handlers.cpp
     admin/usage_handler.cpp
     responses/usage_json.cpp
+    upstream/allowance_handlers.cpp
+    upstream/edge_access.cpp
+    upstream/edge_list_handlers.cpp
+    upstream/feed_handler.cpp
+    upstream/feed_source.cpp
+    upstream/feed_stream.cpp
+    upstream/group_handlers.cpp
+    upstream/lease_handler.cpp
+    upstream/rehash_handler.cpp
+    upstream/usage_handler.cpp
     door/reads.cpp
     admin/retention_handlers.cpp
     door/stale_answers.cpp
+    edge/background_calls.cpp
+    edge/edge_identity.cpp
+    edge/edge_limits.cpp
+    edge/edge_rehasher.cpp
+    edge/feed_follower.cpp
+    edge/lease_client.cpp
+    edge/light_edge.cpp
+    edge/passed_charge.cpp
+    edge/report_spool.cpp
+    edge/upstream_client.cpp
+    edge/upstream_link.cpp
+    edge/usage_reporter.cpp
     admin/workspace_handlers.cpp
     application.cpp
     body_memory.cpp
+    edge_application.cpp
     node_pages.cpp
     router.cpp
     routes.cpp

@@ -4,6 +4,7 @@
 #include "http/requests/field_reader.hpp"
 #include "http/responses/transport_answer.hpp"
 #include "http/server/server.hpp"
+#include "http/upstream/edge_access.hpp"
 #include "http/wire/media_type.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/text.hpp"
@@ -19,6 +20,9 @@
 
 namespace keyledger { inline namespace http {
 namespace {
+
+// Edges can't know a voter's limits.body_bytes_max, so their protocol has its own limit.
+constexpr std::size_t edge_body_bytes_max = 1024 * 1024;
 
 namespace asio = boost::asio;
 
@@ -54,6 +58,8 @@ Application::Application(const Tables& tables, AppliedSignal& signal, DataPlane&
                 .workspaces = WorkspaceHandlers(door),
                 .audit{door, signal},
                 .proofs{door, proofs},
+                .feeds{door, signal, proofs, handlers_.node.quarantine},
+                .leases{door, proofs.keys},
                 .backups{door, std::move(backups)},
                 .portals{door, portals},
                 .webhooks = WebhookHandlers(door),
@@ -90,12 +96,15 @@ std::size_t Application::body_bytes_max(const Routed& routed, const Request& req
 std::size_t Application::limit_of(BodyRead body) const {
     if (body == BodyRead::token_form) return revocation_form_bytes_max;
     if (body == BodyRead::signed_report) return github_report_bytes_max;
+    if (body == BodyRead::from_edge) return edge_body_bytes_max;
     return body == BodyRead::import ? limits_.import_bytes_max : limits_.body_bytes_max;
 }
 
 bool Application::may_send_body(const Routed& routed, const Request& request) const {
     if (routed.body == BodyRead::nothing || routed.body == BodyRead::signed_report) return false;
     if (routed.body == BodyRead::token_form) return true;
+    if (routed.body == BodyRead::from_edge)
+        return find_edge_group(tables_, request, handlers_.door.now()).has_value();
     if (!routed.portal.empty()) return authenticator_.is_known_customer(request, routed.portal);
     return routed.kind == Routed::Kind::data ? data_.may_send_body(request)
                                              : authenticator_.is_known_admin(request);

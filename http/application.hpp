@@ -70,6 +70,8 @@ public:
     void set_self_revocation(bool allowed) { self_revocation_ = allowed; }
     // From now on /readyz says 503: a load balancer sends no more.
     void set_stopping() { handlers_.node.stopping.store(true); }
+    // After the HTTP threads have ended, and before the server is destroyed.
+    void stop_feeds() { handlers_.feeds.stop(); }
 
 private:
     // A request that could not be answered at once, and what is known of it by now.

@@ -10,6 +10,9 @@
 #include "http/node_pages.hpp"
 #include "http/notices/webhook_handlers.hpp"
 #include "http/server/service.hpp"
+#include "http/upstream/allowance_handlers.hpp"
+#include "http/upstream/lease_handler.hpp"
+#include "http/upstream/feed_handler.hpp"
 
 #include <functional>
 #include <tuple>
@@ -24,15 +27,18 @@ struct Handlers {
     WorkspaceHandlers workspaces;
     AuditHandlers audit;
     LedgerHandlers proofs;
+    FeedHandler feeds;
+    LeaseHandler leases;
     BackupHandler backups;
     PortalHandlers portals;
     WebhookHandlers webhooks;
     LeakHandlers leaks;
+    AllowanceHandlers allowances{door};
 
     template <class Part>
     Part& part() {
         return std::get<std::remove_const_t<Part>&>(std::tie(
-            *this, door, node, workspaces, audit, proofs, backups, portals, webhooks, leaks));
+            *this, door, allowances, node, workspaces, audit, proofs, leases, feeds, backups, portals, webhooks, leaks));
     }
 };
 

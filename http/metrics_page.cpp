@@ -170,19 +170,34 @@ void add_witnesses(MetricsPage& page, const std::vector<WitnessState>& witnesses
     }
 }
 
-void add_syncs(MetricsPage& page, const SyncTimes& syncs) {
-    MetricFamily& family =
-        page.family("keyledger_sync_seconds", "Time to write and sync changes to disk, in seconds.",
-                    MetricType::Histogram);
+template <class Times>
+void add_times(MetricsPage& page, std::string name, std::string help, const Times& times) {
+    MetricFamily& family = page.family(std::move(name), std::move(help), MetricType::Histogram);
     auto& histogram = family.metric.emplace_back().histogram;
-    for (std::size_t i = 0; i <= SyncTimes::bounds.size(); ++i) {
-        histogram.sample_count += syncs.count(i);
-        const double bound = i < SyncTimes::bounds.size()
-                                 ? std::chrono::duration<double>(SyncTimes::bounds[i]).count()
+    for (std::size_t i = 0; i <= Times::bounds.size(); ++i) {
+        histogram.sample_count += times.count(i);
+        const double bound = i < Times::bounds.size()
+                                 ? std::chrono::duration<double>(Times::bounds[i]).count()
                                  : std::numeric_limits<double>::infinity();
         histogram.bucket.push_back({histogram.sample_count, bound});
     }
-    histogram.sample_sum = std::chrono::duration<double>(syncs.sum()).count();
+    histogram.sample_sum = std::chrono::duration<double>(times.sum()).count();
+}
+
+void add_light_edges(MetricsPage& page, const Cluster& cluster, const Edges& edges) {
+    if (!cluster.leads() || edges.groups.empty()) return;
+    std::map<std::pair<EdgeGroupId, EdgeState>, double> counts;
+    for (const auto& [edge, status] : cluster.edge_statuses())
+        ++counts[{status.group, status.state}];
+    MetricFamily& family = page.family(
+        "keyledger_edges", "Number of light edges by group and state. Reported by the leader only.",
+        MetricType::Gauge);
+    for (const auto& [id, group] : edges.groups) {
+        for (const EdgeState state : {EdgeState::current, EdgeState::slow, EdgeState::silent}) {
+            add_labelled(family, "group", group.name, counts[{id, state}]);
+            family.metric.back().label.push_back({"state", std::string(to_text(state))});
+        }
+    }
 }
 
 void add_disk(MetricsPage& page, const MetricsSources& sources) {
@@ -298,33 +313,92 @@ void add_build(MetricsPage& page) {
     metric.gauge.value = 1;
 }
 
+void add_keys(MetricsPage& page, const Checker& checker, std::uint64_t slow_hashes) {
+    const auto number = [](std::uint64_t value) { return static_cast<double>(value); };
+    const Tables& tables = checker.tables();
+    add_checks(page, checker);
+    page.gauge("keyledger_keys", "Number of keys, including revoked ones.",
+               number(tables.keys_count()));
+    page.gauge("keyledger_old_hash_keys", "Number of keys that still have another system's hash.",
+               number(tables.old_hashes().keys({}, checker.now())));
+    page.counter("keyledger_slow_hashes_total",
+                 "Number of bcrypt, PBKDF2, scrypt and Argon2 hashes that this node has computed.",
+                 number(slow_hashes));
+    page.gauge("keyledger_applied_seq",
+               "Sequence number (seq) of the newest event that this node has applied.",
+               number(tables.applied()));
+}
+
+void add_transport(MetricsPage& page, const TransportCounts& transport,
+                   std::uint64_t reserved_body_bytes) {
+    const auto number = [](std::uint64_t value) { return static_cast<double>(value); };
+    page.gauge("keyledger_http_connections", "Number of open HTTP connections.",
+               number(transport.connections_open));
+    page.gauge("keyledger_http_bodies_bytes", "Bytes of limits.bodies_bytes_max that are reserved.",
+               number(reserved_body_bytes));
+    page.counter("keyledger_http_connections_total", "Number of HTTP connections accepted.",
+                 number(transport.connections_accepted));
+    page.counter("keyledger_http_connections_refused_total",
+                 "Number of HTTP connections refused because of the connection limit.",
+                 number(transport.connections_refused));
+    page.counter("keyledger_http_requests_total", "Number of complete HTTP requests received.",
+                 number(transport.requests));
+    page.counter("keyledger_http_faults_total", "Number of invalid or incomplete HTTP requests.",
+                 number(transport.faults));
+    page.counter("keyledger_http_received_bytes_total", "Bytes received over HTTP.",
+                 number(transport.bytes_received));
+    page.counter("keyledger_http_sent_bytes_total", "Bytes sent over HTTP.",
+                 number(transport.bytes_sent));
+}
+
 }  // namespace
+
+std::string edge_metrics_page(const EdgeMetricsSources& sources) {
+    MetricsPage page;
+    add_build(page);
+    add_keys(page, sources.checker, sources.slow_hashes);
+    page.gauge("keyledger_edge_lease_held",
+               "1 if this edge holds a read lease. If 0, it refuses checks or marks them as stale.",
+               sources.holds_lease ? 1 : 0);
+    page.gauge("keyledger_edge_feed_mismatch",
+               "1 if the feed contradicts what the ledger has signed, and no keys are checked.",
+               sources.has_mismatch ? 1 : 0);
+    page.gauge("keyledger_edge_feed_lag_seconds",
+               "Age of the oldest change that this edge is known to lack, in seconds.",
+               std::chrono::duration<double>(sources.feed_lag).count());
+    page.gauge("keyledger_edge_feed_proved_seq",
+               "Sequence number of the newest change that this edge has proved by a checkpoint.",
+               static_cast<double>(sources.proved_seq));
+    page.gauge("keyledger_edge_unreported_checks",
+               "Number of checks at this edge that the ledger doesn't have yet.",
+               static_cast<double>(sources.unreported_checks));
+    add_certificates(page, sources.certificates);
+    add_transport(page, sources.transport, sources.reserved_body_bytes);
+    return page.text();
+}
 
 std::string metrics_page(const MetricsSources& sources) {
     MetricsPage page;
     const auto number = [](std::uint64_t value) { return static_cast<double>(value); };
     const SequencerCounts& writer = sources.sequencer;
-    const TransportCounts& transport = sources.transport;
     add_build(page);
-    add_checks(page, sources.checker);
-    page.gauge("keyledger_keys", "Number of keys, including revoked ones.",
-               number(sources.tables.keys_count()));
-    page.gauge("keyledger_old_hash_keys", "Number of keys that still have another system's hash.",
-               number(sources.tables.old_hashes().keys({}, sources.checker.now())));
-    page.counter("keyledger_slow_hashes_total",
-                 "Number of bcrypt, PBKDF2, scrypt and Argon2 hashes that this node has computed.",
-                 number(sources.slow_hashes));
-    page.gauge("keyledger_applied_seq",
-               "Sequence number (seq) of the newest event that this node has applied.",
-               number(sources.tables.applied()));
+    add_keys(page, sources.checker, sources.slow_hashes);
     page.gauge("keyledger_checkpoint_size",
                "Number of events covered by the newest signed checkpoint.",
                number(sources.checkpoint_size));
     page.gauge("keyledger_quarantined",
                "1 if the ledger is in quarantine: it failed verification, and no keys are checked.",
                sources.quarantined ? 1 : 0);
-    if (sources.cluster) add_cluster(page, *sources.cluster);
-    if (sources.syncs) add_syncs(page, *sources.syncs);
+    if (sources.cluster) {
+        add_cluster(page, *sources.cluster);
+        add_light_edges(page, *sources.cluster, *sources.tables.edges());
+        add_times(page, "keyledger_everywhere_seconds",
+                  "Time that committed changes waited for all nodes and edges, in seconds.",
+                  sources.cluster->everywhere_times());
+    }
+    if (sources.syncs)
+        add_times(page, "keyledger_sync_seconds",
+                  "Time to write and sync changes to disk, in seconds.", *sources.syncs);
     add_disk(page, sources);
     add_backup(page, sources);
     add_retention(page, sources);
@@ -354,23 +428,7 @@ std::string metrics_page(const MetricsSources& sources) {
                number(writer.queued.load()));
     page.counter("keyledger_snapshots_total", "Number of snapshots written.",
                  number(writer.snapshots.load()));
-    page.gauge("keyledger_http_connections", "Number of open HTTP connections.",
-               number(transport.connections_open));
-    page.gauge("keyledger_http_bodies_bytes", "Bytes of limits.bodies_bytes_max that are reserved.",
-               number(sources.reserved_body_bytes));
-    page.counter("keyledger_http_connections_total", "Number of HTTP connections accepted.",
-                 number(transport.connections_accepted));
-    page.counter("keyledger_http_connections_refused_total",
-                 "Number of HTTP connections refused because of the connection limit.",
-                 number(transport.connections_refused));
-    page.counter("keyledger_http_requests_total", "Number of complete HTTP requests received.",
-                 number(transport.requests));
-    page.counter("keyledger_http_faults_total", "Number of invalid or incomplete HTTP requests.",
-                 number(transport.faults));
-    page.counter("keyledger_http_received_bytes_total", "Bytes received over HTTP.",
-                 number(transport.bytes_received));
-    page.counter("keyledger_http_sent_bytes_total", "Bytes sent over HTTP.",
-                 number(transport.bytes_sent));
+    add_transport(page, sources.transport, sources.reserved_body_bytes);
     return page.text();
 }
 

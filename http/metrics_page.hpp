@@ -50,7 +50,21 @@ struct MetricsSources {
     std::uint64_t reserved_body_bytes = 0;
 };
 
+struct EdgeMetricsSources {
+    const Checker& checker;
+    std::uint64_t slow_hashes = 0;
+    bool holds_lease = false;
+    bool has_mismatch = false;
+    Duration feed_lag{};
+    std::uint64_t proved_seq = 0;
+    std::uint64_t unreported_checks = 0;
+    TransportCounts transport{};
+    std::vector<CertificateInUse> certificates{};
+    std::uint64_t reserved_body_bytes = 0;
+};
+
 // Text format 0.0.4. Never a key id as a label. Any thread.
 std::string metrics_page(const MetricsSources& sources);
+std::string edge_metrics_page(const EdgeMetricsSources& sources);
 
 }}  // namespace keyledger::http

@@ -62,6 +62,11 @@ info:
     "edge": true, "api": "https://...", "until": null}]`. These nodes may still accept the key until the time
     `until` or, if it is null, until they are reached again or stopped.
 
+    A change that only allows more (creating a workspace, key, account or console session; importing, resuming or
+    crediting) also waits for the other nodes and edges, and then has the same two headers. It waits at most 1 s for
+    a new key, account or session, so that no timeout loses a token, and 5 s otherwise. `leased` then means that the
+    nodes in `X-Ledger-Not-Reached` may still deny the key. `?wait=false` skips the wait.
+
     **Retries.** A POST, PUT, PATCH or DELETE that writes accepts `Idempotency-Key`, which is kept for 24 hours
     for each caller, method and path. The same key and body return the same response, with `Idempotent-Replayed:
     true`, and create no second event; a different body is rejected with 422. The quoted form of
@@ -110,6 +115,10 @@ tags:
     description: Check whether a token is valid for a request. For gateways and services.
   - name: Cluster
     description: The nodes of the cluster, and its leader.
+  - name: Upstream
+    description: |
+      What light edges ask of voters. Applications don't call these routes; `replication/edges/README.md` in the
+      source describes their messages.
   - name: Console
     description: Sign in to the web console, and out.
   - name: Service
@@ -156,6 +165,7 @@ paths:
       description: Scope `workspaces:write`.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
+        - $ref: '#/components/parameters/waitParam'
       requestBody:
         required: true
         content:
@@ -480,6 +490,7 @@ paths:
       description: Scope `keys:write`. The token is returned only in this response.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
+        - $ref: '#/components/parameters/waitParam'
       requestBody:
         required: true
         content:
@@ -620,6 +631,7 @@ paths:
         has no accounts.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
+        - $ref: '#/components/parameters/waitParam'
       requestBody:
         required: true
         content:
@@ -702,6 +714,7 @@ paths:
         all keys are imported or none; at most 10,000 keys and 8 MiB for each request.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
+        - $ref: '#/components/parameters/waitParam'
       requestBody:
         required: true
         content:
@@ -1423,6 +1436,7 @@ paths:
       description: Scope `keys:write`.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
+        - $ref: '#/components/parameters/waitParam'
         - $ref: '#/components/parameters/ifMatchParam'
       requestBody:
         $ref: '#/components/requestBodies/OptionalRemarks'
@@ -1537,6 +1551,7 @@ paths:
         `no_quota` if the key has no quota of its own, and `too_many_credits` beyond 10^15 credits in total.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
+        - $ref: '#/components/parameters/waitParam'
         - $ref: '#/components/parameters/ifMatchParam'
       requestBody:
         required: true
@@ -2756,6 +2771,632 @@ paths:
           $ref: '#/components/responses/TooManyRequests'
         '503':
           $ref: '#/components/responses/Unavailable'
+  /v1/edge-groups:
+    get:
+      tags: [Cluster]
+      operationId: listEdgeGroups
+      summary: List edge groups
+      description: |
+        Scope `cluster:read`. There are at most 100, so the list has no pages.
+      responses:
+        '200':
+          description: All groups, oldest first.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            Cache-Control:
+              $ref: '#/components/headers/CacheControl'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/EdgeGroupList'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+    post:
+      tags: [Cluster]
+      operationId: createEdgeGroup
+      summary: Create an edge group
+      description: |
+        Scope `cluster:write`. The group's token reads and checks the keys of its workspaces, so the caller also
+        needs `keys:read`, `keys:verify`, `workspaces:read` and `events:read`. The token works only below
+        `/v1/edge/`. The response is 409 `upgrade_unfinished` until all nodes read ledger format 4.
+      parameters:
+        - $ref: '#/components/parameters/idempotencyKeyParam'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/CreateEdgeGroupRequest'
+      responses:
+        '200':
+          description: The request was a repeat, so `token` is null.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            ETag:
+              $ref: '#/components/headers/ETag'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+            Cache-Control:
+              $ref: '#/components/headers/CacheControl'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/EdgeGroup'
+        '201':
+          description: The new group, with its token.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            ETag:
+              $ref: '#/components/headers/ETag'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+            Cache-Control:
+              $ref: '#/components/headers/CacheControl'
+            Location:
+              $ref: '#/components/headers/Location'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/EdgeGroup'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+  /v1/edge-groups/{id}:
+    parameters:
+      - $ref: '#/components/parameters/edgeGroupIdParam'
+    get:
+      tags: [Cluster]
+      operationId: getEdgeGroup
+      summary: Get an edge group
+      description: |
+        Scope `cluster:read`.
+      responses:
+        '200':
+          description: The group.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            ETag:
+              $ref: '#/components/headers/ETag'
+            Cache-Control:
+              $ref: '#/components/headers/CacheControl'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/EdgeGroup'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+    patch:
+      tags: [Cluster]
+      operationId: changeEdgeGroup
+      summary: Update an edge group
+      description: |
+        Scope `cluster:write`. A JSON merge patch (RFC 7396). Adding to `workspaces` or `disclose` needs the same
+        scopes as creating a group. After any change of these two, the edges load their keys again.
+      parameters:
+        - $ref: '#/components/parameters/idempotencyKeyParam'
+        - $ref: '#/components/parameters/ifMatchParam'
+      requestBody:
+        required: true
+        content:
+          application/merge-patch+json:
+            schema:
+              $ref: '#/components/schemas/EdgeGroupPatch'
+          application/json:
+            schema:
+              $ref: '#/components/schemas/EdgeGroupPatch'
+      responses:
+        '200':
+          description: The updated group.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            ETag:
+              $ref: '#/components/headers/ETag'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+            Cache-Control:
+              $ref: '#/components/headers/CacheControl'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/EdgeGroup'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '412':
+          $ref: '#/components/responses/PreconditionFailed'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+    delete:
+      tags: [Cluster]
+      operationId: removeEdgeGroup
+      summary: Remove an edge group
+      description: |
+        Scope `cluster:write`. The token ends at once. Stop the edges first: a running edge can't report its last
+        checks, and gets a `UsageGap`.
+      parameters:
+        - $ref: '#/components/parameters/idempotencyKeyParam'
+        - $ref: '#/components/parameters/ifMatchParam'
+      requestBody:
+        $ref: '#/components/requestBodies/OptionalRemarks'
+      responses:
+        '204':
+          description: The group is removed.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '412':
+          $ref: '#/components/responses/PreconditionFailed'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+  /v1/edge-groups/{id}:rotate:
+    parameters:
+      - $ref: '#/components/parameters/edgeGroupIdParam'
+    post:
+      tags: [Cluster]
+      operationId: rotateEdgeGroup
+      summary: Replace an edge group's token
+      description: |
+        Scope `cluster:write`, and the other scopes that creating a group needs. The replaced token works during the
+        grace period. Any earlier token ends at once.
+      parameters:
+        - $ref: '#/components/parameters/idempotencyKeyParam'
+        - $ref: '#/components/parameters/ifMatchParam'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/RotateEdgeGroupRequest'
+      responses:
+        '200':
+          description: The group, with its new token.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            ETag:
+              $ref: '#/components/headers/ETag'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+            Cache-Control:
+              $ref: '#/components/headers/CacheControl'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/EdgeGroup'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '412':
+          $ref: '#/components/responses/PreconditionFailed'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+  /v1/edges:
+    get:
+      tags: [Cluster]
+      operationId: listEdges
+      summary: List the running light edges
+      description: |
+        Scope `cluster:read`. There are at most 1,000, so the list has no pages.
+      responses:
+        '200':
+          description: The edges, by group.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            Cache-Control:
+              $ref: '#/components/headers/CacheControl'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/EdgeList'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+  /v1/edges/{id}:
+    parameters:
+      - $ref: '#/components/parameters/edgeIdParam'
+    delete:
+      tags: [Cluster]
+      operationId: forgetEdge
+      summary: Forget a silent light edge
+      description: |
+        Scope `cluster:write`. Ends its run with a `UsageGap`, as `edges.forget_after` would later. Erasures no
+        longer wait for it. If the edge comes back, it starts a new run, and its late reports count.
+      parameters:
+        - $ref: '#/components/parameters/idempotencyKeyParam'
+      requestBody:
+        $ref: '#/components/requestBodies/OptionalRemarks'
+      responses:
+        '204':
+          description: The edge is forgotten.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+            Idempotent-Replayed:
+              $ref: '#/components/headers/IdempotentReplayed'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '422':
+          $ref: '#/components/responses/IdempotencyMismatch'
+        '429':
+          $ref: '#/components/responses/TooManyRequests'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+  /v1/edge/feed:
+    get:
+      tags: [Upstream]
+      operationId: followEdgeFeed
+      summary: Follow the changes of an edge group
+      description: |
+        Streams a signed snapshot of the group's keys, then their changes. Any voter serves it.
+      security:
+        - edgeToken: []
+      parameters:
+        - name: after
+          in: query
+          description: Continue after this event, without a snapshot.
+          schema:
+            type: integer
+            format: int64
+            minimum: 0
+        - name: nonce
+          in: query
+          description: A text that the snapshot's signature must cover.
+          schema:
+            type: string
+            maxLength: 128
+        - name: version
+          in: query
+          description: The newest version of the feed that the edge reads.
+          schema:
+            type: integer
+            minimum: 1
+      responses:
+        '200':
+          description: A stream without an end.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+
+  /v1/edge/lease:
+    post:
+      tags: [Upstream]
+      operationId: askEdgeLease
+      summary: Get, confirm or return a lease
+      description: |
+        The first lease of a run records `EdgeStarted`, and returning it records `EdgeStopped`.
+      security:
+        - edgeToken: []
+          edgeSignature: []
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
+      responses:
+        '200':
+          description: The lease, as a signed note.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+          content:
+            text/plain:
+              schema:
+                type: string
+        '204':
+          description: The confirmation or the stop is noted.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+
+  /v1/edge/usage:
+    post:
+      tags: [Upstream]
+      operationId: reportEdgeUsage
+      summary: Report checks
+      description: |
+        Records signed reports as `KeysUsed` and `UsageReported`. A repeated report is dropped.
+      security:
+        - edgeToken: []
+          edgeSignature: []
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
+      responses:
+        '200':
+          description: '`result` is `recorded`, or `unknown_run` if a `UsageGap` replaces the reports.'
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+          content:
+            application/json:
+              schema:
+                type: object
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+
+  /v1/edge/allowance:
+    post:
+      tags: [Upstream]
+      operationId: askEdgeAllowance
+      summary: Draw on rate limits and quotas
+      description: |
+        Asks the leader for a block of a rate limit, or leases or returns a part of a quota.
+      security:
+        - edgeToken: []
+          edgeSignature: []
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
+      responses:
+        '200':
+          description: What the leader grants.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+
+  /v1/edge/check:
+    post:
+      tags: [Upstream]
+      operationId: commitEdgeCheck
+      summary: Let the leader decide a check
+      description: |
+        For durable checks, and for quotas of which the edge holds no lease.
+      security:
+        - edgeToken: []
+          edgeSignature: []
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
+      responses:
+        '200':
+          description: The leader's decision.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+
+  /v1/edge/rehash:
+    post:
+      tags: [Upstream]
+      operationId: rehashEdgeTokens
+      summary: Replace imported hashes
+      description: |
+        Replaces another system's hashes of the tokens that the edge has verified.
+      security:
+        - edgeToken: []
+          edgeSignature: []
+      requestBody:
+        required: true
+        content:
+          text/plain:
+            schema:
+              type: string
+      responses:
+        '204':
+          description: Done. The response doesn't say which tokens matched.
+          headers:
+            X-Request-Id:
+              $ref: '#/components/headers/RequestId'
+            X-Ledger-Seq:
+              $ref: '#/components/headers/LedgerSeq'
+        '400':
+          $ref: '#/components/responses/InvalidRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+
   /v1/cluster:transfer:
     post:
       tags: [Cluster]
@@ -4220,6 +4861,15 @@ components:
       description: |
         A key of `system` with the scope `keys:verify`, for requests in which the other two headers carry the
         client's token.
+    edgeToken:
+      type: http
+      scheme: bearer
+      description: The token of an edge group. It works only below `/v1/edge/`.
+    edgeSignature:
+      type: apiKey
+      in: header
+      name: Keyledger-Edge
+      description: The edge's run and public key, and its signature of the request.
     gitHubKey:
       type: apiKey
       in: header
@@ -4232,6 +4882,13 @@ components:
       description: Signature of the body (ECDSA P-256 with SHA-256), as Base64 of DER.
 
   parameters:
+    waitParam:
+      name: wait
+      in: query
+      description: With `false`, the response doesn't wait until the other nodes and edges know the change.
+      schema:
+        type: boolean
+        default: true
     workspaceParam:
       name: workspace
       in: path
@@ -4244,6 +4901,20 @@ components:
       required: true
       schema:
         $ref: '#/components/schemas/KeyId'
+    edgeGroupIdParam:
+      name: id
+      in: path
+      required: true
+      description: The ID of an edge group.
+      schema:
+        $ref: '#/components/schemas/EdgeGroupId'
+    edgeIdParam:
+      name: id
+      in: path
+      required: true
+      description: The ID of a light edge.
+      schema:
+        $ref: '#/components/schemas/EdgeId'
     webhookIdParam:
       name: id
       in: path
@@ -5039,7 +5710,7 @@ components:
           description: |
             Let nodes lease units of the quota in advance, so that most checks need neither a commit nor the
             leader. Default: false. For limits of at least 1,000. The limit is never exceeded. Leased units
-            count as used until the node returns them, which it does within seconds of the last check, and when
+            count as used until the node returns them, which it does within a minute of the last check, and when
             it stops. So `quota_exceeded` can be returned while other nodes hold a few last units, and the units
             of a node that fails are lost until the window ends. `remaining` does not include leased units,
             except those of the node that answers a check. It can't be set until all nodes of the cluster
@@ -5896,12 +6567,18 @@ components:
         - `NoticeRaised`: the type of a `notice` about `keyId` that no other event causes, and its values
         - `DeliveriesStated`: the `cursor` of a webhook, the notices that are set `aside`, and those that were
           given up since the last such event (`givenUp`); `gone` is there if the receiver has answered 410
+        - `EdgeGroupSet`: all settings of the edge group `groupId`, or that it is `removed`
+        - `EdgeStarted`: a light `edge` began the run `boot`, with its `groupId` and `publicKey`
+        - `EdgeStopped`: that run ended; unless it is `clean`, a `UsageGap` precedes this event
+        - `UsageReported`: the signed headers of the edges' `reports` whose rows are in the preceding `KeysUsed`
+        - `FeedSealed`: the `heads` of the groups' feeds after the event `atSeq`
       enum: [WorkspaceCreated, WorkspaceChanged, KeyCreated, KeyScoped, KeyChanged, KeyRotated,
              KeySuspended, KeyResumed, KeyRevoked, KeysUsed, UsageGap, LedgerStarted, LedgerStopped,
              HistoryRead, StreamHeadsSealed, LogKeyRotated, TablesDigest,
              NodeAdded, NodeRemoved, QuotaLeased, QuotaReturned,
              RetentionSet, UsageSummarized, DetailsRemoved, EventsArchived, ValuesErased, ErasureFinished,
-             WebhookSet, NoticeRaised, DeliveriesStated, KeyCredited, KeyRehashed]
+             WebhookSet, NoticeRaised, DeliveriesStated, KeyCredited, KeyRehashed,
+             EdgeGroupSet, EdgeStarted, EdgeStopped, UsageReported, FeedSealed]
     Event:
       type: object
       required: [seq, id, type, version, time, workspace, stream, revision, actor, requestId, reason, data,
@@ -7144,6 +7821,181 @@ components:
           enum: [invalid_request, unsupported_token_type]
         error_description:
           type: string
+    EdgeGroupId:
+      type: string
+      pattern: ^eg_[0-7][0-9A-HJKMNP-TV-Za-hjkmnp-tv-z]{25}$
+      examples: [eg_01ARZ3NDEKTSV4RRFFQ69G5FAV]
+    EdgeId:
+      type: string
+      description: It is derived from the edge's public key, and is the `node` of its `KeysUsed` and `UsageGap`.
+      pattern: ^[0-9]{16}$
+      examples: ['5629499534213120']
+    EdgeGroupName:
+      type: string
+      pattern: ^[A-Za-z0-9._-]{1,64}$
+    EdgeWorkspaces:
+      type: array
+      description: The workspaces whose keys the edges get. `system` is not allowed.
+      minItems: 1
+      maxItems: 500
+      uniqueItems: true
+      items:
+        $ref: '#/components/schemas/Slug'
+    Disclosed:
+      type: [array, 'null']
+      description: The personal values of keys that the edges get. The others are null in their responses.
+      maxItems: 3
+      items:
+        type: string
+        enum: [name, owner, metadata]
+    CreateEdgeGroupRequest:
+      type: object
+      additionalProperties: false
+      required: [name, workspaces]
+      properties:
+        name:
+          $ref: '#/components/schemas/EdgeGroupName'
+        workspaces:
+          $ref: '#/components/schemas/EdgeWorkspaces'
+        disclose:
+          $ref: '#/components/schemas/Disclosed'
+        reason:
+          $ref: '#/components/schemas/Reason'
+        force:
+          $ref: '#/components/schemas/Force'
+    EdgeGroupPatch:
+      type: object
+      additionalProperties: false
+      properties:
+        name:
+          $ref: '#/components/schemas/EdgeGroupName'
+        workspaces:
+          $ref: '#/components/schemas/EdgeWorkspaces'
+        disclose:
+          $ref: '#/components/schemas/Disclosed'
+        revision:
+          type: [integer, 'null']
+          minimum: 0
+          description: Works like `If-Match`.
+        id:
+          description: Ignored.
+        tokenId:
+          description: Ignored.
+        olderToken:
+          description: Ignored.
+        edges:
+          description: Ignored.
+        createdAt:
+          description: Ignored.
+        changedAt:
+          description: Ignored.
+        reason:
+          $ref: '#/components/schemas/Reason'
+        force:
+          $ref: '#/components/schemas/Force'
+    RotateEdgeGroupRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        grace:
+          description: 'How long the replaced token works too, at most 30 days. Default: `24h`.'
+          $ref: '#/components/schemas/Duration'
+        reason:
+          $ref: '#/components/schemas/Reason'
+        force:
+          $ref: '#/components/schemas/Force'
+    EdgeGroup:
+      type: object
+      required: [id, name, workspaces, disclose, tokenId, olderToken, revision, createdAt, changedAt, edges]
+      properties:
+        id:
+          $ref: '#/components/schemas/EdgeGroupId'
+        name:
+          $ref: '#/components/schemas/EdgeGroupName'
+        workspaces:
+          $ref: '#/components/schemas/EdgeWorkspaces'
+        disclose:
+          $ref: '#/components/schemas/Disclosed'
+        token:
+          type: [string, 'null']
+          description: Only a creation or a rotation returns it. It is null if the request was a repeat.
+        tokenId:
+          type: string
+          description: The first 12 hexadecimal digits of the token's SHA-256.
+        olderToken:
+          type: [object, 'null']
+          description: The token that the last rotation replaced, if it got a grace period.
+          required: [id, validUntil]
+          properties:
+            id:
+              type: string
+            validUntil:
+              $ref: '#/components/schemas/Time'
+        revision:
+          type: integer
+        createdAt:
+          $ref: '#/components/schemas/Time'
+        changedAt:
+          $ref: '#/components/schemas/Time'
+        edges:
+          type: integer
+          description: How many of its edges are running.
+    EdgeGroupList:
+      type: object
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/EdgeGroup'
+    Edge:
+      type: object
+      description: '`state`, `applied`, `lastContactMs` and `roundTripMs` are null if the leader was not reached.'
+      required: [id, name, group, groupId, boot, version, ledgerFormat, startedAt, lastReport, reportedUntil,
+                 state, applied, lastContactMs, roundTripMs]
+      properties:
+        id:
+          $ref: '#/components/schemas/EdgeId'
+        name:
+          type: [string, 'null']
+        group:
+          $ref: '#/components/schemas/EdgeGroupName'
+        groupId:
+          $ref: '#/components/schemas/EdgeGroupId'
+        boot:
+          type: string
+          description: The number of this run.
+        version:
+          type: string
+        ledgerFormat:
+          type: integer
+          description: The newest ledger format that it reads.
+        startedAt:
+          $ref: '#/components/schemas/Time'
+        lastReport:
+          type: integer
+          description: The number of this run's newest usage report in the ledger, or 0.
+        reportedUntil:
+          $ref: '#/components/schemas/Time'
+        state:
+          type: [string, 'null']
+          enum: [current, slow, silent, null]
+        applied:
+          type: [integer, 'null']
+          description: The newest event of its feed that it has confirmed.
+        lastContactMs:
+          type: [integer, 'null']
+          description: How long ago it last asked for a lease.
+        roundTripMs:
+          type: [integer, 'null']
+    EdgeList:
+      type: object
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/Edge'
     WebhookId:
       type: string
       description: |
@@ -7828,9 +8680,16 @@ components:
           description: Number of keys that were revoked with it.
         finished:
           type: boolean
-          description: Whether no file of any node contains the data any more.
+          description: Whether no file of any node contains the data any more, apart from `absentEdges` and `removedNodes`.
         nodes:
           type: array
+          items:
+            $ref: '#/components/schemas/ErasureNode'
+        absentEdges:
+          type: array
+          description: |
+            The edges among `nodes` that are stopped or out of reach, and have not confirmed that they deleted the
+            data. `finished` doesn't wait for them. Start them, or wipe their disks.
           items:
             $ref: '#/components/schemas/ErasureNode'
         removedNodes:
@@ -8065,6 +8924,7 @@ components:
             - `no_leader`: enough voters can be reached, but there is no leader yet
             - `leader_unreachable`: another node leads, but can't be reached
             - `not_a_member`: it was removed from the cluster
+            - `too_slow`: it has kept a change waiting, or its link to the leader is too slow
             - `catching_up`: it is catching up with the leader
 
             The log uses the same codes.
@@ -8117,6 +8977,8 @@ components:
                  idempotency_mismatch, too_many_items, too_many_keys, expiry_before_start, events_too_large,
                  node_not_found, last_voting_node, voters_missing, too_many_nodes, node_was_removed,
                  node_too_old, upgrade_unfinished, owner_has_keys, disk_low, webhook_not_found,
+                 edge_group_not_found, edge_group_name_taken, edge_group_has_system, too_many_edge_groups,
+                 too_many_edges, edge_not_found, edge_not_silent, edge_run_ended, edge_refused,
                  too_many_webhooks, unknown_account, is_account, no_quota, too_many_credits, expiry_too_late,
                  exceeds_caller, credential_ended, resource_reserved, is_session, owner_suspended,
                  quota_not_shared]

@@ -14,6 +14,10 @@
 #include "http/audit/access_handler.hpp"
 #include "http/audit/explanation_handler.hpp"
 #include "http/audit/key_proof_handler.hpp"
+#include "http/upstream/edge_list_handlers.hpp"
+#include "http/upstream/group_handlers.hpp"
+#include "http/upstream/rehash_handler.hpp"
+#include "http/upstream/usage_handler.hpp"
 
 #include <chrono>
 
@@ -34,6 +38,7 @@ constexpr AccessRule admin_with(std::string_view scope) {
 }
 
 constexpr AccessRule anyone(Who::anyone);
+constexpr AccessRule edge_group(Who::edge);
 constexpr AccessRule verify_keys = admin_with("keys:verify");
 constexpr AccessRule read_keys = admin_with("keys:read");
 constexpr AccessRule write_keys = admin_with("keys:write");
@@ -135,8 +140,29 @@ constexpr Route rows[] = {
     {Method::post, "/v1/ledger/archive:confirm", write_cluster, run<record_archive>,
      BodyRead::usual},
     {Method::post, "/v1/erasures", write_cluster, run<begin_erasure>, BodyRead::usual},
-    {Method::get, "/v1/erasures", write_cluster, run<list_erasures>},
-    {Method::get, "/v1/erasures/{}", write_cluster, run<show_erasure>},
+    {Method::get, "/v1/erasures", write_cluster, run<list_erasures>, BodyRead::nothing,
+     leaders_view},
+    {Method::get, "/v1/erasures/{}", write_cluster, run<show_erasure>, BodyRead::nothing,
+     leaders_view},
+
+    // The ledger asks for more scopes if a change lets a group's token read more.
+    {Method::post, "/v1/edge-groups", write_cluster, run<create_edge_group>, BodyRead::usual},
+    {Method::get, "/v1/edge-groups", read_cluster, run<list_edge_groups>},
+    {Method::get, "/v1/edge-groups/{}", read_cluster, run<show_edge_group>},
+    {Method::patch, "/v1/edge-groups/{}", write_cluster, run<change_edge_group>, BodyRead::usual},
+    {Method::delete_, "/v1/edge-groups/{}", write_cluster, run<remove_edge_group>, BodyRead::usual},
+    {Method::post, "/v1/edge-groups/{}:rotate", write_cluster, run<rotate_edge_group>,
+     BodyRead::usual},
+    {Method::get, "/v1/edges", read_cluster, run<list_edges>, BodyRead::nothing, cluster_view},
+    {Method::delete_, "/v1/edges/{}", write_cluster, run<forget_edge>, BodyRead::usual},
+    {Method::get, "/v1/edge/feed", edge_group, run<&FeedHandler::feed>},
+    {Method::post, "/v1/edge/lease", edge_group, run<&LeaseHandler::lease>, BodyRead::from_edge},
+    {Method::post, "/v1/edge/allowance", edge_group, run<&AllowanceHandlers::allowance>,
+     BodyRead::from_edge},
+    {Method::post, "/v1/edge/check", edge_group, run<&AllowanceHandlers::check>,
+     BodyRead::from_edge},
+    {Method::post, "/v1/edge/usage", edge_group, run<record_edge_usage>, BodyRead::from_edge},
+    {Method::post, "/v1/edge/rehash", edge_group, run<rehash_for_edge>, BodyRead::from_edge},
 
     {Method::post, "/v1/webhooks", write_webhooks, run<&WebhookHandlers::create>, BodyRead::usual},
     {Method::get, "/v1/webhooks", read_events, run<&WebhookHandlers::list>, BodyRead::nothing,

@@ -14,8 +14,8 @@
 
 namespace keyledger { inline namespace http {
 
-// How much of a body a route reads. The last two are read from callers without a key.
-enum class BodyRead : std::uint8_t { nothing, usual, import, token_form, signed_report };
+// How much of a body a route reads. The last three are read from callers without a key.
+enum class BodyRead : std::uint8_t { nothing, usual, import, token_form, signed_report, from_edge };
 
 // Which node of a cluster answers a route.
 struct Dispatch {

@@ -91,11 +91,14 @@ add_library(ledger STATIC
     decide/key_change.cpp
     decide/shared_limits.cpp
     rules/command.cpp
+    rules/edges.cpp
     decide/decide.cpp
+    decide/decide_edges.cpp
     decide/decide_erasures.cpp
     decide/decide_keys.cpp
     decide/decide_nodes.cpp
     decide/decide_quotas.cpp
+    decide/decide_reports.cpp
     decide/key_lifetime.cpp
     decide/spending.cpp
     decide/decide_retention.cpp
@@ -108,6 +111,7 @@ add_library(ledger STATIC
     rules/erasure.cpp
     rules/event.cpp
     rules/evolve.cpp
+    rules/feed_heads.cpp
     values/identifiers.cpp
     rules/judge.cpp
     rules/key_fields.cpp

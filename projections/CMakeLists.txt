@@ -8,8 +8,10 @@ add_library(projections STATIC
     replay/derived_check.cpp
     history/explanation.cpp
     export/cloud_event.cpp
+    export/edge_json.cpp
     integrity/chains.cpp
     integrity/erasures.cpp
+    integrity/feed_check.cpp
     export/envelope_json.cpp
     export/event_json.cpp
     export/exported_event.cpp
@@ -17,6 +19,8 @@ add_library(projections STATIC
     export/ocsf_event.cpp
     export/value_json.cpp
     tables/grants.cpp
+    tables/edge_table.cpp
+    tables/feed_record.cpp
     history/forged_keys.cpp
     history/history.cpp
     history/pinned_uses.cpp
@@ -45,12 +49,14 @@ add_library(projections STATIC
     tables/record_codec.cpp
     replay/replay.cpp
     integrity/removals.cpp
+    integrity/report_check.cpp
     integrity/running_check.cpp
     integrity/seal_check.cpp
     tables/secret_uses.cpp
     history/secret_use_search.cpp
     history/use_groups.cpp
     replay/snapshot.cpp
+    replay/snapshot_edges.cpp
     replay/snapshot_rows.cpp
     replay/snapshot_scrubber.cpp
     integrity/stream_heads.cpp

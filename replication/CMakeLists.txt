@@ -26,6 +26,21 @@ add_library(net_base STATIC
     net/tls_identity.cpp)
 target_link_libraries(net_base PUBLIC project_options boost_net PRIVATE ledger spdlog::spdlog)
 
+# The messages between light edges and voters: apart from `replication`, so that fuzzers see them.
+add_library(edge_protocol STATIC
+    edges/allowance_messages.cpp
+    edges/edge_clock.cpp
+    edges/feed_messages.cpp
+    edges/feed_reader.cpp
+    edges/feed_search.cpp
+    edges/feed_snapshot.cpp
+    edges/lease_messages.cpp
+    edges/rate_pools.cpp
+    edges/rate_shares.cpp
+    edges/upstream_keys.cpp
+    edges/usage_report.cpp)
+target_link_libraries(edge_protocol PUBLIC projections)
+
 # Links between the nodes of a cluster: what they say as bytes, without a socket, and the links.
 add_library(peer_format STATIC net/peer_frame.cpp net/peer_hello.cpp)
 target_link_libraries(peer_format PUBLIC ledger)
@@ -81,10 +96,14 @@ add_library(replication STATIC
     cluster/passed_command.cpp
     cluster/peer_events.cpp
     sequencer/read_batcher.cpp
+    cluster/round_trips.cpp
     cluster/stale_reason.cpp
     cluster/stopped_node.cpp
     disk/ledger_disk.cpp
+    edges/edge_lease.cpp
     leases/boot_clock.cpp
+    leases/edge_books.cpp
+    leases/edge_lease_keeper.cpp
     leases/held_lease.cpp
     leases/lease_book.cpp
     leases/lease_keeper.cpp
@@ -111,5 +130,5 @@ compile_alone(sequencer/sequencer.cpp)
 set_source_files_properties(sequencer/sequencer.cpp PROPERTIES
     COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 target_link_libraries(replication
-    PUBLIC projections boost_net peer_net
+    PUBLIC projections boost_net edge_protocol peer_net
     PRIVATE entry_schema raft_engine spdlog::spdlog)

@@ -59,6 +59,7 @@ if(KEYLEDGER_TESTS)
         ledger/base/crc_test.cpp
         ledger/rules/restrictions_test.cpp
         ledger/decide/decide_administrators_test.cpp
+        ledger/decide/decide_edges_test.cpp
         ledger/decide/decide_erasures_test.cpp
         ledger/decide/decide_import_test.cpp
         ledger/decide/decide_keys_test.cpp
@@ -360,6 +361,8 @@ if(KEYLEDGER_TESTS)
 
     add_executable(lease_tests
         replication/cluster/check_clock_test.cpp
+        replication/leases/edge_lease_test.cpp
+        replication/simulation/light_fleet.cpp
         replication/cluster/clock_watch_test.cpp
         replication/cluster/leader_questions_test.cpp
         replication/leases/lease_book_test.cpp
@@ -395,6 +398,7 @@ if(KEYLEDGER_TESTS)
         replication/cluster/going_alone_test.cpp
         replication/retention/quarter_test.cpp
         replication/leases/quota_purses_test.cpp
+        replication/edges/rate_shares_test.cpp
         replication/raft/raft_commit_log_test.cpp
         replication/raft/raft_tail_test.cpp
         replication/raft/replica_of_two_test.cpp
@@ -466,11 +470,13 @@ if(KEYLEDGER_FUZZERS)
 
     add_fuzzer(fuzz_backup ledger)
     add_fuzzer(fuzz_bodies http_documents http_leaks http_notices)
+    add_fuzzer(fuzz_feed edge_protocol)
+    add_fuzzer(fuzz_usage_report edge_protocol)
     add_fuzzer(fuzz_event_codec ledger)
     add_fuzzer(fuzz_import tools_import)
     add_fuzzer(fuzz_notes ledger)
     add_fuzzer(fuzz_peer_frame peer_format)
-    add_fuzzer(fuzz_passed_request http_passed)
+    add_fuzzer(fuzz_passed_request http_passed edge_protocol)
     add_fuzzer(fuzz_proof_text tools_base)
     add_fuzzer(fuzz_request_reader http_messages)
     add_fuzzer(fuzz_text ledger)

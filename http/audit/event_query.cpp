@@ -155,7 +155,7 @@ bool EventSearch::is_asked_actor(const Actor& actor) const {
     if (actor.id == *filter_.actor) return true;
     const auto [known, is_new] = is_asked_actor_.try_emplace(actor.id);
     if (!is_new) return known->second;
-    const StoredKeys records(door_.tables(), door_.history());
+    const StoredKeys records(door_.tables(), &door_.history());
     const KeyState* key = records.key(actor.id);
     while (key && key->id != *filter_.actor && is_sign_in(*key)) key = creator_of(records, *key);
     known->second = key && key->id == *filter_.actor;
@@ -192,8 +192,8 @@ std::uint64_t EventSearch::whole_from() const {
     const auto is_asked = [this](const EventBody& body) {
         return asks_for_type(filter_, type_name(body));
     };
-    const bool has_uses =
-        is_asked(KeysUsed{}) || is_asked(QuotaLeased{}) || is_asked(QuotaReturned{});
+    const bool has_uses = is_asked(KeysUsed{}) || is_asked(QuotaLeased{}) ||
+                          is_asked(QuotaReturned{}) || is_asked(UsageReported{});
     std::uint64_t whole_from = 0;
     if (has_uses && !filter_.actor && filter_.format.checks != ShownChecks::none)
         whole_from = retention->removal(Details::uses).until;

@@ -68,6 +68,25 @@ std::string_view english(Refusal refusal) {
                    "afterwards. Use \"keys\": \"revoke\" or \"keep\". Number of keys: {0}";
         case Refusal::webhook_not_found:
             return "No such webhook.";
+        case Refusal::edge_group_not_found:
+            return "No such edge group.";
+        case Refusal::edge_group_name_taken:
+            return "There is already an edge group named {0}.";
+        case Refusal::edge_group_has_system:
+            return "An edge group can't have the workspace `system`. Its edges always get the "
+                   "admin keys whose only scope is keys:verify.";
+        case Refusal::too_many_edge_groups:
+            return "There can be at most {0} edge groups. Remove one first.";
+        case Refusal::too_many_edges:
+            return "At most {0} light edges can run at once. Stop some, or forget silent ones.";
+        case Refusal::edge_not_found:
+            return "No such light edge is running.";
+        case Refusal::edge_not_silent:
+            return "This edge is still in contact. Stop its process instead.";
+        case Refusal::edge_run_ended:
+            return "This run of the edge has ended. The edge must start a new one.";
+        case Refusal::edge_refused:
+            return "The edge's message is invalid or exceeds its group, or its ID is taken.";
         case Refusal::too_many_webhooks:
             return "There can be at most {0} webhooks. Remove one first.";
         case Refusal::unknown_account:

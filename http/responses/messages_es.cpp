@@ -71,6 +71,26 @@ std::string_view spanish(Refusal refusal) {
                    "de claves: {0}";
         case Refusal::webhook_not_found:
             return "No existe ese webhook.";
+        case Refusal::edge_group_not_found:
+            return "No existe ese grupo de nodos ligeros.";
+        case Refusal::edge_group_name_taken:
+            return "Ya existe un grupo de nodos ligeros llamado {0}.";
+        case Refusal::edge_group_has_system:
+            return "Un grupo no puede tener el espacio de trabajo `system`. Sus nodos siempre "
+                   "reciben las claves que solo tienen keys:verify.";
+        case Refusal::too_many_edge_groups:
+            return "Puede haber {0} grupos como máximo. Elimine uno primero.";
+        case Refusal::too_many_edges:
+            return "Puede haber {0} nodos ligeros en marcha como máximo. Detenga algunos, o "
+                   "descarte los que no responden.";
+        case Refusal::edge_not_found:
+            return "Ese nodo ligero no está en marcha.";
+        case Refusal::edge_not_silent:
+            return "Este nodo sigue en contacto. Detenga su proceso.";
+        case Refusal::edge_run_ended:
+            return "Esta ejecución del nodo ha terminado. Debe iniciar otra.";
+        case Refusal::edge_refused:
+            return "El mensaje del nodo no es válido o excede su grupo, o su ID está en uso.";
         case Refusal::too_many_webhooks:
             return "Puede haber {0} webhooks como máximo. Elimine uno primero.";
         case Refusal::unknown_account:

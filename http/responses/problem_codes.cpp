@@ -141,6 +141,8 @@ ApiError error_of(Refusal refusal) {
         case Refusal::workspace_not_found:
         case Refusal::key_not_found:
         case Refusal::node_not_found:
+        case Refusal::edge_group_not_found:
+        case Refusal::edge_not_found:
         case Refusal::webhook_not_found:
             return ApiError::not_found;
         case Refusal::slug_taken:
@@ -157,6 +159,12 @@ ApiError error_of(Refusal refusal) {
         case Refusal::node_was_removed:
         case Refusal::node_too_old:
         case Refusal::upgrade_unfinished:
+        case Refusal::edge_group_name_taken:
+        case Refusal::too_many_edge_groups:
+        case Refusal::too_many_edges:
+        case Refusal::edge_not_silent:
+        case Refusal::edge_run_ended:
+        case Refusal::edge_refused:
         case Refusal::too_many_webhooks:
         case Refusal::owner_has_keys:
         case Refusal::is_account:
@@ -172,6 +180,7 @@ ApiError error_of(Refusal refusal) {
         case Refusal::too_many_items:
         case Refusal::expiry_before_start:
         case Refusal::expiry_too_late:
+        case Refusal::edge_group_has_system:
         case Refusal::unknown_account:
             return ApiError::invalid_request;
         case Refusal::credential_ended:
@@ -279,6 +288,24 @@ std::string_view to_text(Refusal refusal) {
             return "webhook_not_found";
         case Refusal::too_many_webhooks:
             return "too_many_webhooks";
+        case Refusal::edge_group_not_found:
+            return "edge_group_not_found";
+        case Refusal::edge_group_name_taken:
+            return "edge_group_name_taken";
+        case Refusal::edge_group_has_system:
+            return "edge_group_has_system";
+        case Refusal::too_many_edge_groups:
+            return "too_many_edge_groups";
+        case Refusal::too_many_edges:
+            return "too_many_edges";
+        case Refusal::edge_not_found:
+            return "edge_not_found";
+        case Refusal::edge_not_silent:
+            return "edge_not_silent";
+        case Refusal::edge_run_ended:
+            return "edge_run_ended";
+        case Refusal::edge_refused:
+            return "edge_refused";
         case Refusal::unknown_account:
             return "unknown_account";
         case Refusal::is_account:

@@ -27,6 +27,7 @@ public:
         anyone,
         token_holder,   // the token in the body is the credential
         github,         // the body must be signed by GitHub
+        edge,           // the token of an edge group, which the handler resolves
         admin,          // an admin key or a console session
         admin_or_link,  // a sign-in link counts too
         session,        // only a console session
@@ -54,7 +55,8 @@ public:
     }
 
     constexpr bool has_caller() const {
-        return who != Who::anyone && who != Who::token_holder && who != Who::github;
+        return who != Who::anyone && who != Who::token_holder && who != Who::github &&
+               who != Who::edge;
     }
     bool needs_caller(const Request& request) const {
         return has_caller() && (!condition || (*condition)(request));

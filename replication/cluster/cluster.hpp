@@ -5,8 +5,10 @@
 #include "replication/cluster/node_report.hpp"
 #include "replication/cluster/stale_reason.hpp"
 #include "replication/commit/unavailable.hpp"
+#include "replication/leases/edge_status.hpp"
 #include "replication/leases/read_lease.hpp"
 #include "replication/raft/raft_types.hpp"
+#include "replication/raft/time_histogram.hpp"
 
 #include <boost/asio/awaitable.hpp>
 
@@ -87,23 +89,14 @@ enum class [[nodiscard]] Transferred : std::uint8_t{
     clock_off,     // of the other one: it may not lead
 };
 
-// Any thread; coroutines resume on the caller's executor, and take no longer than their deadlines.
-class Cluster {
-public:
-    virtual ~Cluster() = default;
+using EverywhereTimes = TimeHistogram<1'000, 10'000, 50'000, 100'000, 200'000, 300'000, 500'000,
+                                      1'000'000, 2'500'000, 10'000'000>;
 
+// Any thread; coroutines resume on the caller's executor, and take no longer than their deadlines.
+class Cluster : public ReadLeaseHolder {
+public:
     // This node decides. What it says may be over a moment later.
     virtual bool leads() const = 0;
-    // The read lease by which this node answers checks. Taken before a look-up; after the look-up
-    // `is_current` says whether the lease still holds, so that what was seen is new enough. In this
-    // order, again for each look-up (read_lease.hpp says why).
-    virtual ReadLease read_lease() const = 0;
-    virtual bool is_current(ReadLease lease) const = 0;
-    // How old what was seen under an expired lease may be: all that was committed before that was
-    // seen. Nothing if that can't be told, since this node had no lease since its start.
-    virtual std::optional<Duration> age(ReadLease lease) const = 0;
-    // Whether this node would answer a check now, as /readyz says it.
-    bool is_current() const { return is_current(read_lease()); }
     virtual ClusterStatus status() const = 0;
 
     // Hands `request` to the node that leads, and its answer back. Where none is known it waits for
@@ -123,7 +116,16 @@ public:
         std::vector<NodeId> not_reached;
         Duration left{0};  // where it is not in time: how long these may go on
     };
-    virtual boost::asio::awaitable<Everywhere> known_everywhere(Duration deadline) = 0;
+    // Light edges count too: those that hold the workspace, or all of them if it is empty.
+    virtual boost::asio::awaitable<Everywhere> known_everywhere(Duration deadline,
+                                                                std::string_view workspace) = 0;
+    virtual const EverywhereTimes& everywhere_times() const = 0;
+
+    // Answers a light edge's request about its lease. Only a leader with a majority has an answer.
+    virtual boost::asio::awaitable<std::optional<EdgeAnswer>> hear_edge(EdgeRunId run,
+                                                                        EdgeAsk ask) = 0;
+    // Empty unless this node leads.
+    virtual EdgeStatuses edge_statuses() const = 0;
 
     // Hands leadership to a voter that is caught up; without a name, to the one that is most so.
     virtual boost::asio::awaitable<Transferred> transfer(NodeId to, Duration deadline) = 0;

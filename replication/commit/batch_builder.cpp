@@ -121,7 +121,9 @@ void BatchBuilder::seal(const Submission& submission, std::span<Draft> drafts, T
     BufferedRandom buffered(random_);
     Random& random = drafts.size() >= buffered_events_min ? buffered : random_;
     for (std::size_t i = 0; i < drafts.size(); ++i) {
-        if (std::holds_alternative<RecordUses>(submission.command)) give_way();
+        if (std::holds_alternative<RecordUses>(submission.command) ||
+            std::holds_alternative<RecordEdgeUses>(submission.command))
+            give_way();
         Event event;
         fill(event, submission, std::move(drafts[i]), i, drafts.size(), now);
         event.envelope.id = mint_uuid7(now, random);

@@ -37,13 +37,21 @@ constexpr std::size_t events_freed_early = 1000;
 // Refused while a disk is nearly full, to leave the room to changes of keys. Other nodes send their
 // uses again, and clients repeat a check that must be committed before its response.
 bool waits_for_room(const Command& command, DiskLevel level) {
-    if (std::holds_alternative<RecordUses>(command)) return level >= DiskLevel::critical;
+    if (std::holds_alternative<RecordUses>(command) ||
+        std::holds_alternative<RecordEdgeUses>(command))
+        return level >= DiskLevel::critical;
     return std::holds_alternative<UseKey>(command) && level >= DiskLevel::exhausted;
 }
 
 // A seal from an earlier term of this leader may be older than one that another leader has written
 // since. Verifiers reject a ledger whose seals go backward.
 bool is_overtaken(const Command& command, const Tables& tables) {
+    if (const auto* feeds = std::get_if<SealFeeds>(&command)) {
+        return std::ranges::any_of(feeds->sealed.heads, [&](const SealedFeed& stated) {
+            const std::optional<GroupFeed> feed = tables.feed(stated.group);
+            return !feed || stated.head.seq <= feed->sealed_head;
+        });
+    }
     const auto* seal = std::get_if<SealStreamHeads>(&command);
     return seal != nullptr && seal->heads.at_seq < tables.sealed_at();
 }

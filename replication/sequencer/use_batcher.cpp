@@ -95,6 +95,7 @@ struct UseBatcher::Shard {
     std::atomic_flag busy;
     Counted now;    // guarded by it
     Counted taken;  // of `take` alone, which gives it back empty
+    std::uint64_t checks = 0;  // guarded by `busy`
 
     void lock() {
         while (busy.test_and_set(std::memory_order_acquire)) std::this_thread::yield();
@@ -114,6 +115,7 @@ void UseBatcher::count(std::size_t thread, const CountedUse& use) {
     std::string_view resource = allowed ? use.resource : std::string_view{};
     Shard& shard = *shards_[thread];
     shard.lock();
+    shard.checks += 1;
     Counted& counted = shard.now;
     if (detail_ == UsageDetail::each && counted.each.size() < use_rows_per_thread_max) {
         UseRow& row = counted.each.emplace_back();
@@ -149,6 +151,16 @@ std::size_t UseBatcher::rows_waiting() const {
         shard->unlock();
     }
     return rows;
+}
+
+std::uint64_t UseBatcher::checks_counted() const {
+    std::uint64_t checks = 0;
+    for (const auto& shard : shards_) {
+        shard->lock();
+        checks += shard->checks;
+        shard->unlock();
+    }
+    return checks;
 }
 
 std::vector<UseRow> UseBatcher::take() {

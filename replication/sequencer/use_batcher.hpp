@@ -47,6 +47,8 @@ public:
 
     // How many rows the threads hold, before `take` folds them. Any thread.
     std::size_t rows_waiting() const;
+    // How often `count` was called. Any thread.
+    std::uint64_t checks_counted() const;
 
     UsageDetail detail() const { return detail_; }
 

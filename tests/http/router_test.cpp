@@ -137,8 +137,12 @@ TEST_CASE("a row can't leave out its access rule or its handler") {
 
 TEST_CASE("only these routes can be called without a key or a session") {
     std::string open;
-    for (const Route& row : all_routes())
+    for (const Route& row : all_routes()) {
+        const bool is_for_edges = row.access.who == AccessRule::Who::edge;
+        CHECK(is_for_edges == row.pattern.starts_with("/v1/edge/"));
+        if (is_for_edges) continue;
         if (!row.access.has_caller() || row.access.condition) open.append(row.pattern).append(" ");
+    }
     CHECK(open ==
           "/v1/leaks/github /v1/revoke /v1/ledger/checkpoint /v1/ledger/key /v1/ledger/policy "
           "/v1/ledger/proofs/inclusion /v1/ledger/proofs/consistency /checkpoint /tile/{*} /livez "

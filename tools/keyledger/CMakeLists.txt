@@ -111,8 +111,11 @@ add_library(tools_server STATIC
     server/dev_ledger.cpp
     server/join.cpp
     server/newest_backup.cpp
+    server/running_edge.cpp
     server/running_node.cpp
     server/serve.cpp
+    server/serve_edge.cpp
+    server/serve_process.cpp
     server/serve_settings.cpp
     server/served_directory.cpp
     server/served_ledger.cpp
@@ -174,6 +177,8 @@ add_library(tools_commands STATIC
     commands/cluster.cpp
     commands/cluster_view.cpp
     commands/console_link.cpp
+    commands/deletion.cpp
+    commands/edges.cpp
     commands/erasures.cpp
     commands/event_detail.cpp
     commands/event_delivery.cpp
@@ -196,6 +201,7 @@ add_library(tools_commands STATIC
     doctor/doctor_certificates.cpp
     doctor/doctor_checks.cpp
     doctor/doctor_cluster.cpp
+    doctor/doctor_edges.cpp
     doctor/doctor_forgeries.cpp
     doctor/doctor_ledger.cpp
     doctor/doctor_log_files.cpp
@@ -218,6 +224,7 @@ add_library(tools_commands STATIC
     program/client_commands.cpp
     program/cluster_commands.cpp
     program/commands_table.cpp
+    program/edge_commands.cpp
     program/erasure_commands.cpp
     program/key_commands.cpp
     program/limit_commands.cpp

@@ -136,6 +136,8 @@ public:
 private:
     const CallerTrust trust_;
     const PortalSessions portals_;
+    NodeCommitter committer_{sequencer};
+    NodeRehasher rehasher_{sequencer};
     const Authenticator authenticator_;
     OldHashes old_hashes_;
     DataPlane data_;

@@ -15,7 +15,7 @@ const CLIENT_SCHEMAS = [
 const CONSOLE_SCHEMAS = [
   "AccessItem", "Cluster", "Erasure", "Event", "Explanation", "FoundTokens", "KeyAndToken",
   "KeyUsage", "Problem", "Retention", "RevokedKeys", "Session", "WebhookAndSecret", "Workspace",
-  "WorkspaceUsage",
+  "WorkspaceUsage", "Edge", "EdgeGroup",
 ];
 const NOTICE = "// Generated from http/openapi.yaml, which describes each field. Do not edit.";
 const COLUMNS = 100;

@@ -364,11 +364,14 @@ ExitCode Api::walk_pages(const std::string& path, const Parameters& parameters,
 }
 
 ExitCode Api::list(const std::string& path, const Parameters& parameters,
-                   std::span<const Column> columns) {
+                   std::span<const Column> columns, const TakeItem& seen) {
     const std::optional<std::uint64_t> limit = limit_of(line_);
     if (!limit) return fail("--limit: must be a whole number, at least 1", ExitCode::usage);
     ListPrinter printer(list_format(), columns);
-    const TakeItem add = [&](const JsonValue& item) { printer.add(item); };
+    const TakeItem add = [&](const JsonValue& item) {
+        printer.add(item);
+        if (seen) seen(item);
+    };
     const auto page_at = [&](const std::string& cursor, std::uint64_t wanted) {
         return call("GET", path + query_text(with_page(parameters, wanted, cursor)));
     };

@@ -98,9 +98,9 @@ public:
     // Before which event the last list lacks details that the retention rule has removed; 0: none.
     std::uint64_t details_from() const { return details_from_; }
 
-    // Shows the items of all pages, or as many as --limit says.
+    // Shows the items of all pages, or as many as --limit says. `seen` gets each of them too.
     ExitCode list(const std::string& path, const Parameters& parameters,
-                  std::span<const Column> columns);
+                  std::span<const Column> columns, const TakeItem& seen = {});
 
     // Says what went wrong on standard error, and what the program ends with. Where `names` says
     // nothing else, a fault of what a flag gave is named by the flag.

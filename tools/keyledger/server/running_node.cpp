@@ -7,7 +7,6 @@
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/base/version.hpp"
 #include "ledger/log/checkpoint_file.hpp"
-#include "ledger/values/secret.hpp"  // wipe
 #include "projections/history/past_erasures.hpp"
 #include "replication/cluster/cosigning.hpp"
 #include "replication/commit/closed_commit_log.hpp"
@@ -17,6 +16,7 @@
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/profiles/profile.hpp"
 #include "tools/keyledger/server/join.hpp"
+#include "tools/keyledger/server/serve_process.hpp"
 #include "tools/keyledger/server/serve_settings.hpp"
 #include "tools/keyledger/server/served_directory.hpp"
 #include "tools/keyledger/server/unsaid_file.hpp"
@@ -48,6 +48,8 @@ MemberSettings member_settings(const Settings& settings, const EventLog& log) {
                    .edge = is_edge(log)};
     member.format_max = static_cast<std::uint32_t>(settings.format_max);
     member.lease.election_timeout = settings.cluster.election_timeout;
+    member.lease.slow_after = settings.edges.slow_after;
+    member.forget_edges_after = settings.edges.forget_after;
     if (!settings.cluster.peer_listen.empty())
         member.peers = peer_settings(settings, node, member.cluster_id);
     for (const std::string& at : settings.cluster.peer_at) {
@@ -137,13 +139,13 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
               });
           },
           [this] { return mark_of_backup_copy(backup_copy_path(settings_.data)); }, end_for_fault_),
-      checker_(tables, history_, uses_, sequencer_.purses(),
+      checker_(tables, &history_, uses_, sequencer_.purses(),
                member_ ? member_->check_clock() : system_clock(), threads_),
       trust_({settings.trusted_networks, settings.trusted_proxies}),
       portals_(checker_, keys_),
-      authenticator_(checker_, trust_, sequencer_, portals_),
-      old_hashes_(tables, sequencer_),
-      data_(checker_, trust_, authenticator_, sequencer_, old_hashes_, threads_),
+      authenticator_(checker_, trust_, committer_, portals_),
+      old_hashes_(tables, rehasher_),
+      data_(checker_, trust_, authenticator_, committer_, old_hashes_, threads_),
       newest_backup_(settings.data),
       door_(tables, history_, sequencer_, authenticator_, checker_, system_random(),
             history_thread_, old_hashes_),
@@ -178,20 +180,9 @@ RunningNode::~RunningNode() {
     disk_.stop();
 }
 
-std::string RunningNode::read_peppers() {
-    if (const std::string& path = settings_.import_pepper_file; !path.empty()) {
-        FileText file = read_file(path, token_file_bytes_max);
-        auto parsed = file.problem.empty() ? parse_peppers(file.text) : file.problem;
-        wipe(file.text);
-        if (const auto* problem = std::get_if<std::string>(&parsed))
-            return "can't use import.pepper_file " + path + ": " + *problem;
-        old_hashes_.peppers = std::get<std::vector<Pepper>>(std::move(parsed));
-    }
-    return {};
-}
-
 std::string RunningNode::begin(const std::vector<std::uint16_t>& ports) {
-    if (std::string problem = read_peppers(); !problem.empty()) return problem;
+    if (std::string problem = read_pepper_file(settings_, old_hashes_.peppers); !problem.empty())
+        return problem;
     watch_disk();
     if (!member_) {
         application_.set_quarantine(ledger_.quarantine);
@@ -380,8 +371,10 @@ void RunningNode::end() {
     signal_.stop();
     if (peer_door_) peer_door_->stop(passed_deadline);
     server_->stop();
+    if (member_) member_->return_lease();
     history_thread_.stop();
     backup_thread_.stop();
+    application_.stop_feeds();
     index_builder_.reset();
     if (member_) retention_.stop();
     if (member_) sealer_.stop();

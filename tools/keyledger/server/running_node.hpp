@@ -85,7 +85,6 @@ private:
     std::optional<Timestamp> oldest_details() const;
     BackupSources backups(ServedLedger& ledger);
     std::string open_cosigner();
-    std::string read_peppers();
     void say_who_this_is();
     void ask_for_root_key(const WantedRootKey& wanted);
     std::string log_key_for(const MemberNode& node) const;
@@ -116,6 +115,8 @@ private:
     const Checker checker_;
     const CallerTrust trust_;
     const PortalSessions portals_;
+    NodeCommitter committer_{sequencer_};
+    NodeRehasher rehasher_{sequencer_};
     const Authenticator authenticator_;
     OldHashes old_hashes_;
     DataPlane data_;

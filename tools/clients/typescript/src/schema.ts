@@ -150,9 +150,11 @@ export type Problem = {
     | "too_many_keys" | "expiry_before_start" | "events_too_large" | "node_not_found"
     | "last_voting_node" | "voters_missing" | "too_many_nodes" | "node_was_removed" | "node_too_old"
     | "upgrade_unfinished" | "owner_has_keys" | "disk_low" | "webhook_not_found"
-    | "too_many_webhooks" | "unknown_account" | "is_account" | "no_quota" | "too_many_credits"
-    | "expiry_too_late" | "exceeds_caller" | "credential_ended" | "resource_reserved" | "is_session"
-    | "owner_suspended" | "quota_not_shared";
+    | "edge_group_not_found" | "edge_group_name_taken" | "edge_group_has_system"
+    | "too_many_edge_groups" | "too_many_edges" | "edge_not_found" | "edge_not_silent"
+    | "edge_run_ended" | "edge_refused" | "too_many_webhooks" | "unknown_account" | "is_account"
+    | "no_quota" | "too_many_credits" | "expiry_too_late" | "exceeds_caller" | "credential_ended"
+    | "resource_reserved" | "is_session" | "owner_suspended" | "quota_not_shared";
   requestId: string;
   removedBy?: number | null;
   time?: Time;
