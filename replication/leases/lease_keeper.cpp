@@ -24,7 +24,7 @@ void LeaseKeeper::stepped() {
         book_.know(members_, clock_.now());
     }
     follow_role(status);
-    book_.applied(self_, replica_.applied());
+    book_.applied(self_, replica_.applied(), clock_.now());
     held_.applied(replica_.applied());
     ask_if_due(status);
     if (book_.leads()) begin_round();
@@ -43,6 +43,7 @@ void LeaseKeeper::follow_role(const RaftStatus& status) {
 }
 
 void LeaseKeeper::ask_if_due(const RaftStatus& status) {
+    if (held_.is_given_up()) return;
     if (status.leader == no_node || members_.voters == std::vector{self_}) return;
     if (status.leader == asked_ && clock_.now() < held_.next_ask()) return;
     asked_ = status.leader;
@@ -73,13 +74,22 @@ void LeaseKeeper::begin_round() {
     });
 }
 
-void LeaseKeeper::applied(NodeId node, std::uint64_t index) {
-    book_.applied(node, index);
+// Since a message of an older term was sent, the node may have started again and got a lease from
+// another leader.
+void LeaseKeeper::given_back(NodeId node, std::uint64_t term, std::uint64_t nonce) {
+    if (term != replica_.engine().status().term) return;
+    book_.give_back(node, nonce);
     answer();
 }
 
-void LeaseKeeper::when_everywhere(std::function<void(std::vector<NodeId>)> known) {
+void LeaseKeeper::applied(NodeId node, std::uint64_t index) {
+    book_.applied(node, index, clock_.now());
+    answer();
+}
+
+void LeaseKeeper::when_everywhere(std::function<void()> known) {
     const std::uint64_t index = replica_.applied();
+    book_.awaited(clock_.now());
     const Reach reach = book_.reach(index, clock_.now());
     waiting_.push_back({index, reach.at_latest, std::move(known)});
     answer();
@@ -94,8 +104,7 @@ void LeaseKeeper::answer() {
     for (Waiting& one : waiting_)
         (one.index <= everywhere || one.at_latest <= now ? known : rest).push_back(std::move(one));
     waiting_ = std::move(rest);
-    // A node whose lease is over is waited for no more, and may still give stale answers.
-    for (Waiting& one : known) one.known(book_.reach(one.index, now).not_reached);
+    for (Waiting& one : known) one.known();
 }
 
 }}  // namespace keyledger::replication

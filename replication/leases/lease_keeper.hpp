@@ -41,9 +41,15 @@ public:
     void applied(NodeId node, std::uint64_t index);
     void granted(std::uint64_t nonce, std::uint64_t index) { held_.granted(nonce, index); }
 
+    // See HeldLease and LeaseBook. `term` is that in which the node took this one for the leader.
+    std::uint64_t give_up() { return held_.give_up(); }
+    void given_back(NodeId node, std::uint64_t term, std::uint64_t nonce);
+    void measured(NodeId node, Duration trip) { book_.measured(node, trip, clock_.now()); }
+    bool is_slow(NodeId node) const { return book_.is_slow(node); }
+
     // Calls `known` when no node accepts a check any more that does not know all that this one
-    // shows now; with the nodes that have not said so, whose leases are over.
-    void when_everywhere(std::function<void(std::vector<NodeId> not_reached)> known);
+    // shows now.
+    void when_everywhere(std::function<void()> known);
 
     // How far what this node showed at that index has come by now.
     Reach reach(std::uint64_t index) const { return book_.reach(index, clock_.now()); }
@@ -52,7 +58,7 @@ private:
     struct Waiting {
         std::uint64_t index;
         BootTime at_latest;
-        std::function<void(std::vector<NodeId>)> known;
+        std::function<void()> known;
     };
 
     void follow_role(const RaftStatus& status);

@@ -1,6 +1,9 @@
 #include "tests/replication/simulation/lease_life.hpp"
 
+#include "tests/replication/simulation/light_fleet.hpp"
+
 #include <functional>
+#include <optional>
 #include <string_view>
 
 namespace keyledger {
@@ -20,11 +23,16 @@ public:
         };
         repeat(20ms, [this] { check(world_.any_node(), 0ms); });
         repeat(100ms, [this] { world_.change(world_.any_node()); });
+        if (settings.has_light_edges) add_light_edges();
         if (!settings.has_faults) return;
         repeat(100ms, [this] {
             if (!world_.has_leader() || up_to(50ms) == 0ms) world_.elect(world_.any_node());
         });
         repeat(2'000ms, [this] { world_.change_members(world_.any_node()); });
+        repeat(4'000ms, [this] {
+            count("clean restarts");
+            world_.restart(world_.any_node());
+        });
         repeat(3'000ms, [this] {
             count("crashes");
             world_.crash(world_.any_node());
@@ -52,10 +60,19 @@ public:
         life_.elections = world_.elections;
         life_.changes_of_members = world_.changes_of_members;
         life_.longest_wait = world_.longest_wait;
+        if (fleet_) life_.fleet = fleet_->counts();
         return life_;
     }
 
 private:
+    void add_light_edges() {
+        fleet_.emplace(world_, settings_);
+        repeat(100ms, [this] { fleet_->revoke(world_.any_node()); });
+        if (!settings_.has_faults) return;
+        repeat(1'000ms, [this] { count(fleet_->disturb_an_edge()); });
+        repeat(1'000ms, [this] { fleet_->change_a_group(world_.any_node()); });
+    }
+
     void count(std::string_view fault, std::uint64_t times = 1) {
         life_.endured.faults[fault] += times;
     }
@@ -111,6 +128,7 @@ private:
 
     const LeaseWorldSettings settings_;
     LeaseWorld world_;
+    std::optional<LightFleet> fleet_;
     LeaseLife life_;
 };
 

@@ -3,6 +3,7 @@
 
 #include "tests/replication/simulation/endured.hpp"
 #include "tests/replication/simulation/lease_world.hpp"
+#include "tests/replication/simulation/light_fleet.hpp"
 
 #include <cstdint>
 #include <string>
@@ -14,6 +15,7 @@ struct LeaseLife {
     std::uint64_t accepted = 0, refused = 0;  // checks
     std::uint64_t answers = 0, elections = 0, changes_of_members = 0;
     Millis longest_wait{};  // of a change, once it was committed
+    FleetCounts fleet;
     Endured endured;
 };
 

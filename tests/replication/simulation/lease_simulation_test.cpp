@@ -63,6 +63,7 @@ TEST_CASE("each part of the protocol is missed if it is left out") {
          {LeaseMutation::no_allowance_for_clocks, "leases are expected to end without the 1 %"},
          {LeaseMutation::round_before_receipt, "a round counts that began before the receipt"},
          {LeaseMutation::removed_node_forgotten, "a removed node is forgotten at once"},
+         {LeaseMutation::return_covers_later_runs, "a returned lease also covers the next run"},
          {LeaseMutation::said_before_shown, "a node says that it shows what it does not yet"}}));
     constexpr std::uint64_t lives_at_most = 1'000;
     std::uint64_t lives = 0;
@@ -73,6 +74,48 @@ TEST_CASE("each part of the protocol is missed if it is left out") {
     INFO(name);
     CHECK(violation == "a check was accepted that did not know what was answered before");
     std::cout << name << ": noticed after " << lives << " lives\n";
+}
+
+TEST_CASE("a revocation that has returned is in force at every light edge, whatever fails") {
+    const std::uint64_t lives = budget(8U, 150U);
+    FleetCounts all;
+    for (std::uint64_t seed = test_seed(); seed < test_seed() + lives; ++seed) {
+        INFO("KEYLEDGER_TEST_SEED=" << seed);
+        const LeaseLife life = live({.seed = seed, .has_light_edges = true});
+        REQUIRE(life.violation == "");
+        all.revocations += life.fleet.revocations;
+        all.accepted += life.fleet.accepted;
+        all.refused += life.fleet.refused;
+        all.runs += life.fleet.runs;
+    }
+    std::cout << lives << " lives with light edges: " << all.revocations << " revocations, "
+              << all.runs << " runs, " << all.accepted << " checks accepted, " << all.refused
+              << " refused\n";
+    CHECK(all.revocations > 20 * lives);
+    CHECK(all.accepted > 500 * lives);
+    CHECK(all.refused > lives);
+    CHECK(all.runs > 10 * lives);
+}
+
+TEST_CASE("without faults, a revocation takes about one round trip to the farthest light edge") {
+    const LeaseLife life =
+        live({.seed = test_seed(), .has_faults = false, .has_light_edges = true});
+    CHECK(life.violation == "");
+    CHECK(life.fleet.revocations > 50);
+    CHECK(life.fleet.longest_wait <= LightFleet::longest_round_trip * 5 / 4);
+    CHECK(life.fleet.refused < life.fleet.accepted / 20);  // before the first lease
+}
+
+TEST_CASE("each part of the light edges' protocol is missed if it is left out") {
+    const auto mutation =
+        GENERATE(LeaseMutation::edge_leases_not_waited_out, LeaseMutation::edge_lease_without_round,
+                 LeaseMutation::ended_run_forgotten, LeaseMutation::former_workspace_forgotten,
+                 LeaseMutation::returned_while_answering);
+    CAPTURE(mutation);
+    std::string violation;
+    for (std::uint64_t seed = 1; violation.empty() && seed <= 200; ++seed)
+        violation = live({.seed = seed, .mutation = mutation, .has_light_edges = true}).violation;
+    CHECK(violation == "a light edge accepted a key after its revocation had returned");
 }
 
 }  // namespace keyledger

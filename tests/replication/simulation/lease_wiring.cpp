@@ -43,7 +43,7 @@ void LeaseWorld::apply(Node& node, std::uint64_t through) {
     }
     node.applied = through;
     tell_if_alone(node);
-    node.book->applied(node.id, through);
+    node.book->applied(node.id, through, node.clock.now());
     node.held->applied(through);
     say_applied(node, through);
     if (settings_.mutation == LeaseMutation::removed_node_forgotten) {
@@ -52,7 +52,7 @@ void LeaseWorld::apply(Node& node, std::uint64_t through) {
             if (std::ranges::count(members.voters, id) + std::ranges::count(members.learners, id)) {
                 continue;
             }
-            node.book->applied(id, std::numeric_limits<std::uint64_t>::max());
+            node.book->applied(id, std::numeric_limits<std::uint64_t>::max(), node.clock.now());
         }
     }
 }
@@ -62,7 +62,7 @@ void LeaseWorld::say_applied(const Node& node, std::uint64_t index) {
     for (auto& [id, leader] : nodes_) {
         if (leader.leads == 0 || id == node.id) continue;
         send(node, id, [this, from = node.id, index](Node& receiver) {
-            receiver.book->applied(from, index);
+            receiver.book->applied(from, index, receiver.clock.now());
             answer(receiver);
         });
     }
@@ -80,6 +80,21 @@ void LeaseWorld::ask(Node& node) {
     say_applied(node, node.applied);
     send(node, leader,
          [this, from = node.id, nonce](Node& receiver) { take_ask(receiver, from, nonce); });
+}
+
+// The message may arrive after the next run has got a lease, from this leader or another one.
+void LeaseWorld::restart(Node& node) {
+    const std::uint64_t nonce = node.held->give_up();
+    for (const auto& [id, leader] : nodes_) {
+        if (leader.leads == 0 || leader.leads != node.promised || id == node.id) continue;
+        send(node, id, [this, from = node.id, term = node.promised, nonce](Node& receiver) {
+            if (receiver.leads == term) receiver.book->give_back(from, nonce);
+            if (settings_.mutation == LeaseMutation::return_covers_later_runs)
+                receiver.book->applied(from, last_ + 100, receiver.clock.now());
+            answer(receiver);
+        });
+    }
+    crash(node);
 }
 
 void LeaseWorld::take_ask(Node& leader, NodeId from, std::uint64_t nonce) {
@@ -141,6 +156,7 @@ void LeaseWorld::send_grants(const Node& leader, const std::vector<LeaseGrant>& 
 // After this node has applied its own change.
 void LeaseWorld::wait_for(Node& asked, std::uint64_t index) {
     const BootTime now = asked.clock.now();
+    asked.book->awaited(now);
     BootTime at_latest = asked.book->reach(index, now).at_latest;
     if (settings_.mutation == LeaseMutation::old_leader_does_not_wait && asked.leads == 0)
         at_latest = {};

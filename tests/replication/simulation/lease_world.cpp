@@ -51,7 +51,7 @@ void LeaseWorld::start(Node& node) {
     node.book = std::make_unique<LeaseBook>(node.id, LeaseSettings{});
     node.held = std::make_unique<HeldLease>(node.clock, nonces_, LeaseSettings{});
     node.book->know(members_at(node.applied), node.clock.now());
-    node.book->applied(node.id, node.applied);
+    node.book->applied(node.id, node.applied, node.clock.now());
     node.held->applied(node.applied);
     run_regularly(node);
 }

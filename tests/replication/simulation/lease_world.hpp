@@ -31,12 +31,20 @@ enum class LeaseMutation : std::uint8_t {
     round_before_receipt,
     removed_node_forgotten,
     said_before_shown,
+    return_covers_later_runs,
+    // These concern only light edges.
+    edge_leases_not_waited_out,
+    edge_lease_without_round,
+    ended_run_forgotten,
+    former_workspace_forgotten,
+    returned_while_answering,
 };
 
 struct LeaseWorldSettings {
     std::uint64_t seed = 1;
     LeaseMutation mutation = LeaseMutation::none;
     bool has_faults = true;
+    bool has_light_edges = false;
 };
 
 class LeaseWorld {
@@ -85,12 +93,19 @@ public:
 
     // Somebody who leads in the newest term can be reached.
     bool has_leader() const;
+    bool may_decide(const Node& node) const;
+    // Whether a majority confirms at this moment that the node leads.
+    bool is_confirmed(const Node& node) {
+        return may_decide(node) && !followers_of(node, node.leads).empty();
+    }
 
     // Each of these may come to nothing.
     void elect(Node& node);
     void change(Node& leader);
     void change_members(Node& leader);
     void crash(Node& node);
+    // Stops cleanly, which returns the lease, and starts again.
+    void restart(Node& node);
 
     std::uint64_t answered = 0;  // each change up to this one was said to be known everywhere
     std::function<void()> when_answered = [] {};
@@ -100,7 +115,6 @@ public:
 
 private:
     bool runs(const Node& node) const { return node.stopped_until <= time_.now(); }
-    bool may_decide(const Node& node) const;
     const Members& members_at(std::uint64_t index) const;
     std::vector<Node*> followers_of(const Node& leader, std::uint64_t term);
     bool commit(Node& leader, const std::optional<Members>& members);

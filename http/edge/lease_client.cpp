@@ -1,0 +1,254 @@
+#include "http/edge/lease_client.hpp"
+
+#include "ledger/base/version.hpp"
+#include "ledger/rules/ledger_format.hpp"
+#include "replication/net/ledger_coroutines.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+namespace {
+
+// Long enough for a TLS handshake and a request over a slow link.
+constexpr std::chrono::seconds lease_call_deadline{5};
+constexpr std::chrono::seconds lease_return_deadline{2};
+constexpr int lease_return_attempts = 2;
+constexpr int extra_calls_per_round_trip = 4;
+constexpr std::chrono::milliseconds extra_calls_apart_min{10};
+constexpr std::size_t round_trips_kept = 3;
+constexpr std::chrono::seconds edge_clock_off_from{2};
+
+HttpCall lease_call(const LeaseRequest& request) {
+    return {.method = "POST",
+            .target = "/v1/edge/lease",
+            .headers = {{"Content-Type", "application/octet-stream"}},
+            .body = encode_lease_request(request),
+            .may_repeat = true};
+}
+
+}  // namespace
+
+LeaseClient::LeaseClient(Upstream& upstream, const EdgeIdentity& identity, EdgeClock& clock,
+                         spdlog::logger& logger, LeaseHooks hooks)
+    : upstream_(upstream),
+      identity_(identity),
+      clock_(clock),
+      logger_(logger),
+      hooks_(std::move(hooks)),
+      lease_(system_boot_clock(), system_random(), hooks_.is_foreign) {}
+
+void LeaseClient::reached(const FeedHead& head) {
+    lease_.reached(head);
+    tell_news();
+}
+
+void LeaseClient::start(const EdgeGroupId& group) {
+    group_ = group;
+    spawn(run());
+}
+
+boost::asio::awaitable<void> LeaseClient::stop(bool reported_all) {
+    has_ended_ = true;
+    lease_.give_up();
+    for (Call& call : calls_) call.cancel.cancel();
+    tell_news();
+    while (tasks_ > 0) co_await wait_for_news(Steady::time_point::max());
+    if (!std::exchange(group_, std::nullopt)) co_return;
+    const HttpCall call =
+        lease_call(request_for(reported_all ? LeaseStep::stop : LeaseStep::abandon));
+    HttpAnswer answer;
+    for (int attempt = 0; attempt < lease_return_attempts; ++attempt) {
+        auto calling = upstream_.call(call, lease_return_deadline);
+        answer = co_await std::move(calling);
+        if (answer.status == 204) co_return;
+    }
+    logger_.warn("lease_not_returned what=\"{}\"", upstream_problem(answer));
+}
+
+boost::asio::awaitable<bool> LeaseClient::catch_up(Duration deadline) {
+    const Steady::time_point end = Steady::now() + deadline;
+    const std::uint64_t ask = lease_.asks() + 1;
+    if (std::exchange(wanted_ask_, ask) != ask) tell_news();
+    ++tasks_;
+    while (!has_ended_ && lease_.caught_up_with() < ask && Steady::now() < end)
+        co_await wait_for_news(end);
+    if (--tasks_ == 0) tell_news();
+    co_return lease_.caught_up_with() >= ask;
+}
+
+void LeaseClient::spawn(boost::asio::awaitable<void> task) {
+    ++tasks_;
+    boost::asio::co_spawn(upstream_.executor(), std::move(task),
+                          [this](const std::exception_ptr& thrown) {
+                              rethrow(thrown);
+                              --tasks_;
+                              tell_news();
+                          });
+}
+
+boost::asio::awaitable<void> LeaseClient::wait_for_news(Steady::time_point until) {
+    const auto sleeper = sleepers_.emplace(sleepers_.end(), upstream_.executor(), until);
+    co_await sleeper->async_wait(as_tuple);
+    sleepers_.erase(sleeper);
+}
+
+void LeaseClient::tell_news() {
+    for (boost::asio::steady_timer& sleeper : sleepers_) sleeper.cancel();
+}
+
+// No request waits for the response to another, so a lost one costs neither the lease nor time.
+boost::asio::awaitable<void> LeaseClient::run() {
+    for (notice_lease(); !has_ended_; notice_lease()) {
+        if (Steady::now() >= renewed_at_ + renewed_after_) renew();
+        Steady::time_point next = renewed_at_ + renewed_after_;
+        const bool must_look = lease_.asks() < wanted_ask_;
+        if (is_recorded_ && (must_look || confirmed_seq_ < lease_.head().seq)) {
+            const LeaseStep step = must_look ? LeaseStep::look : LeaseStep::confirm;
+            if (const Steady::time_point due = next_extra_call(step); Steady::now() < due)
+                next = std::min(next, due);
+            else
+                send(step, must_look ? lease_.look() : EdgeLease::Asked{});
+        }
+        co_await wait_for_news(next);
+    }
+}
+
+void LeaseClient::renew() {
+    renewed_at_ = Steady::now();
+    // A server that has fallen silent is left while the lease lasts, long before a call times out.
+    const auto patience = std::max<Steady::duration>(renewed_after_, 3 * round_trip());
+    if (is_recorded_ && unanswered_since_ <= renewed_at_ - patience) {
+        upstream_.prefer_next();
+        unanswered_since_ = renewed_at_;
+    }
+    unanswered_since_ = std::min(unanswered_since_, renewed_at_);
+    const EdgeLease::Asked asked = lease_.renew();
+    const LeaseStep step = asked.lease ? LeaseStep::renew : LeaseStep::look;
+    send(is_recorded_ ? step : LeaseStep::start, asked);
+}
+
+// A single change is confirmed at once. A stream of changes is confirmed four times in a round
+// trip, which adds at most a quarter of one to a change's wait and bounds the leader's work.
+LeaseClient::Steady::time_point LeaseClient::next_extra_call(LeaseStep step) const {
+    Steady::time_point newest{};
+    int in_flight = 0;
+    for (const Call& call : calls_) {
+        if (call.step != step) continue;
+        newest = call.sent_at;
+        ++in_flight;
+    }
+    if (in_flight >= 2 * extra_calls_per_round_trip) return Steady::time_point::max();
+    return newest + std::max(round_trip() / extra_calls_per_round_trip, extra_calls_apart_min);
+}
+
+void LeaseClient::send(LeaseStep step, const EdgeLease::Asked& asked) {
+    confirmed_seq_ = lease_.head().seq;
+    spawn(exchange(calls_.insert(calls_.end(), Call{.step = step}), asked));
+}
+
+LeaseRequest LeaseClient::request_for(LeaseStep step) const {
+    const bool is_urgent = lease_.caught_up_with() < wanted_ask_ ||
+                           (wants_lease(step) && !is_slow_ && !lease_.is_current());
+    LeaseRequest request{.ask = {step, lease_.head(), round_trip(), is_urgent}};
+    system_random().fill(request.nonce);
+    if (step == LeaseStep::start) {
+        request.name = identity_.name;
+        request.version = version_with_format(program_version(), ledger_format_newest);
+    }
+    return request;
+}
+
+boost::asio::awaitable<void> LeaseClient::exchange(std::list<Call>::iterator call,
+                                                   EdgeLease::Asked asked) {
+    const LeaseRequest request = request_for(call->step);
+    const EdgeClock::Uptime asked_at = EdgeClock::uptime();
+    auto calling = upstream_.call(lease_call(request), lease_call_deadline, &call->cancel);
+    const HttpAnswer answer = co_await std::move(calling);
+    calls_.erase(call);
+    // The next renewal repeats a confirmation that was lost.
+    if (has_ended_ || !wants_answer(request.ask.step)) co_return;
+    if (answer.status != 0) unanswered_since_ = Steady::time_point::max();
+    if (const std::optional<LeaseReply> reply = reply_in(answer, request)) {
+        // The clock must be right before the lease lets a check through.
+        measure(asked_at, *reply);
+        take(asked, reply->answer);
+    }
+}
+
+std::optional<LeaseReply> LeaseClient::reply_in(const HttpAnswer& answer,
+                                                const LeaseRequest& request) {
+    if (answer.status != 200) {
+        fail(upstream_problem(answer));
+        return std::nullopt;
+    }
+    const std::optional<LeaseReply> reply = open_lease_reply(answer.body, hooks_.keys());
+    const EdgeRunId own_run{identity_.edge, identity_.boot};
+    if (reply && reply->nonce == request.nonce && reply->group == group_ && reply->run == own_run)
+        return reply;
+    fail(reply ? "the lease was signed for another request"
+               : "the response is not a lease signed with the ledger's key");
+    upstream_.prefer_next();
+    return std::nullopt;
+}
+
+void LeaseClient::take(const EdgeLease::Asked& asked, const EdgeAnswer& answer) {
+    if (answer.verdict == LeaseVerdict::run_ended)
+        return end_run("the ledger no longer lists this run of the edge");
+    is_recorded_ = true;
+    problem_.clear();
+    running_edges_ = std::max<std::uint64_t>(answer.running_edges, 1);
+    renewed_after_ =
+        LeaseSettings{.election_timeout = {}, .max_staleness = answer.length}.renewed_after();
+    const bool slow = answer.verdict == LeaseVerdict::slow;
+    if (!is_slow_.exchange(slow) && slow) logger_.warn("lease_refused reason=\"slow\"");
+    lease_.answered(asked, answer);
+}
+
+void LeaseClient::measure(EdgeClock::Uptime asked_at, const LeaseReply& reply) {
+    const EdgeClock::Uptime now = EdgeClock::uptime();
+    clock_.follow(asked_at, reply.received, reply.sent, now);
+    const Duration ahead = clock_.wall_clock_ahead();
+    const bool is_off = std::chrono::abs(ahead) > edge_clock_off_from;
+    if (!std::exchange(is_clock_off_, is_off) && is_off)
+        logger_.warn("clock_skew_detected ahead_ms={} what=\"this edge uses the leader's time\"",
+                     ahead.count());
+
+    const Duration at_leader = std::max(reply.sent - reply.received, Duration(0));
+    const Duration on_the_way = std::chrono::ceil<Duration>(now - asked_at) - at_leader;
+    round_trips_.push_back(std::max(on_the_way, Duration(1)));
+    if (round_trips_.size() > round_trips_kept) round_trips_.pop_front();
+}
+
+// The least of the last few, since a single one may include a handshake or an election.
+Duration LeaseClient::round_trip() const {
+    return round_trips_.empty() ? Duration(0) : std::ranges::min(round_trips_);
+}
+
+void LeaseClient::fail(const std::string& problem) {
+    if (std::exchange(problem_, problem).empty())
+        logger_.warn("lease_not_renewed what=\"{}\"", problem);
+    if (hooks_.failed) hooks_.failed(problem);
+}
+
+void LeaseClient::end_run(const std::string& why) {
+    if (!std::exchange(has_ended_, true) && hooks_.run_ended) hooks_.run_ended(why);
+}
+
+void LeaseClient::notice_lease() {
+    if (lease_.has_diverged()) end_run("the ledger's history differs from what this edge received");
+    const bool is_held = lease_.is_current();
+    if (has_ended_ || std::exchange(was_current_, is_held) == is_held) return;
+    if (!is_held)
+        logger_.warn("lease_expired what=\"{}\"",
+                     problem_.empty() ? "this edge is slow, or cut off" : problem_);
+    else if (std::exchange(has_held_, true))
+        logger_.info("checks_answered_again");
+    else if (hooks_.held)
+        hooks_.held();
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,114 @@
+#pragma once
+// Starts and ends one run of a light edge, keeps its read lease, and confirms each change.
+
+#include "http/edge/edge_identity.hpp"
+#include "http/edge/upstream.hpp"
+#include "replication/edges/edge_clock.hpp"
+#include "replication/edges/edge_lease.hpp"
+#include "replication/edges/lease_messages.hpp"
+
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <spdlog/fwd.h>
+
+#include <atomic>
+#include <chrono>
+#include <deque>
+#include <functional>
+#include <list>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace keyledger { inline namespace http {
+
+// The client calls these on the upstream thread. `keys` and `is_foreign` are required.
+struct LeaseHooks {
+    // The log keys that may sign a lease now.
+    std::function<std::vector<VerifierKey>()> keys{};
+    // The edge holds its first lease.
+    std::function<void()> held{};
+    // This run will get no more leases: the edge must load its tables again and start a new one.
+    std::function<void(const std::string& why)> run_ended{};
+    // A request has failed, or was refused. The client keeps trying.
+    std::function<void(const std::string& problem)> failed{};
+    // Asks FeedFollower::compare.
+    EdgeLease::IsForeign is_foreign;
+};
+
+// Lives on the upstream thread. Any thread may call the members from `read_lease` on.
+class LeaseClient final : public ReadLeaseHolder {
+public:
+    LeaseClient(Upstream& upstream, const EdgeIdentity& identity, EdgeClock& clock,
+                spdlog::logger& logger, LeaseHooks hooks);
+
+    // The tables show the feed up to this head. The first call comes before `start`.
+    void reached(const FeedHead& head);
+    void start(const EdgeGroupId& group);
+    // Returns the lease and ends the run: with a UsageGap, unless the ledger has all its reports.
+    boost::asio::awaitable<void> stop(bool reported_all);
+    // Ends the lease for the rest of the run, because the tables can't be trusted.
+    void give_up() { lease_.give_up(); }
+    // Resumes with true once the tables show all that was committed before the call.
+    boost::asio::awaitable<bool> catch_up(Duration deadline);
+
+    ReadLease read_lease() const override { return lease_.read_lease(); }
+    bool is_current(ReadLease lease) const override { return lease_.is_current(lease); }
+    using ReadLeaseHolder::is_current;
+    std::optional<Duration> age(ReadLease lease) const override { return lease_.age(lease); }
+    std::uint64_t ledger_seq() const { return lease_.ledger_seq(); }
+    Duration feed_lag() const { return lease_.lag(); }
+    // Until the leader has told the number, this is the largest possible one.
+    std::uint64_t running_edges() const { return running_edges_; }
+    bool is_slow() const { return is_slow_; }
+
+private:
+    using Steady = std::chrono::steady_clock;
+    struct Call {
+        LeaseStep step{};
+        Steady::time_point sent_at = Steady::now();
+        UpstreamCancel cancel{};
+    };
+
+    void spawn(boost::asio::awaitable<void> task);
+    boost::asio::awaitable<void> wait_for_news(Steady::time_point until);
+    void tell_news();
+
+    boost::asio::awaitable<void> run();
+    void renew();
+    Steady::time_point next_extra_call(LeaseStep step) const;
+    void send(LeaseStep step, const EdgeLease::Asked& asked);
+    LeaseRequest request_for(LeaseStep step) const;
+    boost::asio::awaitable<void> exchange(std::list<Call>::iterator call, EdgeLease::Asked asked);
+    std::optional<LeaseReply> reply_in(const HttpAnswer& answer, const LeaseRequest& request);
+    void take(const EdgeLease::Asked& asked, const EdgeAnswer& answer);
+    void measure(EdgeClock::Uptime asked_at, const LeaseReply& reply);
+    Duration round_trip() const;
+    void fail(const std::string& problem);
+    void end_run(const std::string& why);
+    void notice_lease();
+
+    Upstream& upstream_;
+    const EdgeIdentity& identity_;
+    EdgeClock& clock_;
+    spdlog::logger& logger_;
+    const LeaseHooks hooks_;
+    EdgeLease lease_;
+    std::optional<EdgeGroupId> group_;  // set by `start`
+
+    std::list<Call> calls_;  // in flight, oldest first
+    std::list<boost::asio::steady_timer> sleepers_;
+    std::size_t tasks_ = 0;
+    Steady::duration renewed_after_ = LeaseSettings{}.renewed_after();
+    Steady::time_point renewed_at_{}, unanswered_since_ = Steady::time_point::max();
+    std::deque<Duration> round_trips_;
+    std::uint64_t confirmed_seq_ = 0;  // the newest that was sent
+    std::uint64_t wanted_ask_ = 0;     // `catch_up` waits for the answer to this one
+    std::string problem_;              // the last one that was logged
+    bool is_recorded_ = false, has_ended_ = false, has_held_ = false, was_current_ = false;
+    bool is_clock_off_ = false;
+    std::atomic<std::uint64_t> running_edges_ = running_edges_max;
+    std::atomic<bool> is_slow_ = false;
+};
+
+}}  // namespace keyledger::http

@@ -1,0 +1,51 @@
+#pragma once
+// The bodies of POST /v1/edge/lease. Integers are big-endian, and times are in milliseconds.
+//
+//   request  := 0x01 step:u8 urgent:u8 nonce:32 head round_trip:u64 start?
+//   start    := name "\n" version         only for `start`
+//   response := a signed note: "keyledger edge lease 1\n" base64(reply) "\n"
+//   reply    := verdict:u8 nonce:32 group:16 edge:u64 boot:u64 head ledger_seq:u64
+//               running_edges:u64 length:u64 received:u64 sent:u64
+//   head     := seq:u64 hash:32
+//
+// The note's first line has spaces, so it can't be the origin of a checkpoint. The nonce is as long
+// as a hash, so that a relay could ask for many edges with the Merkle root of theirs.
+
+#include "ledger/proof/signed_note.hpp"
+#include "replication/leases/edge_status.hpp"
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+namespace keyledger { inline namespace replication {
+
+struct LeaseRequest {
+    Digest nonce{};
+    EdgeAsk ask{};
+    // These are sent only with `start`; see StartEdge.
+    std::string name{}, version{};
+    friend bool operator==(const LeaseRequest&, const LeaseRequest&) = default;
+};
+
+struct LeaseReply {
+    Digest nonce{};
+    EdgeGroupId group{};
+    EdgeRunId run{};
+    EdgeAnswer answer{};
+    Timestamp received{}, sent{};  // by the leader's clock
+    friend bool operator==(const LeaseReply&, const LeaseReply&) = default;
+};
+
+std::string encode_lease_request(const LeaseRequest& request);
+std::optional<LeaseRequest> decode_lease_request(std::string_view bytes);
+
+// The text that the leader signs.
+std::string lease_reply_text(const LeaseReply& reply);
+std::optional<LeaseReply> parse_lease_reply_text(std::string_view text);
+// Returns nothing unless the note is a reply that one of the keys has signed.
+std::optional<LeaseReply> open_lease_reply(std::string_view note,
+                                           std::span<const VerifierKey> keys);
+
+}}  // namespace keyledger::replication

@@ -1,0 +1,143 @@
+#include "replication/leases/edge_lease_keeper.hpp"
+
+#include "replication/raft/raft_commit_log.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace keyledger { inline namespace replication {
+namespace {
+
+constexpr std::chrono::milliseconds silent_edges_swept_every{500};
+
+}  // namespace
+
+EdgeLeaseKeeper::EdgeLeaseKeeper(Replica& replica, const Tables& tables,
+                                 const LeaseSettings& settings, Duration forget_after,
+                                 EdgeLeaseLinks links)
+    : replica_(replica),
+      tables_(tables),
+      settings_(settings),
+      forget_after_(forget_after),
+      links_(std::move(links)),
+      books_(settings) {}
+
+void EdgeLeaseKeeper::stepped(const RaftStatus& status) {
+    const std::scoped_lock lock(books_mutex_);
+    const std::uint64_t term = status.role == RaftRole::leader ? status.term : 0;
+    if (std::exchange(leading_term_, term) != term) {
+        books_.follow();
+        if (term != 0) books_.lead(clock_.now());
+    }
+    read_tables();
+    if (!questions_.empty() && clock_.now() >= next_round_) begin_round();
+    end_waits();
+    if (term != 0) forget_silent_edges();
+}
+
+void EdgeLeaseKeeper::read_tables() {
+    const auto edges = tables_.edges();
+    const BootTime now = clock_.now();
+    books_.know(edges, now);
+    const auto feeds = tables_.feeds();
+    for (const auto& [group, feed] : *feeds) books_.know_head(group, feed.head.seq, now);
+}
+
+void EdgeLeaseKeeper::hear(const EdgeRunId& run, const EdgeAsk& ask, Answered answered) {
+    if (leading_term_ == 0) return answered(std::nullopt);
+    const std::scoped_lock lock(books_mutex_);
+    read_tables();
+    books_.hear(run, ask, ++tickets_, clock_.now());
+    end_waits();
+    finish_erasures(run, ask.reached);
+    if (!wants_answer(ask.step)) return answered(EdgeAnswer{});
+    questions_.push_back({run, tickets_, std::move(answered)});
+    if (ask.is_urgent) begin_round();
+}
+
+// Renewals share about one round a tick, so the traffic among voters doesn't grow with the fleet.
+void EdgeLeaseKeeper::begin_round() {
+    next_round_ = clock_.now() + RaftCommitLog::tick * 4 / 5;
+    const auto ticks = static_cast<std::uint32_t>(settings_.election_timeout / RaftCommitLog::tick);
+    replica_.confirm(ticks, [this, round = books_.begin_round(),
+                             questions = std::exchange(questions_, {})](auto index) {
+        if (index && leading_term_ != 0) return answer(round, questions);
+        for (const Question& question : questions) question.answered(std::nullopt);
+    });
+    links_.step_replica();
+}
+
+void EdgeLeaseKeeper::answer(const EdgeBooks::Round& round,
+                             const std::vector<Question>& questions) {
+    const std::scoped_lock lock(books_mutex_);
+    read_tables();
+    const std::set<std::uint64_t> confirmed = books_.confirm(round);
+    const auto edges = tables_.edges();
+    for (const Question& question : questions) {
+        const EdgeRun* run = edges->find_running(question.run);
+        question.answered(
+            EdgeAnswer{.verdict = books_.verdict(question.run, confirmed.contains(question.ticket)),
+                       .head = run ? tables_.feeds()->at(run->group).head : FeedHead{},
+                       .ledger_seq = tables_.applied(),
+                       .running_edges = edges->running.size(),
+                       .length = std::chrono::floor<Duration>(settings_.length())});
+    }
+}
+
+EdgeWait EdgeLeaseKeeper::begin_wait(std::string_view workspace) {
+    const std::scoped_lock lock(books_mutex_);
+    read_tables();
+    return books_.begin_wait(workspace, clock_.now());
+}
+
+void EdgeLeaseKeeper::when_over(EdgeWait wait, Known known) {
+    if (wait.empty()) return known();
+    const std::scoped_lock lock(books_mutex_);
+    waiting_.push_back({std::move(wait), std::move(known)});
+    end_waits();
+}
+
+void EdgeLeaseKeeper::end_waits() {
+    if (waiting_.empty()) return;
+    const BootTime now = clock_.now();
+    books_.settle(now);
+    const auto over =
+        std::partition(waiting_.begin(), waiting_.end(),
+                       [this, now](const Waiting& one) { return !books_.is_over(one.wait, now); });
+    for (auto one = over; one != waiting_.end(); ++one) one->known();
+    waiting_.erase(over, waiting_.end());
+}
+
+Reach EdgeLeaseKeeper::reach(const EdgeWait& wait) const {
+    return books_.reach(wait, clock_.now());
+}
+
+EdgeStatuses EdgeLeaseKeeper::statuses() const {
+    const std::scoped_lock lock(books_mutex_);
+    return books_.statuses(clock_.now());
+}
+
+// An edge keeps personal values only in memory, so it has erased them once it has applied the feed.
+void EdgeLeaseKeeper::finish_erasures(const EdgeRunId& id, const FeedHead& reached) {
+    const auto edges = tables_.edges();
+    const EdgeRun* run = edges->find_running(id);
+    if (!run || run->erasures_due.empty()) return;
+    const FeedHead head = tables_.feeds()->at(run->group).head;
+    const std::uint64_t newest = run->erasures_due.back();
+    if (reached == head || (newest <= reached.seq && reached.seq < head.seq))
+        links_.submit(FinishErasure{{.node = id.edge, .until = newest + 1}});
+}
+
+void EdgeLeaseKeeper::forget_silent_edges() {
+    const BootTime now = clock_.now();
+    if (now < next_sweep_) return;
+    // If this node itself has stood still, the edges get time to be heard again.
+    const bool has_paused = now > next_sweep_ + settings_.length();
+    next_sweep_ = now + (has_paused ? settings_.length() : silent_edges_swept_every);
+    if (has_paused) return;
+    for (const EdgeRunId& run : books_.silent_for(forget_after_, now))
+        links_.submit(ForgetEdge{.edge = run.edge, .boot = run.boot});
+}
+
+}}  // namespace keyledger::replication
