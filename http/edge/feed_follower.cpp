@@ -103,7 +103,6 @@ void FeedFollower::report_progress() {
     proved_seq_.store(reader_.proved_seq());
     if (!reader_.is_loaded() || head().seq == reported_seq_) return;
     patience_ = patience_min;
-    update_lag();
     if (std::exchange(reported_seq_, head().seq) == 0 && hooks_.loaded) hooks_.loaded();
     if (hooks_.reached) hooks_.reached(head());
 }
@@ -154,27 +153,15 @@ HeadStanding FeedFollower::compare(const FeedHead& leaders) {
 }
 
 void FeedFollower::await_head(std::uint64_t seq) {
-    constexpr std::size_t awaited_max = 1000;
     constexpr std::chrono::seconds patience_max{16};
     const Steady::time_point now = Steady::now();
-    if (awaited_.empty() || (awaited_.back().seq < seq && awaited_.size() < awaited_max))
-        awaited_.push_back({seq, now});
-    update_lag();
-    if (now - std::max(awaited_.front().since, progressed_) < patience_) return;
+    if (awaited_seq_ <= head().seq) progressed_ = now;
+    awaited_seq_ = std::max(awaited_seq_, seq);
+    if (now - progressed_ < patience_) return;
     // Every server may be slow, for example while it rebuilds its index.
     patience_ = std::min(2 * patience_, patience_max);
     progressed_ = now;
     interrupt();
-}
-
-void FeedFollower::update_lag() {
-    while (!awaited_.empty() && awaited_.front().seq <= head().seq) awaited_.pop_front();
-    behind_since_.store(awaited_.empty() ? Steady::time_point::max() : awaited_.front().since);
-}
-
-Duration FeedFollower::lag() const {
-    const Steady::time_point now = Steady::now();
-    return std::chrono::duration_cast<Duration>(now - std::min(now, behind_since_.load()));
 }
 
 }}  // namespace keyledger::http

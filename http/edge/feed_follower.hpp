@@ -11,7 +11,6 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -64,17 +63,11 @@ public:
     // the follower tries another server. If the head contradicts the edge's, it reloads.
     HeadStanding compare(const FeedHead& leaders);
 
-    // Any thread: how long the edge has known of a change that it lacks.
-    Duration lag() const;
     // Any thread: the seq of the newest head that was proved against a checkpoint, or 0.
     std::uint64_t proved_seq() const { return proved_seq_.load(); }
 
 private:
     using Steady = std::chrono::steady_clock;
-    struct AwaitedHead {
-        std::uint64_t seq = 0;
-        Steady::time_point since{};
-    };
 
     boost::asio::awaitable<void> follow();
     HttpCall next_request();
@@ -85,7 +78,6 @@ private:
     bool is_over() const { return is_stopping_ || (stop_ && stop_->ends_tables()); }
     void interrupt();
     void await_head(std::uint64_t seq);
-    void update_lag();
 
     Upstream& upstream_;
     UpstreamKeys& keys_;
@@ -100,13 +92,12 @@ private:
     std::optional<FeedStop> stop_;  // why the edge ended the current connection
     std::string logged_problem_;
     std::uint64_t reported_seq_ = 0;
-    Steady::time_point progressed_{};  // when the connection began, or last brought a message
-    std::deque<AwaitedHead> awaited_;
+    Steady::time_point progressed_{};  // when bytes last came, or the wait for them began
+    std::uint64_t awaited_seq_ = 0;    // the leader's newest head
     // How long a silent server may owe a head.
     static constexpr std::chrono::seconds patience_min{1};
     std::chrono::seconds patience_ = patience_min;
 
-    std::atomic<Steady::time_point> behind_since_{Steady::time_point::max()};
     std::atomic<std::uint64_t> proved_seq_{0};
 };
 

@@ -52,7 +52,7 @@ Hash128 hash128(const std::string& record) {
 
 // A row that comes very late would set the cell back to its own window, and free the current one.
 void count_in_window(RateCell& cell, const RateLimit& rate, const UseRow& row, Timestamp recorded) {
-    if (recorded - row.last <= 2 * rate.window) cell.add(row.spent, rate, row.last);
+    if (recorded - row.last <= 2 * rate.window) cell.add(row.spent, rate, row.first, row.last);
 }
 
 }  // namespace
@@ -259,7 +259,20 @@ const QuotaLeases& Tables::quota_leases(const KeyId& id) const {
     return found == quota_leases_.end() ? none : found->second;
 }
 
+LeaseHolders Tables::lease_holders(const KeyId& id, OwnRun run, std::int64_t window) const {
+    const std::scoped_lock lock(quota_leases_mutex_);
+    return holders_of(quota_leases(id), {.node = run.node, .boot = run.boot}, window);
+}
+
+void Tables::restate_use(const KeyId& id, KeyUse use) {
+    KeyEntry& entry = key_entry(id);
+    use.last_seq = entry.use().last_seq;
+    set_use(entry, use);
+    reclaimer_.collect();
+}
+
 void Tables::set_quota_leases(const KeyId& id, QuotaLeases leases) {
+    const std::scoped_lock lock(quota_leases_mutex_);
     if (leases.empty())
         quota_leases_.erase(id);
     else
@@ -353,6 +366,7 @@ void Tables::apply(const Event& event, const Digest& leaf) {
                    [&](const OfEdges auto& e) { edges_.apply(envelope, e); },
                    [&](const EdgeStopped& e) {
                        edges_.apply(envelope, e);
+                       const std::scoped_lock lock(quota_leases_mutex_);
                        evolve(quota_leases_, e);
                        std::erase_if(quota_leases_, [](auto& one) { return one.second.empty(); });
                    },

@@ -35,6 +35,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -171,6 +172,7 @@ public:
     std::uint64_t feeds_changed_at() const { return feeds_changed_at_.load(); }
     // Where summaries differ from what this node had counted itself, which must never be.
     std::uint64_t summary_mismatches() const { return summary_mismatches_.load(); }
+    LeaseHolders lease_holders(const KeyId& id, OwnRun run, std::int64_t window) const;
     std::uint64_t keys_count() const { return keys_.size(); }
     // Those that the keys' records name by number.
     const Grants& grants() const { return grants_; }
@@ -192,6 +194,8 @@ public:
     // one key that follow each other show together, by the next `publish`.
     void apply_from_feed(Event& event, const Digest& leaf);
     void publish();
+    // A light edge receives no uses, and takes a key's counts from the leader.
+    void restate_use(const KeyId& id, KeyUse use);
     // Shows what a command has done to a key by now, though more of its events are to come: who
     // replays the log looks at each event's key before the next.
     void show_changed();
@@ -337,6 +341,7 @@ private:
     std::map<KeyId, QuotaLeases> quota_leases_;  // of keys that any node holds units of
     FeedHeads feeds_;
     bool have_feeds_changed_ = false;  // since the last `publish`
+    mutable std::mutex quota_leases_mutex_;      // held to change them, and by other threads
     std::string log_key_;
     std::uint64_t sealed_at_ = 0;
     MissingDetails missing_ = MissingDetails::none;

@@ -48,7 +48,7 @@ struct SnapshotPart {
     Timestamp ledger_time{};
     std::uint64_t keys_total = 0;  // without those of `system`; for reserving room
     std::vector<std::string> workspaces{}, grants{};
-    std::string keys{};  // (id:16 workspace:number record:text)*
+    std::string keys{};  // (id:16 workspace:number record:text rate_bits:number)*
 };
 
 struct FeedLeaf {

@@ -176,6 +176,7 @@ bool FeedReader::load_keys(std::string_view records) {
         key.id = {read_fixed<Uuid>(in)};
         key.workspace = in.number();
         if (!key.take(in.bytes(in.number()))) return false;
+        key.rate_bits = in.number();
         // The tables skip the events that a record already includes.
         key.seq = key.use.last_seq = key.record->head().seq;
         newest_record_ = std::max(newest_record_, key.seq);

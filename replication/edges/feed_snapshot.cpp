@@ -57,6 +57,7 @@ void FeedSnapshot::append_key(std::string& out, const KeyEntry& entry, std::uint
     append_fixed(out, entry.id.uuid);
     append_number(out, source_);
     append_text(out, record->bytes());
+    append_number(out, entry.rate.bits());
 }
 
 }}  // namespace keyledger::replication

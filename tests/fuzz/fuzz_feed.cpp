@@ -3,6 +3,7 @@
 
 #include "ledger/base/random.hpp"
 #include "replication/edges/feed_reader.hpp"
+#include "replication/edges/lease_messages.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -17,6 +18,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         const auto again = decode_feed_message(written);
         if (!again || encode_feed_message(*again) != written) std::abort();
     }
+    if (const auto request = decode_lease_request(bytes))
+        if (encode_lease_request(*request) != bytes) std::abort();
+    for (const std::string& text : {bytes, "keyledger edge lease 1\n" + to_base64(bytes) + '\n'})
+        if (const auto reply = parse_lease_reply_text(text))
+            if (lease_reply_text(*reply) != text) std::abort();
     static UpstreamKeys keys(SignerKey::generate("fuzz", system_random()).verifier());
     static Tables tables;
     FeedReader reader(tables, keys);

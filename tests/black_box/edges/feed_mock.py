@@ -126,7 +126,7 @@ class FeedMockHandler(http.server.BaseHTTPRequestHandler):
             return
         self.send_response_only(response.status)
         self.end_headers()
-        if self.command != "GET" or response.status != 200:
+        if not self.path.startswith("/v1/edge/feed") or response.status != 200:
             self.wfile.write(response.read())
             return
         self.server.feeds.append(self.path)
@@ -169,7 +169,7 @@ class FeedCase(EdgeCase):
         first = self.root.get("/healthz").seq
         tokens = [f"imported-token-{workspace}-{first}-{index}" for index in range(count)]
         common = {"name": "imported", "environment": "live", "scopes": [], **fields}
-        items = [{"sha256": sha(token.encode()).hex(), **common} for token in tokens]
+        items = [{"digest": "sha256:" + sha(token.encode()).hex(), **common} for token in tokens]
         path = f"/v1/workspaces/{workspace}/keys:import?wait=false"
         made = self.expect(self.root.post(path, {"items": items}), 201)["items"]
         return {token: item["id"] for token, item in zip(tokens, made, strict=True)}

@@ -126,6 +126,15 @@ class Scope(FeedCase):
         for token in tokens:
             wait_for_verdict(edge, token, **self.verify(token))
 
+    def test_an_open_feed_sends_nothing_after_its_token_is_replaced(self):
+        home = self.workspace()
+        group, mock = self.group(home), self.mock()
+        edge = self.edge(group, upstreams=mock)
+        self.expect(self.root.post(f"/v1/edge-groups/{group.id}:rotate", {"grace": "0s"}))
+        self.key(home)
+        wait_for_log(edge, "feed_interrupted")
+        self.assertEqual(mock.of_kind(BATCH), [])
+
     def test_the_route_needs_a_group_token_and_tells_when_it_cannot_resume(self):
         group = self.group(self.workspace())
         for client in (self.root, self.anonymous):
@@ -193,14 +202,14 @@ class OtherVoter(ClusterCase):
         leader = self.cluster.wait_for_leader()
         home = self.workspace(leader)
         key = self.key(leader, home)
-        group = make_group(leader, "roaming", [home], root_token=self.cluster.root_token)
+        group = make_group(leader, "roaming", [home])
         links = [
             self.enterContext(contextlib.closing(Link(node))) for node in self.cluster.running()
         ]
         edge = self.enterContext(contextlib.closing(LightEdge(links, group))).start()
         used = [link for link in links if b"/v1/edge/feed" in link.sent]
         used[0].close()
-        self.expect(leader.root().post(f"/v1/keys/{key['key']['id']}:revoke", {}))
-        wait_for_verdict(edge, key["token"], code="revoked")
+        self.expect(leader.root().post(f"/v1/keys/{key.id}:revoke", {}))
+        wait_for_verdict(edge, key.token, code="revoked")
         self.assertNotIn("feed_reload", edge.log_path.read_text())
         self.assertTrue(any(b"&after=" in link.sent for link in links if link is not used[0]))
