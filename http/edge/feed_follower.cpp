@@ -114,13 +114,13 @@ void FeedFollower::report_failure(const HttpAnswer& answer) {
         problem = stop_->reason;
         if (stop_->kind == FeedStop::Kind::unknown_key) kind = FeedFailure::wrong_key;
     } else if (answer.interrupted) {
-        problem = "the server does not send the changes that the leader has";
+        problem = "the server is silent, or lacks changes that the leader has";
     } else {
         problem = answer.status == 200 ? "the server ended the feed" : upstream_problem(answer);
     }
     // After a lost connection or a 5xx status, the upstream has moved on by itself.
     if (stop_ || answer.interrupted || (answer.status != 0 && answer.status < 500))
-        upstream_.prefer_next();
+        upstream_.leave_server_of(cancel_);
     if (std::exchange(logged_problem_, problem) != problem)
         logger_.warn("feed_interrupted seq={} problem={}", head().seq, log_value(problem));
     if (hooks_.failed) hooks_.failed(problem, kind);
@@ -130,7 +130,7 @@ void FeedFollower::give_up(const FeedStop& stop) {
     if (stop.kind == FeedStop::Kind::mismatch) {
         if (hooks_.mismatch) hooks_.mismatch();
         logger_.error("feed_mismatch seq={} reason={}", head().seq, log_value(stop.reason));
-        upstream_.prefer_next();
+        upstream_.leave_server_of(cancel_);
     } else {
         logger_.info("feed_reload seq={} reason={}", head().seq, log_value(stop.reason));
     }

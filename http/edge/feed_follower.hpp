@@ -62,6 +62,10 @@ public:
     // Call it with the head of each verified lease. If the feed doesn't deliver that head soon,
     // the follower tries another server. If the head contradicts the edge's, it reloads.
     HeadStanding compare(const FeedHead& leaders);
+    // The lease has moved to this server from a silent one, so the feed moves before it is missed.
+    void move_to(std::size_t server) {
+        if (reader_.is_loaded() && cancel_.server != server) interrupt();
+    }
 
     // Any thread: the seq of the newest head that was proved against a checkpoint, or 0.
     std::uint64_t proved_seq() const { return proved_seq_.load(); }

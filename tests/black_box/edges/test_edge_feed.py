@@ -148,6 +148,9 @@ class Scope(FeedCase):
 
 
 class ChangedUpstream(FeedCase):
+    # Each restart must get the same heads from the voter's own snapshot.
+    arguments = (*FeedCase.arguments, "--snapshot-every-events", "2")
+
     def offline(self, *command):
         result = run_program(*command)
         self.assertEqual(result.returncode, 0, result.stderr)
@@ -165,7 +168,7 @@ class ChangedUpstream(FeedCase):
             self.rotate("1h")
             wait_for_verdict(edge, self.key(home).token, code="valid")
         self.assertEqual(edge.log_path.read_text().count("upstream_key_rotated"), 2)
-        self.assertNotIn("feed_reload", edge.log_path.read_text())
+        self.assertNotRegex(edge.log_path.read_text(), "feed_reload|feed_mismatch")
         self.rotate("0s")
         wait_for_log(edge, "the feed is not signed by the key in --upstream-key")
         edge.wait_until_stale()
