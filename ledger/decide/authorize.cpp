@@ -21,12 +21,11 @@ struct Demand {
 };
 
 // A new command fails to compile until it is listed here or in demand_of().
-template <
-    OneOf<OpenSession, UseKey, RecordUses, RecordStart, RecordStop, RecordHistoryReads,
-          SealStreamHeads, RotateLogKey, RecordTablesDigest, LeaseQuota, ReturnQuota,
-          SummarizeUsage, RemoveDetails, FinishErasure, RaiseNotices, StateDeliveries, RehashKeys,
-          StartEdge, StopEdge, RecordEdgeUses, SealFeeds>
-        C>
+template <OneOf<OpenSession, UseKey, RecordUses, RecordStart, RecordStop, RecordHistoryReads,
+                SealStreamHeads, RotateLogKey, RecordTablesDigest, LeaseQuota, ReturnQuota,
+                SummarizeUsage, RemoveDetails, FinishErasure, RaiseNotices, StateDeliveries,
+                RehashKeys, StartEdge, StopEdge, RecordEdgeUses, SealFeeds>
+              C>
 Demand no_scope_allows(const C&) {
     return {};
 }
@@ -52,8 +51,8 @@ Demand demand_of(const Command& command) {
             else if constexpr (OneOf<C, ChangeWebhook, RemoveWebhook>)
                 return {{workspaces}};
             else if constexpr (OneOf<C, AddNode, RemoveNode, SetRetention, ConfirmArchive,
-                                     EraseValues, CreateEdgeGroup, ChangeEdgeGroup,
-                                     RemoveEdgeGroup, ForgetEdge>)
+                                     EraseValues, CreateEdgeGroup, ChangeEdgeGroup, RemoveEdgeGroup,
+                                     ForgetEdge>)
                 return {{cluster}, system_slug};
             else
                 return no_scope_allows(c);

@@ -2,10 +2,11 @@
 
 import json
 
+from audit.auditor import run_script
 from harness.cases import LedgerCase, MovedClockCase, numbers
 from harness.light_edge import EdgeCase
 from harness.moved_clock import HOUR
-from harness.program import eventually
+from harness.program import eventually, run_program
 from storage.backups import BackupCase
 
 GROUPS = "/v1/edge-groups"
@@ -214,6 +215,32 @@ class OverTime(GroupCase, BackupCase, MovedClockCase):
             )
             if rule()["removed"]["details"]:
                 return
+
+
+class Exports(GroupCase):
+    config = 'seal_interval = "200ms"\n'
+
+    def test_the_events_of_edges_are_exported_and_verified(self):
+        key, group = self.key(self.home), self.group(self.home)
+        edge = self.edge(group)
+        self.assertTrue(self.verify(key.token, edge.client())["valid"])
+        edge.stop()
+        eventually(lambda: self.items("/v1/events?type=FeedSealed"), 10, "a sealed feed")
+        bound = self.admin(["events:read"], resource={"kind": "workspace", "id": "system"})
+        seen = self.server.client(bound.token).get("/v1/events?type=EdgeGroupSet,UsageReported")
+        self.assertEqual(self.expect(seen)["items"], [])
+        self.server.stop()
+        self.addCleanup(self.server.start)
+        export = ("audit", "export", "--data", self.server.data, "--format")
+        exported = run_program(*export, "ocsf")
+        self.assertEqual(exported.returncode, 0, exported)
+        lines = exported.stdout.splitlines()
+        types = {json.loads(line)["metadata"]["event_code"] for line in lines}
+        self.assertLess({"EdgeGroupSet", "EdgeStarted", "EdgeStopped", "UsageReported"}, types)
+        tiles = self.server.directory / "tiles"
+        self.assertEqual(run_program(*export, "tiles", "--to", tiles).returncode, 0)
+        verified = run_script("--key", group.key, tiles)
+        self.assertEqual(verified.returncode, 0, verified)
 
 
 class HeldFormat(LedgerCase):

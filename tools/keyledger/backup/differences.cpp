@@ -134,8 +134,8 @@ Difference edge_group_difference(const JsonValue& here, const JsonValue& there,
     for (const std::string name : {"workspaces", "disclose"}) {
         const JsonValue &ours = value_at(here, name), &theirs = value_at(there, name);
         if (is_same_setting(theirs, value_at(shared, name))) continue;
-        const JsonValue both = common_items(
-            ours, theirs, [](const JsonValue& one, const JsonValue& other) { return one == other; });
+        const JsonValue both =
+            common_items(ours, theirs, [](const auto& one, const auto& two) { return one == two; });
         if (both.items.empty() && name == "workspaces")
             difference.leave(name, theirs);
         else
