@@ -102,7 +102,8 @@ boost::asio::awaitable<void> UsageReporter::report_regularly() {
 void UsageReporter::make_reports() {
     // The clock is read first, so that the rows hold every check that was counted before `until`.
     const Timestamp until = clock_.now();
-    const Timestamp from = std::min(std::exchange(reported_until_, until), until);
+    Timestamp from = std::exchange(reported_until_, until);
+    if (from > until) from = until - settings_.interval;  // the clock was set back
     const std::vector<UseRow> rows = uses_.take();
     // The ledger learns of a lost report from the number of the next one, even an empty one.
     if (rows.empty() && !spool_.has_untold_loss()) return;

@@ -67,7 +67,7 @@ UseRow storable_row(const Circumstances& given, const EdgeRun& run, const UseRow
     if (reported.address.value.empty()) return row;
     // An erasure can't reach a report that is on its way, and doesn't record whom it concerned.
     const std::vector<RecentErasure>& erasures = given.state.retention().recent_erasures;
-    if (!erasures.empty() && row.first <= erasures.back().time) return row;
+    if (!erasures.empty() && row.first <= erasures.back().time + counted_late_max) return row;
     if (const auto address = parse_address(reported.address.value)) row.address = to_text(*address);
     return row;
 }

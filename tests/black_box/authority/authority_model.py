@@ -26,7 +26,7 @@ OPENED = ("session", "link", "portal")
 
 @dataclasses.dataclass(eq=False)
 class Caller:
-    kind: str  # anonymous, ordinary, admin, or one of OPENED
+    kind: str  # anonymous, ordinary, admin, edge (a group's token), or one of OPENED
     token: str | None = None
     key: str | None = None  # a portal session has none
     hint: str | None = None
@@ -167,6 +167,8 @@ class Model:
             workspace = step.request.parameters["path", "workspace"]
             yield self._opened(step, "portal", result["token"], bounds=bounds, workspace=workspace)
             return
+        if step.operation.path.startswith("/v1/edge-groups") and result.get("token"):
+            yield Caller("edge", result["token"], origin=step)
         # On any route: a token is recognized by its hint, and belongs to the key with that hint.
         text = f"{step.answer.body.decode()} {step.answer.header('Set-Cookie')}"
         for _, key in step.changes:

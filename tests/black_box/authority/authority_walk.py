@@ -144,7 +144,12 @@ class Walk:
         self.observer = self.server.client(self.server.root_token)
         for client in (self.observer, *self.clients.values()):
             stack.callback(client.close)
-        self.operations = operations_of(self._read("/openapi.json"))
+        # The routes for edges need signatures or never end; test_group_tokens.py covers them.
+        self.operations = {
+            name: operation
+            for name, operation in operations_of(self._read("/openapi.json")).items()
+            if not operation.path.startswith("/v1/edge/")
+        }
         self.coverage.described = self.operations
         root = self._read("/v1/me")
         self.root = Caller("admin", self.server.root_token, root["id"], root["hint"])

@@ -5,7 +5,7 @@ import shutil
 
 from audit.forgery import Signer, verifier, write_export
 from harness.cases import MovedClockCase, rfc3339
-from harness.moved_clock import DAY
+from harness.moved_clock import DAY, HOUR
 from harness.program import eventually, run_program
 from retention.aged_ledger import BUNDLE, RULE, mismatches
 
@@ -94,7 +94,9 @@ class FaultyReports(StandInCase):
         seq, signature = event["seq"], base64.b64decode(event["data"]["reports"][0]["signature"])
         export = self.server.directory / "export"
         self.server.stop()
-        exported = run_program("audit", "export", "--data", self.server.data, "--to", export)
+        exported = run_program(
+            "audit", "export", "--data", self.server.data, "--format", "tiles", "--to", export
+        )
         self.server.start()
         self.connect()
         self.assertEqual(exported.returncode, 0, exported)
@@ -105,7 +107,7 @@ class FaultyReports(StandInCase):
         def audit(leaf):
             shutil.rmtree(export)
             write_export(export, [*earlier, leaf], signer)
-            result = run_program("audit", "verify", "--export", export, "--key", signer.vkey)
+            result = run_program("audit", "verify", "--file", export, "--key", signer.vkey)
             return result.returncode and result.stdout + result.stderr
 
         def with_checks(checks):
@@ -148,6 +150,7 @@ class LateReports(StandInCase, MovedClockCase):
             self.verify(self.server.root_token, durable=True)
         for _ in range(3):
             self.pass_a_day()
+        self.clock.move(2 * HOUR)  # a removal waits for a while after the summary
         eventually(lambda: self.root.get(entry).status == 410, 20, "the report's removal")
         self.crash()
         for number in (1, 2):

@@ -230,6 +230,7 @@ class Spool(UsageCase):
         self.spool(edge, ip="192.0.2.7")
         (file,) = spooled(edge)
         self.assertEqual([path.stat().st_mode & 0o77 for path in (file, file.parent)], [0, 0])
+        self.act(self.customer.id, "revoke")
         self.assertLess(self.root.post("/v1/erasures", {"owner": "ana"}).status, 300)
         self.way.mend()
         eventually(self.rows, 40, "the report")
