@@ -16,8 +16,10 @@ class LightEdges(BrowserCase):
         edge.start()
 
     def test_a_running_edge_is_shown_in_spanish_on_a_phone(self):
-        phone = self.context(locale="es-ES", viewport={"width": 360, "height": 740})
+        phone = self.context(viewport={"width": 360, "height": 740})
         page = self.signed_in("#/cluster", context=phone)
+        page.evaluate("localStorage.setItem('keyledger-language', 'es')")
+        page.reload()
         expect(page.get_by_role("heading", name="Nodos ligeros")).to_be_visible()
         expect(page.get_by_role("row", name="gateway-1")).to_contain_text("Al día")
         self.assertLessEqual(page.evaluate("document.documentElement.scrollWidth"), 360)

@@ -37,7 +37,7 @@ export function Edges(): ReactElement | null {
         columns={[
           [text.edgesGroup, 'c2 wide', (group) => group.name],
           [text.screens.workspaces, 'wide named', (group) => group.workspaces.join(', ')],
-          [text.edgesDisclosed, 'named', (group) => group.disclose.join(', ') || '–'],
+          [text.edgesDisclosed, 'named', (group) => group.disclose?.join(', ') || '–'],
           [
             text.clusterState,
             '',
@@ -45,7 +45,9 @@ export function Edges(): ReactElement | null {
           ],
         ]}
       />
-      {all.some(({ state }) => state && state !== 'current') && <p>{text.edgesHelp}</p>}
+      {all.some(({ state }) => state && state !== 'current') && (
+        <p className="note">{text.edgesHelp}</p>
+      )}
       {all.length > 0 && <EdgeList edges={all} />}
     </section>
   );
