@@ -187,11 +187,14 @@ groups:
           summary: "No light edge of the group {{ $labels.group }} has a lease"
           action: docs/runbooks.md, A light edge is silent or stale.
 
+      # An edge usually recovers between two scrapes, which only the counter shows.
       - alert: KeyledgerEdgeFeedMismatch
-        expr: keyledger_edge_feed_mismatch == 1
+        expr: >-
+          keyledger_edge_feed_mismatch == 1
+          or increase(keyledger_edge_feed_mismatches_total[1h]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "The keys of {{ $labels.instance }} don't match the signed feed"
+          summary: "The keys of {{ $labels.instance }} didn't match the signed feed"
           action: docs/runbooks.md, A light edge reports a mismatch.
 
       - alert: KeyledgerEdgesSilent

@@ -363,6 +363,9 @@ std::string edge_metrics_page(const EdgeMetricsSources& sources) {
     page.gauge("keyledger_edge_feed_mismatch",
                "1 if the feed contradicts what the ledger has signed, and no keys are checked.",
                sources.has_mismatch ? 1 : 0);
+    page.counter("keyledger_edge_feed_mismatches_total",
+                 "Number of mismatches of the feed, including those that a reload has ended.",
+                 static_cast<double>(sources.mismatches));
     page.gauge("keyledger_edge_feed_lag_seconds",
                "Age of the oldest change that this edge is known to lack, in seconds.",
                std::chrono::duration<double>(sources.feed_lag).count());

@@ -55,6 +55,7 @@ struct EdgeMetricsSources {
     std::uint64_t slow_hashes = 0;
     bool holds_lease = false;
     bool has_mismatch = false;
+    std::uint64_t mismatches = 0;
     Duration feed_lag{};
     std::uint64_t proved_seq = 0;
     std::uint64_t unreported_checks = 0;

@@ -31,6 +31,7 @@ tests:
       - {series: 'keyledger_edges{group="eu", state="slow"}', values: 1x80}
       - {series: 'keyledger_edge_lease_held{instance="e"}', values: 0x80}
       - {series: 'keyledger_edge_feed_mismatch{instance="e"}', values: 1x80}
+      - {series: 'keyledger_edge_feed_mismatches_total{instance="recovered"}', values: 0x9 1x70}
       - {series: 'keyledger_edge_feed_lag_seconds{instance="e"}', values: 0+15x80}
       - {series: 'keyledger_edge_unreported_checks{instance="e"}', values: 0+100x80}
       - {series: 'keyledger_checks_total{instance="e", outcome="valid"}', values: 0+100x80}
@@ -42,6 +43,6 @@ tests:
           - {labels: '{alertname="KeyledgerEdgesSilent", group="us"}', value: 1}
           - {labels: '{alertname="KeyledgerEdgesSlow", group="eu"}', value: 1}
           - {labels: '{alertname="KeyledgerEdgeStale"}', value: 1}
-          - {labels: '{alertname="KeyledgerEdgeFeedMismatch"}', value: 1}
+          - {labels: '{alertname="KeyledgerEdgeFeedMismatch"}', value: 2}
           - {labels: '{alertname="KeyledgerEdgeFeedBehind"}', value: 1}
           - {labels: '{alertname="KeyledgerEdgeReportsStuck"}', value: 1}

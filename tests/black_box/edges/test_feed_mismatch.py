@@ -66,6 +66,7 @@ class AlteredFeed(FeedCase):
         self.between.mend()
         for token in tokens:
             wait_for_verdict(self.light, token, code="valid", owner="ada")
+        self.assertGreater(self.light.metric("keyledger_edge_feed_mismatches_total"), 0)
 
     def test_a_changed_byte(self):
         self.alter_batches(lambda frame: [Frame(frame.note, frame.body.replace(b"ada", b"eve"))])
