@@ -36,9 +36,11 @@ LeaseHooks LightEdge::lease_hooks() {
     LeaseHooks hooks;
     hooks.keys = [this] { return process_.keys.verifiers(process_.clock.now()); };
     hooks.held = [this] {
+        limits_.start();  // it needs the number of edges, which comes with the lease
         announce(standing_.had_lease);
         first_lease_.stop();
     };
+    hooks.moved_to = [this](std::size_t server) { feed_.move_to(server); };
     hooks.run_ended = [this](const std::string&) { announce(standing_.must_reload); };
     hooks.is_foreign = [this](const FeedHead& head) {
         return feed_.compare(head) == HeadStanding::foreign;
@@ -66,7 +68,6 @@ void LightEdge::load() {
 
 void LightEdge::begin() {
     reporter_.start();
-    limits_.start();
     lease_.start(feed_.group());
 }
 

@@ -23,6 +23,7 @@ struct UpstreamCancel {
 
     bool is_cancelled = false;
     std::function<void()> on_cancel{};  // set by the running call
+    std::size_t server = 0;             // where that call went last
 };
 
 // Lives on the upstream thread. Any number of calls may run at once: each has a connection to
@@ -54,8 +55,9 @@ public:
                                                       Duration deadline,
                                                       UpstreamCancel* cancel) = 0;
 
-    // Makes the following calls start at the next server, for example because this one lags.
-    virtual void prefer_next() = 0;
+    // Makes the following calls start at the next server, unless they have left this call's
+    // already.
+    virtual void leave_server_of(const UpstreamCancel& call) = 0;
 };
 
 // One line for the log: the connection's problem, or the status and the server's explanation.

@@ -69,6 +69,13 @@ UpstreamClient::UpstreamClient(asio::any_io_executor executor, const std::vector
     for (const ServerUrl& url : urls) servers_.push_back(std::make_shared<Pool>(Pool{url}));
 }
 
+// Calls that fail together must not skip the next server.
+void UpstreamClient::leave(std::size_t server) {
+    if (server != current_) return;
+    ++servers_[server]->failures;
+    current_ = (server + 1) % servers_.size();
+}
+
 void UpstreamClient::add_credentials(HttpCall& request) const {
     if (!request.target.starts_with("/v1/edge/")) return;
     const auto credentials = credentials_.load();
@@ -89,17 +96,14 @@ asio::awaitable<HttpAnswer> UpstreamClient::stream(HttpCall request, Take take, 
     for (std::size_t tried = 0;
          tried < servers_.size() + (call.has_reused_link ? 1 : 0) && !call.cancel.is_cancelled;
          ++tried) {
-        const std::size_t place = current_;
-        const std::shared_ptr<Pool>& server = servers_[place];
+        call.cancel.server = current_;
+        const std::shared_ptr<Pool>& server = servers_[current_];
         answer = co_await attempt(server, call);
         call.cancel.on_cancel = nullptr;
         if (call.cancel.is_cancelled || (answer.status != 0 && answer.status < 500)) break;
-        // Calls that fail together must not skip the next server.
-        if (place == current_) prefer_next();
-        // Behind one name or load balancer, only a new connection can reach another server.
-        ++server->failures;
-        server->idle.clear();
+        leave(call.cancel.server);
         if (answer.status != 0) break;
+        server->idle.clear();  // they are likely to be broken too
         answer.problem = base_url(server->url) + ": " + answer.problem;
         if (!call.may_try_again || steady_clock::now() >= call.end) break;
     }
@@ -132,7 +136,8 @@ asio::awaitable<HttpAnswer> UpstreamClient::attempt(const std::shared_ptr<Pool>&
     const auto silence_max = call.take ? std::optional(call.deadline) : std::nullopt;
     failed.problem = co_await link->ask(text, reader, silence_max);
     if (failed.problem.empty()) {
-        if (reader.keeps_connection()) server->keep(link);
+        // Behind one name or load balancer, only another connection can reach another server.
+        if (reader.keeps_connection() && reader.answer().status < 500) server->keep(link);
         co_return std::move(reader.answer());
     }
     const bool has_begun = reader.answer().status != 0;

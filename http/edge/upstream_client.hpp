@@ -31,12 +31,13 @@ public:
     boost::asio::any_io_executor executor() const override { return executor_; }
     boost::asio::awaitable<HttpAnswer> stream(HttpCall request, Take take, Duration deadline,
                                               UpstreamCancel* cancel) override;
-    void prefer_next() override { current_ = (current_ + 1) % servers_.size(); }
+    void leave_server_of(const UpstreamCancel& call) override { leave(call.server); }
 
 private:
     struct Pool;
     struct Call;
 
+    void leave(std::size_t server);
     void add_credentials(HttpCall& request) const;
     boost::asio::awaitable<HttpAnswer> attempt(const std::shared_ptr<Pool>& server, Call& call);
     static boost::asio::awaitable<void> open_spare(std::shared_ptr<Pool> server, TlsContext tls);

@@ -2,6 +2,7 @@
 
 import base64
 import hashlib
+import hmac
 import json
 import re
 
@@ -11,6 +12,7 @@ from harness.program import eventually
 
 EVERYTHING = ["name", "owner", "metadata"]
 FORM = "application/x-www-form-urlencoded"
+PEPPER = b"the secret of the old system"
 SHOP = "https://shop.example.com"
 
 
@@ -20,6 +22,7 @@ def comparable(answer):
     for name in headers.keys() & {"date", "x-ledger-seq", "retry-after", "content-length"}:
         headers[name] = "present"
     text = json.dumps([answer.status, sorted(headers.items())]) + answer.body.decode()
+    text = re.sub(r'"lastUsedAt":"[^"]*"', '"lastUsedAt":null', text)  # an edge gets no uses
     return re.sub(r'(;t=|"seq":|"Retry-After":"|"retryAfter":)\d+', r"\1", text)
 
 
@@ -42,11 +45,19 @@ def questions(home, token):
 
 
 class Answers(EdgeCase):
+    @classmethod
+    def prepare_server(cls):
+        pepper_file = cls.server.directory / "pepper"
+        pepper_file.write_bytes(PEPPER)
+        cls.with_pepper = ["--import-pepper-file", pepper_file]
+        cls.server.arguments += cls.with_pepper
+
     def tokens_of_every_kind(self, home):
         def made(**fields):
             return self.key(home, scopes=["leads:*"], **fields)
 
-        account = self.expect(self.root.post(f"/v1/workspaces/{home}/accounts", {"name": "a"}), 201)
+        team = {"name": "team", "environment": "live"}
+        account = self.expect(self.root.post(f"/v1/workspaces/{home}/accounts", team), 201)
         keys = [
             made(name="Señal", owner="ñandú & Cía", metadata={"plan": ["gold", 1]}),
             made(environment="test", expiresAt="2999-01-01T00:00:00Z"),
@@ -92,8 +103,7 @@ class Answers(EdgeCase):
         def answers(client, limits):
             key = self.key(home, name="twin", scopes=["a:b"], **limits)
             headers = {"X-Api-Key": key.token, "X-Request-Id": "same"}
-            paths = [f"/v1/authorize/{home}/{scope}" for scope in ("a:b", "c:d", "a:b", "a:b")]
-            got = [client.get(path, headers=headers) for path in paths]
+            got = [client.get(f"/v1/authorize/{home}/a:b", headers=headers) for _ in range(3)]
             self.assertEqual(got[-1].status, 429)
             own = self.expect(client.get("/v1/me", headers=headers))
             shown = [own.get(name) for name in limits]
@@ -102,6 +112,21 @@ class Answers(EdgeCase):
         for limits in (rate, quota, rate | quota):
             with self.subTest(limits):
                 self.assertEqual(answers(edge.client(), limits), answers(self.anonymous, limits))
+        edge.stop()
+
+    def test_answers_leave_out_what_the_edge_does_not_know(self):
+        home = self.workspace()
+        personal = {"name": "Ada's", "owner": "Ada", "metadata": {"of": "Ada"}}
+        key = self.key(home, scopes=["a:b"], quota={"limit": 5}, **personal)
+        edge = self.edge(self.group(home))
+        client = edge.client(key.token)
+        own = self.expect(client.get("/v1/me"))
+        for shown in (own, self.verify(key.token, edge.client(), answer=True)):
+            self.assertEqual([shown[name] for name in personal], [None] * 3)
+        self.assertIsNone(own["lastUsedAt"])
+        self.assertFalse(client.get(f"/v1/authorize/{home}/a:b").header("X-Key-Name"))
+        denied = client.get(f"/v1/authorize/{home}/c:d")
+        self.assertEqual((denied.status, denied.header("RateLimit")), (403, None))
         edge.stop()
 
     def test_every_other_route_is_unknown(self):
@@ -166,13 +191,13 @@ class Answers(EdgeCase):
         home, fast, slow = self.workspace(), "fast-0123456789abcdef", "slow-0123456789abcdef"
         derived = base64.b64encode(hashlib.pbkdf2_hmac("sha256", slow.encode(), b"salt", 1000))
         hashes = [
-            {"hash": hashlib.sha512(fast.encode()).hexdigest()},
+            {"hash": "hmac-sha256:" + hmac.new(PEPPER, fast.encode(), "sha256").hexdigest()},
             {"hash": f"pbkdf2_sha256$1000$salt${derived.decode()}", "prefix": "slow-012"},
         ]
         items = [{"name": "old", "environment": "live", "scopes": []} | one for one in hashes]
         imported = self.root.post(f"/v1/workspaces/{home}/keys:import", {"items": items})
-        ids = [item["id"] for item in imported.json["items"]]
-        edge = self.edge(self.group(home))
+        ids = [item["id"] for item in self.expect(imported, 201)["items"]]
+        edge = self.edge(self.group(home), *self.with_pepper)
         client = edge.client()
         self.assertEqual(edge.metric("keyledger_old_hash_keys"), 2)
         self.assertFalse(self.verify(slow + "x", client)["valid"])

@@ -15,6 +15,11 @@ CONFIGURATION = 78
 
 
 class Process(EdgeCase):
+    @classmethod
+    def prepare_server(cls):
+        cls.socket_url = f"unix:{cls.server.directory}/api.sock"
+        cls.server.arguments += ["--listen", cls.socket_url]
+
     def refuses(self, edge, message, status=CONFIGURATION):
         result = run_program(*edge.command("127.0.0.1:0"))
         self.assertEqual((result.returncode, result.stdout), (status, ""), result.stderr)
@@ -94,13 +99,13 @@ class Process(EdgeCase):
     def test_it_moves_on_to_a_server_that_answers(self):
         home, first, second = self.workspace(), self.link(), self.link()
         key = self.key(home)
-        edge = self.edge(self.group(home), upstreams=[first, second, self.server])
+        edge = self.edge(self.group(home), upstreams=[first, second, self.socket_url])
         client = edge.client(key.token)
         first.cut()
         second.close()
         self.act(key.id, "revoke")
         self.assertIn(client.get("/v1/me").status, (401, 503))
-        eventually(lambda: client.get("/v1/me").status == 401, 40)
+        eventually(lambda: client.get("/v1/me").status == 401, 10)
         edge.stop()
 
     def test_https_with_a_private_ca_that_sighup_reads_again(self):
@@ -176,7 +181,7 @@ class Process(EdgeCase):
     def test_checks_during_the_stop_delay_are_answered_and_reported(self):
         home = self.workspace()
         key = self.key(home)
-        edge = self.edge(self.group(home), "--stop-delay", "1m", "--usage-report-interval", "5m")
+        edge = self.edge(self.group(home), "--stop-delay", "1m", "--usage-report-interval", "1m")
         edge.child.signal(signal.SIGTERM)
         eventually(lambda: edge.get("/readyz").body == b"stopping\n")
         self.assertEqual(self.code(key.token, client=edge.client()), "valid")
