@@ -122,7 +122,8 @@ void LeaseClient::renew() {
     // A server that has fallen silent is left while the lease lasts, long before a call times out.
     const auto patience = std::max<Steady::duration>(renewed_after_, 3 * round_trip());
     if (is_recorded_ && unanswered_since_ <= renewed_at_ - patience) {
-        upstream_.prefer_next();
+        if (!calls_.empty()) upstream_.leave_server_of(calls_.back().cancel);
+        has_left_server_ = true;
         unanswered_since_ = renewed_at_;
     }
     unanswered_since_ = std::min(unanswered_since_, renewed_at_);
@@ -168,14 +169,21 @@ boost::asio::awaitable<void> LeaseClient::exchange(std::list<Call>::iterator cal
     const EdgeClock::Uptime asked_at = EdgeClock::uptime();
     auto calling = upstream_.call(lease_call(request), lease_call_deadline, &call->cancel);
     const HttpAnswer answer = co_await std::move(calling);
+    const Call ended = std::move(*call);
     calls_.erase(call);
     // The next renewal repeats a confirmation that was lost.
     if (has_ended_ || !wants_answer(request.ask.step)) co_return;
+    // A call to a server that was left times out long after a newer call has succeeded.
+    if (answer.status == 0 && asked.number < lease_.caught_up_with()) co_return;
     if (answer.status != 0) unanswered_since_ = Steady::time_point::max();
     if (const std::optional<LeaseReply> reply = reply_in(answer, request)) {
         // The clock must be right before the lease lets a check through.
         measure(asked_at, *reply);
         take(asked, reply->answer);
+        if (std::exchange(has_left_server_, false) && hooks_.moved_to)
+            hooks_.moved_to(ended.cancel.server);
+    } else {
+        upstream_.leave_server_of(ended.cancel);
     }
 }
 
@@ -191,7 +199,6 @@ std::optional<LeaseReply> LeaseClient::reply_in(const HttpAnswer& answer,
         return reply;
     fail(reply ? "the lease was signed for another request"
                : "the response is not a lease signed with the ledger's key");
-    upstream_.prefer_next();
     return std::nullopt;
 }
 

@@ -34,6 +34,8 @@ struct LeaseHooks {
     std::function<void(const std::string& problem)> failed{};
     // Asks FeedFollower::compare.
     EdgeLease::IsForeign is_foreign;
+    // One server fell silent, and this one answers in its place; see UpstreamCancel::server.
+    std::function<void(std::size_t server)> moved_to{};
 };
 
 // Lives on the upstream thread. Any thread may call the members from `read_lease` on.
@@ -106,7 +108,7 @@ private:
     std::uint64_t wanted_ask_ = 0;     // `catch_up` waits for the answer to this one
     std::string problem_;              // the last one that was logged
     bool is_recorded_ = false, has_ended_ = false, has_held_ = false, was_current_ = false;
-    bool is_clock_off_ = false;
+    bool is_clock_off_ = false, has_left_server_ = false;
     std::atomic<std::uint64_t> running_edges_ = running_edges_max;
     std::atomic<bool> is_slow_ = false;
 };

@@ -84,6 +84,15 @@ class Revocations(LeaseCase):
         self.assertEqual(named, [(self.listed()["id"], True, None)])
         self.assertEqual(outcome(self.far, self.one_key), "valid")
 
+    def test_an_edge_leaves_a_server_that_falls_silent(self):
+        slug = self.workspace()
+        key, link = self.key(slug), self.link()
+        edge = self.edge(self.group(slug), upstreams=[link, self.server])
+        link.cut()
+        self.revoke(key)
+        self.assertIn(outcome(edge, key), ("revoked", "stale"))
+        wait_for(edge, key, "revoked")
+
     def test_a_restarted_server_waits_out_the_leases_that_it_granted(self):
         self.begin()
         self.wire.cut()
@@ -95,6 +104,13 @@ class Revocations(LeaseCase):
         self.begin()
         self.wire.cut()
         self.assertLess(self.root.delete(f"/v1/edge-groups/{self.fleet.id}").status, 300)
+        self.assertEqual(outcome(self.far, self.one_key), "stale")
+
+    def test_taking_a_workspace_from_a_group_waits_out_its_leases(self):
+        self.begin()
+        change = {"workspaces": [self.workspace()]}
+        self.wire.cut()
+        self.expect(self.root.patch(f"/v1/edge-groups/{self.fleet.id}", change))
         self.assertEqual(outcome(self.far, self.one_key), "stale")
 
     def test_an_edge_with_a_replaced_token_loses_its_lease_and_misses_no_revocation(self):
@@ -114,7 +130,7 @@ class Revocations(LeaseCase):
         wait_for(edge, self.key(slug, expiresAt=rfc3339(time.time() + 3600)), "valid")
         self.assertIn("clock_skew_detected", edge.log_tail())
 
-        brief = self.key(slug, expiresIn="2s")
+        brief = self.key(slug, expiresAt=rfc3339(time.time() + 3))
         eventually(lambda: outcome(edge, brief) in ("valid", "expired"), 20, "the new key")
         link.cut()
         clock.move(-2 * DAY)

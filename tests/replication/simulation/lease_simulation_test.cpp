@@ -107,13 +107,16 @@ TEST_CASE("without faults, a revocation takes about one round trip to the farthe
 }
 
 TEST_CASE("each part of the light edges' protocol is missed if it is left out") {
-    const auto mutation =
-        GENERATE(LeaseMutation::edge_leases_not_waited_out, LeaseMutation::edge_lease_without_round,
-                 LeaseMutation::ended_run_forgotten, LeaseMutation::former_workspace_forgotten,
-                 LeaseMutation::returned_while_answering);
+    // To save time, each search begins at a seed that is known to show the fault.
+    const auto [mutation, first] = GENERATE(
+        table<LeaseMutation, std::uint64_t>({{LeaseMutation::edge_leases_not_waited_out, 1},
+                                             {LeaseMutation::edge_lease_without_round, 22},
+                                             {LeaseMutation::ended_run_forgotten, 2},
+                                             {LeaseMutation::former_workspace_forgotten, 5},
+                                             {LeaseMutation::returned_while_answering, 18}}));
     CAPTURE(mutation);
     std::string violation;
-    for (std::uint64_t seed = 1; violation.empty() && seed <= 200; ++seed)
+    for (std::uint64_t seed = first; violation.empty() && seed <= 200; ++seed)
         violation = live({.seed = seed, .mutation = mutation, .has_light_edges = true}).violation;
     CHECK(violation == "a light edge accepted a key after its revocation had returned");
 }
