@@ -35,7 +35,7 @@ Digest idempotency_slot(const Request& request, const Caller& caller, std::strin
 
 // Until when, if that is known: else until the node is reached again, or stopped.
 std::string stale_nodes_json(const Cluster::Everywhere& everywhere, const ClusterStatus& cluster,
-                             bool stale_answers, Timestamp now) {
+                             const Edges& edges, bool stale_answers, Timestamp now) {
     std::optional<Timestamp> until;
     if (!stale_answers) until = now + everywhere.left;
     std::string json;
@@ -44,9 +44,10 @@ std::string stale_nodes_json(const Cluster::Everywhere& everywhere, const Cluste
     for (const NodeId id : everywhere.not_reached) {
         const auto node = std::ranges::find(cluster.nodes, id, &ClusterNode::node);
         const bool is_known = node != cluster.nodes.end();
+        const bool is_light_edge = edges.newest_run(static_cast<std::uint64_t>(id)) != nullptr;
         writer.begin_object()
             .field("id", std::to_string(static_cast<std::uint64_t>(id)))
-            .field("edge", is_known && node->edge)
+            .field("edge", is_known ? node->edge : is_light_edge)
             .field("api", is_known ? node->api : std::string())
             .field("until", until)
             .end_object();
@@ -61,8 +62,11 @@ void tell_reach(Exchange& exchange, const Cluster::Everywhere& everywhere, bool 
     exchange.effective = everywhere.in_time && !some_go_on ? "cluster" : "leased";
     append_header(exchange.response.headers, "X-Ledger-Effective", exchange.effective);
     std::string nodes;
+    // A whole fleet would not fit in the 4 kB that nginx allows for the headers of a response.
+    constexpr std::size_t listed_bytes_max = 2'200;
     for (const NodeId node : everywhere.not_reached)
-        nodes += (nodes.empty() ? "" : ",") + std::to_string(static_cast<std::uint64_t>(node));
+        if (nodes.size() < listed_bytes_max)
+            nodes += (nodes.empty() ? "" : ",") + std::to_string(static_cast<std::uint64_t>(node));
     if (!nodes.empty()) append_header(exchange.response.headers, "X-Ledger-Not-Reached", nodes);
 }
 
@@ -199,12 +203,14 @@ Digest AdminDoor::hash_of_body(const Request& request, std::string_view key,
 
 // The change is committed by now, whatever comes of the wait; what came of it is said.
 asio::awaitable<void> AdminDoor::wait_until_everywhere(Exchange& exchange,
+                                                       std::string_view workspace,
                                                        bool stale_answers) const {
-    const auto everywhere = co_await exchange.cluster->known_everywhere(everywhere_deadline);
+    const auto everywhere =
+        co_await exchange.cluster->known_everywhere(everywhere_deadline, workspace);
     tell_reach(exchange, everywhere, stale_answers);
     if (exchange.effective == "leased" && !everywhere.not_reached.empty())
-        exchange.stale_nodes =
-            stale_nodes_json(everywhere, exchange.cluster->status(), stale_answers, now());
+        exchange.stale_nodes = stale_nodes_json(everywhere, exchange.cluster->status(),
+                                                *tables_.edges(), stale_answers, now());
 }
 
 asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::try_submit(
@@ -249,16 +255,19 @@ asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::com
     }
     const bool stale_answers =
         (takes_away || widening) && concerns_stale_answers(tables_, asked->command);
+    const std::string workspace = only_workspace_of(tables_, asked->command);
     const auto begun = std::chrono::steady_clock::now();
     auto submitting = sequencer_.submit(std::move(asked));
     Submitted submitted = co_await std::move(submitting);
     if (auto* receipt = std::get_if<Receipt>(&submitted)) {
-        if (takes_away && exchange.cluster) co_await wait_until_everywhere(exchange, stale_answers);
+        if (takes_away && exchange.cluster)
+            co_await wait_until_everywhere(exchange, workspace, stale_answers);
         if (widening && exchange.cluster && has_other_checkers(tables_)) {
             // The caller's timeout has been running during the commit too.
             const auto left = begun + *widening - std::chrono::steady_clock::now();
             const Duration deadline = std::max(Duration(0), std::chrono::ceil<Duration>(left));
-            const auto everywhere = co_await exchange.cluster->known_everywhere(deadline);
+            const auto everywhere =
+                co_await exchange.cluster->known_everywhere(deadline, workspace);
             tell_reach(exchange, everywhere, stale_answers);
         }
         exchange.seq = std::max(exchange.seq, receipt->seq);

@@ -111,6 +111,8 @@ public:
         }
     }
     OldHashes& old_hashes() const { return old_hashes_; }
+    // For the checks and leases of light edges, which have no administrator to answer.
+    Sequencer& sequencer() const { return sequencer_; }
     Random& random() const { return random_; }
     Timestamp now() const { return checker_.now(); }
 
@@ -121,6 +123,7 @@ private:
 
     // `stale_answers`: nodes that are not reached may go on giving some.
     boost::asio::awaitable<void> wait_until_everywhere(Exchange& exchange,
+                                                       std::string_view workspace,
                                                        bool stale_answers) const;
     // Null if a refusal was answered.
     std::unique_ptr<Submission> submission(Exchange& exchange, const Caller& caller,

@@ -54,30 +54,32 @@ std::optional<Duration> widening_deadline(const Command& command) {
         command);
 }
 
-bool concerns_stale_answers(const Tables& tables, const Command& command) {
+std::string only_workspace_of(const Tables& tables, const Command& command) {
     const ReadGuard reading = tables.read();
-    const auto of_workspace = [&](const std::string& slug) {
-        return serves_stale(tables.find_workspace(slug));
-    };
     return std::visit(
-        Overloaded{
-            [&](const ChangeWorkspace& change) { return of_workspace(change.document.slug); },
-            [&](const RevokeKeys& revoke) { return of_workspace(revoke.workspace); },
-            [&](const CreateKey& create) { return of_workspace(create.workspace); },
-            [&](const ImportKeys& keys) { return of_workspace(keys.workspace); },
-            [&](const RevokeDigests&) { return any_serves_stale(tables); },
-            [&](const EraseValues&) { return any_serves_stale(tables); },
-            [&](const ChangeEdgeGroup&) { return any_serves_stale(tables); },
-            [&](const RemoveEdgeGroup&) { return any_serves_stale(tables); },
-            [&](const auto& other) {
-                if constexpr (requires { tables.find_key(other.key); }) {
-                    const KeyEntry* const key = tables.find_key(other.key);
-                    return key && serves_stale(&key->workspace);
-                }
-                return false;
-            },
+        [&]<class Kind>([[maybe_unused]] const Kind& one) -> std::string {
+            if constexpr (OneOf<Kind, CreateWorkspace, ChangeWorkspace>) {
+                return one.document.slug;
+            } else if constexpr (OneOf<Kind, CreateKey, ImportKeys, RevokeKeys>) {
+                return one.workspace;
+            } else if constexpr (requires { tables.find_key(one.key); }) {
+                const KeyEntry* const key = tables.find_key(one.key);
+                if (key) return std::string(key->workspace.slug);
+            }
+            return {};
         },
         command);
+}
+
+bool concerns_stale_answers(const Tables& tables, const Command& command) {
+    const std::string slug = only_workspace_of(tables, command);
+    const bool spans_workspaces = std::visit(
+        []<class Kind>(const Kind&) {
+            return OneOf<Kind, RevokeDigests, EraseValues, ChangeEdgeGroup, RemoveEdgeGroup>;
+        },
+        command);
+    const ReadGuard reading = tables.read();
+    return spans_workspaces ? any_serves_stale(tables) : serves_stale(tables.find_workspace(slug));
 }
 
 }}  // namespace keyledger::http

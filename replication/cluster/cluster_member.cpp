@@ -79,6 +79,8 @@ ClusterMember::ClusterMember(asio::io_context& context, EventLog& log, const Tab
           on_fault_),
       leases_(replica, NodeId{settings_.self.node}, system_boot_clock(), system_random(),
               settings_.lease, lease_links()),
+      edge_leases_(replica, tables, settings_.lease, settings_.forget_edges_after,
+                   edge_lease_links()),
       clocks_(replica, NodeId{settings_.self.node}, system_clock(), system_boot_clock(),
               settings_.lease.election_timeout),
       clock_exchange_(NodeId{settings_.self.node}, replica, clocks_, network_, logger),
@@ -135,6 +137,7 @@ void ClusterMember::stepped() {
     }
     leader_.store(static_cast<std::uint64_t>(status.leader), std::memory_order_release);
     leases_.stepped();
+    edge_leases_.stepped(status);
     tell_applied(status);
     tell_lease_returned(status);
     if (++ticks_ % ticks_per_look == 0) look_around();
@@ -190,29 +193,67 @@ asio::awaitable<bool> ClusterMember::catch_up(Duration deadline) {
     return called_back<bool>(std::move(ask));
 }
 
-asio::awaitable<Cluster::Everywhere> ClusterMember::known_everywhere(Duration deadline) {
-    // Shared with the timer, which may come first.
-    const auto told = std::make_shared<bool>(false);
-    asio::steady_timer late(context_, deadline);
-    auto ask = [this, told, &late](std::function<void(Everywhere)> known) {
-        asio::post(context_, [this, told, &late, known = std::move(known)] {
-            const auto tell = [told, known](Everywhere everywhere) {
-                if (!std::exchange(*told, true)) known(std::move(everywhere));
-            };
-            late.async_wait([this, tell, index = replica_.applied()](const auto&) {
-                const Reach reach = leases_.reach(index);
-                const auto left = reach.at_latest - system_boot_clock().now();
-                tell({.in_time = false,
-                      .not_reached = reach.not_reached,
-                      .left = std::max(Duration(0), std::chrono::ceil<Duration>(left))});
-            });
-            leases_.when_everywhere([tell](std::vector<NodeId> not_reached) {
-                tell({.in_time = true, .not_reached = std::move(not_reached)});
-            });
+asio::awaitable<Cluster::Everywhere> ClusterMember::known_everywhere(Duration deadline,
+                                                                     std::string_view workspace) {
+    auto ask = [this, deadline,
+                slug = std::string(workspace)](std::function<void(Everywhere)> known) {
+        asio::post(context_, [this, deadline, slug, known = std::move(known)]() mutable {
+            wait_for_holders(slug, deadline, std::move(known));
         });
     };
-    Everywhere everywhere = co_await called_back<Everywhere>(std::move(ask));
-    co_return everywhere;
+    return called_back<Everywhere>(std::move(ask));
+}
+
+// Nodes and light edges confirm at the same time, so waiting for one after the other costs nothing.
+void ClusterMember::wait_for_holders(std::string_view workspace, Duration deadline,
+                                     std::function<void(Everywhere)> known) {
+    struct Wait {
+        asio::steady_timer late;
+        std::function<void(Everywhere)> known;  // empty once it has been called
+        std::uint64_t index;
+        EdgeWait edges;
+        Steady::time_point since = Steady::now();
+    };
+    const auto wait =
+        std::make_shared<Wait>(Wait{asio::steady_timer(context_, deadline), std::move(known),
+                                    replica_.applied(), edge_leases_.begin_wait(workspace)});
+    const auto tell = [this, wait](bool in_time) {
+        if (!wait->known) return;
+        wait->late.cancel();
+        everywhere_times_.add(
+            std::chrono::ceil<std::chrono::microseconds>(Steady::now() - wait->since));
+        Everywhere everywhere{.in_time = in_time, .not_reached = {}};
+        for (const Reach& reach : {leases_.reach(wait->index), edge_leases_.reach(wait->edges)}) {
+            for (const NodeId node : reach.not_reached) everywhere.not_reached.push_back(node);
+            if (in_time) continue;
+            const auto left = reach.at_latest - system_boot_clock().now();
+            everywhere.left = std::max(everywhere.left, std::chrono::ceil<Duration>(left));
+        }
+        std::exchange(wait->known, nullptr)(std::move(everywhere));
+    };
+    wait->late.async_wait([tell](const auto&) { tell(false); });
+    leases_.when_everywhere(
+        [this, wait, tell] { edge_leases_.when_over(wait->edges, [tell] { tell(true); }); });
+}
+
+asio::awaitable<std::optional<EdgeAnswer>> ClusterMember::hear_edge(EdgeRunId run, EdgeAsk ask) {
+    auto hear = [this, run, ask](EdgeLeaseKeeper::Answered answered) {
+        asio::post(context_, [this, run, ask, answered = std::move(answered)]() mutable {
+            // Edges take their time from the answer, so a leader with a wrong clock gives none.
+            if (!leads()) return answered(std::nullopt);
+            edge_leases_.hear(run, ask, std::move(answered));
+        });
+    };
+    return called_back<std::optional<EdgeAnswer>>(std::move(hear));
+}
+
+EdgeLeaseLinks ClusterMember::edge_lease_links() {
+    const auto submit = [this](Command command) {
+        Submission said;
+        said.command = std::move(command);
+        if (leads()) hooks_.say(std::move(said), [](bool) {});
+    };
+    return {.step_replica = [this] { commit_log_.put_in(); }, .submit = submit};
 }
 
 asio::awaitable<Transferred> ClusterMember::transfer(NodeId to, Duration deadline) {

@@ -12,6 +12,7 @@
 #include "replication/cluster/peer_directory.hpp"
 #include "replication/cluster/peer_events.hpp"
 #include "replication/cluster/state_transfer.hpp"
+#include "replication/leases/edge_lease_keeper.hpp"
 #include "replication/leases/lease_keeper.hpp"
 #include "replication/net/peer_network.hpp"
 #include "replication/raft/raft_commit_log.hpp"
@@ -45,6 +46,7 @@ struct MemberSettings {
     NodeAdded self;
     std::uint32_t format_max = ledger_format_newest;  // up to which this node reads the ledger
     LeaseSettings lease;
+    Duration forget_edges_after = std::chrono::minutes(10);
     std::optional<PeerSettings> peers;  // nothing: it is alone
     // Where others are by now, until the ledger has another address of theirs than at the start.
     std::vector<PeerAddress> moved;
@@ -132,7 +134,12 @@ public:
     ClusterStatus status() const override;
     boost::asio::awaitable<Passed> ask_leader(std::string request, Duration deadline) override;
     boost::asio::awaitable<bool> catch_up(Duration deadline) override;
-    boost::asio::awaitable<Everywhere> known_everywhere(Duration deadline) override;
+    boost::asio::awaitable<Everywhere> known_everywhere(Duration deadline,
+                                                        std::string_view workspace) override;
+    const EverywhereTimes& everywhere_times() const override { return everywhere_times_; }
+    boost::asio::awaitable<std::optional<EdgeAnswer>> hear_edge(EdgeRunId run,
+                                                                EdgeAsk ask) override;
+    EdgeStatuses edge_statuses() const override { return edge_leases_.statuses(); }
     boost::asio::awaitable<Transferred> transfer(NodeId to, Duration deadline) override;
 
 private:
@@ -162,6 +169,9 @@ private:
 
     void send(RaftMessage message);
     LeaseLinks lease_links();
+    EdgeLeaseLinks edge_lease_links();
+    void wait_for_holders(std::string_view workspace, Duration deadline,
+                          std::function<void(Everywhere)> known);
     void ask_for_lease(NodeId leader, std::uint64_t nonce);
     void take_lease_answer(std::uint64_t nonce, const std::string& answer);
     void tell_lease_returned(const RaftStatus& status);
@@ -206,6 +216,8 @@ private:
     MemberHooks hooks_;
     RaftCommitLog commit_log_;
     LeaseKeeper leases_;
+    EdgeLeaseKeeper edge_leases_;
+    EverywhereTimes everywhere_times_;
     ClockKeeper clocks_;
     ClockExchange clock_exchange_;
     PeerDirectory peers_;

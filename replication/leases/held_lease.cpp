@@ -39,11 +39,12 @@ std::uint64_t HeldLease::ask() {
     return nonce_;
 }
 
-void HeldLease::granted(std::uint64_t nonce, std::uint64_t index) {
+void HeldLease::granted(std::uint64_t nonce, std::uint64_t index, std::optional<Duration> length) {
     const auto has_nonce = [nonce](const Ask& ask) { return ask.nonce == nonce; };
     const auto ask = std::ranges::find_if(asks_, has_nonce);
     if (ask == asks_.end() || ask->index) return;
     ask->index = index;
+    ask->length = length ? *length : settings_.length();
     take_what_is_reached();
 }
 
@@ -56,7 +57,8 @@ void HeldLease::take_what_is_reached() {
     const auto is_reached = [this](const Ask& ask) { return ask.index && *ask.index <= applied_; };
     const auto newest = std::find_if(asks_.rbegin(), asks_.rend(), is_reached);
     if (is_given_up_ || newest == asks_.rend()) return;
-    const BootTime end = newest->at + settings_.length();
+    const BootTime end = newest->at + newest->length;
+    length_ = newest->length;
     // Older ones would end earlier.
     asks_.erase(asks_.begin(), newest.base());
     // Pairs with the acquire in `read_lease`: whoever sees this end sees the tables as they are
@@ -96,7 +98,7 @@ std::optional<Duration> HeldLease::age(ReadLease lease) const {
     const BootTime end = end_of(lease);
     if (end == never) return std::nullopt;
     if (end >= alone_from) return Duration(0);
-    const BootTime asked_at = end - settings_.length();
+    const BootTime asked_at = end - length_.load();
     return std::chrono::ceil<Duration>(clock_.now() - asked_at);
 }
 

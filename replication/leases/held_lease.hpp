@@ -36,7 +36,8 @@ public:
     std::uint64_t ask();
     // An ask was granted, for who shows the ledger as of `index`. It may come late, twice, in
     // another order, or be meant for this node before it was started again.
-    void granted(std::uint64_t nonce, std::uint64_t index);
+    // A light edge doesn't have the cluster's settings, so its grants state their length.
+    void granted(std::uint64_t nonce, std::uint64_t index, std::optional<Duration> length = {});
     // The tables show the ledger as of this Raft index.
     void applied(std::uint64_t index);
 
@@ -65,6 +66,7 @@ private:
         std::uint64_t nonce;
         BootTime at;
         std::optional<std::uint64_t> index;  // once it is granted
+        BootTime::duration length{};
     };
 
     // Ends beyond `alone_from` are no times but names: of a period in which this node was alone.
@@ -84,6 +86,7 @@ private:
     BootTime asked_at_ = never;
     BootTime next_alone_ = BootTime::max();
     std::atomic<BootTime> end_ = never;
+    std::atomic<BootTime::duration> length_ = settings_.length();  // of the newest lease
 };
 
 }}  // namespace keyledger::replication

@@ -35,6 +35,9 @@ bool is_known(PeerSubject subject) {
         case PeerSubject::address:
         case PeerSubject::clocks:
         case PeerSubject::report:
+        case PeerSubject::lease_back:
+        case PeerSubject::probe:
+        case PeerSubject::echo:
             return true;
     }
     return false;

@@ -19,7 +19,7 @@ def reach(answer):
 
 
 def why_not_ready(node):
-    answer = node.client().get("/readyz")
+    answer = node.client().get("/readyz?verbose")
     return None if answer.status == 200 else answer.json["reason"]
 
 
