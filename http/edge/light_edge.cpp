@@ -32,6 +32,11 @@ void LightEdge::announce(std::atomic<bool>& fact) const {
     process_.on_change();
 }
 
+void LightEdge::ask_for_reload() {
+    announce(standing_.must_reload);
+    first_lease_.stop();  // requests that wait for it would hold up the next run
+}
+
 LeaseHooks LightEdge::lease_hooks() {
     LeaseHooks hooks;
     hooks.keys = [this] { return process_.keys.verifiers(process_.clock.now()); };
@@ -41,7 +46,7 @@ LeaseHooks LightEdge::lease_hooks() {
         first_lease_.stop();
     };
     hooks.moved_to = [this](std::size_t server) { feed_.move_to(server); };
-    hooks.run_ended = [this](const std::string&) { announce(standing_.must_reload); };
+    hooks.run_ended = [this](const std::string&) { ask_for_reload(); };
     hooks.is_foreign = [this](const FeedHead& head) {
         return feed_.compare(head) == HeadStanding::foreign;
     };
@@ -60,9 +65,10 @@ void LightEdge::load() {
     };
     hooks.mismatch = [this] {
         standing_.has_mismatch = true;
+        ++process_.mismatches;
         lease_.give_up();
     };
-    hooks.must_reload = [this] { announce(standing_.must_reload); };
+    hooks.must_reload = [this] { ask_for_reload(); };
     feed_.start(std::move(hooks));
 }
 

@@ -37,6 +37,7 @@ struct EdgeProcess {
     std::size_t preferred_server = 0;  // so that a reload avoids the server that caused it
     SharedValue<UpstreamCredentials> credentials = SharedValue<UpstreamCredentials>();
     EdgeClock clock{system_clock()};
+    std::atomic<std::uint64_t> mismatches{0};
 };
 
 // The upstream thread writes it, and any thread may read it.
@@ -83,6 +84,7 @@ public:
 
 private:
     LeaseHooks lease_hooks();
+    void ask_for_reload();
     void announce(std::atomic<bool>& fact) const;
 
     EdgeProcess& process_;

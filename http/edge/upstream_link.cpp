@@ -2,8 +2,6 @@
 
 #include "replication/net/ledger_coroutines.hpp"
 
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/write.hpp>
 #include <poll.h>
 
@@ -16,10 +14,6 @@ using boost::system::error_code;
 
 // A name look-up can't be cancelled, so the coroutine waits on a timer that close() also ends.
 asio::awaitable<void> UpstreamLink::resolve() {
-    if (url_.scheme == UrlScheme::unix_socket) {
-        addresses_.emplace_back(asio::local::stream_protocol::endpoint(url_.path));
-        co_return;
-    }
     asio::ip::tcp::resolver resolver(socket_.get_executor());
     resolving_.expires_at(Time::max());
     resolver.async_resolve(url_.host, url_.port,

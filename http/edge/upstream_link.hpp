@@ -1,12 +1,12 @@
 #pragma once
-// One connection from a light edge to a server: plain, with TLS, or over a unix socket.
+// One connection from a light edge to a server, with or without TLS.
 
 #include "http/client/client_messages.hpp"
 #include "http/client/client_tls.hpp"
 #include "ledger/base/time.hpp"
 
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/generic/stream_protocol.hpp>
+#include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/steady_timer.hpp>
 
@@ -40,7 +40,7 @@ public:
     void close();
 
 private:
-    using Protocol = boost::asio::generic::stream_protocol;
+    using Protocol = boost::asio::ip::tcp;
 
     boost::asio::awaitable<void> resolve();
     boost::asio::awaitable<std::string> shake_hands(const TlsContext& context);

@@ -8,18 +8,13 @@ import ssl
 import threading
 
 from harness.certificates import Certificates
-from harness.light_edge import EdgeCase, make_group
+from harness.light_edge import EdgeCase, make_group, url_of
 from harness.program import START_SECONDS, Server, eventually, free_port, in_threads, run_program
 
 CONFIGURATION = 78
 
 
 class Process(EdgeCase):
-    @classmethod
-    def prepare_server(cls):
-        cls.socket_url = f"unix:{cls.server.directory}/api.sock"
-        cls.server.arguments += ["--listen", cls.socket_url]
-
     def refuses(self, edge, message, status=CONFIGURATION):
         result = run_program(*edge.command("127.0.0.1:0"))
         self.assertEqual((result.returncode, result.stdout), (status, ""), result.stderr)
@@ -53,6 +48,10 @@ class Process(EdgeCase):
         ):
             with self.subTest(message):
                 self.refuses(self.new_edge(group._replace(**changed)), message)
+
+    def test_a_url_with_a_path_ends_the_start(self):
+        url = url_of(self.server) + "/v1"
+        self.refuses(self.new_edge(self.group(self.workspace()), upstreams=url), "--upstream: ")
 
     def test_plain_http_to_another_machine_must_be_asked_for(self):
         # The missing token file ends the start too, so nothing is dialled if the rule is broken.
@@ -99,7 +98,7 @@ class Process(EdgeCase):
     def test_it_moves_on_to_a_server_that_answers(self):
         home, first, second = self.workspace(), self.link(), self.link()
         key = self.key(home)
-        edge = self.edge(self.group(home), upstreams=[first, second, self.socket_url])
+        edge = self.edge(self.group(home), upstreams=[first, second, self.server])
         client = edge.client(key.token)
         first.cut()
         second.close()

@@ -186,6 +186,7 @@ std::string RunningEdge::metrics(const LightEdge& edge) const {
                               .slow_hashes = edge.slow_hashes(),
                               .holds_lease = edge.lease().is_current(),
                               .has_mismatch = edge.standing().has_mismatch,
+                              .mismatches = process_.mismatches,
                               .feed_lag = edge.lease().feed_lag(),
                               .proved_seq = edge.feed().proved_seq(),
                               .unreported_checks = edge.unreported_checks(),
