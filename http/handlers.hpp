@@ -11,8 +11,8 @@
 #include "http/notices/webhook_handlers.hpp"
 #include "http/server/service.hpp"
 #include "http/upstream/allowance_handlers.hpp"
-#include "http/upstream/lease_handler.hpp"
 #include "http/upstream/feed_handler.hpp"
+#include "http/upstream/lease_handler.hpp"
 
 #include <functional>
 #include <tuple>
@@ -37,8 +37,9 @@ struct Handlers {
 
     template <class Part>
     Part& part() {
-        return std::get<std::remove_const_t<Part>&>(std::tie(
-            *this, door, allowances, node, workspaces, audit, proofs, leases, feeds, backups, portals, webhooks, leaks));
+        return std::get<std::remove_const_t<Part>&>(
+            std::tie(*this, door, allowances, node, workspaces, audit, proofs, leases, feeds,
+                     backups, portals, webhooks, leaks));
     }
 };
 

@@ -7873,10 +7873,12 @@ components:
           $ref: '#/components/schemas/EdgeWorkspaces'
         disclose:
           $ref: '#/components/schemas/Disclosed'
+          x-omitempty: true
         revision:
           type: [integer, 'null']
           minimum: 0
           description: Works like `If-Match`.
+          x-omitempty: true
         id:
           description: Ignored.
         tokenId:
@@ -7891,8 +7893,10 @@ components:
           description: Ignored.
         reason:
           $ref: '#/components/schemas/Reason'
+          x-omitempty: true
         force:
           $ref: '#/components/schemas/Force'
+          x-omitempty: true
     RotateEdgeGroupRequest:
       type: object
       additionalProperties: false

@@ -49,6 +49,10 @@ def before_call(context, case, kwargs):
         pin_url(case.body)
     if case.meta.generation.mode.is_positive and isinstance(case.body, dict):
         pin_limits(case.body)
+    # These two need `proof`, which schemathesis.toml turns off.
+    if case.meta.generation.mode.is_positive and case.path == "/v1/keys/{id}/events":
+        for name in ("since", "until"):
+            (case.query or {}).pop(name, None)
     # No call is a repeat: the same key with another body would be refused for that alone.
     if (case.headers or {}).get("Idempotency-Key") == EXAMPLE:
         case.headers["Idempotency-Key"] = f"{EXAMPLE}-{next(numbers)}"
