@@ -125,8 +125,11 @@ void add_held_units(const QuotaPurses& purses, Check& check) {
                          std::optional<std::int64_t>& left) {
         const auto& quota = key.settings.quota;
         if (!quota || !quota->lease) return;
-        left = left.value_or(quota_remaining(*quota, use, check.now)) +
-               static_cast<std::int64_t>(purses.held(key, check.now));
+        const auto held = static_cast<std::int64_t>(purses.held(key, check.now));
+        if (held == 0) return;
+        // The leader's verdict may be older than the lease, and then includes its units.
+        const std::int64_t in_tables = quota_remaining(*quota, use, check.now);
+        left = std::min(left.value_or(in_tables), in_tables) + held;
     };
     add(*check.state, check.use, check.quota_remaining);
     if (CheckedAccount* account = check.account)

@@ -183,8 +183,15 @@ void answer_me(Exchange& exchange, const Check& check, const Tables& tables) {
         answer_refused_caller(exchange, {.outcome = check.outcome, .authority = {}}, {});
         return;
     }
+    // Units that this node has leased are still the client's to spend.
+    KeyUse use = check.use;
+    if (check.quota_remaining) {
+        const std::int64_t held =
+            *check.quota_remaining - quota_remaining(*check.state->settings.quota, use, check.now);
+        use.quota_spent -= std::min(static_cast<std::uint64_t>(held), use.quota_spent);
+    }
     std::string body;
-    append_key(body, *check.state, check.use, check.now,
+    append_key(body, *check.state, use, check.now,
                tables.secret_uses().times(*check.state, check.use));
     append_header(exchange.response.headers, "Cache-Control", "no-store");
     answer_json(exchange, 200, std::move(body));

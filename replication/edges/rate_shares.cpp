@@ -10,6 +10,8 @@ namespace {
 constexpr Duration block_time = std::chrono::seconds(1);
 // Other edges may return places, so an empty pool is believed only for a while.
 constexpr Duration empty_pool_time = 3 * block_time;
+// Other edges learn of a new one with their next lease. Until then, their shares fill the limit.
+constexpr Duration newcomer_time = std::chrono::seconds(2);
 
 }  // namespace
 
@@ -52,7 +54,8 @@ bool RateShares::Block::is_idle(Timestamp now) const {
 bool RateShares::Block::is_due(Timestamp now) const {
     if (is_drawing) return false;
     if (is_idle(now)) return held > 0;
-    if (pool_left == 0U && now - settled_at < block_time) return false;
+    // Each lost answer loses its places, so an edge draws ahead only after a draw has succeeded.
+    if (!pool_left || (pool_left == 0U && now - settled_at < block_time)) return false;
     return is_wanted && held <= expected(now) / 2;
 }
 
@@ -113,10 +116,12 @@ std::uint32_t RateShares::remaining(const RateMeter& meter, Timestamp now) {
 
 void RateShares::note_edges(std::uint64_t running, Timestamp now) {
     const auto count = static_cast<std::uint32_t>(std::min<std::uint64_t>(running, rate_limit_max));
+    if (edge_counts_.empty()) shares_from_ = count == 1 ? now : now + newcomer_time;
     // The previous number held until now.
     if (!edge_counts_.empty()) edge_counts_.back().second = now;
     while (!edge_counts_.empty() && edge_counts_.back().first <= count) edge_counts_.pop_back();
     edge_counts_.emplace_back(count, now);
+    if (now < shares_from_) return;
     auto peak = edge_counts_.begin();
     for (std::size_t span = peaks_.size(); span-- > 0;) {
         while (now - peak->second > Duration(std::int64_t{1} << span)) ++peak;
@@ -179,11 +184,20 @@ void RateShares::settle(const RateDraw& asked, const std::optional<RateGrant>& g
     Block* block = shard.find(asked.key, now);
     if (!block) return;
     block->is_drawing = false;
+    if (!grant && block->pool_left != 0U) block->pool_left.reset();
     if (!grant || block->window != asked.window || block->limit.window != asked.length) return;
     block->held += std::min(grant->places, asked.needed + asked.expected);
     block->pool = grant->pool;
     block->pool_left = grant->left;
     block->settled_at = now;
+    // A new edge must not get its share later in a window whose pool it has found empty.
+    if (now < shares_from_ && grant->left == 0 && grant->pool != 0) {
+        const std::uint32_t limit = block->limit.limit;
+        const std::uint32_t edges = std::max(edge_counts_.front().first, 1U);
+        const std::uint32_t taken =
+            std::min((limit + edges - 1) / edges, limit - std::min(block->held, limit));
+        block->cell->raise(std::uint64_t{block->window} << 32 | taken, block->limit, now);
+    }
 }
 
 }}  // namespace keyledger::replication

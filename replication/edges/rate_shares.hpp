@@ -41,7 +41,7 @@ public:
     std::uint32_t remaining(const RateMeter& meter, Timestamp now);
 
     // --- the upstream thread ---
-    // Call this regularly. There is no share until it has been given a number above 0.
+    // Call this regularly. An edge that joins others has no share in its first two seconds.
     void note_edges(std::uint64_t running, Timestamp now);
     // How many checks that got `must_draw` can be answered now, with a place or a denial.
     std::size_t answerable(const KeyId& key, Timestamp now);
@@ -55,7 +55,7 @@ public:
 private:
     // What the edge has drawn for one key.
     struct Block {
-        const RateCell* cell = nullptr;
+        RateCell* cell = nullptr;
         RateLimit limit{};
         std::uint32_t window = 0;
         std::uint32_t held = 0;
@@ -91,6 +91,7 @@ private:
     std::array<std::atomic<std::uint32_t>, 40> peaks_{};
     // Falling numbers of edges, each with the time when it was last seen.
     std::deque<std::pair<std::uint32_t, Timestamp>> edge_counts_;
+    Timestamp shares_from_{};
 };
 
 }}  // namespace keyledger::replication

@@ -6,7 +6,6 @@ from harness.program import eventually
 from notices.webhook_case import WebhookCase
 
 from limits.limit_cases import LimitCase, ZoneCase, quota
-from limits.test_leased_quotas import wait_until_returned
 
 
 class Notices(WebhookCase, ZoneCase):
@@ -115,7 +114,7 @@ class Credits(WebhookCase, LimitCase):
         key = self.key(self.home, quota=quota(1000, lease=True))
         self.credit(key, 1000)
         eventually(lambda: self.spend(key, 10) and self.events(key, "QuotaLeased"), 15)
-        wait_until_returned(self.root, key)
+        self.restart()  # returns the lease
         self.charge(key, self.remaining(key) - 401)
         self.assertEqual(self.news(key), [[]])
         self.spend(key, 401)

@@ -55,7 +55,6 @@ class Changes(LimitCase):
         checks = []
 
         def has_lease():
-            # A node asks for a lease once ten units are wanted in a second: one check is enough.
             checks.append(self.spend(key, 10))
             return self.events(key, "QuotaLeased")
 

@@ -34,14 +34,17 @@ struct Fleet {
     };
 
     RateLimit limit;
-    Timestamp now{std::chrono::days(20'000)};
+    Timestamp now{std::chrono::days(20'000) - 2s};
     std::uint64_t term = 1;
     std::optional<RatePools> pools{term};
     RateCell recorded;
     std::list<Edge> edges;
     std::map<std::int64_t, Window> windows;
 
-    Fleet(RateLimit rate, std::size_t count) : limit(rate), edges(count) { advance(0ms); }
+    Fleet(RateLimit rate, std::size_t count) : limit(rate), edges(count) {
+        advance(0ms);
+        advance(2s);
+    }
 
     Window& window() { return windows[window_index(now, limit.window)]; }
     void advance(Duration by) {
@@ -147,6 +150,17 @@ TEST_CASE("a share grows only in a later window than the one in which edges left
         fleet.advance(59s);
         for (int i = 0; i < 200; ++i) fleet.check(fleet.edges.front());
         CHECK(fleet.window().allowed == share);
+    }
+}
+
+TEST_CASE("edges that start during a burst keep the bound before the others know of them") {
+    Fleet fleet({50, 1h}, 1);
+    for (std::uint64_t count = 2; count <= 20; ++count)
+        fleet.edges.emplace_back().shares.note_edges(count, fleet.now);
+    for (int round = 0; round < 2; ++round) {
+        for (Edge& edge : fleet.edges) fleet.drain(edge);
+        CHECK(fleet.window().allowed == 100);
+        fleet.advance(5s);
     }
 }
 
