@@ -20,6 +20,7 @@ public:
     std::optional<Duration> known_until;  // ago
     ClusterStatus told;
     Everywhere everywhere{.in_time = true, .not_reached = {}};
+    EverywhereTimes waits;
     // Hands a question to whoever leads. Nobody does without it.
     std::function<void(std::string question, std::function<void(Passed)> answered)> link;
 
@@ -51,7 +52,14 @@ public:
         ++catch_ups;
         co_return catches_up;
     }
-    boost::asio::awaitable<Everywhere> known_everywhere(Duration) override { co_return everywhere; }
+    boost::asio::awaitable<Everywhere> known_everywhere(Duration, std::string_view) override {
+        co_return everywhere;
+    }
+    const EverywhereTimes& everywhere_times() const override { return waits; }
+    boost::asio::awaitable<std::optional<EdgeAnswer>> hear_edge(EdgeRunId, EdgeAsk) override {
+        co_return std::nullopt;
+    }
+    EdgeStatuses edge_statuses() const override { return {}; }
     boost::asio::awaitable<Transferred> transfer(NodeId to, Duration) override {
         transferred_to = to;
         co_return transferred;
