@@ -101,14 +101,26 @@ SLOW_ASAN = budget(
         "cluster_life",
         "crash_test",
         "erasure_reach",
+        "event_index",
         "joining",
+        "key_search",
         "keys_compare",
         "retention_cluster",
         "terminal_migrating",
         "terminal_scanners",
     ),
 )
-SLOW_TSAN = budget((), ("cluster_life", "large_flush", "leased_quotas", "webhook_delivery"))
+SLOW_TSAN = budget(
+    (),
+    (
+        "cluster_life",
+        "event_index",
+        "key_search",
+        "large_flush",
+        "leased_quotas",
+        "webhook_delivery",
+    ),
+)
 
 # The files to run (none means all), and those to leave out.
 SUITES = {
