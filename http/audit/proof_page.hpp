@@ -38,6 +38,7 @@ class ProofPage {
 public:
     ProofPage(const History& history, const TreeWriter& tree, const KeyId& key,
               const ProofCursor& cursor);
+    ~ProofPage() = default;
     ProofPage(const ProofPage&) = delete;
     ProofPage& operator=(const ProofPage&) = delete;
 

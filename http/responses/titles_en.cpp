@@ -2,6 +2,8 @@
 
 namespace keyledger { inline namespace http {
 
+// One switch, so that the compiler finds a missing title.
+// NOLINTNEXTLINE(readability-function-size)
 std::string_view english_title(ApiError error) {
     switch (error) {
         case ApiError::invalid_request:

@@ -65,7 +65,7 @@ void each_term_value(const KeyState& key, TermField field, const Visit& visit) {
 
 // Joins the leading items that have this hash and lie in one block.
 template <class Iterator>
-std::optional<KeyBlock> leading_block(Iterator item, Iterator end, std::uint64_t hash) {
+std::optional<KeyBlock> leading_block(Iterator item, const Iterator& end, std::uint64_t hash) {
     std::optional<KeyBlock> block;
     for (; item != end && (*item ^ empty_item(hash, 0)) >> hash_shift == 0; ++item) {
         const std::size_t place = first_place_of(*item);

@@ -17,7 +17,10 @@ using FollowEnd = std::optional<ExitCode>;
 
 class EventSink {
 public:
+    EventSink() = default;
     virtual ~EventSink() = default;
+    EventSink(const EventSink&) = delete;
+    EventSink& operator=(const EventSink&) = delete;
 
     // `event` is the part of `document` in keyledger's own format. Returns nothing if it is
     // invalid.
