@@ -139,6 +139,8 @@ void ErasureSearch::look_at_values(std::uint64_t seq, std::string_view personal)
 void ErasureSearch::look_at_owner(std::uint64_t seq) {
     const std::optional<PastEvent> read = history_.event(seq);
     const auto key = read ? state_of(read->event.envelope.stream.key) : std::nullopt;
+    // An earlier erasure has taken this owner, though the value is still on the disk.
+    if (key && taken_.contains({.key = key->id}, seq)) return;
     if (!key)
         found_.is_unreadable = true;
     else if (named_keys_.insert(key->id).second)
