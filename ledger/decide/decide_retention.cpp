@@ -57,6 +57,10 @@ Result<Decision> decision_on(const Circumstances& given, const SummarizeUsage& c
     UsageSummarized part = command.part;
     const bool is_next = part.first == 0 || (now.open_summary && part.first == now.next_part);
     if (now.rule.uses == Duration{} || !is_next) return Decision{};
+    // A summary counts as stating all days before its first event. If the day has changed since the
+    // part was prepared, it lacks one, and later summaries would never state that day.
+    if (part.first == 0 && given.now >= command.days_until + std::chrono::days(1))
+        return Decision{};
     assert(command.places.size() == part.rows.size());
     if (part.first == 0) part.runs = newest_runs(given.state);
     std::size_t bytes = part.runs.size() * stated_run_bytes, fitting = 0;

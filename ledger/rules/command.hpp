@@ -210,6 +210,7 @@ struct SummarizeUsage {
     UsageSummarized part;
     // Of each row's key, as UsageSummarized::next counts: the part ends early if it gets too long.
     std::vector<std::uint64_t> places;
+    Timestamp days_until{};  // the rows state the days before this midnight
 };
 struct RemoveDetails {
     DetailsRemoved removed;

@@ -57,6 +57,7 @@ std::uint64_t SummaryParts::unstated_from(const RetentionState& state) const {
 SummarizeUsage SummaryParts::part(std::uint64_t first, std::uint64_t since, Timestamp until,
                                   const NewestUses& newest) const {
     SummarizeUsage made{.part = {.first = first, .next = 0, .rows = {}, .runs = {}}, .places = {}};
+    made.days_until = until;
     std::size_t bytes = 0;
     const std::size_t all = tables_.keys().size();
     for (std::size_t place = first == 0 ? 0 : first - 1; place < all; ++place) {

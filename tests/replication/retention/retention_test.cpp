@@ -88,6 +88,21 @@ std::string flaw_of(const EventLog& log) {
 
 }  // namespace
 
+TEST_CASE("a summary that was prepared on an earlier day is not written") {
+    KeptHistory ledger(test_seed());
+    RandomHistory& live = ledger.live;
+    live.steps(20);
+    ledger.set_rule(days(1));
+    const SummaryParts parts(live.log, live.tables);
+    const SummarizeUsage late = parts.next(*live.tables.retention(), live.clock.now());
+    live.clock.advance(days(1));
+    const std::uint64_t before = live.log.next_seq();
+    live.commit({asked(late)});
+    CHECK(live.log.next_seq() == before);
+    ledger.summarize();
+    CHECK(live.tables.retention()->newest_summary);
+}
+
 TEST_CASE("without the details, replays come to the same keys, uses, quotas and rows") {
     const std::uint64_t seed = test_seed();
     INFO("KEYLEDGER_TEST_SEED=" << seed);
