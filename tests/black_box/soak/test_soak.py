@@ -72,7 +72,7 @@ def keep_acting(feature: Feature, fault_is_over: threading.Event) -> None:
 class Soak(unittest.TestCase):
     def setUp(self) -> None:
         directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.world = World(directory, self.enterContext(contextlib.ExitStack()))
+        self.world = World(self, directory)
         self.random = random.Random(SEED)
         self.features = [feature(self.world) for feature in FEATURES]
         self.story: list[str] = []

@@ -6,6 +6,7 @@ import datetime
 import http.client
 import pathlib
 import random
+import unittest
 import uuid
 from collections.abc import Callable
 from typing import Any
@@ -18,6 +19,7 @@ from harness.identity_provider import SERVE_FLAGS, FakeProvider
 from harness.moved_clock import MovedClock
 from harness.program import eventually, run_program
 from harness.receiver import ALLOW_LOOPBACK
+from harness.restorable import assert_restorable
 
 WORKSPACE = "/v1/workspaces/soak"
 PEPPER = "the pepper of the old system"
@@ -63,8 +65,9 @@ def assert_settles(problems: Callable[[], list]) -> None:
 class World(Cluster):
     """Three voters with one clock. Any thread may make requests; one thread causes the faults."""
 
-    def __init__(self, directory: pathlib.Path, cleanup: contextlib.ExitStack) -> None:
-        self.directory, self.cleanup = directory, cleanup
+    def __init__(self, case: unittest.TestCase, directory: pathlib.Path) -> None:
+        self.case, self.directory = case, directory
+        self.cleanup = case.enterContext(contextlib.ExitStack())
         self.clock = MovedClock(directory, START)
         self.uses: list[Use] = []
         self._random = random.Random(SEED)
@@ -79,7 +82,7 @@ class World(Cluster):
         self.settle()
         self.wait_for_format(4)
         self.create_workspace("soak")
-        self.provider = cleanup.enter_context(contextlib.closing(FakeProvider()))
+        self.provider = self.cleanup.enter_context(contextlib.closing(FakeProvider()))
         self.provider.now = self.clock.now
         self.expect(
             "PUT", "/v1/identity", self.provider.document(f"http://{self.nodes[0].address}")
@@ -224,4 +227,4 @@ class World(Cluster):
         return result.stdout
 
     def audit(self, data: pathlib.Path) -> None:
-        self.command("audit", "verify", "--data", data, "--derived")
+        assert_restorable(self.case, data, self.clock.environment)
