@@ -59,6 +59,7 @@ add_library(tools_import STATIC
     import/import_harmless.cpp
     import/import_item.cpp
     import/import_json.cpp
+    import/import_labels.cpp
     import/import_limits.cpp
     import/import_lists.cpp
     import/import_plan.cpp

@@ -145,11 +145,54 @@ class Migrating(TerminalCase):
         self.assertEqual(self.code(self.a), "expired")
 
     def test_an_empty_state_among_others_stops_the_import(self):
-        for name, value in (("is_active", "t"), ("enabled", "f"), ("status", "active")):
+        for name, value in (("is_active", "t"), ("enabled", "f")):
             text = f"hash,{name}\n{sha256(self.a)},NULL\n{sha256(self.b)},{value}\n"
             self.stops(text, f":2: column {name} is empty here")
         self.move(f"hash,status\n{sha256(self.a)},\n{sha256(self.b)},revoked\n", *SCOPES)
         self.assertEqual([self.code(self.a), self.code(self.b)], ["valid", "malformed"])
+
+    def test_an_empty_status_is_active_with_a_notice(self):
+        states = {self.a: "active", self.b: "", self.c: "revoked"}
+        rows = [{"hash": sha256(token), "status": state} for token, state in states.items()]
+        self.assertIn("column status is empty in line 3", self.move(as_csv(rows), *SCOPES).stderr)
+        self.assertEqual([self.code(token) for token in states], ["valid", "valid", "malformed"])
+
+    def test_labels_are_ignored_with_a_notice(self):
+        labels = {"color": "blue", "bgColor": "#003366", "account": "Acme Inc.", "priority": 3}
+        labels |= {"vendor": "Müller & Söhne", "region": "eu-west-1", "category": "mobile app"}
+        labels |= {"stripe_customer_id": "cus_9", "manager": "admin@example.com", "starred": True}
+        labels |= {"website": "https://example.com", "mascot": "n/a", "city": "Київ"}
+        text = self.one_key(**labels)
+        plan = json.loads(self.move(text, *SCOPES, "--dry-run").stdout)
+        self.assertEqual({one["becomes"] for one in plan["columns"][1:]}, {"ignored: a label"})
+        notices = self.move(text, *SCOPES).stderr
+        for name in labels:
+            self.assertIn(f"column {name} is taken for a label", notices)
+        self.assertEqual(self.code(self.a), "valid")
+
+    def test_a_name_or_a_value_that_could_restrict_is_no_label(self):
+        names = "sunset allowedmodels userRole tier ip_range tenant account_id ban_note состояние"
+        values = [PAST, "Jan 5, 2020", 0, 100, "$5", False, "yes", "Revoked", "was disabled", "::1"]
+        values += ["read-only", "a:b", "10.0.0.0/8", "example.com", "/v1/*", {"a": 1}, "禁用", "❌"]
+        columns = dict.fromkeys(names.split(), "blue") | {"color": "revoked", "account": "closed"}
+        columns |= {f"extra{n}": value for n, value in enumerate(values)}
+        rows = [{"hash": sha256(self.b)} | dict.fromkeys(columns, "blue")]
+        text = as_csv([*rows, {"hash": sha256(self.a)} | columns])
+        plan = json.loads(self.move(text, "--dry-run", status=ERROR).stdout)
+        stopping = [one["name"] for one in plan["columns"] if one["becomes"] == "stops the import"]
+        self.assertEqual(stopping, list(columns))
+        self.stops(text, "could end or restrict a key")
+
+    def test_a_label_among_the_ids_of_accounts_stops_the_import(self):
+        text = self.one_key(account="Acme")
+        self.stops(f"{text}{sha256(self.b)},key_{'0' * 26}\n", ":2: column account has the ID")
+        self.stops(text, "/account", "--column", "account=account", "--dry-run")
+
+    def test_a_word_for_no_limit_sets_none(self):
+        text = self.one_key(quota="Unlimited", rate_limit="-", allowed_ips="*", resource="all")
+        self.move(text, *SCOPES)
+        self.has(self.keys()[0], quota=None, rateLimit=None, resource=None)
+        self.assertEqual(self.code(self.a), "valid")
 
     def test_an_ended_key_that_works_here_is_no_success(self):
         ended = self.one_key(revoked=1)

@@ -280,6 +280,10 @@ ColumnUse use_of_column(std::string_view name) {
     return {is_harmless_column(name) ? ColumnKind::harmless : ColumnKind::unknown};
 }
 
+bool is_truth(std::string_view word) {
+    return is_one_of(true_words, word) || is_one_of(false_words, word);
+}
+
 // Other marks say something: Excel writes ##### for a date that doesn't fit its column.
 bool is_no_time(std::string_view cell) {
     return cell.find_first_not_of("- ") == cell.npos || is_zero_date(cell) ||

@@ -11,12 +11,14 @@
 namespace keyledger { inline namespace tools {
 
 enum class ColumnKind : std::uint8_t {
-    unknown,   // a value in it stops the import
-    feature,   // the same, but false is no value
-    harmless,  // it can neither end nor restrict a key
-    ignored,   // the user has set it aside
-    group,     // the API or tenant of the keys, which must be the same for all
-    member,    // of a key, as the API's import has it
+    unknown,    // a value in it stops the import
+    feature,    // the same, but false is no value
+    label,      // ignored, unless a value looks like a state, a time, a limit or a permission
+    attribute,  // the same, but its name explains numbers, times and truths: "priority"
+    harmless,   // it can neither end nor restrict a key
+    ignored,    // the user has set it aside
+    group,      // the API or tenant of the keys, which must be the same for all
+    member,     // of a key, as the API's import has it
     metadata_member,
     // The kinds from here on are combined with each other. A row has one value of each.
     digest,
@@ -85,6 +87,9 @@ constexpr bool says_standing(ColumnKind kind) {
 
 // What a cell of such a column says.
 Standing standing_of(ColumnKind kind, std::string_view cell);
+
+// Whether a plain word is true or false in some language.
+bool is_truth(std::string_view word);
 
 // "-", "n/a", "never", the zero date of MySQL: there is no such time.
 bool is_no_time(std::string_view cell);

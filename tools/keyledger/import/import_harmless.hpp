@@ -5,8 +5,7 @@
 
 namespace keyledger { inline namespace tools {
 
-// Every word of the name must be known: "created_by" is harmless, but "created_for_ip" is not. A
-// word that is missing here costs the user a flag, and never gives a key more access.
+// Every word of the name must be known: "created_by" is harmless, but "created_for_ip" is not.
 bool is_harmless_column(std::string_view name);
 
 }}  // namespace keyledger::tools

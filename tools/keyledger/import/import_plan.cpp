@@ -1,6 +1,7 @@
 #include "tools/keyledger/import/import_plan.hpp"
 
 #include "ledger/base/log_value.hpp"
+#include "tools/keyledger/import/import_labels.hpp"
 
 #include <algorithm>
 
@@ -67,10 +68,15 @@ void ImportPlan::begin(const std::vector<std::string>& names) {
                    std::string(source_->notice));
 }
 
-// Released programs ignore these columns, and scripts written for them use no plans.
-void ImportPlan::ignore_plan_label(ImportColumn& column) {
+// Tables have columns of their own, and some are named like a field. In JSON an unknown member is
+// more likely a misspelled field, so it always stops the import.
+void ImportPlan::allow_labels(ImportColumn& column) {
+    if (column.is_chosen) return;
+    if (column.use.kind == ColumnKind::unknown && !source_->use_of(plain_word(column.name)))
+        column.use.kind = kind_of_foreign_column(column.name);
+    column.may_hold_labels = column.use.member == "account";
     const bool is_of_plan = column.use.member == "plan" || column.use.member == "billingAnchor";
-    if (!is_of_plan || column.is_chosen || !choices_.lacks_plans()) return;
+    if (!is_of_plan || !choices_.lacks_plans()) return;
     column.use = {ColumnKind::harmless};
     add_notice("column " + log_value(column.name) +
                " sets no limits, because the workspace has no plans");
@@ -82,7 +88,7 @@ std::vector<ImportColumn*> ImportPlan::begin_table(const std::vector<std::string
     for (std::size_t i = 0; i < names.size(); ++i) {
         const bool has_name = !plain_word(names[i]).empty();
         if (i == columns_.size())
-            ignore_plan_label(add(has_name ? names[i] : "#" + std::to_string(i + 1)));
+            allow_labels(add(has_name ? names[i] : "#" + std::to_string(i + 1)));
         // Spreadsheets and data frames number their rows in a first column without a name.
         if (i == 0 && !has_name && !columns_[0].is_chosen) columns_[0].use = {ColumnKind::harmless};
         columns.push_back(&columns_[i]);
@@ -126,12 +132,28 @@ void ImportPlan::add_ended(std::string_view credential, const EndedRow& row) {
     ended_.try_emplace(std::hash<std::string_view>{}(credential), row);
 }
 
+std::set<std::string> ImportPlan::notices() const {
+    std::set<std::string> all = notices_;
+    for (const ImportColumn& column : columns_) {
+        const std::string name = "column " + log_value(column.name);
+        if (column.label_at > 0 && column.stops_at == 0 && !column.has_ids) {
+            all.insert(name + " is taken for a label, and ignored; if it restricts keys, map it " +
+                       "with --column");
+        }
+        if (column.use.kind == ColumnKind::standing && column.needs_value && column.empty_at > 0) {
+            all.insert(name + " is empty in line " + std::to_string(column.empty_at) +
+                       "; keys without a status count as active");
+        }
+    }
+    return all;
+}
+
 std::vector<std::string> ImportPlan::ignored() const {
     std::vector<std::string> names;
     for (const ImportColumn& column : columns_) {
         const ColumnKind kind = column.use.kind;
         if (kind == ColumnKind::harmless || kind == ColumnKind::counter ||
-            kind == ColumnKind::ignored || kind == ColumnKind::group)
+            kind == ColumnKind::ignored || kind == ColumnKind::group || column.label_at > 0)
             names.push_back(column.name);
     }
     return names;
@@ -168,7 +190,12 @@ std::string ImportPlan::problem() const {
         if (column.stops_at > 0) return std::to_string(column.stops_at) + ": " + stopping_columns();
         if (const DayOrders::Unsettled date = column.dates.unsettled(); date.line > 0)
             return std::to_string(date.line) + ": " + unsettled_date(column, date.text, date.time);
-        if (column.needs_value && column.empty_at > 0) {
+        if (column.has_ids && column.label_at > 0) {
+            return std::to_string(column.label_at) + ": column " + log_value(column.name) +
+                   " has the ID of an account in other rows, but not here";
+        }
+        // An empty cell is how a spreadsheet, or NULL in a database, says "not enabled".
+        if (column.use.kind == ColumnKind::working && column.needs_value && column.empty_at > 0) {
             return std::to_string(column.empty_at) + ": column " + log_value(column.name) +
                    " is empty here but not in other rows, so the key may have ended: write active "
                    "or revoked";

@@ -1,6 +1,6 @@
 #pragma once
-// Decides what each column of a file becomes. A column is understood, known to be harmless, or set
-// aside by the user; a value in any other stops the import.
+// Decides what each column of a file becomes. A column is understood, known to be harmless, a mere
+// label, or set aside by the user; a value in any other stops the import.
 
 #include "tools/keyledger/import/import_bounds.hpp"
 #include "tools/keyledger/import/import_columns.hpp"
@@ -46,6 +46,10 @@ struct ImportColumn {
     DayOrders dates = {};
     std::string group = {};      // the first value of a ColumnKind::group
     std::uint64_t stops_at = 0;  // the first line in which it stops the import
+    std::uint64_t label_at = 0;  // the first line in which its value is ignored as a label
+    // A table's `account` holds either labels or the IDs of accounts.
+    bool may_hold_labels = false;
+    bool has_ids = false;
     // In a column such as `enabled` or `status`:
     std::uint64_t empty_at = 0;  // the first line of an imported key that has no value
     bool needs_value = false;    // other rows show that an empty cell isn't how it marks good keys
@@ -97,7 +101,7 @@ public:
 
     // What was assumed, for people.
     void add_notice(std::string notice) { notices_.insert(std::move(notice)); }
-    const std::set<std::string>& notices() const { return notices_; }
+    std::set<std::string> notices() const;
     // The names of the columns of which nothing is taken.
     std::vector<std::string> ignored() const;
     // Explains all columns that stop the import.
@@ -108,7 +112,7 @@ public:
 private:
     ImportColumn named(std::string_view name) const;
     ImportColumn& add(const std::string& name);
-    void ignore_plan_label(ImportColumn& column);
+    void allow_labels(ImportColumn& column);
 
     ImportChoices choices_;
     const ImportSource* source_ = &source_of_columns({});

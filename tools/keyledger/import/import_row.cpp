@@ -4,6 +4,7 @@
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/moment.hpp"
 #include "tools/keyledger/import/import_credential.hpp"
+#include "tools/keyledger/import/import_labels.hpp"
 #include "tools/keyledger/import/import_limits.hpp"
 #include "tools/keyledger/import/import_lists.hpp"
 
@@ -18,6 +19,19 @@ namespace {
 
 bool is_empty_value(std::string_view cell) {
     return cell.empty() || cell == "{}" || cell == "[]" || cell == "null";
+}
+
+bool is_amount_of_limit(ColumnKind kind) {
+    return kind == ColumnKind::rate || kind == ColumnKind::quota || kind == ColumnKind::remaining ||
+           kind == ColumnKind::budget;
+}
+
+// "0" and "none" are missing, because they can also mean that nothing is allowed.
+bool says_no_limit(std::string_view cell) {
+    constexpr WordList words =
+        " unlimited unrestricted nolimit infinite infinity inf ∞ any all na unbegrenzt ilimitado ";
+    if (cell.empty() || is_digit(cell.front())) return false;
+    return cell == "-" || cell == "*" || is_one_of(words, plain_word(cell));
 }
 
 std::string unclear_state(const ImportColumn& column, std::string_view cell) {
@@ -128,6 +142,8 @@ private:
         if (kind == ColumnKind::unknown) {
             // In an unknown column, false may be what ends the key.
             if (!is_empty_value(cell.text)) stop_at(column);
+        } else if (kind == ColumnKind::label || kind == ColumnKind::attribute) {
+            ignore_label(kind, cell);
         } else if (kind == ColumnKind::feature) {
             if (cell && standing_of(ColumnKind::working, cell.text) != Standing::ended)
                 stop_at(column);
@@ -148,6 +164,12 @@ private:
         }
     }
 
+    void ignore_label(ColumnKind kind, const RowCell& cell) {
+        if (is_empty_value(cell.text)) return;
+        if (cell.column->label_at == 0) cell.column->label_at = place_.line;
+        if (could_restrict(kind, cell.text) || hides_restriction(cell)) stop_at(*cell.column);
+    }
+
     // A time in a column such as activated_at says that the key works, but only once it has come.
     void refuse_later_start(const RowCell& cell) {
         if (cell.text.size() <= 1 || std::ranges::none_of(cell.text, is_digit)) return;
@@ -162,6 +184,7 @@ private:
     void collect_part(RowCell cell) {
         const ColumnKind kind = cell.column->use.kind;
         if (is_empty_value(cell.text)) cell.text = {};
+        if (is_amount_of_limit(kind) && says_no_limit(cell.text)) cell.text = {};
         // Data frames write the integers of a column with empty cells like this.
         if (kind >= ColumnKind::ttl && cell.text.size() > 2 && cell.text.ends_with(".0"))
             cell.text.remove_suffix(2);
@@ -203,6 +226,12 @@ private:
 
     void add_member_of(const RowCell& cell) {
         const ColumnUse& use = cell.column->use;
+        if (cell.column->may_hold_labels) {
+            if (!cell.text.starts_with("key_")) return ignore_label(ColumnKind::attribute, cell);
+            cell.column->has_ids = true;
+        }
+        if ((use.member == "allowedIps" || use.member == "resource") && says_no_limit(cell.text))
+            return;
         if (use.form == MemberForm::time && is_no_time(cell.text)) return;
         if (use.form != MemberForm::text && cell.text == "null") return;
         if (use.member == "scopes" && is_empty_value(cell.text) && !means_no_scopes(cell)) return;
