@@ -86,6 +86,7 @@ asio::awaitable<void> BackupHandler::make(Exchange& exchange, const Caller& call
     if (answer_faults(exchange, query)) co_return;
     Parsed<BackupBody> body = parse_backup_body(exchange.request.body);
     if (answer_faults(exchange, body)) co_return;
+    const bool has_ignored_parts = (*body).has_ignored_parts;
     if (!sources_.is_whole) {
         answer_unavailable(exchange, ApiError::unavailable);
         co_return;
@@ -113,6 +114,10 @@ asio::awaitable<void> BackupHandler::make(Exchange& exchange, const Caller& call
     append_header(exchange.response.headers, "Cache-Control", "no-store");
     append_header(exchange.response.headers, "Content-Disposition",
                   "attachment; filename=\"keyledger-backup.tar\"");
+    if (has_ignored_parts) {
+        append_header(exchange.response.headers, "X-Backup-Notice",
+                      "The body was ignored, except for the members have and after.");
+    }
     const BackupLineage& lineage = backup->lineage();
     append_header(exchange.response.headers, "X-Backup-Root", to_hex(view_of(lineage.root)));
     append_header(exchange.response.headers, "X-Backup-Continues",

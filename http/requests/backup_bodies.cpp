@@ -64,7 +64,24 @@ void read_backup_confirmation(const JsonValue& json, FaultNotes& notes, Duration
 }  // namespace
 
 Parsed<BackupBody> parse_backup_body(std::string_view body) {
-    return read_body<BackupBody>(body.empty() ? "{}" : body, read_backup_body);
+    const auto mentions = [&](std::string_view name) {
+        return body.find(name) != std::string_view::npos;
+    };
+    FaultNotes notes;
+    BackupBody asked;
+    std::optional<JsonValue> json = parse_json(body.empty() ? "{}" : body, notes.list);
+    if (json && json->kind == JsonKind::object && notes.list.empty()) {
+        const auto is_foreign = [](const JsonValue& member) {
+            return member.name != "have" && member.name != "after";
+        };
+        asked.has_ignored_parts = std::erase_if(json->items, is_foreign) > 0;
+    } else if (!mentions("\"have\"") && !mentions("\"after\"")) {
+        asked.has_ignored_parts = true;
+        return asked;
+    }
+    if (json) read_backup_body(*json, notes, asked);
+    if (!notes.list.empty()) return std::move(notes.list);
+    return asked;
 }
 
 Parsed<Duration> parse_backup_confirmation(std::string_view body) {

@@ -15,7 +15,9 @@ inline constexpr Duration backup_interval_max = std::chrono::days(7);
 struct BackupBody {
     BackupBase base;
     bool is_incremental = false;  // it has `have`, even an empty one
+    bool has_ignored_parts = false;
 };
+// Schedulers send bodies of their own, so everything but `have` and `after` is ignored.
 Parsed<BackupBody> parse_backup_body(std::string_view body);
 
 // Returns the time between backups, or zero if the body names none.

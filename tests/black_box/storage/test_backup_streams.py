@@ -125,6 +125,16 @@ class Increments(BackupCase):
             answer = self.root.post("/v1/backups", {"have": [{**have[0], field: value}]})
             self.blames(answer, f"/have/0/{field}")
 
+    def test_a_body_of_the_callers_own_is_ignored_with_a_notice(self):
+        for body in ({"reason": "nightly"}, {"have": [], "job": 7}, b"null", b"[]", b"a=b", b" "):
+            answer = self.root.post("/v1/backups", body)
+            self.assertEqual(answer.status, 200, body)
+            self.assertIn("manifest", files_of(answer.body))
+            self.assertIn("ignored", answer.header("X-Backup-Notice"))
+        self.assertIsNone(self.root.post("/v1/backups", {}).header("X-Backup-Notice"))
+        self.blames(self.root.post("/v1/backups", {"have": 1, "reason": "nightly"}), "/have")
+        self.problem(self.root.post("/v1/backups", b'{"have": ['), 400)
+
     def test_an_increment_counts_once_it_is_confirmed(self):
         before, path = self.metrics(), "/v1/backups:confirm"
         self.assertEqual(self.root.post("/v1/backups", {"have": []}).status, 200)
