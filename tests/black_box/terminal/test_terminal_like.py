@@ -122,6 +122,33 @@ class KeysLikeOthers(TerminalCase):
         self.cli(*arguments, status=USAGE)
         self.cli(*arguments[:-1], "nobody", "--as-of", before, status=NOT_FOUND)
 
+    def test_a_repeat_creates_only_the_keys_that_are_still_missing(self):
+        for flags in ((), ("--owner", "eve", "--name", "new", "--expires-at", "30d")):
+            with self.subTest(flags):
+                self.check_repeats(flags)
+
+    def check_repeats(self, flags):
+        slug = self.workspace()
+        *twins, kept = (self.full_key(slug, name="twin") for _ in range(4))
+        command = ("keys", "create", "--workspace", slug, "--like-owner", "ada", *flags)
+
+        def run():
+            result = self.cli(*command, "--as-of", kept.document["seq"])
+            return [json.loads(line)["key"]["id"] for line in result.stdout.splitlines()]
+
+        for key in twins:
+            self.act(key.id, "revoke")
+        self.full_key(slug, name="twin", scopes=["c:d"])
+        self.cli("keys", "create", "--like", twins[0].id, *flags)
+        first, second = run()
+        self.assertEqual(run(), [])
+        self.expect(self.root.patch(f"/v1/keys/{first}", {"name": "renamed", "quota": None}))
+        self.act(second, "suspend")
+        self.assertEqual(run(), [])
+        self.act(second, "revoke")
+        self.assertEqual(len(run()), 1)
+        self.assertEqual(run(), [])
+
     def test_keys_that_were_not_usable_yet_are_made_again_too(self):
         slug = self.workspace()
         pending = self.full_key(slug, owner="globex", notBefore="2089-01-01T00:00:00Z")

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <array>
+#include <list>
 
 namespace keyledger { inline namespace tools {
 
@@ -192,10 +193,80 @@ ExitCode create_for_ids(Api& api) {
     return keys.end();
 }
 
+// Whether `key` is what `request` creates. The server rewrites the values of flags, such as "30d",
+// so only the settings that the request copies from `old_key` are compared.
+bool is_copy_of(const JsonValue& key, const JsonValue& old_key, const JsonValue& request) {
+    constexpr std::array<std::string_view, 5> with_defaults{"expiresAt", "rateLimit", "quota",
+                                                            "plan", "billingAnchor"};
+    for (const char* const name : {"name", "environment", "owner"})
+        if (text_at(key, name) != text_at(request, name)) return false;
+    const JsonValue before = settings_of(old_key), after = settings_of(key);
+    const auto agrees = [&](const JsonValue& member) {
+        const auto in = [&](const JsonValue& settings) {
+            const JsonValue* const value = settings.find(member.name);
+            return value ? to_json(*value) : std::string();
+        };
+        return in(after) == in(before) || in(request) != in(before) ||
+               (in(before).empty() && std::ranges::count(with_defaults, member.name) > 0);
+    };
+    return std::ranges::all_of(before.items, agrees) && std::ranges::all_of(after.items, agrees);
+}
+
+// The owner's keys that may have replaced revoked ones. The ledger doesn't link a key to its model,
+// so a replacement is a key that was created after the revocation, with the same settings.
+class ReplacementKeys {
+public:
+    explicit ReplacementKeys(Api& api) : api_(api) {}
+
+    ExitCode read(const std::string& path) {
+        const CommandLine& line = api_.line();
+        const std::string owner = line.value("owner").value_or(*line.value("like-owner"));
+        Parameters filter{{"order", "oldest"}};
+        if (!owner.empty()) filter.emplace_back("owner", owner);
+        const auto keep = [&](const std::vector<JsonValue>& page) -> std::optional<ExitCode> {
+            for (const JsonValue& key : page) {
+                if (text_at(key, "status") == "revoked" || text_at(key, "owner") != owner) continue;
+                Understood created = as_created(key);
+                if (!created.value) return created.exit_code;
+                keys_.push_back(std::move(*created.value));
+            }
+            return std::nullopt;
+        };
+        return api_.pages(path, filter, keep);
+    }
+
+    // Returns the replacement's ID. It counts only once, since an owner's keys can be alike.
+    std::optional<std::string> take(const JsonValue& old_key, std::optional<Timestamp> revoked) {
+        std::string problem;
+        const auto request = parse_answer(call_for(api_, old_key, problem).body);
+        if (!request || !problem.empty()) return std::nullopt;
+        const auto found = std::ranges::find_if(keys_, [&](const JsonValue& key) {
+            return time_at(key, "createdAt") > revoked && is_copy_of(key, old_key, *request);
+        });
+        if (found == keys_.end()) return std::nullopt;
+        std::string id = text_at(*found, "id");
+        keys_.erase(found);
+        return id;
+    }
+
+private:
+    Understood as_created(const JsonValue& key) {
+        if (number_at(key, "revision") == 1U) return {key, ExitCode::success};
+        HttpCall call;
+        call.target = "/v1/keys/" + url_encoded(text_at(key, "id")) +
+                      "?asOf=" + url_encoded(text_at(key, "createdAt"));
+        return api_.understand(api_.ask_patiently(call), {"id"});
+    }
+
+    Api& api_;
+    std::list<JsonValue> keys_;
+};
+
 // Why a key of the owner gets no new one, and how many there are of each.
 struct Skipped {
     std::size_t expired = 0;      // by then
     std::size_t not_revoked = 0;  // since
+    std::size_t replaced = 0;
 };
 
 void tell_skipped(const Api& api, const Skipped& skipped) {
@@ -216,6 +287,9 @@ ExitCode create_for_owner(Api& api) {
             "--like-owner needs --workspace, and --as-of: a moment before the keys were "
             "revoked",
             ExitCode::usage);
+    const std::string path = "/v1/workspaces/" + url_encoded(*line.value("workspace")) + "/keys";
+    ReplacementKeys replacements(api);
+    if (const ExitCode read = replacements.read(path); read != ExitCode::success) return read;
     NewKeys keys(api);
     Skipped skipped;
     const auto take = [&](const std::vector<JsonValue>& page) -> std::optional<ExitCode> {
@@ -230,18 +304,28 @@ ExitCode create_for_owner(Api& api) {
             skipped.not_revoked += is_revoked ? 0 : 1;
             skipped.expired += is_revoked && then == "expired" ? 1 : 0;
             if (!is_revoked || then == "expired") continue;
+            if (const auto id = replacements.take(old_key, time_at(*now.value, "revokedAt"))) {
+                const std::string what =
+                    text_at(old_key, "id") + " already got its new key, " + *id;
+                // As with --like-ids-file, a repeated Idempotency-Key is a conflict.
+                if (line.has("idempotency-key"))
+                    keys.fail(what, ExitCode::conflict);
+                else
+                    api.note(what + "; rotate that one if its token is lost");
+                ++skipped.replaced;
+                continue;
+            }
             const bool was_suspended = !text_at(old_key, "suspendedAt").empty();
             if (!keys.make(old_key, NewKeys::State{was_suspended})) return ExitCode::error;
         }
         return std::nullopt;
     };
-    const std::string path = "/v1/workspaces/" + url_encoded(*line.value("workspace")) + "/keys";
     const ExitCode listed = api.pages(
         path, {{"owner", *line.value("like-owner")}, {"asOf", *line.value("as-of")}}, take);
     const ExitCode made = keys.end();
     if (listed != ExitCode::success) return made == ExitCode::success ? listed : made;
     tell_skipped(api, skipped);
-    if (keys.made() == 0 && made == ExitCode::success && !api.prints_curl())
+    if (keys.made() + skipped.replaced == 0 && made == ExitCode::success && !api.prints_curl())
         return api.fail("this owner has no key that was valid then and is revoked now",
                         ExitCode::not_found);
     return made;

@@ -210,7 +210,7 @@ constexpr CommandRow rows[] = {
          "If keys were revoked by mistake, set --as-of to the moment just before that. With\n"
          "--like-owner, the new key of a suspended key is suspended too, and a key that had "
          "already\n"
-         "expired gets none.\n",
+         "expired gets none. Nor does a key that has been replaced, so you can repeat it.\n",
      .example =
          "keyledger keys create --workspace acme --name first --environment live --scopes "
          "leads:read\n"
@@ -330,7 +330,7 @@ constexpr CommandRow rows[] = {
          "djangorestframework-api-key and django-rest-knox are recognized. Hashes can be SHA-256,\n"
          "SHA-512, HMAC-SHA-256, bcrypt, PBKDF2, scrypt or Argon2.\n"
          "\n"
-         "A value in a column that is neither understood nor known to be harmless stops the\n"
+         "A value in a column that isn't understood, and could end or restrict a key, stops the\n"
          "import. Start with --dry-run, then use --column or --ignore-column. FIELD is one of:\n"
          "  a field of a key as the API names it, such as owner, scopes, expiresAt or allowedIps\n"
          "  digest, token, prefix, revoked, enabled, status, ttl, ownerType, metadata.MEMBER\n"
