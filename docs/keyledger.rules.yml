@@ -120,7 +120,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The receiver of {{ $labels.webhook }} answered 410, so nothing is sent to it"
+          summary: "The receiver of {{ $labels.webhook }} answered 410, and has accepted nothing since"
           action: Repair it and test the webhook; docs/webhooks.md, Slow down, or stop.
 
       - alert: KeyledgerWebhookSecretMissing

@@ -295,7 +295,7 @@ void add_webhooks(MetricsPage& page, const WebhookStatuses& webhooks) {
               "1 while the webhook's receiver has asked for a pause. Leader only.",
               [](const WebhookStatus& status) { return status.paused_until ? 1.0 : 0.0; });
     add_gauge("keyledger_notices_gone",
-              "1 if the webhook's receiver has answered 410, so nothing is sent. Leader only.",
+              "1 if the webhook's receiver has accepted nothing since a 410. Leader only.",
               [](const WebhookStatus& status) { return status.is_gone ? 1.0 : 0.0; });
     add_gauge("keyledger_notices_secret_missing",
               "1 if the leader can't sign for the webhook, and sends nothing. Leader only.",

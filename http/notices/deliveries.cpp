@@ -20,10 +20,12 @@ constexpr std::size_t failures_before_ping = 8;
 constexpr std::size_t fair_turn_every = 4;
 constexpr Duration receiver_pause_min = std::chrono::seconds(1);
 
-// For a 429 that doesn't say how long to wait.
-Duration guessed_pause(std::size_t pauses_before) {
-    const int factor = 1 << std::min<std::size_t>(pauses_before, 10);
-    return std::min(round_delays.front() * factor, round_delays.back());
+constexpr Duration gone_delay_min = std::chrono::seconds(1);
+constexpr Duration gone_urgent_delay_max = std::chrono::minutes(1);
+
+Duration doubled_delay(Duration first, std::size_t times) {
+    const int factor = 1 << std::min<std::size_t>(times, 10);
+    return std::min(first * factor, round_delays.back());
 }
 
 }  // namespace
@@ -48,6 +50,7 @@ std::optional<NoticeLane> Deliveries::next_lane(const PerLane<bool>& waiting, Ti
     std::optional<NoticeLane> next;
     for (const NoticeLane lane : notice_lanes) {
         if (!waiting[lane] || lanes_[lane].held > 0 || !has_slot(lane, now)) continue;
+        if (gone_ && now < gone_->lanes[lane].until) continue;
         if (!next || (is_fair_turn && read(lane) < read(*next))) next = lane;
     }
     return next;
@@ -55,8 +58,8 @@ std::optional<NoticeLane> Deliveries::next_lane(const PerLane<bool>& waiting, Ti
 
 // One slot is kept for more urgent lanes, which then needn't wait for a slow response.
 bool Deliveries::has_slot(NoticeLane lane, Time now) const {
-    if (is_gone_ || now < paused_until_) return false;
-    if (under_way() >= (is_probing_ ? 1 : messages_under_way_max)) return false;
+    if (now < paused_until_) return false;
+    if (under_way() >= (is_probing_ || gone_ ? 1 : messages_under_way_max)) return false;
     if (lane == NoticeLane::status) return true;
     if (lane == NoticeLane::access && lanes_[lane].under_way == 0) return true;
     return under_way_from(NoticeLane::access) + 1 < messages_under_way_max;
@@ -75,10 +78,28 @@ void Deliveries::begin(NoticeLane lane, std::uint64_t seq, Timestamp happened_at
     messages_[seq] = {.lane = lane, .happened_at = happened_at, .is_under_way = true};
     ++lanes_[lane].under_way;
     ++begun_;
+    if (gone_) ++gone_->lanes[lane].tries;
+}
+
+// A gone endpoint still gets a rare retry, or its last message would depend on a new one.
+// In a blocked lane no new message can try, so the retries take its place.
+bool Deliveries::may_retry(Time now) const {
+    if (now < paused_until_) return false;
+    if (!gone_) return true;
+    const Duration delay =
+        is_blocked() ? doubled_delay(gone_delay_min, gone_->retries) : round_delays.back();
+    return now >= gone_->retried_at + delay;
+}
+
+void Deliveries::count_retry(Time now) {
+    ++retries_under_way_;
+    if (!gone_) return;
+    ++gone_->retries;
+    gone_->retried_at = now;
 }
 
 std::optional<Deliveries::Retry> Deliveries::take_retry(Time now) {
-    if (is_gone_ || now < paused_until_) return {};
+    if (!may_retry(now)) return {};
     if (!round_ && next_round_ && *next_round_ <= now) begin_round();
     if (!round_) return {};
     Round& round = *round_;
@@ -90,7 +111,7 @@ std::optional<Deliveries::Retry> Deliveries::take_retry(Time now) {
         if (!has_room) return {};
         const std::uint64_t seq = take_waiting(round);
         messages_.at(seq).is_under_way = true;
-        ++retries_under_way_;
+        count_retry(now);
         return Retry{.is_ping = false, .seq = seq};
     }
     if (retries_under_way_ > 0) return {};
@@ -103,7 +124,7 @@ std::optional<Deliveries::Retry> Deliveries::take_retry(Time now) {
     }
     if (!has_room) return {};
     round.has_pinged = true;
-    ++retries_under_way_;
+    count_retry(now);
     return Retry{.is_ping = true, .seq = 0};
 }
 
@@ -132,7 +153,7 @@ void Deliveries::begin_round() {
 }
 
 void Deliveries::end_round(Time now) {
-    const bool has_reached = round_->has_reached;
+    const bool has_reached = round_->has_reached && !gone_;
     const bool is_outage = !has_reached && round_->has_pinged;
     round_.reset();
     std::vector<std::uint64_t> hopeless;
@@ -167,6 +188,9 @@ void Deliveries::end(std::uint64_t seq, const Attempt& attempt, Time now) {
     if (attempt.is_delivered()) {
         forget(found);
     } else {
+        // An endpoint that has come back and repeats its 410 refuses only this message.
+        if (attempt.says_gone() && !(message.last && message.last->says_gone())) set_gone(now);
+        if (!is_retry) back_off(message.lane, now);
         message.attempts += 1;
         message.last = attempt;
         message.tried_at = now;
@@ -179,11 +203,38 @@ void Deliveries::end_ping(const Attempt& attempt, Time now) {
     assert(retries_under_way_ > 0);
     --retries_under_way_;
     if (round_) round_->has_reached |= attempt.is_delivered();
+    if (attempt.says_gone()) set_gone(now);
     heed(attempt, now);
 }
 
+void Deliveries::set_gone(Time now) {
+    if (!gone_) gone_ = Gone{.since = now, .retried_at = now};
+}
+
+// The first message after the 410 goes at once, since the endpoint may have refused just one.
+void Deliveries::back_off(NoticeLane lane, Time now) {
+    if (!gone_) return;
+    BackOff& wait = gone_->lanes[lane];
+    if (wait.tries == 0) return;
+    Duration delay = doubled_delay(gone_delay_min, wait.tries - 1);
+    if (lane == NoticeLane::status) delay = std::min(delay, gone_urgent_delay_max);
+    wait.until = now + with_jitter(delay);
+}
+
+// The time without an endpoint doesn't count against a message. The time before it does, or refused
+// messages would never be given up, and would block their lane.
+void Deliveries::end_gone(Time now) {
+    if (!gone_) return;
+    const auto lasted = now - gone_->since;
+    gone_.reset();
+    for (auto& [seq, message] : messages_)
+        message.failing_since = std::min(now, message.failing_since + lasted);
+    rounds_ = 0;
+    if (has_failed_messages()) next_round_ = now;
+}
+
 void Deliveries::heed(const Attempt& attempt, Time now) {
-    is_gone_ |= attempt.says_gone();
+    if (attempt.is_delivered()) end_gone(now);
     // A response that arrives during a pause answers a request from before it.
     const bool is_paused = now < paused_until_;
     if (!is_paused) {
@@ -191,7 +242,8 @@ void Deliveries::heed(const Attempt& attempt, Time now) {
         pauses_ = is_probing_ ? pauses_ + 1 : 0;
     }
     if (!attempt.asks_for_pause()) return;
-    const Duration asked = attempt.retry_after.value_or(guessed_pause(pauses_ - 1));
+    const Duration asked =
+        attempt.retry_after.value_or(doubled_delay(round_delays.front(), pauses_ - 1));
     const Duration pause = with_jitter(std::clamp(asked, receiver_pause_min, receiver_pause_max));
     const Time from = std::max(paused_until_, now);
     paused_until_ = std::max(from, now + std::min(pause, receiver_pause_max));
@@ -245,10 +297,8 @@ void Deliveries::move_held_aside(NoticeLane lane) {
 }
 
 void Deliveries::retry_now(Time now) {
-    if (std::exchange(is_gone_, false)) {
-        round_.reset();
-        for (auto& [seq, message] : messages_) message.failing_since = now;
-    }
+    if (gone_) round_.reset();
+    end_gone(now);
     paused_until_ = {};
     if (has_failed_messages()) next_round_ = now;
 }

@@ -4,6 +4,10 @@
 // In each lane, new messages go out in the order of their seq. One that fails is set aside, and the
 // next one goes. Those aside are retried in rounds, on slots of their own. Once no more fit aside,
 // the lane waits, and the ledger is the queue. The cursor is that of the slowest lane.
+//
+// After a 410 the endpoint is gone until it accepts something. Meanwhile one request goes at a
+// time, and nothing is given up. Each lane backs off on its own, so that refused routine messages
+// don't delay a revocation.
 
 #include "http/notices/attempt.hpp"
 #include "ledger/base/time.hpp"
@@ -78,9 +82,8 @@ public:
     void give_up(std::uint64_t seq);
     // The endpoint may work again: a pause ends, it is no longer gone, and a round begins now.
     void retry_now(Time now);
-    // Nothing is sent or given up until `retry_now`.
-    void set_gone() { is_gone_ = true; }
-    bool is_gone() const { return is_gone_; }
+    void set_gone(Time now);
+    bool is_gone() const { return gone_.has_value(); }
     Time paused_until() const { return paused_until_; }
 
     // Every message up to this event was delivered, set aside or given up.
@@ -105,12 +108,25 @@ private:
         std::size_t under_way = 0;  // first attempts
         std::size_t aside = 0, held = 0;
     };
+    struct BackOff {
+        std::size_t tries = 0;
+        Time until{};
+    };
+    struct Gone {
+        Time since{}, retried_at{};
+        std::size_t retries = 0;
+        PerLane<BackOff> lanes{};  // of first attempts
+    };
 
     // Counts retries, and first attempts in this lane and the less urgent ones.
     std::size_t under_way_from(NoticeLane first) const;
     bool has_slot(NoticeLane lane, Time now) const;
     bool has_failed_messages() const;
     std::uint64_t take_waiting(Round& round);
+    bool may_retry(Time now) const;
+    void count_retry(Time now);
+    void back_off(NoticeLane lane, Time now);
+    void end_gone(Time now);
     void heed(const Attempt& attempt, Time now);
     Duration with_jitter(Duration delay) const;
     void begin_round();
@@ -127,7 +143,7 @@ private:
     Time paused_until_{};
     std::size_t pauses_ = 0;  // in a row
     bool is_probing_;         // one request goes alone, since it may be answered with a pause
-    bool is_gone_ = false;
+    std::optional<Gone> gone_;
     std::optional<Round> round_;
     std::optional<Time> next_round_;
     std::size_t rounds_ = 0;  // since a message last failed for the first time

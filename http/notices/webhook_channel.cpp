@@ -41,7 +41,7 @@ Deliveries deliveries_in_ledger(const History& history, const Webhook& webhook) 
             aside[seq] = {.lane = notice_outline_of(past->event).lane,
                           .happened_at = past->event.envelope.time};
     Deliveries deliveries(stated.cursor, std::move(aside), steady_clock::now(), random_jitter);
-    if (is_gone) deliveries.set_gone();
+    if (is_gone) deliveries.set_gone(steady_clock::now());
     return deliveries;
 }
 
@@ -164,8 +164,7 @@ void WebhookChannel::send(Parcel parcel, std::optional<std::uint64_t> seq) {
 void WebhookChannel::end(std::optional<std::uint64_t> seq, const Attempt& attempt) {
     if (is_closed_) return;
     status_.last_attempt = attempt;
-    if (attempt.says_gone() && !deliveries_.is_gone())
-        parts_.logger.error("webhook_gone webhook={}", ledger::to_text(webhook_.id));
+    const bool was_gone = deliveries_.is_gone();
     if (seq) {
         const auto failed_before =
             deliveries_.undelivered().at(*seq).place != Deliveries::Message::Place::first_attempt;
@@ -175,6 +174,8 @@ void WebhookChannel::end(std::optional<std::uint64_t> seq, const Attempt& attemp
     } else {
         deliveries_.end_ping(attempt, steady_clock::now());
     }
+    if (deliveries_.is_gone() && !was_gone)
+        parts_.logger.error("webhook_gone webhook={}", ledger::to_text(webhook_.id));
     // Once when it begins, and once when it is over.
     if (!attempt.is_delivered() && !std::exchange(is_failing_, true))
         parts_.logger.warn("webhook_failing webhook={} error={} status={} cause=\"{}\"",

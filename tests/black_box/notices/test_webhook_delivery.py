@@ -56,7 +56,7 @@ class Delivery(WebhookCase, TerminalCase):
             self.assertEqual(self.keys_of(self.receiver, len(keys)), keys)
             self.shown_when(webhook, lambda shown: shown["state"] == "ok", "recovery")
 
-    def test_410_stops_a_webhook_beyond_a_crash_and_loses_nothing(self):
+    def test_410_outlasts_a_crash_until_a_new_notice_is_accepted(self):
         webhook = self.webhook()
         self.receiver.answer = lambda _: 410
         keys = [self.key(self.home).id]
@@ -65,17 +65,32 @@ class Delivery(WebhookCase, TerminalCase):
         self.receiver.answer = lambda _: 200
         self.server.start()
         self.connect()
-        with Receiver() as witness:
-            self.webhook(url=witness.url)
-            keys.append(self.key(self.home).id)
-            witness.wait_for(1)
         self.assertEqual(self.change(webhook, types=["api_key.created"])["state"], "gone")
-        self.assertEqual(self.gauge("gone", webhook), "1")
+        gauge = f'keyledger_notices_gone{{webhook="{webhook["id"]}"}} 1'.encode()
+        eventually(lambda: gauge in self.root.get("/metrics").body, 10, "the gauge")
         self.assertRegex(self.cli("doctor", status=ERROR).stdout, f"fail .*{webhook['id']}.*410")
         self.assertEqual(len(self.receiver.messages()), 1)
-        self.ping(webhook)
-        self.assertEqual(self.keys_of(self.receiver, 2), keys)
+        keys.append(self.key(self.home).id)
+        self.assertCountEqual(self.keys_of(self.receiver, 2), keys)
         eventually(lambda: not self.is_recorded_as_gone(webhook), 10, "the record")
+
+    def test_a_410_for_one_notice_does_not_withhold_a_revocation(self):
+        webhook = self.webhook()
+        self.receiver.answer = lambda message: 410 if message.type == "api_key.created" else 200
+        key = self.key(self.home)
+        self.shown_when(webhook, lambda shown: shown["state"] == "gone", "the state")
+        self.act(key.id, "revoke")
+        self.assertEqual([m.type for m in self.receiver.wait_for(1)], ["api_key.revoked"])
+        self.shown_when(webhook, lambda shown: shown["state"] == "retrying", "the state")
+
+    def test_a_successful_test_ends_the_state_gone(self):
+        webhook = self.webhook()
+        self.receiver.answer = lambda _: 410
+        key = self.key(self.home)
+        self.shown_when(webhook, lambda shown: shown["state"] == "gone", "the state")
+        self.receiver.answer = lambda _: 200
+        self.ping(webhook)
+        self.assertEqual(self.keys_of(self.receiver, 1), [key.id])
 
     def test_a_revocation_overtakes_backlogs_which_share_a_few_connections(self):
         released = threading.Event()

@@ -87,7 +87,7 @@ class Failover(unittest.TestCase):
         self.receiver.answer = lambda _: 200
         self.cluster.wait_for_leader().stop()
         self.assertEqual(self.root().get(path).json["state"], "gone")
-        aged.ok(self.root().post(f"{path}:test"))
-        message = self.receiver.wait_for(NOTICES + 2, 20)[-1]
+        aged.ok(self.root().post("/v1/workspaces/aged/keys", new_key))
+        message = self.receiver.wait_for(NOTICES + 3, 20)[-1]
         self.assertTrue(message.is_signed_with(rotated["secret"]))
         self.assertEqual(message.headers["x-api-key"], "hush")

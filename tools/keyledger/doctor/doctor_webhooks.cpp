@@ -36,7 +36,7 @@ void judge_webhook(const JsonValue& webhook, std::vector<Finding>& findings) {
             {Health::fail, "webhook", name + " sends nothing: " + fault.what, fault.advice});
     } else if (state == "gone") {
         findings.push_back({Health::fail, "webhook",
-                            name + " sends nothing: the receiver answered 410 Gone",
+                            name + " delivers nothing: the receiver answered 410 Gone",
                             test + "; or change the webhook's URL, or remove it"});
     } else if (state == "blocked") {
         findings.push_back({Health::warn, "webhook",

@@ -74,12 +74,13 @@ constexpr CommandRow rows[] = {
     {.run = via_api<list_webhooks>,
      .words = "webhooks list",
      .summary = "List webhooks, and how far behind they are",
-     .about = "Needs the scope events:read. States:\n"
-              "  ok              no notice is waiting for another attempt\n"
-              "  retrying        some notices failed and were set aside; newer ones are sent\n"
-              "  blocked         so many failed that newer ones wait\n"
-              "  gone            the receiver answered 410; notices wait for a successful test\n"
-              "  secret_missing  the leader lacks the log key that the secret is derived from\n",
+     .about =
+         "Needs the scope events:read. States:\n"
+         "  ok              no notice is waiting for another attempt\n"
+         "  retrying        some notices failed and were set aside; newer ones are sent\n"
+         "  blocked         so many failed that newer ones wait\n"
+         "  gone            the receiver answered 410; new notices try again, with a back-off\n"
+         "  secret_missing  the leader lacks the log key that the secret is derived from\n",
      .example = "keyledger webhooks list\n",
      .client = ClientUse::reads},
     {.run = via_api<show_webhook>,
