@@ -154,7 +154,8 @@ add_library(ledger STATIC
     stored/leaf_links.cpp
     stored/packed_uses.cpp
     stored/personal.cpp
-    stored/removed_event.cpp)
+    stored/removed_event.cpp
+    base/periodic_thread.cpp)
 compile_alone(base/openssl_random.cpp base/sha256.cpp)  # want OpenSSL without its warnings
 target_link_libraries(ledger
     PUBLIC project_options Boost::headers

@@ -302,6 +302,7 @@ if(KEYLEDGER_TESTS)
     add_executable(threads_tests
         ledger/backup/backup_copy_test.cpp
         ledger/log/event_log_threads_test.cpp
+        ledger/base/periodic_thread_test.cpp
         ledger/base/sha256_test.cpp
         projections/daily_sums_test.cpp
         projections/event_index_test.cpp

@@ -44,39 +44,28 @@ CheckpointSigner::CheckpointSigner(const EventLog& log, const Tables& tables, co
       recent_(std::move(before), [this] { return policy_(); }) {}
 
 CheckpointSigner::~CheckpointSigner() {
-    if (thread_.joinable()) stop();
+    stop();
 }
 
 void CheckpointSigner::start() {
     sign_if_leading();
-    thread_ = std::thread([this] { run(); });
+    signed_at_ = std::chrono::steady_clock::now();
+    thread_.start([this] { return step(); }, interval);
 }
 
 void CheckpointSigner::stop() {
-    {
-        const std::scoped_lock lock(mutex_);
-        stopping_ = true;
-    }
-    wake_.notify_one();
-    thread_.join();
+    if (!thread_.stop()) return;
+    step();
+    write_cosignatures();
 }
 
-void CheckpointSigner::run() {
-    begin_thread("checkpoints", Pace::busy);
-    auto signed_at = std::chrono::steady_clock::now();
-    std::shared_ptr<const PublishedCheckpoint> stood;
-    bool last = false;
-    while (!last) {
-        {
-            std::unique_lock lock(mutex_);
-            last = wake_.wait_for(lock, interval, [&] { return stopping_; });
-        }
-        const auto now = std::chrono::steady_clock::now();
-        if (sign_if_leading(now - signed_at >= signed_again_after)) signed_at = now;
-        // While others come all the time, they would be written for nothing.
-        if (last || stood == published()) write_cosignatures();
-        stood = published();
-    }
+PeriodicThread::Next CheckpointSigner::step() {
+    const auto now = std::chrono::steady_clock::now();
+    if (sign_if_leading(now - signed_at_ >= signed_again_after)) signed_at_ = now;
+    // While others come all the time, they would be written for nothing.
+    if (previous_ == published()) write_cosignatures();
+    previous_ = published();
+    return interval;
 }
 
 // Whether anything was signed.

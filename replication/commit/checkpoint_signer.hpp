@@ -3,6 +3,7 @@
 // start, and anybody else, can hold it to.
 
 #include "ledger/base/clock.hpp"
+#include "ledger/base/periodic_thread.hpp"
 #include "ledger/log/checkpoint_file.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/log/tree_rows.hpp"
@@ -13,7 +14,6 @@
 #include "replication/commit/recent_checkpoints.hpp"
 
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -22,7 +22,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <thread>
 
 namespace keyledger { inline namespace replication {
 
@@ -109,7 +108,7 @@ public:
     void change_keys(const SignerKey& newest, const std::function<void()>& replace);
 
 private:
-    void run();
+    PeriodicThread::Next step();
     bool sign_if_leading(bool again = false);
     // Whether there was anything new.
     bool sign_what_is_applied();
@@ -137,11 +136,10 @@ private:
     bool failed_ = false;         // nothing is signed any more
     bool has_unwritten_ = false;  // cosignatures, which are published before they are in the file
 
-    mutable std::mutex mutex_;
-    std::condition_variable wake_;
-    bool stopping_ = false;  // guarded by mutex_
     RecentCheckpoints recent_;
-    std::thread thread_;
+    std::chrono::steady_clock::time_point signed_at_;  // only `step` uses this and the next
+    Published previous_;
+    PeriodicThread thread_{"checkpoints", Pace::busy};
 };
 
 // Whether the log still holds what the checkpoint said; else what does not fit.

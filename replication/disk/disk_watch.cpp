@@ -1,7 +1,5 @@
 #include "replication/disk/disk_watch.hpp"
 
-#include "ledger/base/thread_pace.hpp"
-
 #include <spdlog/spdlog.h>
 
 #include <utility>
@@ -32,16 +30,14 @@ void DiskWatch::prepare() {
 
 void DiskWatch::start(std::function<void(const DiskSpace&)> seen) {
     seen_ = std::move(seen);
-    thread_ = std::thread([this] { run(); });
+    thread_.start([this] {
+        look(Steady::now());
+        return disk_look_every;
+    });
 }
 
 void DiskWatch::stop() {
-    {
-        const std::scoped_lock lock(mutex_);
-        stopping_ = true;
-    }
-    wake_.notify_one();
-    if (thread_.joinable()) thread_.join();
+    thread_.stop();
 }
 
 DiskSpace DiskWatch::space() const {
@@ -52,15 +48,6 @@ DiskSpace DiskWatch::space() const {
 std::optional<std::chrono::seconds> DiskWatch::full_in() const {
     const std::scoped_lock lock(mutex_);
     return trend_.full_in();
-}
-
-void DiskWatch::run() {
-    begin_thread("disk space", Pace::prompt);
-    for (;;) {
-        look(Steady::now());
-        std::unique_lock lock(mutex_);
-        if (wake_.wait_for(lock, disk_look_every, [this] { return stopping_; })) return;
-    }
 }
 
 void DiskWatch::look(Steady::time_point now) {

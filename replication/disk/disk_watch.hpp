@@ -1,6 +1,7 @@
 #pragma once
 // Watches the disk of a running node, and keeps its reserve.
 
+#include "ledger/base/periodic_thread.hpp"
 #include "replication/disk/disk_guard.hpp"
 #include "replication/disk/disk_trend.hpp"
 #include "replication/disk/ledger_disk.hpp"
@@ -8,11 +9,9 @@
 #include <spdlog/fwd.h>
 
 #include <chrono>
-#include <condition_variable>
 #include <functional>
 #include <mutex>
 #include <optional>
-#include <thread>
 
 namespace keyledger { inline namespace replication {
 
@@ -44,7 +43,6 @@ private:
     void look(std::chrono::steady_clock::time_point now, MayMake may_make);
     void make_reserve(std::chrono::steady_clock::time_point now);
     void log_level(const DiskSpace& space);
-    void run();
 
     LedgerDisk& disk_;
     const DiskLimits limits_;
@@ -54,12 +52,10 @@ private:
     std::chrono::steady_clock::time_point make_again_at_{};  // after it has failed
     std::function<void(const DiskSpace&)> seen_;
 
-    mutable std::mutex mutex_;  // guards the next three
+    mutable std::mutex mutex_;  // guards the next two
     DiskSpace space_;
     DiskTrend trend_;
-    bool stopping_ = false;
-    std::condition_variable wake_;
-    std::thread thread_;
+    PeriodicThread thread_{"disk space", Pace::prompt};
 };
 
 }}  // namespace keyledger::replication

@@ -1,6 +1,5 @@
 #include "replication/notices/notice_raiser.hpp"
 
-#include "ledger/base/thread_pace.hpp"
 #include "ledger/decide/decide_nodes.hpp"
 
 #include <spdlog/spdlog.h>
@@ -31,56 +30,41 @@ NoticeRaiser::NoticeRaiser(const Tables& tables, const History& history, Sequenc
       clock_(clock),
       cluster_(cluster),
       logger_(logger),
-      on_fault_(std::move(on_fault)),
-      thread_([this] { run(); }) {}
+      on_fault_(std::move(on_fault)) {
+    thread_.start([this] { return step(); });
+}
 
-NoticeRaiser::~NoticeRaiser() {
-    {
-        const std::scoped_lock lock(mutex_);
-        stopping_ = true;
+NoticeRaiser::~NoticeRaiser() = default;
+
+PeriodicThread::Next NoticeRaiser::step() {
+    if (!cluster_.leads()) {
+        notices_.reset();
+        return between_searches;
     }
-    wake_.notify_one();
-    thread_.join();
-}
-
-void NoticeRaiser::run() {
-    begin_thread("notices", Pace::patient);
-    std::optional<UnusedKeyFinder> unused;
-    std::uint64_t term = 0;
-    do {
-        if (!cluster_.leads()) continue;
-        // A new finder delays suspensions, so it outlasts a moment of doubt about the clock.
-        const std::uint64_t before = std::exchange(term, cluster_.status().term);
-        if (!unused || term != before) unused.emplace(tables_, history_, unused_key_hooks());
-        lead(*unused);
-    } while (pause(between_searches));
-}
-
-void NoticeRaiser::lead(UnusedKeyFinder& unused) {
-    NoticeFinder notices(tables_, history_, [this](std::vector<NoticeRaised> found) {
-        return commit(RaiseNotices{std::move(found)});
-    });
-    const auto step = [this](auto& finder) {
+    if (!notices_) begin_to_lead();
+    const auto search = [this](auto& finder) {
         if (!cluster_.is_current()) return false;
         const bool has_more = finder.step(std::max(clock_.now(), tables_.ledger_time()));
         if (const auto& fault = finder.fault()) on_fault_(*fault);
         return has_more;
     };
-    while (cluster_.leads()) {
-        const bool has_notices = step(notices), has_keys = step(unused);
-        if (!pause(has_notices || has_keys ? Duration{} : between_searches)) return;
-    }
+    const bool has_notices = search(*notices_), has_keys = search(*unused_);
+    return has_notices || has_keys ? Duration{} : between_searches;
 }
 
-bool NoticeRaiser::pause(Duration length) {
-    std::unique_lock lock(mutex_);
-    return !wake_.wait_for(lock, length, [this] { return stopping_; });
+void NoticeRaiser::begin_to_lead() {
+    // A new finder delays suspensions, so it outlasts a moment of doubt about the clock.
+    const std::uint64_t before = std::exchange(term_, cluster_.status().term);
+    if (!unused_ || term_ != before) unused_.emplace(tables_, history_, unused_key_hooks());
+    notices_.emplace(tables_, history_, [this](std::vector<NoticeRaised> found) {
+        return commit(RaiseNotices{std::move(found)});
+    });
 }
 
 UnusedKeyFinder::Hooks NoticeRaiser::unused_key_hooks() {
     UnusedKeyFinder::Hooks hooks;
     hooks.commit = [this](HandleUnusedKeys keys) {
-        return commit(std::move(keys)) && pause(between_unused_keys);
+        return commit(std::move(keys)) && thread_.sleep(between_unused_keys);
     };
     hooks.recorded = [this](const std::string& workspace) { return recorded_until(workspace); };
     hooks.held = [this](const std::string& workspace, std::uint64_t node) {

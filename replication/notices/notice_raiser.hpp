@@ -2,16 +2,14 @@
 // Runs a NoticeFinder and an UnusedKeyFinder on a thread of its own while this node leads.
 
 #include "ledger/base/clock.hpp"
+#include "ledger/base/periodic_thread.hpp"
 #include "replication/cluster/cluster.hpp"
 #include "replication/notices/notice_finder.hpp"
 #include "replication/notices/unused_key_finder.hpp"
 #include "replication/sequencer/sequencer.hpp"
 
-#include <condition_variable>
 #include <functional>
-#include <mutex>
 #include <string>
-#include <thread>
 
 namespace keyledger { inline namespace replication {
 
@@ -27,10 +25,8 @@ public:
     NoticeRaiser& operator=(const NoticeRaiser&) = delete;
 
 private:
-    void run();
-    void lead(UnusedKeyFinder& unused);
-    // Returns false once the raiser stops.
-    bool pause(Duration length);
+    PeriodicThread::Next step();
+    void begin_to_lead();
     bool commit(Command command);
     UnusedKeyFinder::Hooks unused_key_hooks();
     RecordedUntil recorded_until(const std::string& workspace) const;
@@ -43,10 +39,10 @@ private:
     spdlog::logger& logger_;
     const std::function<void(const LogFault&)> on_fault_;
 
-    std::mutex mutex_;
-    std::condition_variable wake_;
-    bool stopping_ = false;  // guarded by mutex_
-    std::thread thread_;
+    std::optional<NoticeFinder> notices_;  // while this node leads
+    std::optional<UnusedKeyFinder> unused_;
+    std::uint64_t term_ = 0;
+    PeriodicThread thread_{"notices", Pace::patient};
 };
 
 }}  // namespace keyledger::replication

@@ -1,6 +1,5 @@
 #include "replication/retention/retention_keeper.hpp"
 
-#include "ledger/base/thread_pace.hpp"
 #include "projections/history/history.hpp"
 #include "projections/usage/usage_index.hpp"
 #include "replication/raft/node_identity.hpp"
@@ -38,34 +37,15 @@ RetentionKeeper::RetentionKeeper(EventLog& log, const Tables& tables, UsageIndex
       eraser_(log, tables, erasure_help(std::move(running_backup))) {}
 
 RetentionKeeper::~RetentionKeeper() {
-    if (thread_.joinable()) stop();
+    stop();
 }
 
 void RetentionKeeper::start() {
-    thread_ = std::thread([this] { run(); });
+    thread_.start([this] { return step() ? std::chrono::seconds(0) : look_every; });
 }
 
 void RetentionKeeper::stop() {
-    {
-        const std::scoped_lock lock(mutex_);
-        stopping_ = true;
-    }
-    wake_.notify_one();
-    thread_.join();
-}
-
-bool RetentionKeeper::is_stopping() const {
-    const std::scoped_lock lock(mutex_);
-    return stopping_;
-}
-
-void RetentionKeeper::run() {
-    begin_thread("retention", Pace::patient);
-    while (!is_stopping()) {
-        if (step()) continue;
-        std::unique_lock lock(mutex_);
-        wake_.wait_for(lock, look_every, [this] { return stopping_; });
-    }
+    thread_.stop();
 }
 
 // True if there may be more to do at once.

@@ -3,20 +3,18 @@
 // and deletes on every node what was removed or erased.
 
 #include "ledger/base/clock.hpp"
+#include "ledger/base/periodic_thread.hpp"
 #include "replication/retention/details_remover.hpp"
 #include "replication/retention/summary_parts.hpp"
 #include "replication/retention/values_eraser.hpp"
 #include "replication/sequencer/sequencer.hpp"
 
 #include <atomic>
-#include <condition_variable>
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
-#include <thread>
 
 namespace keyledger { inline namespace replication {
 
@@ -40,8 +38,6 @@ public:
     void stop();
 
 private:
-    void run();
-    bool is_stopping() const;
     bool step();
     bool summarize(const RetentionState& state, Timestamp now);
     bool remove(const RetentionState& state, Timestamp now, Timestamp ledger_time);
@@ -66,10 +62,7 @@ private:
     // Shared with what the sequencer has still to say when this is gone.
     const std::shared_ptr<std::atomic<bool>> telling_ = std::make_shared<std::atomic<bool>>(false);
 
-    mutable std::mutex mutex_;
-    std::condition_variable wake_;
-    bool stopping_ = false;  // guarded by mutex_
-    std::thread thread_;
+    PeriodicThread thread_{"retention", Pace::patient};
 };
 
 }}  // namespace keyledger::replication

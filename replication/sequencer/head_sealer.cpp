@@ -1,7 +1,5 @@
 #include "replication/sequencer/head_sealer.hpp"
 
-#include "ledger/base/thread_pace.hpp"
-
 #include <algorithm>
 #include <cstddef>
 #include <span>
@@ -61,20 +59,15 @@ HeadSealer::HeadSealer(const EventLog& log, const Tables& tables, Sequencer& seq
       on_fault_(std::move(on_fault)) {}
 
 HeadSealer::~HeadSealer() {
-    if (thread_.joinable()) stop();
+    stop();
 }
 
 void HeadSealer::start() {
-    thread_ = std::thread([this] { run(); });
+    thread_.start([this] { return step(); });
 }
 
 void HeadSealer::stop() {
-    {
-        const std::scoped_lock lock(mutex_);
-        stopping_ = true;
-    }
-    wake_.notify_one();
-    thread_.join();
+    thread_.stop();
 }
 
 std::shared_ptr<const SealedHeads> HeadSealer::sealed(std::uint64_t size) const {
@@ -85,33 +78,29 @@ std::shared_ptr<const SealedHeads> HeadSealer::sealed(std::uint64_t size) const 
     return nullptr;
 }
 
-void HeadSealer::run() {
-    begin_thread("heads", Pace::busy);
-    const std::optional<std::uint64_t> shown = begin_with_tables();
-    if (!shown || !follow(*shown)) return;
-    std::optional<std::uint64_t> wanted = 0;
-    while (wanted && follow(tables_.applied())) {
-        const bool leads = leads_();
-        if (!leads) sealed_until_ = 0;
-        if (leads && (sealed_until_ == 0 || keeper_->is_changed() || *wanted > sealed_until_))
-            seal();
-        if (leads) seal_feeds();
-        wanted = wait(leads);
+// Works when a seal is due or wanted, or when this node has become the leader.
+PeriodicThread::Next HeadSealer::step() {
+    if (!keeper_) {
+        const std::optional<std::uint64_t> shown = begin_with_tables();
+        if (!shown || !follow(*shown)) return {};
     }
-}
-
-// Waits until a seal is due or wanted, or this node has become the leader. Returns up to where one
-// is wanted, or nothing if the thread must stop.
-std::optional<std::uint64_t> HeadSealer::wait(bool has_led) {
-    const auto due = std::chrono::steady_clock::now() + interval_;
     const Duration least = std::min<Duration>(interval_, wanted_at_most_every);
+    const auto left = due_ - std::chrono::steady_clock::now();
     std::unique_lock lock(mutex_);
-    do {
-        wake_.wait_for(lock, least, [this] { return stopping_; });
-    } while (!has_led && !stopping_ && !leads_() && std::chrono::steady_clock::now() < due);
-    if (has_led) wake_.wait_until(lock, due, [&] { return stopping_ || wanted_ > sealed_until_; });
-    if (stopping_) return {};
-    return std::exchange(wanted_, 0);
+    if (left > Duration::zero()) {
+        if (has_led_ && wanted_ <= sealed_until_) return left;
+        if (!has_led_ && !leads_()) return least;
+    }
+    const std::uint64_t wanted = std::exchange(wanted_, 0);
+    lock.unlock();
+    if (!follow(tables_.applied())) return {};
+    has_led_ = leads_();
+    if (!has_led_) sealed_until_ = 0;
+    if (has_led_ && (sealed_until_ == 0 || keeper_->is_changed() || wanted > sealed_until_)) seal();
+    if (has_led_) seal_feeds();
+    due_ = std::chrono::steady_clock::now() + interval_;
+    thread_.sleep(least);
+    return Duration::zero();
 }
 
 void HeadSealer::cover(std::uint64_t seq) {
@@ -119,7 +108,7 @@ void HeadSealer::cover(std::uint64_t seq) {
         const std::scoped_lock lock(mutex_);
         wanted_ = std::max(wanted_, seq + 1);
     }
-    wake_.notify_one();
+    thread_.wake();
 }
 
 // The tables move on meanwhile, and some tips are newer than others. Each event says what its key's
@@ -133,7 +122,7 @@ std::optional<std::uint64_t> HeadSealer::begin_with_tables() {
     heads.change(tips);
     const std::vector<const KeyEntry*> entries = entries_by_id(tables_);
     for (std::span rest(entries); !rest.empty(); rest = rest.subspan(tips.size())) {
-        if (is_stopping()) return {};
+        if (thread_.is_stopping()) return {};
         tips.clear();
         const ReadGuard guard = tables_.read();
         for (const KeyEntry* entry : rest.first(std::min(rest.size(), tips_at_once))) {
@@ -144,11 +133,6 @@ std::optional<std::uint64_t> HeadSealer::begin_with_tables() {
     }
     keeper_.emplace(std::move(heads), next_seq);
     return newest;
-}
-
-bool HeadSealer::is_stopping() const {
-    const std::scoped_lock lock(mutex_);
-    return stopping_;
 }
 
 // Reads up to `newest`, which is in the log since the tables show it; false after a fault.

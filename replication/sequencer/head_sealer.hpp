@@ -2,6 +2,7 @@
 // Seals the heads of all keys' streams into the ledger, now and then: with that event it can be
 // proved that nothing of a key was left out, and that there is no such key.
 
+#include "ledger/base/periodic_thread.hpp"
 #include "ledger/log/event_log.hpp"
 #include "projections/integrity/stream_heads.hpp"
 #include "projections/tables/tables.hpp"
@@ -9,14 +10,12 @@
 
 #include <atomic>
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
 #include <deque>
 #include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <thread>
 
 namespace keyledger { inline namespace replication {
 
@@ -58,11 +57,9 @@ public:
     void cover(std::uint64_t seq);
 
 private:
-    void run();
+    PeriodicThread::Next step();
     // What the tables show by now; the newest event that any of it is of, nothing if it must stop.
     std::optional<std::uint64_t> begin_with_tables();
-    bool is_stopping() const;
-    std::optional<std::uint64_t> wait(bool has_led);
     bool follow(std::uint64_t newest);
     void seal();
     void seal_feeds();
@@ -75,15 +72,15 @@ private:
     std::function<std::uint64_t()> provable_ = [] { return tree_size_max; };
     std::function<void(const LogFault&)> on_fault_;
     std::optional<StreamHeadsKeeper> keeper_;  // the thread's own, from its first steps on
+    std::chrono::steady_clock::time_point due_{};  // likewise, and so is the next
+    bool has_led_ = false;
     std::atomic<std::uint64_t> sealed_until_ = 0;  // 0 while this leader has no seal of its own
 
     mutable std::mutex mutex_;
-    std::condition_variable wake_;
-    bool stopping_ = false;  // guarded by mutex_
-    std::uint64_t wanted_ = 0;  // likewise: all events before it are to be sealed now
+    std::uint64_t wanted_ = 0;  // guarded by mutex_: all events before it are to be sealed now
     // Likewise: the newest that can be proved, and a few of those since. Oldest first.
     std::deque<std::shared_ptr<const SealedHeads>> sealed_;
-    std::thread thread_;
+    PeriodicThread thread_{"heads", Pace::busy};
 };
 
 }}  // namespace keyledger::replication

@@ -2,44 +2,38 @@
 
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/log/expiry.hpp"
-#include "projections/tables/index_feed.hpp"
 
 #include <chrono>
-#include <condition_variable>
 #include <future>
 #include <memory>
-#include <mutex>
 #include <utility>
 
 namespace keyledger { inline namespace replication {
 
 IndexBuilder::IndexBuilder(EventLog& log, const Tables& tables, UsageIndex& usage,
                            Sequencer& sequencer, std::function<std::uint64_t()> room)
-    : log_(log),
-      tables_(tables),
-      usage_(usage),
-      sequencer_(sequencer),
-      room_(std::move(room)),
-      thread_([this](const std::stop_token& stop) { run(stop); }) {}
+    : log_(log), tables_(tables), usage_(usage), sequencer_(sequencer), room_(std::move(room)) {
+    thread_.start([this] { return step(); });
+}
 
-void IndexBuilder::run(const std::stop_token& stop) {
-    begin_thread("index", Pace::patient);
-    if (!open()) return;
-    IndexFeed feed(log_, tables_, tables_.event_index());
-    std::mutex mutex;
-    std::unique_lock lock(mutex);
-    std::condition_variable_any stopped;
-    while (!stop.stop_requested()) {
-        log_.set_reads_from(tables_.retention()->removal(Details::reads).until);
-        const bool has_more =
-            feed.catch_up(tables_.applied() + 1) ||
-            tables_.former_values().read_on(log_, tables_) == FormerValues::Reading::unfinished ||
-            usage_.work_ahead();
-        if (!store_rows() && !has_more)
-            stopped.wait_for(lock, stop, std::chrono::seconds(1), [] { return false; });
-        give_way();
+// NOLINTNEXTLINE(bugprone-exception-escape): only bad_alloc, and the process is ending anyway.
+IndexBuilder::~IndexBuilder() {
+    thread_.stop();
+    if (feed_) store_rows();
+}
+
+PeriodicThread::Next IndexBuilder::step() {
+    if (!feed_) {
+        if (!open()) return {};
+        feed_.emplace(log_, tables_, tables_.event_index());
     }
-    store_rows();
+    give_way();
+    log_.set_reads_from(tables_.retention()->removal(Details::reads).until);
+    const bool has_more =
+        feed_->catch_up(tables_.applied() + 1) ||
+        tables_.former_values().read_on(log_, tables_) == FormerValues::Reading::unfinished ||
+        usage_.work_ahead();
+    return std::chrono::seconds(store_rows() || has_more ? 0 : 1);
 }
 
 // Rows that don't belong to this log's events are deleted first.

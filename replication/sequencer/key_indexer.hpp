@@ -3,8 +3,7 @@
 // request has to. Answers don't depend on it: a request does whatever work is left.
 
 #include "ledger/base/clock.hpp"
-
-#include <thread>
+#include "ledger/base/periodic_thread.hpp"
 
 namespace keyledger { inline namespace projections {
 class Tables;
@@ -18,7 +17,7 @@ public:
     KeyIndexer(const Tables& tables, const Clock& clock);
 
 private:
-    std::jthread thread_;
+    PeriodicThread thread_{"keys", Pace::patient};
 };
 
 }}  // namespace keyledger::replication

@@ -1,7 +1,5 @@
 #include "replication/sequencer/use_indexer.hpp"
 
-#include "ledger/base/thread_pace.hpp"
-
 #include <chrono>
 #include <optional>
 #include <utility>
@@ -20,41 +18,29 @@ UseIndexer::UseIndexer(EventLog& log, UseTail& tail, std::function<void(const Lo
     : log_(log), tail_(tail), on_fault_(std::move(on_fault)) {}
 
 UseIndexer::~UseIndexer() {
-    if (thread_.joinable()) stop();
+    stop();
 }
 
 void UseIndexer::start() {
-    thread_ = std::thread([this] { run(); });
+    written_at_ = std::chrono::steady_clock::now();
+    thread_.start([this] { return step(); }, index_every);
 }
 
 void UseIndexer::stop() {
-    {
-        const std::scoped_lock lock(mutex_);
-        stopping_ = true;
-    }
-    wake_.notify_one();
-    thread_.join();
+    if (thread_.stop() && !has_failed_) step();
 }
 
-void UseIndexer::run() {
-    begin_thread("uses", Pace::busy);
-    auto written = std::chrono::steady_clock::now();
-    bool last = false;
-    while (!last) {
-        {
-            std::unique_lock lock(mutex_);
-            last = wake_.wait_for(lock, index_every, [&] { return stopping_; });
-        }
-        const auto now = std::chrono::steady_clock::now();
-        const bool due = last || now - written >= write_every;
-        if (!due && tail_.size() < use_rows_worth_writing) continue;
-        if (tail_.size() * use_bytes > room_()) continue;
-        written = now;
-        if (const std::optional<LogFault> fault = write_use_rows(log_, tail_)) {
-            on_fault_(*fault);
-            return;
-        }
-    }
+PeriodicThread::Next UseIndexer::step() {
+    const auto now = std::chrono::steady_clock::now();
+    const bool due = thread_.is_stopping() || now - written_at_ >= write_every;
+    if (!due && tail_.size() < use_rows_worth_writing) return index_every;
+    if (tail_.size() * use_bytes > room_()) return index_every;
+    written_at_ = now;
+    const std::optional<LogFault> fault = write_use_rows(log_, tail_);
+    if (!fault) return index_every;
+    has_failed_ = true;
+    on_fault_(*fault);
+    return {};
 }
 
 }}  // namespace keyledger::replication

@@ -1,13 +1,11 @@
 #pragma once
 // Writes the rows of uses when there are enough of them, or a minute after the last time.
 
+#include "ledger/base/periodic_thread.hpp"
 #include "ledger/log/event_log.hpp"
 #include "projections/indexes/use_tail.hpp"
 
-#include <condition_variable>
 #include <functional>
-#include <mutex>
-#include <thread>
 
 namespace keyledger { inline namespace replication {
 
@@ -30,17 +28,16 @@ public:
     void stop();
 
 private:
-    void run();
+    PeriodicThread::Next step();
 
     EventLog& log_;
     UseTail& tail_;
     std::function<void(const LogFault&)> on_fault_;
     std::function<std::uint64_t()> room_ = [] { return ~std::uint64_t{0}; };
 
-    std::mutex mutex_;
-    std::condition_variable wake_;
-    bool stopping_ = false;  // guarded by mutex_
-    std::thread thread_;
+    std::chrono::steady_clock::time_point written_at_;
+    bool has_failed_ = false;
+    PeriodicThread thread_{"uses", Pace::busy};
 };
 
 }}  // namespace keyledger::replication

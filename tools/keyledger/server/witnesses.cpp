@@ -1,7 +1,6 @@
 #include "tools/keyledger/server/witnesses.hpp"
 
 #include "ledger/base/log_value.hpp"
-#include "ledger/base/thread_pace.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -58,18 +57,15 @@ Witnesses::~Witnesses() {
 }
 
 void Witnesses::start() {
-    for (const auto& one : all_) one->thread = std::thread([this, &one = *one] { run(one); });
+    for (const auto& one : all_) one->thread.start([this, &one = *one] { return step(one); });
 }
 
 void Witnesses::stop() {
-    {
-        const std::scoped_lock lock(mutex_);
-        if (std::exchange(is_stopping_, true)) return;
+    for (const auto& one : all_) {
+        one->thread.request_stop();
+        one->client.interrupt();
     }
-    wake_.notify_all();
-    for (const auto& one : all_) one->client.interrupt();
-    for (const auto& one : all_)
-        if (one->thread.joinable()) one->thread.join();
+    for (const auto& one : all_) one->thread.stop();
 }
 
 std::vector<WitnessState> Witnesses::states() const {
@@ -80,29 +76,21 @@ std::vector<WitnessState> Witnesses::states() const {
     return states;
 }
 
-void Witnesses::run(One& one) {
-    begin_thread("witness", Pace::patient);
-    for (;;) {
-        {
-            std::unique_lock lock(mutex_);
-            if (wake_.wait_until(lock, one.due, [this] { return is_stopping_; })) return;
-        }
-        const auto checkpoint = checkpoint_of_round(Steady::now());
-        if (!leads_()) {
-            // Whoever leads now finds out for itself.
-            const std::scoped_lock lock(mutex_);
-            one.state.is_up_to_date = true;
-            one.failed_calls = 0;
-        } else if (!checkpoint->note.empty() &&
-                   !has_signed(one.client.witness().key, *checkpoint)) {
-            submit(one, *checkpoint);
-        }
+PeriodicThread::Next Witnesses::step(One& one) {
+    const auto checkpoint = checkpoint_of_round(Steady::now());
+    if (!leads_()) {
+        // Whoever leads now finds out for itself.
         const std::scoped_lock lock(mutex_);
-        const Duration pause =
-            std::min(interval_ * (1 << std::min(one.failed_calls, doublings_max)),
-                     std::max(interval_, asked_again_after_max));
-        one.due = one.failed_calls == 0 ? round_ends_ : Steady::now() + pause;
+        one.state.is_up_to_date = true;
+        one.failed_calls = 0;
+    } else if (!checkpoint->note.empty() && !has_signed(one.client.witness().key, *checkpoint)) {
+        submit(one, *checkpoint);
     }
+    const std::scoped_lock lock(mutex_);
+    const Duration pause = std::min(interval_ * (1 << std::min(one.failed_calls, doublings_max)),
+                                    std::max(interval_, asked_again_after_max));
+    if (one.failed_calls > 0) return pause;
+    return round_ends_ - Steady::now();
 }
 
 // That which the log's own nodes have agreed on, so that a witness sees nothing that may be lost.
@@ -118,10 +106,7 @@ CheckpointSigner::Published Witnesses::checkpoint_of_round(Steady::time_point no
 
 void Witnesses::submit(One& one, const PublishedCheckpoint& checkpoint) {
     const WitnessAnswer answer = one.client.submit(checkpoint);
-    {
-        const std::scoped_lock lock(mutex_);
-        if (is_stopping_) return;
-    }
+    if (one.thread.is_stopping()) return;
     if (answer.cosigned) {
         signer_.attach(to_text(*answer.cosigned), one.client.witness().key);
         tell_signed(one);

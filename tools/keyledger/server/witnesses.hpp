@@ -2,6 +2,7 @@
 // Has the checkpoints signed by outside witnesses, while this node leads.
 
 #include "http/metrics_page.hpp"
+#include "ledger/base/periodic_thread.hpp"
 #include "ledger/log/event_log.hpp"
 #include "replication/cluster/cosigning.hpp"
 #include "replication/commit/checkpoint_signer.hpp"
@@ -11,11 +12,9 @@
 #include <spdlog/fwd.h>
 
 #include <chrono>
-#include <condition_variable>
 #include <functional>
 #include <memory>
 #include <mutex>
-#include <thread>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -48,14 +47,13 @@ private:
     struct One {
         One(WitnessSetting witness, const EventLog& log);
 
-        WitnessClient client;       // the thread's own, and so are the next two
+        WitnessClient client;       // the thread's own, and so is the next
         unsigned failed_calls = 0;  // since the last that went well
-        Steady::time_point due{};
-        WitnessState state;  // guarded by mutex_
-        std::thread thread;
+        WitnessState state;         // guarded by mutex_
+        PeriodicThread thread{"witness", Pace::patient};
     };
 
-    void run(One& one);
+    PeriodicThread::Next step(One& one);
     CheckpointSigner::Published checkpoint_of_round(Steady::time_point now);
     void submit(One& one, const PublishedCheckpoint& checkpoint);
     void tell_signed(One& one);
@@ -67,9 +65,7 @@ private:
     spdlog::logger& logger_;
     std::vector<std::unique_ptr<One>> all_;
 
-    mutable std::mutex mutex_;  // guards all below
-    std::condition_variable wake_;
-    bool is_stopping_ = false;
+    mutable std::mutex mutex_;                // guards all below
     CheckpointSigner::Published checkpoint_;  // of this round
     Steady::time_point round_ends_{};
 };
