@@ -19,6 +19,8 @@ target_link_libraries(entry_schema PUBLIC CapnProto::capnp)
 
 # What connections of clients and of peers have in common.
 add_library(net_base STATIC
+    async/reply.cpp
+    async/reply_state.cpp
     net/certificate_watch.cpp
     net/certificates.cpp
     net/coroutines.cpp
@@ -57,7 +59,6 @@ add_library(peer_net STATIC
 target_link_libraries(peer_net PUBLIC peer_format net_base PRIVATE spdlog::spdlog)
 
 add_library(replication STATIC
-    sequencer/callback_batch.cpp
     commit/applied_signal.cpp
     commit/applier.cpp
     commit/batch_builder.cpp

@@ -322,7 +322,7 @@ if(KEYLEDGER_TESTS)
     add_threaded_test_files(threads_tests)
 
     add_executable(replication_tests
-        replication/sequencer/callback_batch_test.cpp
+        replication/async/reply_test.cpp
         replication/commit/applied_signal_test.cpp
         replication/commit/batch_builder_test.cpp
         replication/cluster/bootstrap_test.cpp

@@ -61,7 +61,7 @@ private:
         bool (*call)(const void* it);
     };
     boost::asio::awaitable<void> take(Turns turns);
-    void take_turn(std::shared_ptr<Reader> reader);
+    void take_turn(Reader reader);
 
     std::unique_ptr<Reading> reading_;
 };

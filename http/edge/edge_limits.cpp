@@ -1,6 +1,7 @@
 #include "http/edge/edge_limits.hpp"
 
 #include "ledger/base/log_value.hpp"
+#include "replication/async/run_on.hpp"
 #include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/co_spawn.hpp>
@@ -113,47 +114,56 @@ asio::awaitable<void> EdgeLimits::stop() {
     is_closed_ = true;
     co_await calls_.cancel();
     for (auto& [key, queue] : draws_) wake(queue);
-    wake(uses_);
     wake(reads_);
+    fail_uses();
+    replies_.send();
     if (!changes_.empty()) logger_.warn("quota_leases_not_returned count={}", changes_.size());
 }
 
 asio::awaitable<bool> EdgeLimits::wait(LimitWait& waiting) {
-    return asio::co_spawn(executor_, park(waiting), asio::use_awaitable);
+    const bool is_read =
+        std::exchange(waiting.need, LimitWait::Need::nothing) == LimitWait::Need::balances;
+    const auto time = std::chrono::steady_clock::now();
+    if (!waiting.since) waiting.since = time;
+    if (time - *waiting.since > limit_wait_max) co_return false;
+    const auto park = [this, is_read, key = waiting.key](Reply<Woken> reply) {
+        if (!is_running_ || is_stopping_) return reply(Woken::stopping);
+        (is_read ? reads_ : draws_[key]).push_back({key, std::move(reply)});
+        work_.cancel();
+    };
+    auto parked = await_reply_from<Woken>(executor_, park);
+    const Woken woken = co_await std::move(parked);
+    if (is_read) waiting.has_balances = woken == Woken::has_balances;
+    co_return woken != Woken::stopping;
 }
 
 asio::awaitable<Submitted> EdgeLimits::commit(const Exchange& /*exchange*/, UseKey use) {
-    return asio::co_spawn(executor_, park(std::move(use)), asio::use_awaitable);
-}
-
-asio::awaitable<bool> EdgeLimits::park(LimitWait& waiting) {
-    const auto need = std::exchange(waiting.need, LimitWait::Need::nothing);
-    const auto time = std::chrono::steady_clock::now();
-    if (!waiting.since) waiting.since = time;
-    if (!is_running_ || is_stopping_ || time - *waiting.since > limit_wait_max) co_return false;
-    Parked parked(executor_);
-    parked.waiting = &waiting;
-    (need == LimitWait::Need::balances ? reads_ : draws_[waiting.key]).push_back(&parked);
-    work_.cancel();
-    co_await parked.timer.async_wait(as_tuple);
-    co_return true;
-}
-
-asio::awaitable<Submitted> EdgeLimits::park(UseKey use) {
-    if (!is_running_ || is_stopping_) co_return Unavailable::not_leading;
-    Parked parked(executor_);
-    parked.use = std::move(use);
-    uses_.push_back(&parked);
-    work_.cancel();
-    co_await parked.timer.async_wait(as_tuple);
-    co_return std::move(parked.result);
+    auto park = [this, use = std::move(use)](Reply<Submitted> reply) mutable {
+        if (!is_running_ || is_stopping_) return reply(Unavailable::not_leading);
+        uses_.push_back({std::move(use), std::move(reply)});
+        work_.cancel();
+    };
+    return await_reply_from<Submitted>(executor_, std::move(park));
 }
 
 void EdgeLimits::wake(Queue& queue, std::size_t count) {
     for (; count > 0 && !queue.empty(); --count) {
-        queue.front()->wake();
+        replies_.add(queue.front().reply, Woken::try_again);
         queue.pop_front();
     }
+}
+
+void EdgeLimits::fail_uses() {
+    for (const ParkedUse& parked : uses_) replies_.add(parked.reply, Unavailable::not_leading);
+    uses_.clear();
+}
+
+// A check whose caller has hung up must not spend its customer's quota.
+void EdgeLimits::drop_abandoned() {
+    const auto is_abandoned = [](const auto& parked) { return parked.reply.is_abandoned(); };
+    std::erase_if(uses_, is_abandoned);
+    std::erase_if(reads_, is_abandoned);
+    for (auto& [key, queue] : draws_) std::erase_if(queue, is_abandoned);
 }
 
 asio::awaitable<void> EdgeLimits::run() {
@@ -171,6 +181,7 @@ asio::awaitable<void> EdgeLimits::run() {
 }
 
 void EdgeLimits::tend() {
+    drop_abandoned();
     for (const KeyId& key : shares_.due(now())) draws_.try_emplace(key);
     queue_changes(purses_.tend(tables_, now(), [this](const KeyId& key) {
         const auto found = heard_.find(key);
@@ -185,6 +196,7 @@ void EdgeLimits::send_waiting() {
     while (!uses_.empty() && use_calls_ < calls_of_kind_max) send_uses();
     if (!reads_.empty() && read_calls_ < calls_of_kind_max) send_reads();
     if (!changes_.empty() && change_calls_ == 0) send_changes();
+    replies_.send();
 }
 
 void EdgeLimits::send_draws() {
@@ -216,10 +228,11 @@ void EdgeLimits::send_draws() {
 
 void EdgeLimits::send_uses() {
     EdgeCheckRequest request;
-    Queue sent;
+    std::vector<Reply<Submitted>> sent;
     bool may_repeat = true;
     for (std::size_t bytes = 0; !uses_.empty() && bytes < check_request_bytes_max;) {
-        UseKey& use = sent.emplace_back(uses_.front())->use;
+        UseKey use = std::move(uses_.front().use);
+        sent.push_back(std::move(uses_.front().reply));
         uses_.pop_front();
         bytes += sent_bytes_max(use);
         // Without an Idempotency-Key, the leader would take a repeat for another check.
@@ -228,7 +241,7 @@ void EdgeLimits::send_uses() {
     }
     const Timestamp time = now();
     const std::vector<ReservedPlace> places = reserve_places(tables_, request.uses, time);
-    auto finish = [this, sent, places, time](const LimitsAnswer* answer) mutable {
+    auto finish = [this, sent, places, time](const LimitsAnswer* answer) {
         std::vector<EdgeVerdict> verdicts(sent.size(), {.kind = VerdictKind::outcome_unknown});
         if (answer && answer->verdicts.size() == sent.size()) verdicts = answer->verdicts;
         for (const ReservedPlace& place : places) {
@@ -237,10 +250,9 @@ void EdgeLimits::send_uses() {
                 place.cell->give_back(place.limit, time);
         }
         for (std::size_t i = 0; i < sent.size(); ++i)
-            sent[i]->result = submitted_by(verdicts[i], answer ? answer->seq : 0);
-        wake(sent);
+            replies_.add(sent[i], submitted_by(verdicts[i], answer ? answer->seq : 0));
         // Queued checks would wait out a second deadline.
-        if (!answer) wake(uses_);
+        if (!answer) fail_uses();
     };
     HttpCall call = limits_call("/v1/edge/check", encode_limits(std::move(request)));
     call.may_repeat = may_repeat;
@@ -251,10 +263,10 @@ void EdgeLimits::send_reads() {
     AllowanceRequest request;
     Queue sent;
     for (; !reads_.empty() && sent.size() < allowance_items_max; reads_.pop_front())
-        request.balances.push_back(sent.emplace_back(reads_.front())->waiting->key);
-    auto finish = [sent](const LimitsAnswer* answer) mutable {
-        for (Parked* parked : sent) parked->waiting->has_balances = answer != nullptr;
-        wake(sent);
+        request.balances.push_back(sent.emplace_back(std::move(reads_.front())).key);
+    auto finish = [this, sent](const LimitsAnswer* answer) {
+        for (const Parked& parked : sent)
+            replies_.add(parked.reply, answer ? Woken::has_balances : Woken::try_again);
     };
     send(allowance_call(std::move(request)), allowance_deadline, read_calls_, std::move(finish));
 }
@@ -314,7 +326,6 @@ void EdgeLimits::send(HttpCall call, Duration deadline, std::size_t& running, An
         if (!answer && !is_failing_ && !is_closed_)
             logger_.warn("limits_unavailable problem={}", log_value(upstream_problem(response)));
         is_failing_ = !answer;
-        // The checks that this wakes resume later, and so see the balances.
         answered(answer ? &*answer : nullptr);
         if (answer) take_balances(*answer);
         send_waiting();

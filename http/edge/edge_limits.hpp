@@ -6,6 +6,7 @@
 #include "http/edge/edge_identity.hpp"
 #include "http/verify/upstream_limits.hpp"
 #include "http/verify/use_committer.hpp"
+#include "replication/async/reply.hpp"
 #include "replication/leases/quota_purses.hpp"
 
 #include <spdlog/fwd.h>
@@ -34,18 +35,18 @@ public:
     boost::asio::awaitable<Submitted> commit(const Exchange& exchange, UseKey use) override;
 
 private:
-    // A check that waits. It lives in the frame of its coroutine, which only `wake` resumes.
+    enum class Woken : std::uint8_t { stopping, try_again, has_balances };
+    // A check that waits for rate places or balances.
     struct Parked {
-        explicit Parked(const boost::asio::any_io_executor& executor)
-            : timer(executor, std::chrono::steady_clock::time_point::max()) {}
-        void wake() { timer.expires_at({}); }
-
-        boost::asio::steady_timer timer;
-        LimitWait* waiting = nullptr;
-        UseKey use;
-        Submitted result = Unavailable::not_leading;
+        KeyId key;
+        Reply<Woken> reply;
     };
-    using Queue = std::deque<Parked*>;
+    using Queue = std::deque<Parked>;
+    // A check that the leader must decide.
+    struct ParkedUse {
+        UseKey use;
+        Reply<Submitted> reply;
+    };
     // The newest balance of a key with a quota.
     struct Heard {
         std::uint64_t seq = 0;
@@ -54,8 +55,6 @@ private:
     };
     using Answered = std::function<void(const LimitsAnswer*)>;  // null if the call failed
 
-    boost::asio::awaitable<bool> park(LimitWait& waiting);
-    boost::asio::awaitable<Submitted> park(UseKey use);
     boost::asio::awaitable<void> run();
     void tend();
     void send_waiting();
@@ -67,7 +66,9 @@ private:
     void send(HttpCall call, Duration deadline, std::size_t& running, Answered answered);
     void take_balances(const LimitsAnswer& answer);
     void queue_changes(const std::vector<Command>& commands);
-    static void wake(Queue& queue, std::size_t count = SIZE_MAX);
+    void wake(Queue& queue, std::size_t count = SIZE_MAX);
+    void fail_uses();
+    void drop_abandoned();
     Timestamp now() const;
 
     const boost::asio::any_io_executor executor_;
@@ -82,7 +83,9 @@ private:
     boost::asio::steady_timer work_, ended_;
 
     std::map<KeyId, Queue> draws_;  // an empty queue stands for a draw that no check waits for
-    Queue uses_, reads_;
+    Queue reads_;
+    std::deque<ParkedUse> uses_;
+    ReplyBatch replies_;  // sent last, so that the checks see all that came with their answer
     std::deque<LeaseChange> changes_;  // each stays until the ledger has it
     std::map<KeyId, Heard> heard_;
     std::size_t draw_calls_ = 0, use_calls_ = 0, read_calls_ = 0, change_calls_ = 0;

@@ -1,7 +1,6 @@
 #include "http/edge/light_edge.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/use_awaitable.hpp>
+#include "replication/async/run_on.hpp"
 
 #include <limits>
 
@@ -118,8 +117,7 @@ asio::awaitable<void> LightEdge::wait_for_first_lease() {
 }
 
 asio::awaitable<bool> LightEdge::catch_up() {
-    return asio::co_spawn(process_.executor, lease_.catch_up(std::chrono::seconds(1)),
-                          asio::use_awaitable);
+    return run_on(process_.executor, lease_.catch_up(std::chrono::seconds(1)));
 }
 
 }}  // namespace keyledger::http

@@ -3,9 +3,7 @@
 #include "http/requests/field_reader.hpp"
 #include "http/verify/credential.hpp"
 #include "ledger/values/secret.hpp"
-
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/use_awaitable.hpp>
+#include "replication/async/run_on.hpp"
 
 #include <algorithm>
 #include <array>
@@ -72,8 +70,7 @@ asio::awaitable<void> pass_charge(Upstream& upstream, const Authenticator& authe
         co_return answer_unauthenticated(exchange, "invalid_token");
     std::optional<HttpCall> call = charge_call(tables, address, exchange);
     if (!call) co_return;
-    auto passed = asio::co_spawn(
-        upstream.executor(), upstream.call(*std::move(call), leader_deadline), asio::use_awaitable);
+    auto passed = run_on(upstream.executor(), upstream.call(*std::move(call), leader_deadline));
     HttpAnswer answer = co_await std::move(passed);
     // A response without this header is a proxy's.
     const auto seq = parse_whole_number(answer.header("X-Ledger-Seq"));

@@ -2,6 +2,7 @@
 
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/thread_pace.hpp"
+#include "replication/async/run_on.hpp"
 #include "replication/edges/usage_report.hpp"
 #include "replication/net/ledger_coroutines.hpp"
 
@@ -20,11 +21,6 @@ constexpr Duration report_deadline_min = std::chrono::seconds(2);
 constexpr Duration report_deadline_max = std::chrono::seconds(32);
 constexpr Duration report_pause_min = std::chrono::milliseconds(50);
 constexpr Duration report_pause_max = std::chrono::seconds(1);
-
-boost::asio::awaitable<void> run_report_work(const std::function<void()>& work) {
-    work();
-    co_return;
-}
 
 }  // namespace
 
@@ -75,7 +71,11 @@ std::uint64_t UsageReporter::unreported_checks() const {
 }
 
 boost::asio::awaitable<void> UsageReporter::on_worker(const std::function<void()>& work) {
-    return boost::asio::co_spawn(worker_, run_report_work(work), boost::asio::use_awaitable);
+    auto working = await_reply_from(worker_.get_executor(), [&work](const Reply<>& done) {
+        work();
+        done();
+    });
+    co_await std::move(working);
 }
 
 boost::asio::awaitable<void> UsageReporter::report_regularly() {

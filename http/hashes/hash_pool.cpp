@@ -2,12 +2,7 @@
 
 #include "http/hashes/token_hashing.hpp"
 #include "ledger/base/thread_pace.hpp"
-#include "replication/net/ledger_coroutines.hpp"
 #include "replication/net/signals_blocked.hpp"
-
-#include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
 
 #include <algorithm>
 #include <utility>
@@ -27,35 +22,6 @@ constexpr int hash_rest_factor = 4;
 constexpr std::chrono::seconds hash_budget_saved{4};
 
 }  // namespace
-
-// It leaves the list however the wait ends, also if its coroutine is destroyed.
-class HashPool::Waiter {
-public:
-    Waiter(HashPool& pool, const Digest& job, std::shared_ptr<asio::steady_timer> timer)
-        : pool_(pool), timer_(std::move(timer)) {
-        const std::scoped_lock lock(pool_.mutex_);
-        place_ = pool_.waiters_.emplace(job, this);
-        if (std::ranges::find(pool_.jobs_, job, &Job::id) == pool_.jobs_.end()) wake();
-    }
-    ~Waiter() {
-        const std::scoped_lock lock(pool_.mutex_);
-        pool_.waiters_.erase(place_);
-    }
-    Waiter(const Waiter&) = delete;
-    Waiter& operator=(const Waiter&) = delete;
-
-    // The waiter's own thread cancels the timer, and so only after the wait has begun.
-    void wake() const {
-        asio::post(timer_->get_executor(), [weak = std::weak_ptr(timer_)] {
-            if (const auto timer = weak.lock()) timer->cancel();
-        });
-    }
-
-private:
-    HashPool& pool_;
-    std::shared_ptr<asio::steady_timer> timer_;
-    std::multimap<Digest, Waiter*>::iterator place_;
-};
 
 HashPool::~HashPool() {
     {
@@ -103,10 +69,14 @@ HashAnswer HashPool::ask(std::vector<HashAttempt> attempts) {
 }
 
 asio::awaitable<void> HashPool::wait(Digest job, Time deadline) {
-    const auto executor = co_await asio::this_coro::executor;
-    const auto timer = std::make_shared<asio::steady_timer>(executor, deadline);
-    const Waiter waiter(*this, job, timer);
-    co_await timer->async_wait(as_tuple);
+    const std::function<void(Reply<>)> subscribe = [&](Reply<> reply) {
+        const std::scoped_lock lock(mutex_);
+        const auto found = std::ranges::find(jobs_, job, &Job::id);
+        if (found == jobs_.end()) return reply();
+        std::erase_if(found->waiters, std::mem_fn(&Reply<>::is_abandoned));
+        found->waiters.push_back(std::move(reply));
+    };
+    co_await await_signal(deadline, subscribe);
 }
 
 std::uint64_t HashPool::hashes_computed() const {
@@ -166,8 +136,7 @@ void HashPool::attempt_next(Jobs::iterator job, std::unique_lock<std::mutex>& lo
 }
 
 void HashPool::end(Jobs::iterator job) {
-    for (auto [each, last] = waiters_.equal_range(job->id); each != last; ++each)
-        each->second->wake();
+    for (const Reply<>& waiter : job->waiters) waiter();
     --job->load->jobs;
     jobs_.erase(job);
 }

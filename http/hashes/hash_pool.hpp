@@ -9,6 +9,7 @@
 
 #include "ledger/values/old_hash.hpp"
 #include "ledger/values/secret.hpp"
+#include "replication/async/reply.hpp"
 
 #include <boost/asio/awaitable.hpp>
 
@@ -43,7 +44,7 @@ struct HashAnswer {
     Digest job{};                  // what to wait for, if it was queued
 };
 
-// Any thread may call it. It outlives the io_contexts that wait. Workers start on demand.
+// Any thread may call it. Workers start on demand.
 class HashPool {
 public:
     using Time = std::chrono::steady_clock::time_point;
@@ -70,11 +71,11 @@ private:
         PrefixLoad* load = nullptr;
         std::vector<HashAttempt> attempts;  // those that are left
         bool is_running = false;
+        std::vector<Reply<>> waiters{};
     };
     struct Match {
         Digest attempt{}, proof{};
     };
-    class Waiter;
     using Jobs = std::list<Job>;
 
     bool is_known_wrong(const HashAttempt& attempt) const;
@@ -89,7 +90,6 @@ private:
     std::map<std::string, PrefixLoad> loads_;  // only of prefixes that a key has
     std::map<Digest, Match> matches_;          // by stand-in
     std::set<Digest> wrong_, older_wrong_;     // IDs of attempts
-    std::multimap<Digest, Waiter*> waiters_;   // by job
     Time rest_until_{};                        // for the prefixes that have had a wrong token
     std::uint64_t computed_ = 0;
     bool stopping_ = false;

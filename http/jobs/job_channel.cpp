@@ -6,7 +6,7 @@ HttpAnswer JobChannel::ask(const HttpCall& call) {
     HttpCall copy = call;
     std::unique_lock lock(mutex_);
     news_.call = std::move(copy);
-    wake_();
+    wake_if_news();
     changed_.wait(lock, [this] { return answer_ || is_abandoned_; });
     HttpAnswer none;
     none.interrupted = true;
@@ -20,22 +20,32 @@ bool JobChannel::write(std::string_view bytes) {
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [&] { return output.size() < waiting_bytes_max || is_abandoned_; });
     if (is_abandoned_) return false;
-    const bool was_short = output.size() < job_piece_bytes;
     output += bytes;
-    if (was_short && output.size() >= job_piece_bytes) wake_();
+    wake_if_news();
     return true;
 }
 
 void JobChannel::finish(JobEnd end) {
     const std::lock_guard lock(mutex_);
     news_.end = std::move(end);
-    wake_();
+    wake_if_news();
 }
 
 JobChannel::News JobChannel::take_news() {
     const std::lock_guard lock(mutex_);
     changed_.notify_all();
     return std::exchange(news_, {});
+}
+
+void JobChannel::signal_news(Reply<> waiter) {
+    const std::lock_guard lock(mutex_);
+    waiter_ = std::move(waiter);
+    wake_if_news();
+}
+
+void JobChannel::wake_if_news() {
+    if (waiter_ && (news_.call || news_.end || news_.output.size() >= job_piece_bytes))
+        (*waiter_)();
 }
 
 void JobChannel::reply(HttpAnswer answer) {
@@ -47,7 +57,6 @@ void JobChannel::reply(HttpAnswer answer) {
 void JobChannel::abandon() {
     const std::lock_guard lock(mutex_);
     is_abandoned_ = true;
-    wake_ = [] {};
     changed_.notify_all();
 }
 

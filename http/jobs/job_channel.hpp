@@ -2,10 +2,10 @@
 // Passes requests, answers and output between a job's thread and the HTTP thread of its caller.
 
 #include "http/jobs/job.hpp"
+#include "replication/async/reply.hpp"
 
 #include <condition_variable>
 #include <cstddef>
-#include <functional>
 #include <mutex>
 #include <utility>
 
@@ -15,9 +15,6 @@ inline constexpr std::size_t job_piece_bytes = std::size_t{64} * 1024;
 
 class JobChannel final : public JobLink {
 public:
-    // `wake` is called on the job's threads when there is news, but never after `abandon`.
-    explicit JobChannel(std::function<void()> wake) : wake_(std::move(wake)) {}
-
     HttpAnswer ask(const HttpCall& call) override;
     bool write(std::string_view bytes) override;
     const std::atomic<bool>& is_abandoned() const override { return is_abandoned_; }
@@ -30,14 +27,17 @@ public:
         std::optional<JobEnd> end{};
     };
     News take_news();
+    void signal_news(Reply<> waiter);
     void reply(HttpAnswer answer);
     void abandon();
 
 private:
+    void wake_if_news();
+
     std::atomic<bool> is_abandoned_ = false;
     std::mutex mutex_;  // guards what follows
     std::condition_variable changed_;
-    std::function<void()> wake_;
+    std::optional<Reply<>> waiter_;
     News news_;
     std::optional<HttpAnswer> answer_;
 };

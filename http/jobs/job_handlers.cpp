@@ -5,8 +5,6 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/thread_pace.hpp"
 
-#include <boost/asio/this_coro.hpp>
-
 #include <chrono>
 #include <exception>
 
@@ -69,8 +67,7 @@ asio::awaitable<void> JobHandlers::run(Exchange& exchange, const Caller& caller,
         order.server = *host;
     order.newest = door_.tables().applied();
     order.now = door_.now();
-    const auto executor = co_await asio::this_coro::executor;
-    const auto job = std::make_shared<JobStream>(executor, *service_, exchange.request,
+    const auto job = std::make_shared<JobStream>(*service_, exchange.request,
                                                  content_type.ends_with("json") ? "\n" : "");
     if (!start(std::move(order), job->channel())) {
         answer_failed_job(exchange, {429, "This node is busy with other reports or imports."});

@@ -4,7 +4,6 @@
 #include "http/wire/response_writer.hpp"
 
 #include <boost/asio/post.hpp>
-#include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
 #include <algorithm>
@@ -51,21 +50,12 @@ HttpAnswer answer_for_job(Response& response) {
 
 }  // namespace
 
-JobStream::JobStream(const asio::any_io_executor& executor, Service& service,
-                     const Request& request, std::string_view filler)
-    : service_(service),
-      peer_(request.peer),
-      filler_(filler),
-      alarm_(std::make_shared<asio::steady_timer>(executor)) {
+JobStream::JobStream(Service& service, const Request& request, std::string_view filler)
+    : service_(service), peer_(request.peer), filler_(filler) {
     for (const Header& field : request.headers) {
         if (!describes_one_request(field.name))
             headers_.push_back({std::string(field.name), std::string(field.value)});
     }
-    channel_ = std::make_shared<JobChannel>([executor, alarm = std::weak_ptr(alarm_)] {
-        asio::post(executor, [alarm] {
-            if (const auto timer = alarm.lock()) timer->cancel();
-        });
-    });
 }
 
 asio::awaitable<void> JobStream::answer(HttpCall& call) {
@@ -89,7 +79,8 @@ asio::awaitable<void> JobStream::answer(HttpCall& call) {
     if (later) co_await std::move(*later);
     channel_->reply(answer_for_job(response));
     // A job that always has its next request ready must not keep checks waiting.
-    auto turn = asio::post(alarm_->get_executor(), asio::use_awaitable);
+    const auto executor = co_await asio::this_coro::executor;
+    auto turn = asio::post(executor, asio::use_awaitable);
     co_await std::move(turn);
 }
 
@@ -99,6 +90,9 @@ asio::awaitable<void> JobStream::serve_for_a_while() {
         return end_ || output_.size() >= job_piece_bytes ||
                std::chrono::steady_clock::now() >= until;
     };
+    const std::function<void(Reply<>)> subscribe = [this](Reply<> waiter) {
+        channel_->signal_news(std::move(waiter));
+    };
     while (!has_enough()) {
         JobChannel::News news = channel_->take_news();
         output_ += news.output;
@@ -106,9 +100,7 @@ asio::awaitable<void> JobStream::serve_for_a_while() {
         if (news.call) {
             co_await answer(*news.call);
         } else if (!has_enough()) {
-            boost::system::error_code woken;
-            alarm_->expires_at(until);
-            co_await alarm_->async_wait(asio::redirect_error(asio::use_awaitable, woken));
+            co_await await_signal(until, subscribe);
         }
     }
 }

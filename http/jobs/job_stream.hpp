@@ -5,8 +5,6 @@
 #include "http/server/service.hpp"
 #include "http/wire/body_stream.hpp"
 
-#include <boost/asio/steady_timer.hpp>
-
 #include <memory>
 
 namespace keyledger { inline namespace http {
@@ -15,8 +13,7 @@ namespace keyledger { inline namespace http {
 class JobStream final : public BodyStream {
 public:
     // `filler` is sent while there is no output, to detect a disconnected client.
-    JobStream(const boost::asio::any_io_executor& executor, Service& service,
-              const Request& request, std::string_view filler);
+    JobStream(Service& service, const Request& request, std::string_view filler);
     ~JobStream() override { channel_->abandon(); }
     JobStream(const JobStream&) = delete;
     JobStream& operator=(const JobStream&) = delete;
@@ -38,8 +35,7 @@ private:
     Peer peer_;
     std::vector<HttpHeader> headers_;  // of the caller
     std::string_view filler_;
-    std::shared_ptr<boost::asio::steady_timer> alarm_;
-    std::shared_ptr<JobChannel> channel_;
+    std::shared_ptr<JobChannel> channel_ = std::make_shared<JobChannel>();
     std::string output_;
     std::optional<JobEnd> end_;
 };

@@ -2,6 +2,7 @@
 
 #include "http/notices/signature.hpp"
 #include "ledger/base/thread_pace.hpp"
+#include "replication/async/run_on.hpp"
 #include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/co_spawn.hpp>
@@ -161,32 +162,15 @@ void WebhookSender::state(DeliveriesStated deliveries) {
 }
 
 asio::awaitable<std::optional<Attempt>> WebhookSender::test(Webhook webhook) {
-    // The caller waits on a timer of its own thread, which is cancelled when the ping has ended.
-    struct Waiting {
-        asio::steady_timer done;
-        std::optional<Attempt> attempt;
-    };
-    const asio::any_io_executor executor = co_await asio::this_coro::executor;
-    auto waiting = std::make_shared<Waiting>(
-        Waiting{asio::steady_timer(executor, asio::steady_timer::time_point::max()), {}});
-    {
+    using Tested = std::optional<Attempt>;
+    return await_reply<Tested>([this, webhook = std::move(webhook)](Reply<Tested> reply) mutable {
         const std::scoped_lock lock(mutex_);
-        if (!takes_tests_) co_return std::nullopt;
-        auto ended = [waiting, executor](const std::exception_ptr& thrown,
-                                         const Attempt& attempt) mutable {
-            rethrow(thrown);
-            asio::post(executor, [waiting = std::move(waiting), attempt] {
-                waiting->attempt = attempt;
-                waiting->done.cancel();
-            });
-        };
-        asio::co_spawn(context_, ping(std::move(webhook)), std::move(ended));
-    }
-    co_await waiting->done.async_wait(as_tuple);
-    co_return waiting->attempt;
+        if (!takes_tests_) return reply(std::nullopt);
+        spawn_for_reply(context_.get_executor(), ping(std::move(webhook)), std::move(reply));
+    });
 }
 
-asio::awaitable<Attempt> WebhookSender::ping(Webhook webhook) {
+asio::awaitable<std::optional<Attempt>> WebhookSender::ping(Webhook webhook) {
     const Timestamp now = clock_.now();
     const auto credentials = credentials_for(webhook, *keys_.load(), now);
     Attempt attempt{SendError::secret_missing, 0, now, {}};

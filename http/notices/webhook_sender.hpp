@@ -57,7 +57,7 @@ public:
 private:
     boost::asio::awaitable<void> run();
     boost::asio::awaitable<void> wind_down();
-    boost::asio::awaitable<Attempt> ping(Webhook webhook);
+    boost::asio::awaitable<std::optional<Attempt>> ping(Webhook webhook);
     bool tend_channels();
     void follow_webhooks();
     void state(DeliveriesStated deliveries);

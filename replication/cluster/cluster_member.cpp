@@ -4,10 +4,10 @@
 #include "ledger/base/clock.hpp"
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/values/secret.hpp"  // wipe
+#include "replication/async/run_on.hpp"
 #include "replication/cluster/joining.hpp"
 #include "replication/cluster/membership.hpp"
 #include "replication/cluster/passed_command.hpp"
-#include "replication/net/called_back.hpp"
 #include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/as_tuple.hpp>
@@ -183,26 +183,21 @@ void ClusterMember::follow_ledger() {
 }
 
 asio::awaitable<bool> ClusterMember::catch_up(Duration deadline) {
-    auto ask = [this, deadline](std::function<void(bool)> confirmed) {
-        asio::post(context_, [this, deadline, confirmed = std::move(confirmed)] {
-            replica_.confirm(ticks_of(deadline), [confirmed](std::optional<std::uint64_t> index) {
-                confirmed(index.has_value());
-            });
-            commit_log_.put_in();
+    auto ask = [this, deadline](const Reply<bool>& confirmed) {
+        replica_.confirm(ticks_of(deadline), [confirmed](std::optional<std::uint64_t> index) {
+            confirmed(index.has_value());
         });
+        commit_log_.put_in();
     };
-    return called_back<bool>(std::move(ask));
+    return await_reply_from<bool>(context_.get_executor(), ask);
 }
 
 asio::awaitable<Cluster::Everywhere> ClusterMember::known_everywhere(Duration deadline,
                                                                      std::string_view workspace) {
-    auto ask = [this, deadline,
-                slug = std::string(workspace)](std::function<void(Everywhere)> known) {
-        asio::post(context_, [this, deadline, slug, known = std::move(known)]() mutable {
-            wait_for_holders(slug, deadline, std::move(known));
-        });
+    auto ask = [this, deadline, slug = std::string(workspace)](Reply<Everywhere> known) {
+        wait_for_holders(slug, deadline, std::move(known));
     };
-    return called_back<Everywhere>(std::move(ask));
+    return await_reply_from<Everywhere>(context_.get_executor(), std::move(ask));
 }
 
 // Nodes and light edges confirm at the same time, so waiting for one after the other costs nothing.
@@ -239,13 +234,11 @@ void ClusterMember::wait_for_holders(std::string_view workspace, Duration deadli
 
 asio::awaitable<std::optional<EdgeAnswer>> ClusterMember::hear_edge(EdgeRunId run, EdgeAsk ask) {
     auto hear = [this, run, ask](EdgeLeaseKeeper::Answered answered) {
-        asio::post(context_, [this, run, ask, answered = std::move(answered)]() mutable {
-            // Edges take their time from the answer, so a leader with a wrong clock gives none.
-            if (!leads()) return answered(std::nullopt);
-            edge_leases_.hear(run, ask, std::move(answered));
-        });
+        // Edges take their time from the answer, so a leader with a wrong clock gives none.
+        if (!leads()) return answered(std::nullopt);
+        edge_leases_.hear(run, ask, std::move(answered));
     };
-    return called_back<std::optional<EdgeAnswer>>(std::move(hear));
+    return await_reply_from<std::optional<EdgeAnswer>>(context_.get_executor(), hear);
 }
 
 EdgeLeaseLinks ClusterMember::edge_lease_links() {
@@ -258,10 +251,9 @@ EdgeLeaseLinks ClusterMember::edge_lease_links() {
 }
 
 asio::awaitable<Transferred> ClusterMember::transfer(NodeId to, Duration deadline) {
-    auto ask = [this, to](std::function<void(Transferred)> begun) {
-        asio::post(context_, [this, to, begun = std::move(begun)] { begun(begin_transfer(to)); });
-    };
-    const Transferred begun = co_await called_back<Transferred>(std::move(ask));
+    auto ask = [this, to](const Reply<Transferred>& reply) { reply(begin_transfer(to)); };
+    auto asking = await_reply_from<Transferred>(context_.get_executor(), ask);
+    const Transferred begun = co_await std::move(asking);
     if (begun != Transferred::done) co_return begun;
     const auto end = Steady::now() + deadline;
     asio::steady_timer pause(co_await asio::this_coro::executor);
@@ -514,7 +506,7 @@ asio::awaitable<Passed> ClusterMember::ask_leader(std::string request, Duration 
                 network_->ask_now(leader, PeerSubject::request, request, left,
                                   questions_.add(leader, std::move(answered)));
             };
-            PeerAnswer came = co_await called_back<PeerAnswer>(std::move(ask));
+            PeerAnswer came = co_await await_reply<PeerAnswer>(std::move(ask));
             if (auto* answer = std::get_if<std::string>(&came); answer && !answer->empty())
                 co_return std::move(*answer);
             if (came == PeerAnswer(PeerFailure::no_answer)) co_return Unavailable::outcome_unknown;

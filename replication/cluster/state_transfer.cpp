@@ -1,8 +1,8 @@
 #include "replication/cluster/state_transfer.hpp"
 
 #include "ledger/base/bytes.hpp"
+#include "replication/async/reply.hpp"
 #include "replication/cluster/peer_events.hpp"
-#include "replication/net/called_back.hpp"
 #include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/post.hpp>
@@ -94,7 +94,7 @@ asio::awaitable<void> StateTransfer::take_state(NodeId from, std::string questio
             network_->ask(from, PeerSubject::events, encode_wanted(wanted), piece_deadline,
                           std::move(came));
         };
-        const PeerAnswer came = co_await called_back<PeerAnswer>(std::move(ask));
+        const PeerAnswer came = co_await await_reply<PeerAnswer>(std::move(ask));
         const auto* piece = std::get_if<std::string>(&came);
         auto events = piece ? decode_piece(*piece) : std::nullopt;
         is_whole = events.has_value();
@@ -103,7 +103,7 @@ asio::awaitable<void> StateTransfer::take_state(NodeId from, std::string questio
                      events = std::move(*events)](std::function<void(bool)> taken) mutable {
             commit_log_.take_events(seq, std::move(events), std::move(taken));
         };
-        is_whole = co_await called_back<bool>(std::move(take));
+        is_whole = co_await await_reply<bool>(std::move(take));
     }
     taking_state_ = false;
     for (const auto& other : std::exchange(offers_waiting_, {})) other({});

@@ -1,13 +1,7 @@
 #include "replication/commit/applied_signal.hpp"
 
 #include "projections/tables/tables.hpp"
-#include "replication/net/ledger_coroutines.hpp"
-
-#include <boost/asio/as_tuple.hpp>
-#include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
+#include "replication/async/reply.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -18,43 +12,17 @@ namespace keyledger { inline namespace replication {
 
 namespace asio = boost::asio;
 
-// Shared by the waiting coroutine and a wake-up that is on its way to the waiter's thread.
 struct AppliedSignal::Waiter {
-    Waiter(asio::any_io_executor executor, Progress watched, std::uint64_t awaited)
-        : timer(std::move(executor)), progress(watched), seq(awaited) {}
-    asio::steady_timer timer;
+    Reply<> reply;
     Progress progress;
     std::uint64_t seq;
 };
 
-void AppliedSignal::wake(const std::shared_ptr<Waiter>& waiter) {
-    asio::post(waiter->timer.get_executor(), [waiter] { waiter->timer.cancel(); });
-}
-
 struct AppliedSignal::State {
     std::mutex mutex;
-    std::vector<std::shared_ptr<Waiter>> waiters;
+    std::vector<Waiter> waiters;
     std::atomic<std::size_t> count{0};  // so that a batch that nobody waits for takes no lock
     std::atomic<bool> stopped{false};
-};
-
-// Takes the waiter off the list however the wait ends, also when its coroutine is destroyed because
-// its io_context is: a timer must not outlive that.
-struct AppliedSignal::Registration {
-    Registration(State& among, std::shared_ptr<Waiter> one) : state(among), waiter(std::move(one)) {
-        const std::scoped_lock lock(state.mutex);
-        state.waiters.push_back(waiter);
-        state.count.fetch_add(1);
-    }
-    ~Registration() {
-        const std::scoped_lock lock(state.mutex);
-        state.count.fetch_sub(std::erase(state.waiters, waiter));
-    }
-    Registration(const Registration&) = delete;
-    Registration& operator=(const Registration&) = delete;
-
-    State& state;
-    const std::shared_ptr<Waiter> waiter;
 };
 
 AppliedSignal::AppliedSignal(const Tables& tables)
@@ -75,14 +43,14 @@ asio::awaitable<bool> AppliedSignal::wait_for_feeds(std::uint64_t seq,
 asio::awaitable<bool> AppliedSignal::wait_for(Progress progress, std::uint64_t seq,
                                               std::chrono::milliseconds timeout) {
     if ((tables_.*progress)() >= seq) co_return true;
-    auto executor = co_await asio::this_coro::executor;
-    auto waiter = std::make_shared<Waiter>(executor, progress, seq);
-    waiter->timer.expires_after(timeout);
-    const Registration registration(*state_, waiter);
-    if ((tables_.*progress)() < seq && !state_->stopped.load()) {
-        // Whoever wakes it does so by a post to this thread, and so after this wait has begun.
-        co_await waiter->timer.async_wait(as_tuple);
-    }
+    const std::function<void(Reply<>)> subscribe = [&](const Reply<>& reply) {
+        const std::scoped_lock lock(state_->mutex);
+        std::erase_if(state_->waiters, [](const Waiter& one) { return one.reply.is_abandoned(); });
+        state_->waiters.push_back({reply, progress, seq});
+        state_->count = state_->waiters.size();
+        if ((tables_.*progress)() >= seq || state_->stopped.load()) reply();
+    };
+    co_await await_signal(std::chrono::steady_clock::now() + timeout, subscribe);
     co_return (tables_.*progress)() >= seq;
 }
 
@@ -90,9 +58,9 @@ void AppliedSignal::notify() {
     if (state_->count.load() == 0) return;
     const std::scoped_lock lock(state_->mutex);
     // Woken once, however many batches follow before it runs.
-    state_->count.fetch_sub(std::erase_if(state_->waiters, [this](const auto& waiter) {
-        if (waiter->seq > (tables_.*waiter->progress)()) return false;
-        wake(waiter);
+    state_->count.fetch_sub(std::erase_if(state_->waiters, [this](const Waiter& waiter) {
+        if (waiter.seq > (tables_.*waiter.progress)()) return waiter.reply.is_abandoned();
+        waiter.reply();
         return true;
     }));
 }
@@ -100,7 +68,7 @@ void AppliedSignal::notify() {
 void AppliedSignal::stop() {
     state_->stopped.store(true);
     const std::scoped_lock lock(state_->mutex);
-    for (const auto& waiter : state_->waiters) wake(waiter);
+    for (const auto& waiter : state_->waiters) waiter.reply();
 }
 
 bool AppliedSignal::stopped() const {

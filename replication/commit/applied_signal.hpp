@@ -14,7 +14,7 @@ class Tables;
 namespace keyledger { inline namespace replication {
 
 // `wait` on any thread that alone runs its io_context; `notify` on the ledger thread. `tables`
-// outlives it, and it outlives the io_contexts.
+// outlives it.
 class AppliedSignal {
 public:
     explicit AppliedSignal(const Tables& tables);
@@ -35,11 +35,9 @@ public:
 private:
     struct Waiter;
     struct State;
-    struct Registration;
     using Progress = std::uint64_t (Tables::*)() const;
     boost::asio::awaitable<bool> wait_for(Progress progress, std::uint64_t seq,
                                           std::chrono::milliseconds timeout);
-    static void wake(const std::shared_ptr<Waiter>& waiter);
 
     const Tables& tables_;
     std::unique_ptr<State> state_;

@@ -1,6 +1,6 @@
 #include "replication/raft/raft_commit_log.hpp"
 
-#include "replication/net/called_back.hpp"
+#include "replication/async/reply.hpp"
 #include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/as_tuple.hpp>
@@ -177,7 +177,7 @@ asio::awaitable<CommitLog::Committed> RaftCommitLog::commit(GrowingBatch& batch)
         replica_.propose(batch, std::move(ended));
         input_.cancel();
     };
-    co_return co_await called_back<CommitOutcome>(std::move(propose));
+    co_return co_await await_reply<CommitOutcome>(std::move(propose));
 }
 
 asio::awaitable<std::optional<LogFault>> RaftCommitLog::write(Work work) {
@@ -186,7 +186,7 @@ asio::awaitable<std::optional<LogFault>> RaftCommitLog::write(Work work) {
         asides_.push_back({std::move(work), std::move(written)});
         input_.cancel();
     };
-    return called_back<std::optional<LogFault>>(std::move(write));
+    return await_reply<std::optional<LogFault>>(std::move(write));
 }
 
 void RaftCommitLog::stop() {

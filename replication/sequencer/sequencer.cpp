@@ -8,7 +8,6 @@
 #include "replication/raft/node_identity.hpp"
 
 #include <boost/asio/as_tuple.hpp>
-#include <boost/asio/associated_executor.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -241,22 +240,12 @@ asio::awaitable<Submitted> Sequencer::submit(Submission submission) {
 }
 
 asio::awaitable<Submitted> Sequencer::submit(std::unique_ptr<const Submission> submission) {
-    auto initiate = [this](auto handler, std::unique_ptr<const Submission> asked) {
-        auto executor = asio::get_associated_executor(handler);
-        // Shared because std::function wants to copy; there is one call.
-        auto resume = [shared = std::make_shared<decltype(handler)>(std::move(handler))](
-                          Submitted submitted) { std::move (*shared)(std::move(submitted)); };
-        auto answer = [this, executor, resume](Submitted submitted) {
-            answers_.add(executor, [resume, submitted = std::move(submitted)]() mutable {
-                resume(std::move(submitted));
-            });
-        };
+    auto ask = [this, asked = std::move(submission)](const Reply<Submitted>& reply) mutable {
+        auto answer = [this, reply](Submitted result) { answers_.add(reply, std::move(result)); };
         Waiting waiting{std::move(asked), std::move(answer), Asker::client};
-        if (const auto refused = enqueue(waiting))
-            asio::post(executor, [resume, why = *refused] { resume(why); });
+        if (const auto refused = enqueue(waiting)) reply(*refused);
     };
-    return asio::async_initiate<const asio::use_awaitable_t<>, void(Submitted)>(
-        std::move(initiate), asio::use_awaitable, std::move(submission));
+    return await_reply<Submitted>(std::move(ask));
 }
 
 void Sequencer::submit_own(Command command, std::function<void(Submitted)> answer) {

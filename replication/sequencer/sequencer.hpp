@@ -6,12 +6,12 @@
 #include "projections/replay/snapshot.hpp"
 #include "projections/replay/snapshot_scrubber.hpp"
 #include "projections/tables/tables.hpp"
+#include "replication/async/reply.hpp"
 #include "replication/commit/batch_builder.hpp"
 #include "replication/commit/commit_log.hpp"
 #include "replication/commit/unavailable.hpp"
 #include "replication/disk/disk_level.hpp"
 #include "replication/leases/quota_purses.hpp"
-#include "replication/sequencer/callback_batch.hpp"
 #include "replication/sequencer/flush_parts.hpp"
 #include "replication/sequencer/read_batcher.hpp"
 #include "replication/sequencer/use_batcher.hpp"
@@ -89,8 +89,7 @@ public:
     void refuse_all();
 
     // Waits for its turn, and resumes on the caller's thread once the tables show what became of
-    // it. The caller's io_context outlives the ledger thread, which may still be handing it the
-    // answer when it resumes.
+    // it.
     boost::asio::awaitable<Submitted> submit(Submission submission);
     boost::asio::awaitable<Submitted> submit(std::unique_ptr<const Submission> submission);
 
@@ -181,7 +180,7 @@ private:
     std::function<DiskRoom()> disks_ = [] { return DiskRoom{}; };
     const SequencerSettings settings_;
     BatchBuilder builder_;
-    CallbackBatch answers_;  // to clients
+    ReplyBatch answers_;  // to clients
     SequencerCounts counts_;
 
     std::mutex queue_mutex_;  // guards the next three

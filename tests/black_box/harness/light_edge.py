@@ -82,7 +82,18 @@ class Link(socketserver.ThreadingTCPServer):
         self.sent, self.received = bytearray(), bytearray()  # as the edges see it
         self.drops_requests = self.drops_answers = False
         self.sockets, self.broken = set(), set()
+        self.flowing = threading.Event()
+        self.flowing.set()
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    @contextlib.contextmanager
+    def stalled(self):
+        """Holds all bytes back, and delivers them after the block."""
+        self.flowing.clear()
+        try:
+            yield
+        finally:
+            self.flowing.set()
 
     def cut(self, answers_only=False):
         """Silently drops all bytes, as a broken network does."""
@@ -131,6 +142,7 @@ class LinkConnection(socketserver.BaseRequestHandler):
                 sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
                 for due, data in iter(under_way.get, None):
                     time.sleep(max(0, due - time.monotonic()))
+                    self.server.flowing.wait()
                     has_gap = has_gap or is_cut() or sink in self.server.broken
                     if not has_gap:
                         record.extend(data)

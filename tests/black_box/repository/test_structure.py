@@ -116,7 +116,20 @@ def hidden_functions(tree):
                 yield f"{path}: {name}"
 
 
+def own_ways_to_wait(tree):
+    """Only a session may await and cancel a spawned coroutine, which is on its own thread."""
+    exempt = ("replication/async/", "http/server/session.cpp")
+    wait = r"async_initiate|async_compose|awaitable_operators|cancellation_slot"
+    wait += r"|co_spawn\([^;]*\b(?:use_awaitable|as_tuple|as_result|deferred)\b"
+    for path in tree.ending_in(".cpp", ".hpp"):
+        if path.startswith(PRODUCT) and not path.startswith(exempt):
+            yield from (f"{path}: {found}" for found in re.findall(wait, tree.text(path)))
+
+
 class Repository(TreeCase):
+    def test_coroutines_wait_for_other_threads_only_with_a_reply(self):
+        self.assert_none(own_ways_to_wait(Tree()))
+
     def test_no_folder_has_more_than_50_source_files(self):
         self.assert_none(crowded_folders(Tree()))
 
@@ -132,6 +145,10 @@ class Repository(TreeCase):
 
 
 class PlantedOffences(TreeCase):
+    def test_an_awaited_spawn_is_found(self):
+        text = "co_spawn(here, run(), rethrow); co_spawn(there, park(),\n asio::use_awaitable);"
+        self.assertEqual(len(list(own_ways_to_wait(self.plant({"http/a.cpp": text})))), 1)
+
     def test_a_crowded_folder_is_found(self):
         full = {f"tools/{number}.py": "" for number in range(SOURCES_MAX)}
         self.assert_none(crowded_folders(self.plant(full | {"tools/a.md": "", "tools/a/b.py": ""})))

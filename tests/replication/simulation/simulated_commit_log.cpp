@@ -1,6 +1,6 @@
 #include "tests/replication/simulation/simulated_commit_log.hpp"
 
-#include "replication/net/called_back.hpp"
+#include "replication/async/reply.hpp"
 
 #include <utility>
 
@@ -12,7 +12,7 @@ asio::awaitable<CommitLog::Committed> SimulatedCommitLog::commit(GrowingBatch& b
     auto propose = [this, &batch](std::function<void(CommitOutcome)> ended) {
         replica_.propose(batch, std::move(ended));
     };
-    CommitOutcome outcome = co_await called_back<CommitOutcome>(std::move(propose));
+    CommitOutcome outcome = co_await await_reply<CommitOutcome>(std::move(propose));
     if (outcome == CommitOutcome::unknown && mutation_ == LedgerMutation::unknown_is_committed)
         outcome = CommitOutcome::committed;
     co_return outcome;
@@ -25,7 +25,7 @@ asio::awaitable<std::optional<LogFault>> SimulatedCommitLog::write(Work work) {
             written(work());
         });
     };
-    return called_back<std::optional<LogFault>>(std::move(wait));
+    return await_reply<std::optional<LogFault>>(std::move(wait));
 }
 
 void SimulatedCommitLog::write_what_waits() {

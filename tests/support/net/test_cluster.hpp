@@ -1,8 +1,8 @@
 #pragma once
 // A cluster that is what a test says it is.
 
+#include "replication/async/reply.hpp"
 #include "replication/cluster/cluster.hpp"
-#include "replication/net/called_back.hpp"
 
 #include <atomic>
 #include <functional>
@@ -45,7 +45,7 @@ public:
         auto ask = [this, question = std::move(question)](std::function<void(Passed)> answered) {
             link(question, std::move(answered));
         };
-        auto asking = called_back<Passed>(std::move(ask));
+        auto asking = await_reply<Passed>(std::move(ask));
         co_return co_await std::move(asking);
     }
     boost::asio::awaitable<bool> catch_up(Duration) override {

@@ -1,0 +1,1 @@
+"""Clients that hang up, on a fleet whose links stall and whose processes fail."""
