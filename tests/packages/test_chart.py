@@ -52,6 +52,16 @@ class Chart(unittest.TestCase):
         self.assertEqual(claim["metadata"]["name"], name)
         self.assertEqual(claim["spec"], template["spec"])
 
+    def test_argo_cd_keeps_the_claim_and_creates_it_together_with_the_job(self) -> None:
+        notes = {one["kind"]: one["metadata"].get("annotations", {}) for one in self.render()}
+        claim, job, argo = notes["PersistentVolumeClaim"], notes["Job"], "argocd.argoproj.io/"
+        self.assertEqual([name for name in claim if "hook" in name], [])
+        self.assertEqual(claim["helm.sh/resource-policy"], "keep")
+        self.assertEqual(claim[argo + "sync-options"], "Prune=false,Delete=false")
+        self.assertEqual(job[argo + "hook"], "Sync")
+        waves = [one.get(argo + "sync-wave", "0") for one in (claim, job, notes["StatefulSet"])]
+        self.assertEqual(waves, ["-1", "-1", "0"])
+
     def trust(self, *settings: str) -> list[tuple[str, str]]:
         (nodes,) = (one for one in self.render(*settings) if one["kind"] == "StatefulSet")
         (container,) = nodes["spec"]["template"]["spec"]["containers"]
