@@ -3,7 +3,7 @@
 openapi: 3.1.0
 info:
   title: keyledger
-  version: "0.2.0"
+  version: "0.3.0"
   summary: Issues, checks and revokes API keys, and records every change and check in a tamper-evident ledger.
   description: |
     A key has an ID, a life cycle, scopes and limits. Clients send a token, which is returned only once, when it
@@ -3730,6 +3730,8 @@ paths:
         one (409 `resource_reserved`). Without `bearer`, its token is only in the cookie, which counts in requests with
         `X-Keyledger-Console: 1` and `Sec-Fetch-Site: same-origin`, and not for checks. With
         `X-Keyledger-Base: [PORT]/[PREFIX/]` in these requests, the cookie has a name and path of its own.
+        The console sends its searches of keys, accounts, access, explanations and reports as `?query=header`, with
+        the real query in `X-Keyledger-Query`, so that a pasted token is in no URL.
 
         With `link: true`, the response is a link for signing in once, within ten minutes. Its code is the
         credential for one call of this route.

@@ -2,7 +2,7 @@
 
 from harness.program import eventually
 from harness.receiver import ALLOW_LOOPBACK, Receiver
-from upgrade.released import RELEASES, TODAY, add_case
+from upgrade.released import BEFORE_FORMAT_4, TODAY, add_case
 from upgrade.test_rolling_upgrade import SECONDS, WORKSPACE, Rolling
 
 
@@ -75,5 +75,5 @@ class MixedLimits:
         self.assertEqual(self.check(edge, key, 1, origin="tauri://localhost")["code"], "valid")
 
 
-for release in RELEASES:
+for release in BEFORE_FORMAT_4:
     add_case(globals(), (MixedLimits, Rolling), f"Beside_{release.commit}", release=release)

@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import re
 import shutil
 import tarfile
 import tempfile
@@ -117,6 +118,15 @@ class Release(unittest.TestCase):
         self.assertEqual((self.state(), (self.dist / "SHA256SUMS").read_text()), before)
         self.git("tag", "--delete", TAGS[0])
         self.refused(f"{TAGS[0]} is missing")
+
+    def test_everything_has_the_version_of_the_build_file(self):
+        self.release("--sync")
+        self.assertEqual(self.git("diff"), "", "run tools/release --sync")
+        newest = re.search(r"^## (\d\S+)", (ROOT / "CHANGELOG.md").read_text(), re.M)[1]
+        self.assertRegex(run_program("--version").stdout, rf"^keyledger {re.escape(newest)}[ +]")
+        self.commit("CMakeLists.txt", f"project(keyledger VERSION {VERSION})\n")
+        self.release("--sync")
+        self.assertEqual(self.git("diff").count(VERSION), 5)
 
     def test_an_unusable_version_is_refused(self):
         for version in ("1.2", "1.02.0", "1.2.0-rc1"):

@@ -42,6 +42,8 @@ def read_releases():
 
 TODAY = Program()
 RELEASES = read_releases()
+# These lack the features of format 4, and the routes and proofs that came with them.
+BEFORE_FORMAT_4 = [release for release in RELEASES if release.format < 4]
 
 
 class RunsProgram:

@@ -4,7 +4,7 @@ from apply.apply_case import UNCHANGED, ApplyCase
 from harness.program import Server
 from harness.terminal import CONFLICT, NOT_FOUND
 
-from upgrade.released import RELEASES, TODAY, RunsProgram
+from upgrade.released import BEFORE_FORMAT_4, RELEASES, TODAY, RunsProgram
 
 
 class ChosenServer(RunsProgram, Server):
@@ -24,7 +24,8 @@ class ReleasedServers(ApplyCase):
         self.everything["plans"] = [{"workspace": self.slug, "slug": "pro"}]
         for release in RELEASES:
             self.use(release)
-            for section in ("webhooks", "edgeGroups", "plans"):
+            lacking = ("webhooks", "edgeGroups", "plans") if release in BEFORE_FORMAT_4 else ()
+            for section in lacking:
                 content = {"workspaces": [self.shop], section: self.everything[section]}
                 self.assertIn("older version", self.apply(content, status=NOT_FOUND))
                 self.expect(self.root.get(self.path), 404)

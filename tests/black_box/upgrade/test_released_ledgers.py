@@ -14,8 +14,9 @@ import time
 import unittest
 import urllib.parse
 
-from harness.budget import SEED, budget
+from harness.budget import LONG, SEED, budget
 from harness.cases import rfc3339
+from harness.derived import DERIVING
 from harness.moved_clock import HOUR, MovedServer
 from harness.program import START_SECONDS, eventually
 from harness.receiver import ALLOW_LOOPBACK, Receiver
@@ -116,6 +117,9 @@ class History:
         if self.format >= 3:
             self.write_limits()
             self.write_leaks()
+        if self.format >= 4:
+            self.write_customers()
+            self.write_administration()
 
     def write_workspace(self):
         environments = [
@@ -219,6 +223,35 @@ class History:
         self.key("leaked")
         report = {"items": [{"token": self.tokens["leaked"], "place": "https://example.com/a"}]}
         self.ask("POST", "/v1/leaks", report)
+
+    def write_customers(self):
+        plan = {"slug": "pro", "quota": {"limit": 1000, "window": "month"}}
+        self.ask("POST", f"{self.home}/plans", plan)
+        account = {"name": "Initech", "environment": "live", "owner": "initech", "plan": "pro"}
+        account["billingAnchor"] = "2026-03-27"
+        self.ids["customer"] = self.ask("POST", f"{self.home}/accounts", account)["id"]
+        self.key("of a suspended customer", account=self.ids["customer"])
+        self.ask("POST", f"/v1/keys/{self.ids['customer']}:suspend", {})
+        self.key("planned", plan="pro")
+        yearly = self.key("yearly", quota={"limit": 1000, "window": "year"})
+        self.ask("POST", yearly + ":charge", {"cost": 40})
+        self.ask("POST", yearly + ":refund", {"cost": 15})
+        self.key("app", allowedOrigins=["tauri://localhost"])
+        token = self.tokens["rehashed"] = f"token-of-another-system-{self.workspace}"
+        item = {"name": "rehashed", "environment": "live", "scopes": ["leads:read"]}
+        item["hash"] = "sha512:" + hashlib.sha512(token.encode()).hexdigest()
+        imported = self.ask("POST", f"{self.home}/keys:import", {"items": [item]})
+        self.ids["rehashed"] = imported["items"][0]["id"]
+        self.paths.append(f"{self.home}/plans?limit=100")
+
+    def write_administration(self):
+        portal = {"brand": {"color": "#5b3df5"}, "maxGrace": "1d"}
+        self.ask("PATCH", self.home, DERIVING | {"portal": portal, "suspendUnusedAfter": "90d"})
+        group = {"name": self.workspace, "workspaces": [self.workspace]}
+        self.ask("POST", "/v1/edge-groups", group)
+        review = {"name": "First quarter", "workspace": self.workspace, "dueAt": "+30d"}
+        review = self.ask("POST", "/v1/reviews", review)
+        self.paths += ["/v1/edge-groups", f"/v1/reviews/{review['id']}"]
 
     def write_erasure(self):
         self.key("erased", owner=ERASED, metadata={"name": "Erika"})
@@ -363,7 +396,7 @@ class ReleasedLedger:
             self.assert_ranks(ledger, answers)
 
     def assert_ranks(self, ledger, answers):
-        """The usage index, which no released program has, agrees with what that one counted."""
+        """The usage index, which older releases lack, agrees with what that one counted."""
         rows = ledger.read(f"{self.history.home}/usage?by=key&since=-9d&limit=1000")["body"][
             "items"
         ]
@@ -398,7 +431,7 @@ class ReleasedLedger:
         ledger = self.ledger(self.old.data)
         self.assert_verifies(ledger, self.kept / "export" / "checkpoint")
         self.assert_answers(ledger.start(), self.answers)
-        History(ledger, 3, "later").write()
+        History(ledger, 4, "later").write()
         ledger.ask("POST", f"/v1/keys/{self.history.ids['plain']}:revoke", {})
         ledger.restart()
         self.assertEqual(ledger.verdict(self.history.tokens["plain"], {})["code"], "revoked")
@@ -609,7 +642,9 @@ class NoWayBack(unittest.TestCase):
 
 
 for release in RELEASES:
-    for number in range(1, release.format + 1):
+    # Earlier releases cover formats 1 to 3, so a short run doesn't repeat them for later ones.
+    lowest = 1 if LONG or release.format < 4 else release.format
+    for number in range(lowest, release.format + 1):
         base = ReleasedLedgerOfFormat3 if number >= 3 else ReleasedLedger
         name = f"Format{number}Of_{release.commit}"
         add_case(globals(), (base, unittest.TestCase), name, release=release, format=number)

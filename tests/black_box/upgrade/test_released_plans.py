@@ -5,13 +5,13 @@ import secrets
 from harness.program import eventually, run_program
 from harness.terminal import TerminalCase
 
-from upgrade.released import RELEASES, TODAY
+from upgrade.released import BEFORE_FORMAT_4, TODAY
 from upgrade.test_rolling_upgrade import SECONDS, Rolling
 
 
 class MixedCluster(Rolling):
     def test_plans_and_customers_begin_when_the_last_node_is_upgraded(self):
-        self.begin(RELEASES[-1])
+        self.begin(BEFORE_FORMAT_4[-1])
         first, second, last = self.cluster.nodes
         home, new = "/v1/workspaces/shop", {"name": "Globex", "environment": "live"}
         shop = {"slug": "shop", "name": "Shop", "prefix": "shop"}
@@ -61,7 +61,7 @@ class ReleasedScripts(TerminalCase):
             "KEYLEDGER_URL": f"http://127.0.0.1:{self.server.port}",
             "KEYLEDGER_TOKEN": self.server.root_token,
         }
-        for program in ({"binary": RELEASES[-1].binary}, {}):
+        for program in ({"binary": BEFORE_FORMAT_4[-1].binary}, {}):
             slug = self.workspace()
             table = self.server.directory / f"{slug}.csv"
             table.write_text(f"digest,name,owner,Plan\n{secrets.token_hex(32)},old,ana,Gold\n")

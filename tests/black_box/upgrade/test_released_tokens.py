@@ -3,7 +3,7 @@
 from harness.derived import DERIVING, ask_for_token
 from harness.program import eventually
 
-from upgrade.released import RELEASES, TODAY, add_case
+from upgrade.released import BEFORE_FORMAT_4, TODAY, add_case
 from upgrade.test_rolling_upgrade import SECONDS, WORKSPACE, Rolling
 
 REVIEW = {"name": "First quarter", "workspace": WORKSPACE, "dueAt": "+1d"}
@@ -44,5 +44,5 @@ class MixedTokens:
         self.assertEqual(self.code(old, token), "valid")
 
 
-for release in RELEASES:
+for release in BEFORE_FORMAT_4:
     add_case(globals(), (MixedTokens, Rolling), f"Beside_{release.commit}", release=release)

@@ -1,4 +1,4 @@
-"""Released verifiers read a proof that fits one page, and accept no part of a longer one."""
+"""Released verifiers read today's proofs. Those from before paging accept only a single page."""
 
 import subprocess
 import sys
@@ -15,7 +15,7 @@ from audit.paged_proof import (
 from harness.cases import LedgerCase
 from harness.program import ROOT, run_program, tool
 
-from upgrade.released import RELEASES
+from upgrade.released import BEFORE_FORMAT_4, RELEASES
 
 CONSOLE = "http/console/web/proof"
 CONSOLE_DRIVER = """
@@ -58,12 +58,17 @@ class ReleasedVerifiers(LedgerCase):
         # This range happens to hold every event, so only its form can stop a verifier.
         ranged = all_pages(self.root, key.id, 2, "&uses=true&since=-1d")
         self.assertEqual(verified(self.server, saved(self.server, pages)).returncode, 0)
-        commands = [command for release in RELEASES for command in self.verifiers_of(release)]
-        self.assertGreater(len(commands), 2 * len(RELEASES))
+        commands = [
+            command for release in BEFORE_FORMAT_4 for command in self.verifiers_of(release)
+        ]
+        self.assertGreater(len(commands), 2 * len(BEFORE_FORMAT_4))
         for given in (whole, pages[:1], pages[1:], pages, ranged):
             for binary, *arguments in commands:
                 result = run_program(*arguments, saved(self.server, given), binary=binary)
                 self.assertEqual(result.returncode == 0, given is whole, result)
+        for binary, *arguments in self.verifiers_of(RELEASES[-1])[:2]:
+            result = run_program(*arguments, saved(self.server, pages), binary=binary)
+            self.assertEqual(result.returncode, 0, result)
 
     def test_a_report_on_a_history_of_two_pages_still_succeeds(self):
         key = self.key(self.workspace())
@@ -76,7 +81,7 @@ class ReleasedVerifiers(LedgerCase):
         url = f"http://127.0.0.1:{self.server.port}"
         flags = ("--url", url, "--token-file", token, "-o", "json")
         report = ("audit", "report", "key", key.id, "--key", verifier_key(self.server), *flags)
-        result = run_program(*report, binary=RELEASES[-1].binary)
+        result = run_program(*report, binary=BEFORE_FORMAT_4[-1].binary)
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertRegex(result.stdout, r'"withUses": ?false')
         result = run_program(*report)

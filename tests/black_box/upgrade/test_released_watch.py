@@ -3,7 +3,7 @@
 from audit.auditor import INTEGRITY
 from edges.audits import FALSE_SEAL, SealCase
 
-from upgrade.released import RELEASES
+from upgrade.released import BEFORE_FORMAT_4
 
 
 class UpgradedWatch(SealCase):
@@ -15,7 +15,7 @@ class UpgradedWatch(SealCase):
         for _ in range(4):  # the watch puts off reading just a few events
             self.key(self.slug)
         true, false = self.true_and_false_ledgers()
-        self.watch(state, true[:2], program=RELEASES[-1])
+        self.watch(state, true[:2], program=BEFORE_FORMAT_4[-1])
         self.assertEqual(self.watch(state, true[: verifiable + 1]), "")
         self.assertIn("can't verify the feed seals", self.watch(state, true[: unverifiable + 5]))
         state.with_suffix(".heads").unlink()

@@ -27,6 +27,7 @@ LIMIT = 100_000_000
 WORKSPACE = "rolling"
 HELD_BACK = TODAY.held_to(1)
 OF_FORMAT_3 = {"allowedOrigins": ["https://app.example.com"]}
+OF_FORMAT_4 = {"allowedOrigins": ["tauri://localhost"]}
 
 
 class AgedNode(RunsProgram, Node):
@@ -176,11 +177,10 @@ class FromRelease:
 
     def try_new_routes(self, key, leader, follower):
         """The leader runs the released program, and the follower today's."""
-        rules = {
-            f"/v1/webhooks/wh_{'0' * 26}:rotate": (409, "upgrade_unfinished"),
-            "/v1/edge-groups": (409, "upgrade_unfinished"),
-            f"/v1/keys/key_{'1' * 26}:suspend": (404, "key_not_found"),
-        }
+        rules = {f"/v1/keys/key_{'1' * 26}:suspend": (404, "key_not_found")}
+        if self.release.format < 4:
+            for path in (f"/v1/webhooks/wh_{'0' * 26}:rotate", "/v1/edge-groups"):
+                rules[path] = 409, "upgrade_unfinished"
         if self.release.format < 3:
             for path in (f"/v1/keys/{key.id}:charge", "/v1/erasures"):
                 rules[path] = 409, "upgrade_unfinished"
@@ -213,6 +213,8 @@ class FromRelease:
             self.try_new_routes(widget, last, first)
             lead(first)  # of released followers and a released edge
             self.try_format_3(widget, first, refusal=409)
+            if self.release.format >= 4:
+                self.change(widget, OF_FORMAT_4)
 
             self.restart(first, self.release, traffic)  # the way back is still open
             for node in (edge, first, second):
@@ -225,7 +227,7 @@ class FromRelease:
                 SECONDS,
                 "a change that needs format 3",
             )
-            self.wait_for_format(3)
+            self.wait_for_format(max(3, self.release.format))
             traffic.go_on(STEPS)
 
         self.note(f"rolling upgrade from {self.release.commit}", traffic)
