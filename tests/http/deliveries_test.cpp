@@ -237,6 +237,62 @@ TEST_CASE("one message that always causes a pause doesn't stop the others") {
     CHECK(webhook.arrived.size() == 99);
 }
 
+TEST_CASE("after a 410 a new message tries again, and its success brings the others") {
+    SimulatedWebhook webhook;
+    webhook.written = 3;
+    webhook.refusal.status = 410;
+    webhook.takes = [](std::uint64_t) { return false; };
+    webhook.run_for(10min);
+    CHECK(webhook.calls == 3);
+    CHECK(webhook.deliveries.is_gone());
+    webhook.takes = [](std::uint64_t) { return true; };
+    webhook.written += 1;
+    webhook.run_for(1s);
+    CHECK(webhook.arrived.size() == 4);
+    CHECK_FALSE(webhook.deliveries.is_gone());
+}
+
+TEST_CASE("an endpoint that is gone for days gets few calls, and loses nothing") {
+    SimulatedWebhook webhook;
+    webhook.written = GENERATE(1U, 1000U);
+    webhook.refusal.status = 410;
+    webhook.takes = [](std::uint64_t) { return false; };
+    webhook.run_for(std::chrono::days(5));
+    CHECK(webhook.calls <= 20 + 5 * 24 * 8);
+    CHECK(webhook.deliveries.is_gone());
+    webhook.takes = [](std::uint64_t) { return true; };
+    webhook.run_for(31min);
+    CHECK(webhook.arrived.size() == webhook.written);
+    CHECK(webhook.repeats == 0);
+}
+
+TEST_CASE("routine messages that get 410 don't delay an urgent one") {
+    SimulatedWebhook webhook;
+    webhook.written = 100;
+    webhook.refusal.status = 410;
+    webhook.lane_of = [](auto seq) { return seq > 100 ? NoticeLane::status : NoticeLane::routine; };
+    webhook.takes = [](std::uint64_t seq) { return seq > 100; };
+    webhook.run_for(10min);
+    CHECK(webhook.calls == 7 + 10);
+    webhook.written += 1;
+    webhook.run_for(1s);
+    CHECK(webhook.arrived.contains(101));
+}
+
+TEST_CASE("single messages that always get 410 delay no others, and are given up") {
+    SimulatedWebhook webhook;
+    webhook.refusal.status = 410;
+    webhook.takes = [](std::uint64_t seq) { return seq % 10 != 1; };
+    for (int day = 0; day < 4; ++day) {
+        webhook.written += 20;
+        webhook.run_for(1s);
+        CHECK(webhook.arrived.size() == webhook.written / 10 * 9);
+        webhook.run_for(23h);
+        CHECK_FALSE(webhook.deliveries.is_gone());
+    }
+    CHECK(webhook.given_up == MessageSeqs{1, 11});
+}
+
 TEST_CASE("jitter lengthens retries and pauses by up to a fifth") {
     Deliveries deliveries(0, {}, {}, [](Duration most) { return most; });
     deliveries.begin(NoticeLane::routine, 1, {});
