@@ -162,6 +162,7 @@ class Migrating(TerminalCase):
         labels |= {"vendor": "Müller & Söhne", "region": "eu-west-1", "category": "mobile app"}
         labels |= {"stripe_customer_id": "cus_9", "manager": "admin@example.com", "starred": True}
         labels |= {"website": "https://example.com", "mascot": "n/a", "city": "Київ"}
+        labels |= {"hash_algorithm": "SHA-256", "reviewed_at": PAST}
         text = self.one_key(**labels)
         plan = json.loads(self.move(text, *SCOPES, "--dry-run").stdout)
         self.assertEqual({one["becomes"] for one in plan["columns"][1:]}, {"ignored: a label"})
@@ -175,6 +176,7 @@ class Migrating(TerminalCase):
         values = [PAST, "Jan 5, 2020", 0, 100, "$5", False, "yes", "Revoked", "was disabled", "::1"]
         values += ["read-only", "a:b", "10.0.0.0/8", "example.com", "/v1/*", {"a": 1}, "禁用", "❌"]
         columns = dict.fromkeys(names.split(), "blue") | {"color": "revoked", "account": "closed"}
+        columns |= {"algorithm": "hmac-sha256"}
         columns |= {f"extra{n}": value for n, value in enumerate(values)}
         rows = [{"hash": sha256(self.b)} | dict.fromkeys(columns, "blue")]
         text = as_csv([*rows, {"hash": sha256(self.a)} | columns])

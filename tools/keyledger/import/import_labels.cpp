@@ -40,10 +40,12 @@ constexpr WordList attribute_names =
     "priority rank order sort position version revision seq sequence serial rating score "
     "favorite favourite starred pinned newsletter language lang locale timezone tz city street "
     "zip zipcode postcode floor room building tel telephone mobile fax birthday website homepage "
-    "docs documentation wiki link jira issue invoice ";
+    "docs documentation wiki link jira issue invoice contract batch campaign build ";
 constexpr WordList attribute_phrases =
     " postalcode zipcode colorcode colorhex sortorder useragent logincount avatarurl logourl "
-    "iconurl imageurl docsurl ticketurl timezone ";
+    "iconurl imageurl docsurl ticketurl timezone streetaddress postaladdress billingaddress "
+    "reviewedat reviewedon lastreviewed lastreviewedat auditedat syncedat lastsync lastsyncedat "
+    "notifiedat contactedat requestedat signupdate joinedat customersince errorcount ";
 
 constexpr WordList restricting_values =
     " read write readonly readwrite writeonly ro rw only admin viewer reader guest restricted "

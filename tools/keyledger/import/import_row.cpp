@@ -21,6 +21,12 @@ bool is_empty_value(std::string_view cell) {
     return cell.empty() || cell == "{}" || cell == "[]" || cell == "null";
 }
 
+bool confirms_sha256(const RowCell& cell) {
+    return cell.text.ends_with("256") && plain_word(cell.text) == "sha256" &&
+           is_one_of(" alg algo algorithm hashalg hashalgo hashalgorithm hashmethod ",
+                     plain_word(cell.column->name));
+}
+
 bool is_amount_of_limit(ColumnKind kind) {
     return kind == ColumnKind::rate || kind == ColumnKind::quota || kind == ColumnKind::remaining ||
            kind == ColumnKind::budget;
@@ -141,7 +147,10 @@ private:
         if (!cell && column.empty_at == 0) column.empty_at = place_.line;
         if (kind == ColumnKind::unknown) {
             // In an unknown column, false may be what ends the key.
-            if (!is_empty_value(cell.text)) stop_at(column);
+            if (confirms_sha256(cell))
+                ignore_label(ColumnKind::attribute, cell);
+            else if (!is_empty_value(cell.text))
+                stop_at(column);
         } else if (kind == ColumnKind::label || kind == ColumnKind::attribute) {
             ignore_label(kind, cell);
         } else if (kind == ColumnKind::feature) {
