@@ -3312,6 +3312,10 @@ paths:
               description: The Merkle root of all events in the backup, in hexadecimal.
               schema:
                 type: string
+            X-Backup-Notice:
+              description: Present if the body, or a member of it, was ignored.
+              schema:
+                type: string
             X-Backup-Continues:
               description: It is `true` if the backup begins with the events of `after`, and otherwise `false`.
               schema:
@@ -7827,7 +7831,7 @@ components:
       examples: [-24h, 24h, '2026-12-22']
     BackupBase:
       type: object
-      additionalProperties: false
+      description: Other members are ignored, and so is a body of another kind.
       properties:
         have:
           type: [array, 'null']
@@ -11761,7 +11765,7 @@ components:
           description: |
             `retrying`: some notices have failed, and new ones are still sent. `blocked`: 250 are set aside, and
             new ones wait. `secret_missing`: nothing is sent, because the signing key that the secret was derived
-            from is gone. `gone`: the receiver has answered 410; notices wait for a successful test or a new URL.
+            from is gone. `gone`: the receiver has answered 410; new notices try again with a back-off, until a 2xx.
           enum: [ok, retrying, blocked, secret_missing, gone]
         cursor:
           description: Every notice up to this event was delivered, set aside or given up.
