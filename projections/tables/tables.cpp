@@ -312,7 +312,8 @@ void Tables::apply_uses(const Event& event, const KeysUsed& used) {
     if (used.flush.number == 0 || edges()->find_run({used.flush.node, used.flush.boot})) return;
     NodeRun& run = runs_[used.flush.node];
     run.last_flush = std::max(run.last_flush, used.flush.number);
-    for (const UseRow& row : used.rows) run.last_counted = std::max(run.last_counted, row.last);
+    // Not `last`: later parts of the same backlog can hold uses from before it (flush_parts.hpp).
+    for (const UseRow& row : used.rows) run.last_counted = std::max(run.last_counted, row.first);
 }
 
 void Tables::count_account_rate(const KeyId& id, const UseRow& row, const Event& event) {
@@ -363,12 +364,26 @@ void Tables::change_leases(const KeyId& id, const auto&... fact) {
     set_quota_leases(id, std::move(leases));
 }
 
+namespace {
+
+bool serves_while_stale(const Tables& tables) {
+    for (std::size_t i = 0; i < tables.workspaces().size(); ++i)
+        if (tables.workspaces()[i].state.load()->document.on_stale == OnStale::serve) return true;
+    return false;
+}
+
+}  // namespace
+
 void Tables::apply_run(const Event& event) {
     if (const auto* start = std::get_if<LedgerStarted>(&event.body)) {
-        runs_[start->node] = {.boot = start->boot,
-                              .last_flush = 0,
-                              .last_counted = event.envelope.time,
-                              .stopped = false};
+        // A member that starts while it is cut off answers such checks long before this event.
+        const bool may_have_answered =
+            runs_.contains(start->node) && nodes()->size() > 1 && serves_while_stale(*this);
+        NodeRun& run = runs_[start->node];
+        run = {.boot = start->boot,
+               .last_flush = 0,
+               .last_counted = may_have_answered ? run.last_counted : event.envelope.time,
+               .stopped = false};
     } else if (const auto* stop = std::get_if<LedgerStopped>(&event.body)) {
         runs_[stop->node].stopped = true;
     }

@@ -1,6 +1,5 @@
 #include "replication/sequencer/flush_parts.hpp"
 
-#include "ledger/decide/decide_nodes.hpp"
 #include "replication/cluster/passed_command.hpp"
 
 #include <algorithm>
@@ -10,22 +9,17 @@ namespace keyledger { inline namespace replication {
 namespace {
 
 struct TimedRow {
-    Timestamp last;
+    Timestamp first;
     std::size_t index;
     std::size_t bytes;
-    Timestamp oldest_from_here;  // the first use in this row and in all that follow it
 };
 
 std::vector<TimedRow> oldest_first(const std::vector<UseRow>& rows) {
     std::vector<TimedRow> timed;
     timed.reserve(rows.size());
     for (const UseRow& row : rows)
-        timed.push_back({row.last, timed.size(), encoded_bytes_max(row), row.first});
-    std::ranges::stable_sort(timed, {}, &TimedRow::last);
-    for (std::size_t i = timed.size() - 1; i > 0; --i) {
-        Timestamp& oldest = timed[i - 1].oldest_from_here;
-        oldest = std::min(oldest, timed[i].oldest_from_here);
-    }
+        timed.push_back({row.first, timed.size(), encoded_bytes_max(row)});
+    std::ranges::stable_sort(timed, {}, &TimedRow::first);
     return timed;
 }
 
@@ -49,19 +43,16 @@ std::vector<std::vector<UseRow>> flush_parts(std::vector<UseRow> rows, const Flu
     std::vector<std::size_t> part_of(rows.size());
     std::vector<std::size_t> sizes{0};
     std::size_t bytes = 0;
-    Timestamp newest{};
     for (const TimedRow& row : oldest_first(rows)) {
-        const bool gap_covers_rest = row.oldest_from_here >= newest - counted_late_max;
-        const bool may_end = sizes.back() >= limits.rows_wanted && gap_covers_rest;
-        const bool must_end = sizes.back() > 0 && bytes + row.bytes > limits.bytes_max;
-        if (may_end || must_end) {
+        const bool is_full =
+            sizes.back() >= limits.rows_wanted || bytes + row.bytes > limits.bytes_max;
+        if (is_full && sizes.back() > 0) {
             sizes.push_back(0);
             bytes = 0;
         }
         part_of[row.index] = sizes.size() - 1;
         sizes.back() += 1;
         bytes += row.bytes;
-        newest = row.last;
     }
 
     for (const std::size_t size : sizes) parts.emplace_back().reserve(size);

@@ -15,11 +15,9 @@ struct FlushLimits {
     std::size_t bytes_max = std::size_t{32} * 1024 * 1024;
 };
 
-// Older rows come in earlier parts; within a part, rows keep their order. No part is empty.
-//
-// After a crash, `UsageGap` begins `counted_late_max` before the newest recorded use. So a part
-// grows beyond `rows_wanted` while a later row holds uses that are older than that. Only
-// `bytes_max` ends a part regardless.
+// Rows that begin earlier come in earlier parts; within a part, rows keep their order. No part is
+// empty. After a crash, `UsageGap` begins before the latest `first` of the recorded rows, so it
+// covers all parts that are missing.
 std::vector<std::vector<UseRow>> flush_parts(std::vector<UseRow> rows, const FlushLimits& limits);
 
 }}  // namespace keyledger::replication

@@ -2,7 +2,6 @@
 
 #include "replication/sequencer/flush_parts.hpp"
 
-#include "ledger/decide/decide_nodes.hpp"
 #include "replication/cluster/passed_command.hpp"
 #include "replication/raft/raft_engine.hpp"
 #include "replication/sequencer/sequencer.hpp"
@@ -58,10 +57,10 @@ TEST_CASE("a backlog is split also if the clock stood still") {
     CHECK(counts_by_part(rows, {.rows_wanted = 2}) == FlushedCounts{{1, 2}, {3}});
 }
 
-TEST_CASE("rows that cover the same long time stay in one flush, as far as they fit") {
+TEST_CASE("rows that cover the same long time are split by their number and their size") {
     const std::vector rows{backlog_row(1, 0, 60), backlog_row(2, 0, 61), backlog_row(3, 0, 62),
                            backlog_row(4, 70, 70)};
-    CHECK(counts_by_part(rows, {.rows_wanted = 1}) == FlushedCounts{{1, 2, 3}, {4}});
+    CHECK(counts_by_part(rows, {.rows_wanted = 3}) == FlushedCounts{{1, 2, 3}, {4}});
     const std::size_t one = encoded_bytes_max(rows[0]);
     CHECK(counts_by_part(rows, {.rows_wanted = 9, .bytes_max = 2 * one}) ==
           FlushedCounts{{1, 2}, {3, 4}});
@@ -73,16 +72,18 @@ TEST_CASE("after a crash between two flushes of a backlog, the gap covers every 
     std::vector<UseRow> rows;
     for (std::uint32_t count = 1; count <= 200; ++count) {
         const auto first = static_cast<int>(random() % 300);
-        rows.push_back(backlog_row(count, first, first + static_cast<int>(random() % 6)));
+        rows.push_back(backlog_row(count, first, first + static_cast<int>(random() % 300)));
     }
-    const auto parts = flush_parts(rows, {.rows_wanted = 1 + random() % 40});
+    const FlushLimits limits{.rows_wanted = 1 + random() % 40,
+                             .bytes_max = random() % 40 * encoded_bytes_max(rows[0])};
+    const auto parts = flush_parts(rows, limits);
     REQUIRE(parts.size() > 1);
     std::vector<UseRow> recorded;
     for (const auto& part : parts) {
         REQUIRE_FALSE(part.empty());
         if (!recorded.empty()) {
-            const Timestamp newest = std::ranges::max(recorded, {}, &UseRow::last).last;
-            CHECK(std::ranges::min(part, {}, &UseRow::first).first >= newest - counted_late_max);
+            const Timestamp newest = std::ranges::max(recorded, {}, &UseRow::first).first;
+            CHECK(std::ranges::min(part, {}, &UseRow::first).first >= newest);
         }
         recorded.insert(recorded.end(), part.begin(), part.end());
     }

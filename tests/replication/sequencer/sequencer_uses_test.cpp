@@ -244,6 +244,23 @@ TEST_CASE("after an unclean stop the next start says which uses may be missing")
     CHECK(std::get<LedgerStarted>(events[1].body).boot == 2);
 }
 
+TEST_CASE("a gap begins before the first use of a long row, since its backlog may have had more") {
+    Fixture given;
+    SequencerSettings settings = quiet();
+    settings.flush_limits.rows_wanted = 1;
+    {
+        RunningSequencer running(given.log, given.clock, settings);
+        REQUIRE(running.run_until([&] { return running.started; }));
+        given.clock.set(noon + 70s);
+        running.count(key_id(1), noon + 3s);
+        running.count(key_id(1), noon + 60s);
+        REQUIRE(running.run_until([&] { return total_of(running) == 2; }));
+    }
+    RunningSequencer running(given.log, given.clock, settings);
+    REQUIRE(running.run_until([&] { return running.started; }));
+    CHECK(all_of<UsageGap>(given.log).at(0).from == noon + 2s);
+}
+
 TEST_CASE("a gap does not end before it begins, though the clock was set back") {
     Fixture given;
     {
