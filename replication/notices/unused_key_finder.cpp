@@ -116,6 +116,7 @@ void UnusedKeyFinder::take_gap(const UsageGap& gap) {
 bool UnusedKeyFinder::walk_on(const WorkspaceEntry& workspace, Watch& watch, std::uint64_t newest) {
     const Timestamp latest =
         now_ - watch.period + lead_time(UnusedStep::first_warning, watch.period);
+    walk_->gap_end = std::max(gap_end_, edge_gap_ends_[workspace.slug]);
     std::map<UnusedStep, std::vector<UnusedKey>> due;
     std::size_t place = walk_->next_key;
     const std::size_t end = std::min(workspace.keys.size(), place + walked_keys_per_step);
@@ -138,7 +139,7 @@ bool UnusedKeyFinder::walk_on(const WorkspaceEntry& workspace, Watch& watch, std
 
 std::optional<Timestamp> UnusedKeyFinder::unused_since(const KeyEntry& entry, Timestamp latest) {
     const KeyUse use = entry.use();
-    Timestamp since = std::max(gap_end_, edge_gap_ends_[entry.workspace.slug]);
+    Timestamp since{};
     // The cheapest tests come first, so that keys in use cause no reads of the disk.
     const auto is_recent = [&](std::optional<Timestamp> time) {
         since = std::max(since, time.value_or(since));
@@ -195,6 +196,10 @@ std::optional<UnusedStep> UnusedKeyFinder::due_step(const UnusedKey& key, Watch&
         if (now_ < warned->moment - last_lead) return {};
         return UnusedStep::last_warning;
     }
+    // A use in answer to the warning may be lost in a gap, so the holder gets another chance.
+    // Waiting until the warning has run out keeps a series of crashes from flooding the receivers.
+    if (now_ >= warned->moment && walk_->gap_end >= warned->moment - last_lead)
+        return UnusedStep::last_warning;
     // The warning's time may have passed in an outage. Waiting only half of it again lets a server
     // that restarts every night still suspend keys.
     const Timestamp due = std::max(warned->moment, steady_since_ + last_lead / 2);

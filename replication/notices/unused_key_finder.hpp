@@ -54,6 +54,7 @@ private:
     // One pass over the keys of the workspace `next_workspace_`.
     struct Walk {
         Timestamp recorded_until{};
+        Timestamp gap_end{};  // of the gaps that concern this workspace
         std::size_t next_key = 0;
     };
 

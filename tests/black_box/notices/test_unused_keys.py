@@ -110,8 +110,20 @@ class UnusedKeys(WebhookCase, EdgeCase, MovedClockCase):
         server.start()
         self.connect()
         warning = self.next_step(key, 25)["data"]
-        self.assertIs(warning.get("final"), False)
-        self.assertGreaterEqual(seconds_of(warning["unusedSince"]), used_at)
+        self.assertIs(warning.get("final"), True)
+        self.assertGreaterEqual(seconds_of(warning["suspendsAt"]), used_at + 36 * HOUR)
+        self.assertEqual(self.code(key.token), "valid")
+
+    def test_a_crash_repeats_only_a_last_warning_that_came_before_it(self) -> None:
+        key = self.key(self.home)
+        self.clock.move(20 * HOUR)
+        self.crash()
+        first = self.next_step(key, 5)["data"]
+        self.assertEqual(first["unusedSince"], key.document["createdAt"])
+        for _ in range(2):
+            self.crash()
+            self.assertIs(self.next_step(key, 13)["data"].get("final"), True)
+        self.assertEqual(self.next_step(key, 13)["type"], "KeySuspended")
 
     def test_a_cut_off_edge_holds_suspensions_until_its_checks_arrive(self) -> None:
         self.expect(self.root.patch(self.path, {"onStale": "serve"}))
@@ -136,11 +148,13 @@ class UnusedKeys(WebhookCase, EdgeCase, MovedClockCase):
     def test_the_gap_of_an_edge_spares_only_its_own_workspaces(self) -> None:
         spared, idle = self.key(self.home), self.key(self.workspace(suspendUnusedAfter="2d"))
         self.warn_twice(idle)
+        eventually(lambda: self.steps(spared)[1:], 20, "the other key's last warning")
         edge = self.edge(self.group(self.home))
         edge.crash()
         edge.stop()
         self.assertEqual(self.next_step(idle, 13)["type"], "KeySuspended")
-        self.assertIs(self.next_step(spared, 13)["data"].get("final"), False)
+        repeated = eventually(lambda: self.steps(spared)[2:], 20, "another warning")[0]
+        self.assertIs(repeated["data"].get("final"), True)
 
 
 class MovedCluster(Cluster):

@@ -46,6 +46,13 @@ struct IdleLedger : WebhookHistory {
         command.settings.expires_at = expiry;
         add(command);
     }
+    // The second of these starts finds that the first has no stop.
+    void crash() {
+        for (int starts = 0; starts < 2; ++starts) {
+            const std::uint64_t boot = log.next_seq();
+            add(RecordStart{{7, boot, version_with_format("0.1.0", ledger_format_newest)}});
+        }
+    }
     void elect() {
         UnusedKeyFinder::Hooks hooks;
         hooks.commit = [this](const HandleUnusedKeys& command) {
@@ -126,10 +133,6 @@ TEST_CASE_METHOD(IdleLedger, "a key gets a whole period after it was used or unu
     SECTION("a rotation") {
         add(RotateKey{key_id(1), digest_of(2), "abcdefgh", {}});
     }
-    SECTION("a gap") {
-        for (const std::uint64_t boot : {1U, 2U})
-            add(RecordStart{{7, boot, version_with_format("0.1.0", ledger_format_newest)}});
-    }
     SECTION("an expiry") {
         set_expiry(clock.now());
         CHECK(run(days(40)).empty());
@@ -152,6 +155,26 @@ TEST_CASE_METHOD(IdleLedger, "a key gets a whole period after it was used or unu
         }
     }
     CHECK(run(days(31)) == full_notice_from(23));
+}
+
+TEST_CASE_METHOD(IdleLedger, "crashes before the last warning don't delay the suspension") {
+    CHECK(run(days(20)).empty());
+    crash();
+    CHECK(run(days(5)) == Hours{72});
+    crash();
+    CHECK(run(days(6)) == Hours{96, 120});
+    CHECK(is_suspended());
+}
+
+TEST_CASE_METHOD(IdleLedger, "crashes after the last warning repeat it once, with its full day") {
+    CHECK(run(days(29) + hours(6)).size() == 2);
+    crash();
+    CHECK(run(hours(6)).empty());
+    crash();
+    CHECK(run(hours(36)) == Hours{12});
+    CHECK_FALSE(is_suspended());
+    CHECK(run(days(1)) == Hours{0});
+    CHECK(is_suspended());
 }
 
 TEST_CASE_METHOD(IdleLedger, "denials and routine changes don't keep an unused key") {

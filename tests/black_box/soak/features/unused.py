@@ -1,9 +1,9 @@
-"""An idle key is suspended after two warnings, but not within a period of any gap."""
+"""An idle key is suspended after two warnings, the last of which follows all gaps."""
 
 import contextlib
 
 from harness.cases import seconds_of
-from harness.moved_clock import DAY, HOUR
+from harness.moved_clock import HOUR
 from harness.program import eventually
 
 from soak.feature import Feature
@@ -47,10 +47,11 @@ class UnusedKeys(Feature):
         wait_for(self.is_suspended_later, "the suspension of the idle key")
         (suspension,) = self.events("KeySuspended")
         at = seconds_of(suspension["time"])
-        *_, first, last = self.events("NoticeRaised")
+        first, *_, last = self.events("NoticeRaised")
         assert (first["data"]["final"], last["data"]["final"]) == (False, True), (first, last)
         assert seconds_of(first["time"]) + 12 * HOUR <= at, (first, suspension)
         assert seconds_of(last["time"]) + 6 * HOUR <= at, (last, suspension)
-        assert not [end for end in self.gap_ends() if at - DAY < end < at], suspension
+        warned = seconds_of(last["time"])
+        assert not [end for end in self.gap_ends() if warned <= end < at], suspension
         self.world.expect_code(self.idle, "suspended")
         self.act()
