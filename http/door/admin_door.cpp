@@ -7,6 +7,7 @@
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/sha256.hpp"
 #include "ledger/log/idempotency_row.hpp"
+#include "ledger/values/format_move.hpp"
 #include "replication/cluster/cluster.hpp"
 
 #include <boost/asio/steady_timer.hpp>
@@ -100,6 +101,20 @@ void tell_reach(Exchange& exchange, const Cluster::Everywhere& everywhere, bool 
         if (nodes.size() < listed_bytes_max)
             nodes += (nodes.empty() ? "" : ",") + std::to_string(static_cast<std::uint64_t>(node));
     if (!nodes.empty()) append_header(exchange.response.headers, "X-Ledger-Not-Reached", nodes);
+}
+
+// Another request may have moved the format meanwhile, so the command's own events decide. They
+// are read only if it has moved, which happens once for each format.
+void tell_format_move(Exchange& exchange, const History& history, const Receipt& receipt,
+                      std::uint32_t before, std::uint32_t after) {
+    if (!exchange.portal.empty()) return;  // it is no concern of a customer
+    std::uint32_t needed = before;
+    for (std::uint64_t i = 0; i < receipt.events && needed < after; ++i) {
+        if (const std::optional<PastEvent> past = history.event(receipt.first_seq + i))
+            needed = std::max(needed, format_of(past->event.body));
+    }
+    if (needed > before)
+        append_header(exchange.response.headers, format_moved_header, std::to_string(needed));
 }
 
 // Whether anything but this process may answer checks.
@@ -302,12 +317,14 @@ asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::com
     const bool stale_answers =
         (takes_away || widening) && concerns_stale_answers(tables_, asked->command);
     const std::string workspace = only_workspace_of(tables_, asked->command);
+    const std::uint32_t format = tables_.formats()->agreed;
     const auto begun = std::chrono::steady_clock::now();
     auto submitting = awaits_first_start(tables_)
                           ? submit_once_started(sequencer_, tables_, std::move(asked))
                           : sequencer_.submit(std::move(asked));
     Submitted submitted = co_await std::move(submitting);
     if (auto* receipt = std::get_if<Receipt>(&submitted)) {
+        tell_format_move(exchange, history_, *receipt, format, tables_.formats()->agreed);
         if (takes_away && exchange.cluster)
             co_await wait_until_everywhere(exchange, workspace, stale_answers);
         if (widening && exchange.cluster && has_other_checkers(tables_)) {

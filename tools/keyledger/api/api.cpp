@@ -1,5 +1,6 @@
 #include "tools/keyledger/api/api.hpp"
 
+#include "ledger/values/format_move.hpp"
 #include "tools/keyledger/api/api_host.hpp"
 #include "tools/keyledger/api/page_fetcher.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
@@ -184,7 +185,10 @@ HttpCall Api::call(std::string method, std::string target, std::string body) con
 }
 
 HttpAnswer Api::ask(const HttpCall& call) {
-    return host_ ? host_->link.ask(call) : credential_.send(client_, call);
+    HttpAnswer answer = host_ ? host_->link.ask(call) : credential_.send(client_, call);
+    if (const auto format = decimal_number(answer.header(format_moved_header)))
+        fail(format_moved_text(*format), ExitCode::success);
+    return answer;
 }
 
 HttpAnswer Api::stream(const HttpCall& call, const HttpClient::Take& take) {

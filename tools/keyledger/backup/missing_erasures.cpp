@@ -4,6 +4,7 @@
 #include "ledger/base/random.hpp"
 #include "ledger/rocksdb/rocksdb_log.hpp"
 #include "ledger/stored/personal.hpp"
+#include "ledger/values/format_move.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "projections/history/owner_times.hpp"
 #include "projections/history/past_erasures.hpp"
@@ -187,8 +188,11 @@ std::optional<Failure> erase_in(RocksdbLog& log, std::uint64_t events, const std
     told += lost_metadata_text(tables, erase);
     for (const WebhookId& id : without_url)
         told += "removed the webhook " + to_text(id) + ", because its URL was erased\n";
+    const std::uint32_t old_format = tables.formats()->agreed;
     auto fault = state_erasures(log, tables, system_clock(), system_random(), std::move(erase),
                                 {without_url.begin(), without_url.end()});
+    if (const std::uint32_t format = tables.formats()->agreed; format > old_format)
+        told += format_moved_text(format) + '\n';
     if (!fault) fault = delete_values(log, tables);
     if (!fault) fault = forget_cluster(log);
     if (!fault) fault = log.write_out();
