@@ -16,6 +16,7 @@
 #include "http/upstream/allowance_handlers.hpp"
 #include "http/upstream/feed_handler.hpp"
 #include "http/upstream/lease_handler.hpp"
+#include "projections/history/edge_holdings.hpp"
 
 #include <functional>
 #include <tuple>
@@ -40,6 +41,7 @@ struct Handlers {
     SsoHandlers sso{door};
     JobHandlers jobs{door};
     TokenHandlers tokens{door, proofs.sources().keys};
+    EdgeHoldings holdings{door.tables(), door.history()};  // only the history thread uses it
 
     template <class Part>
     Part& part() {

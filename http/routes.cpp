@@ -93,7 +93,19 @@ awaitable<void> review_receipts(Handlers& all, Exchange& exchange, const Caller&
 }
 
 awaitable<void> begin_erasure(Handlers& all, Exchange& exchange, const Caller& caller) {
-    return erase_owner(all.door, all.portals.sessions(), exchange, caller);
+    return erase_owner(all.door, all.holdings, all.portals.sessions(), exchange, caller);
+}
+
+awaitable<void> all_erasures(Handlers& all, Exchange& exchange) {
+    return list_erasures(all.door, all.holdings, exchange);
+}
+
+awaitable<void> one_erasure(Handlers& all, Exchange& exchange) {
+    return show_erasure(all.door, all.holdings, exchange);
+}
+
+awaitable<void> delete_edge(Handlers& all, Exchange& exchange, const Caller& caller) {
+    return forget_edge(all.door, all.holdings, exchange, caller);
 }
 
 awaitable<void> grant_token(Handlers& all, Exchange& exchange) {
@@ -213,9 +225,9 @@ constexpr Route rows[] = {
     {Method::post, "/v1/ledger/archive:confirm", write_cluster, run<record_archive>,
      BodyRead::usual},
     {Method::post, "/v1/erasures", write_cluster, run<begin_erasure>, BodyRead::usual},
-    {Method::get, "/v1/erasures", write_cluster, run<list_erasures>, BodyRead::nothing,
+    {Method::get, "/v1/erasures", write_cluster, run<all_erasures>, BodyRead::nothing,
      leaders_view},
-    {Method::get, "/v1/erasures/{}", write_cluster, run<show_erasure>, BodyRead::nothing,
+    {Method::get, "/v1/erasures/{}", write_cluster, run<one_erasure>, BodyRead::nothing,
      leaders_view},
 
     {Method::post, "/v1/edge-groups", write_cluster, run<create_edge_group>, BodyRead::usual},
@@ -226,7 +238,7 @@ constexpr Route rows[] = {
     {Method::post, "/v1/edge-groups/{}:rotate", write_cluster, run<rotate_edge_group>,
      BodyRead::usual},
     {Method::get, "/v1/edges", read_cluster, run<list_edges>, BodyRead::nothing, cluster_view},
-    {Method::delete_, "/v1/edges/{}", write_cluster, run<forget_edge>, BodyRead::usual},
+    {Method::delete_, "/v1/edges/{}", write_cluster, run<delete_edge>, BodyRead::usual},
     {Method::get, "/v1/edge/feed", edge_group, run<&FeedHandler::feed>},
     {Method::post, "/v1/edge/lease", edge_group, run<&LeaseHandler::lease>, BodyRead::from_edge},
     {Method::post, "/v1/edge/allowance", edge_group, run<&AllowanceHandlers::allowance>,

@@ -91,5 +91,6 @@ add_library(projections STATIC
     lists/list_counts.cpp
     lists/sorted_page.cpp
     integrity/verify.cpp
-    integrity/verify_export.cpp)
+    integrity/verify_export.cpp
+    history/edge_holdings.cpp)
 target_link_libraries(projections PUBLIC ledger)

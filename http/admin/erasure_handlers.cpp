@@ -43,7 +43,7 @@ constexpr std::chrono::seconds edge_absent_after{3};
 
 using AbsentEdges = std::set<std::uint64_t>;
 
-// The full edges for which no erasure waits. Only the leader knows who is silent.
+// The edges that are out of reach. Only the leader knows who is silent.
 AbsentEdges absent_edges(const Exchange& exchange) {
     AbsentEdges absent;
     if (!exchange.cluster) return absent;
@@ -52,6 +52,8 @@ AbsentEdges absent_edges(const Exchange& exchange) {
             node.since_contact.value_or(*node.silent) >= edge_absent_after)
             absent.insert(static_cast<std::uint64_t>(node.node));
     }
+    for (const auto& [edge, status] : exchange.cluster->edge_statuses())
+        if (status.state == EdgeState::silent) absent.insert(edge);
     return absent;
 }
 
@@ -168,48 +170,40 @@ void write_erasing_node(JsonWriter& writer, std::uint64_t id, const std::string&
         .end_object();
 }
 
-// The running light edges that got some of the values, and have not confirmed the erasure.
-std::vector<EdgeRun> awaited_light_edges(const Tables& tables, const PastErasure& erasure) {
-    const auto edges = tables.edges();
-    const auto is_part = [&](std::uint64_t seq) {
-        return seq >= erasure.seq && seq <= erasure.last;
-    };
-    std::vector<EdgeRun> awaited;
-    for (const auto& [edge, run] : edges->running)
-        if (std::ranges::any_of(run.erasures_due, is_part)) awaited.push_back(run);
-    return awaited;
-}
-
-bool is_finished(const Tables& tables, const PastErasure& erasure, const AbsentEdges& absent) {
-    if (!awaited_light_edges(tables, erasure).empty()) return false;
+bool is_finished(const Tables& tables, const PastErasure& erasure,
+                 const std::vector<HoldingEdge>& light_edges) {
     const auto state = tables.retention();
-    return std::ranges::all_of(
-        nodes_with_ledger(*tables.formats(), *tables.nodes()), [&](std::uint64_t node) {
-            return state->has_erased(node, erasure.last + 1) || absent.contains(node);
-        });
+    const auto has_erased = [&](std::uint64_t node) {
+        return state->has_erased(node, erasure.last + 1);
+    };
+    return light_edges.empty() &&
+           std::ranges::all_of(nodes_with_ledger(*tables.formats(), *tables.nodes()), has_erased);
 }
 
 // Nodes that were removed from the cluster can't say any more what they have deleted.
 void write_nodes(JsonWriter& writer, const Tables& tables, const PastErasure& erasure,
-                 const AbsentEdges& absent) {
+                 const std::vector<HoldingEdge>& light_edges, const AbsentEdges& absent) {
     const auto members = tables.nodes();
     const auto state = tables.retention();
     const auto has_erased = [&](std::uint64_t node) {
         return state->has_erased(node, erasure.last + 1);
     };
-    writer.field("finished", is_finished(tables, erasure, absent)).key("nodes").begin_array();
+    writer.key("nodes").begin_array();
     for (const std::uint64_t node : nodes_with_ledger(*tables.formats(), *members)) {
         const auto member = members->find(node);
         write_erasing_node(writer, node,
                            member == members->end() ? std::string() : member->second.api,
                            has_erased(node) ? std::nullopt : std::optional(erasure.time));
     }
-    for (const EdgeRun& run : awaited_light_edges(tables, erasure))
-        write_erasing_node(writer, run.edge, run.name, erasure.time);
+    for (const HoldingEdge& edge : light_edges)
+        write_erasing_node(writer, edge.run.edge, edge.name, erasure.time);
     writer.end_array().key("absentEdges").begin_array();
     for (const auto& [node, member] : *members)
         if (absent.contains(node) && !member.removed && !has_erased(node))
             write_erasing_node(writer, node, member.api, erasure.time);
+    for (const HoldingEdge& edge : light_edges)
+        if (edge.has_ended || absent.contains(edge.run.edge))
+            write_erasing_node(writer, edge.run.edge, edge.name, erasure.time);
     writer.end_array().key("removedNodes").begin_array();
     for (const auto& [node, member] : *members)
         if (member.removed && !has_erased(node))
@@ -217,14 +211,19 @@ void write_nodes(JsonWriter& writer, const Tables& tables, const PastErasure& er
     writer.end_array();
 }
 
-void write_erasure(JsonWriter& writer, const Tables& tables, const PastErasure& erasure,
-                   const AbsentEdges& absent, const ErasureFindings* found = nullptr) {
+// Runs on the history thread, and returns whether the erasure is finished.
+bool write_erasure(JsonWriter& writer, const Tables& tables, const EdgeHoldings& holdings,
+                   const PastErasure& erasure, const AbsentEdges& absent,
+                   const ErasureFindings* found = nullptr) {
+    const std::vector<HoldingEdge> light_edges = holdings.holders_of(erasure);
+    const bool finished = !holdings.is_stuck() && is_finished(tables, erasure, light_edges);
     writer.begin_object().field("seq", erasure.seq).field("time", erasure.time);
     write_erased_counts(writer, tables, erasure.times, erasure.values.size());
     writer.field("workingKeys", nullptr).field("revoked", erasure.revoked);
-    write_nodes(writer, tables, erasure, absent);
+    write_nodes(writer.field("finished", finished), tables, erasure, light_edges, absent);
     write_what_is_left(writer, found);
     writer.end_object();
+    return finished;
 }
 
 // Of an erasure that did not happen: it was only looked for, or there is nothing to erase.
@@ -240,7 +239,12 @@ void answer_without_erasure(Exchange& exchange, const Tables& tables,
     writer.begin_object().field("seq", nullptr).field("time", nullptr);
     write_erased_counts(writer, tables, times, found.values.size());
     writer.field("workingKeys", found.working_keys).field("revoked", 0);
-    writer.field("finished", times.empty() && found.values.empty() && !must_repeat);
+    const bool is_empty = times.empty() && found.values.empty();
+    writer.field("finished", is_empty && !must_repeat);
+    const std::uint32_t format = found.values.empty() ? retention_format : erased_values_format;
+    const auto formats = tables.formats();
+    if (!is_empty && format > formats->agreed && format <= read_by_all(*formats, *tables.nodes()))
+        writer.field("movesToFormat", format);
     for (const char* const nobody : {"nodes", "absentEdges", "removedNodes"})
         writer.key(std::string_view(nobody)).begin_array().end_array();
     write_what_is_left(writer, &found);
@@ -256,21 +260,24 @@ void answer_text(Exchange& exchange, std::string body) {
 }
 
 // 202 as long as some node has still to delete what was erased.
-asio::awaitable<void> answer_erasure(const AdminDoor& door, Exchange& exchange, std::uint64_t seq,
-                                     int unfinished, const ErasureFindings* found = nullptr) {
-    std::optional<PastErasure> erasure;
-    const auto read = [&] { erasure = erasure_at(door.history(), seq); };
-    co_await door.history_thread().once(read);
-    if (!erasure) {
-        answer_problem(exchange, ApiError::not_found);
-        co_return;
-    }
-    std::string body;
-    JsonWriter writer(body);
+asio::awaitable<void> answer_erasure(const AdminDoor& door, EdgeHoldings& holdings,
+                                     Exchange& exchange, std::uint64_t seq, int unfinished,
+                                     const ErasureFindings* found = nullptr) {
     const AbsentEdges absent = absent_edges(exchange);
-    write_erasure(writer, door.tables(), *erasure, absent, found);
-    const int status = is_finished(door.tables(), *erasure, absent) ? 200 : unfinished;
-    answer_json(exchange, status, std::move(body));
+    std::string body;
+    bool finished = false;
+    const auto read = [&] {
+        if (holdings.read_on()) return true;
+        JsonWriter writer(body);
+        if (const std::optional<PastErasure> erasure = erasure_at(door.history(), seq))
+            finished = write_erasure(writer, door.tables(), holdings, *erasure, absent, found);
+        return false;
+    };
+    co_await door.history_thread().run(read);
+    if (body.empty())
+        answer_problem(exchange, ApiError::not_found);
+    else
+        answer_json(exchange, finished ? 200 : unfinished, std::move(body));
 }
 
 // A preview erases nothing that could be repeated, but takes the same headers.
@@ -283,8 +290,9 @@ bool has_right_idempotency_key(Exchange& exchange) {
 
 }  // namespace
 
-asio::awaitable<void> erase_owner(AdminDoor& door, const PortalSessions& portals,
-                                  Exchange& exchange, const Caller& caller) {
+asio::awaitable<void> erase_owner(AdminDoor& door, EdgeHoldings& holdings,
+                                  const PortalSessions& portals, Exchange& exchange,
+                                  const Caller& caller) {
     if (!door.has_type(exchange, BodyType::json)) co_return;
     QueryReader query(exchange.request.query, {"preview"});
     const bool is_preview = query.boolean("preview").value_or(false);
@@ -329,14 +337,14 @@ asio::awaitable<void> erase_owner(AdminDoor& door, const PortalSessions& portals
         if (refused) answer_problem(exchange, *refused);
         const auto* receipt = std::get_if<Receipt>(&outcome);
         if (receipt && receipt->events > 0)
-            co_await answer_erasure(door, exchange, receipt->first_seq, 202, &*found);
+            co_await answer_erasure(door, holdings, exchange, receipt->first_seq, 202, &*found);
         else if (receipt)
             answer_without_erasure(exchange, door.tables(), *found);
         co_return;
     }
 }
 
-asio::awaitable<void> show_erasure(AdminDoor& door, Exchange& exchange) {
+asio::awaitable<void> show_erasure(AdminDoor& door, EdgeHoldings& holdings, Exchange& exchange) {
     if (!has_no_query(exchange)) co_return;
     const std::string& text = exchange.captures.front();
     std::uint64_t seq = 0;
@@ -344,10 +352,10 @@ asio::awaitable<void> show_erasure(AdminDoor& door, Exchange& exchange) {
     if (error != std::errc() || stop != text.data() + text.size())
         answer_problem(exchange, ApiError::not_found);
     else
-        co_await answer_erasure(door, exchange, seq, 200);
+        co_await answer_erasure(door, holdings, exchange, seq, 200);
 }
 
-asio::awaitable<void> list_erasures(AdminDoor& door, Exchange& exchange) {
+asio::awaitable<void> list_erasures(AdminDoor& door, EdgeHoldings& holdings, Exchange& exchange) {
     QueryReader query(exchange.request.query, {"limit", "cursor", "format"});
     const Page page = read_page(query);
     const bool is_list = query.word("format", {"list"}).has_value();
@@ -361,18 +369,20 @@ asio::awaitable<void> list_erasures(AdminDoor& door, Exchange& exchange) {
     }
     const AbsentEdges absent = absent_edges(exchange);
     const auto read = [&] {
+        if (holdings.read_on()) return true;
         JsonWriter writer(body);
         const auto erasures = erasures_of(door.history(), page.position, page.limit);
         writer.begin_object().key("items").begin_array();
         for (const PastErasure& erasure : erasures)
-            write_erasure(writer, door.tables(), erasure, absent);
+            write_erasure(writer, door.tables(), holdings, erasure, absent);
         writer.end_array();
         const bool may_have_more = erasures.size() == page.limit;
         write_next_cursor(writer,
                           may_have_more ? std::optional(erasures.back().last + 1) : std::nullopt);
         writer.end_object();
+        return false;
     };
-    co_await door.history_thread().once(read);
+    co_await door.history_thread().run(read);
     answer_json(exchange, 200, std::move(body));
 }
 

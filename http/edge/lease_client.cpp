@@ -1,6 +1,7 @@
 #include "http/edge/lease_client.hpp"
 
 #include "ledger/base/version.hpp"
+#include "ledger/values/edge_version.hpp"
 #include "ledger/values/ledger_format.hpp"
 #include "replication/net/ledger_coroutines.hpp"
 
@@ -192,6 +193,8 @@ LeaseRequest LeaseClient::request_for(LeaseStep step) const {
     if (step == LeaseStep::start) {
         request.name = identity_.name;
         request.version = version_with_format(program_version(), ledger_format_newest);
+        if (hooks_.spools_addresses && hooks_.spools_addresses())
+            request.version += edge_addresses_mark;
     }
     return request;
 }

@@ -42,6 +42,8 @@ struct LeaseHooks {
     std::function<void(std::size_t server)> moved_to{};
     // Asks UsageReporter::recorded_until.
     std::function<Timestamp()> recorded_until{};
+    // Whether erasures must wait for the reports of this run.
+    std::function<bool()> spools_addresses{};
 };
 
 // Lives on the upstream thread. Any thread may call the members from `read_lease` on.

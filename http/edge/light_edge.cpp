@@ -58,6 +58,9 @@ LeaseHooks LightEdge::lease_hooks() {
     };
     hooks.moved_to = [this](std::size_t server) { feed_.move_to(server); };
     hooks.recorded_until = [this] { return reporter_.recorded_until(); };
+    hooks.spools_addresses = [this] {
+        return process_.settings.detail == UsageDetail::each || has_spooled_reports(identity_);
+    };
     hooks.run_ended = [this](const std::string&) {
         announce(standing_.must_reload);
         first_lease_.stop();  // requests that wait for it would hold up the next run

@@ -46,13 +46,23 @@ std::optional<LogFault> make_spool_directory(const std::string& directory) {
     return errno_fault("create", directory);
 }
 
+std::string spool_directory(const EdgeIdentity& identity) {
+    return identity.directory + "/reports";
+}
+
 }  // namespace
+
+bool has_spooled_reports(const EdgeIdentity& identity) {
+    std::error_code error;
+    return !std::filesystem::is_empty(spool_directory(identity), error) &&
+           error != std::errc::no_such_file_or_directory;
+}
 
 ReportSpool::ReportSpool(const EdgeIdentity& identity, spdlog::logger& logger,
                          std::size_t bytes_max)
     : identity_(identity),
       logger_(logger),
-      directory_(identity.directory + "/reports"),
+      directory_(spool_directory(identity)),
       bytes_max_(bytes_max) {}
 
 void ReportSpool::open() {
@@ -148,6 +158,7 @@ Shipment ReportSpool::next() {
             if (count > 0 && !fits) return shipment;
             shipment.boot = file.boot;
             shipment.last_number = report->header.number;
+            shipment.until = report->header.until;
             shipment.body += report->bytes;
             count += 1;
         }

@@ -3,6 +3,7 @@
 // checks is one file in DIR/reports, which holds the reports as they are sent.
 
 #include "http/edge/edge_identity.hpp"
+#include "ledger/base/time.hpp"
 
 #include <spdlog/fwd.h>
 
@@ -19,7 +20,11 @@ namespace keyledger { inline namespace http {
 struct Shipment {
     std::uint64_t boot = 0, last_number = 0;
     std::string body{};  // empty if there is nothing to send
+    Timestamp until{};   // the run's later reports hold no checks from before this time
 };
+
+// Whether earlier runs may have left reports in the edge's directory.
+bool has_spooled_reports(const EdgeIdentity& identity);
 
 // Lives on one thread, which it blocks while it waits for the disk.
 class ReportSpool {

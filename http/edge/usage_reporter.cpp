@@ -180,7 +180,11 @@ boost::asio::awaitable<bool> UsageReporter::send(const Shipment& shipment, Durat
     if (is_abandoned) logger_.error("reports_abandoned boot={}", shipment.boot);
     const std::uint64_t last =
         is_abandoned ? std::numeric_limits<std::uint64_t>::max() : shipment.last_number;
-    const std::function<void()> settle = [&] { spool_.settle(shipment.boot, last); };
+    const std::function<void()> settle = [&] {
+        spool_.settle(shipment.boot, last);
+        // A busy edge never finds its spool empty.
+        if (shipment.boot == identity_.boot) recorded_until_ = shipment.until;
+    };
     co_await on_worker(settle);
     co_return true;
 }

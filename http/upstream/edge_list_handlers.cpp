@@ -72,7 +72,8 @@ void list_edges(AdminDoor& door, Exchange& exchange) {
     answer_json(exchange, 200, std::move(body));
 }
 
-asio::awaitable<void> forget_edge(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<void> forget_edge(AdminDoor& door, EdgeHoldings& holdings, Exchange& exchange,
+                                  const Caller& caller) {
     if (!door.has_type(exchange, BodyType::json)) co_return;
     const Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
     if (answer_faults(exchange, remarks)) co_return;
@@ -86,6 +87,13 @@ asio::awaitable<void> forget_edge(AdminDoor& door, Exchange& exchange, const Cal
         if (status == statuses.end() || status->second.state != EdgeState::silent)
             co_return answer_problem(exchange, Rejection{Refusal::edge_not_silent});
         forget.boot = run->second.boot;
+    } else {
+        const auto find_ended = [&] {
+            if (holdings.read_on()) return true;
+            forget.boot = holdings.ended_run(forget.edge).value_or(EdgeRunId{}).boot;
+            return false;
+        };
+        co_await door.history_thread().run(find_ended);
     }
     auto submitting = door.submit(exchange, caller, forget, *remarks);
     const auto receipt = co_await std::move(submitting);

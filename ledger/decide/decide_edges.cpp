@@ -154,7 +154,11 @@ Result<Decision> decision_on(const Circumstances& given, const ForgetEdge& comma
         decision.events.push_back(gap_of_run(given, *run, given.now));
         decision.events.push_back(interruption_of(*run));
     } else if (given.authority) {
-        return Rejection{Refusal::edge_not_found};
+        if (command.boot == 0 || given.state.edges().running.contains(command.edge))
+            return Rejection{Refusal::edge_not_found};
+        // The run has ended already. The operator confirms that the edge holds no data any more.
+        decision.events.push_back(on_ledger_stream(
+            ErasureFinished{.node = command.edge, .until = given.state.retention().erased_until}));
     }
     return decision;
 }

@@ -2,6 +2,7 @@
 
 #include "ledger/base/unicode.hpp"
 #include "ledger/decide/authorize.hpp"
+#include "ledger/values/edge_version.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -126,7 +127,8 @@ Result<Decision> decision_on(const Circumstances& given, const FinishErasure& co
     const auto& [node, until] = command.finished;
     if (now.has_erased(node, until) || until > now.erased_until) return Decision{};
     if (const EdgeRun* run = given.state.edges().newest_run(node)) {
-        if (run->erasures_due.empty() || run->erasures_due.front() >= until) return Decision{};
+        const bool is_due = !run->erasures_due.empty() && run->erasures_due.front() < until;
+        if (!is_due && !may_spool_addresses(run->version)) return Decision{};
     }
     Decision decision;
     decision.events.push_back(on_ledger_stream(command.finished));

@@ -1,5 +1,7 @@
 #include "replication/leases/edge_lease_keeper.hpp"
 
+#include "ledger/decide/decide_nodes.hpp"
+#include "ledger/values/edge_version.hpp"
 #include "replication/raft/raft_commit_log.hpp"
 
 #include <algorithm>
@@ -50,7 +52,7 @@ void EdgeLeaseKeeper::hear(const EdgeRunId& run, const EdgeAsk& ask, Answered an
     read_tables();
     books_.hear(run, ask, ++tickets_, clock_.now());
     end_waits();
-    finish_erasures(run, ask.reached);
+    finish_erasures(run, ask);
     if (!wants_answer(ask.step)) return answered(EdgeAnswer{});
     questions_.push_back({run, tickets_, std::move(answered)});
     if (ask.is_urgent) begin_round();
@@ -120,15 +122,27 @@ EdgeStatuses EdgeLeaseKeeper::statuses() const {
     return books_.statuses(clock_.now());
 }
 
-// An edge keeps personal values only in memory, so it has erased them once it has applied the feed.
-void EdgeLeaseKeeper::finish_erasures(const EdgeRunId& id, const FeedHead& reached) {
+// An edge has erased the values in its memory once it has applied the feed, and the addresses on
+// its disk once it has delivered the reports from before the erasure.
+void EdgeLeaseKeeper::finish_erasures(const EdgeRunId& id, const EdgeAsk& ask) {
     const auto edges = tables_.edges();
     const EdgeRun* run = edges->find_running(id);
-    if (!run || run->erasures_due.empty()) return;
-    const FeedHead head = tables_.feeds()->at(run->group).head;
-    const std::uint64_t newest = run->erasures_due.back();
-    if (reached == head || (newest <= reached.seq && reached.seq < head.seq))
-        links_.submit(FinishErasure{{.node = id.edge, .until = newest + 1}});
+    if (!run) return;
+    const bool has_addresses = may_spool_addresses(run->version);
+    if (run->erasures_due.empty() && !has_addresses) return;
+    if (!run->erasures_due.empty()) {
+        const FeedHead head = tables_.feeds()->at(run->group).head;
+        const std::uint64_t seq = ask.reached.seq;
+        if (ask.reached != head && (seq < run->erasures_due.back() || seq >= head.seq)) return;
+    }
+    const auto state = tables_.retention();
+    const std::uint64_t until = state->erased_until;
+    const bool is_newcomer = id.boot == 1 && run->seq >= until;
+    if (until == 0 || is_newcomer || state->has_erased(id.edge, until)) return;
+    const std::vector<RecentErasure>& recent = state->recent_erasures;
+    const Timestamp erased_at = recent.empty() ? run->started : recent.back().time;
+    if (has_addresses && ask.recorded_until <= erased_at + counted_late_max) return;
+    links_.submit(FinishErasure{{.node = id.edge, .until = until}});
 }
 
 void EdgeLeaseKeeper::forget_silent_edges() {

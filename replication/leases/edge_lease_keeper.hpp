@@ -58,7 +58,7 @@ private:
     void begin_round();
     void answer(const EdgeBooks::Round& round, const std::vector<Question>& questions);
     void end_waits();
-    void finish_erasures(const EdgeRunId& id, const FeedHead& reached);
+    void finish_erasures(const EdgeRunId& id, const EdgeAsk& ask);
     void forget_silent_edges();
 
     Replica& replica_;

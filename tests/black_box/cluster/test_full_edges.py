@@ -4,6 +4,7 @@ import hashlib
 import secrets
 import time
 
+from harness.cases import seconds_of
 from harness.cluster import NO_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, run_program
@@ -140,7 +141,7 @@ class SlowLink(EdgeCase):
 class DeadEdge(EdgeCase):
     voters, edges = 1, 2
 
-    def test_an_erasure_finishes_without_it_and_says_that_its_disk_is_not_clean(self):
+    def test_an_erasure_waits_for_it_and_says_that_its_disk_is_not_clean(self):
         owner = "ada@edge.example"
         self.cluster.wait_for_format(3)
         self.key(self.leader, self.slug, owner=owner)
@@ -149,11 +150,14 @@ class DeadEdge(EdgeCase):
         seq = self.root.post("/v1/erasures", {"owner": owner, "keys": "revoke"}).json["seq"]
         other_edge = self.cluster.nodes[1].root()
 
-        def absent_when_finished():
+        def held_up_by_it_alone():
             erasure = other_edge.get(f"/v1/erasures/{seq}").json
-            return erasure.get("finished") and [edge["id"] for edge in erasure["absentEdges"]]
+            awaited = [node["id"] for node in erasure.get("nodes", []) if not node["finished"]]
+            return awaited == [self.edge.id] and erasure["absentEdges"] and erasure
 
-        eventually(lambda: absent_when_finished() == [self.edge.id], SECONDS)
+        erasure = eventually(held_up_by_it_alone, SECONDS)
+        self.assertFalse(erasure["finished"])
+        self.assertEqual([edge["id"] for edge in erasure["absentEdges"]], [self.edge.id])
         self.assertTrue(files_with(self.edge.data, [owner]))
         url, token = f"http://{self.leader.address}", {"KEYLEDGER_TOKEN": self.cluster.token}
         listed = run_program("erasures", "list", "--url", url, environment=token)
@@ -162,6 +166,24 @@ class DeadEdge(EdgeCase):
         finished(self.root, seq)
         self.edge.stop()
         self.assertFalse(files_with(self.edge.data, [owner]))
+
+
+class LateStart(EdgeCase):
+    voters, edges = 1, 1
+
+    def events(self, kind):
+        events = self.expect(self.root.get(f"/v1/events?type={kind}"))["items"]
+        return [event for event in events if str(event["data"]["node"]) == self.edge.id]
+
+    def test_a_gap_covers_the_time_in_which_it_may_have_served_before_its_start_was_recorded(self):
+        self.expect(self.root.patch(f"/v1/workspaces/{self.slug}", {"onStale": "serve"}))
+        (first,) = eventually(lambda: self.events("LedgerStarted"), SECONDS)
+        self.edge.restart()
+        eventually(lambda: self.events("LedgerStarted")[1:], SECONDS)
+        self.edge.crash()
+        eventually(lambda: self.events("LedgerStarted")[2:], SECONDS)
+        begins = seconds_of(self.events("UsageGap")[-1]["data"]["from"])
+        self.assertAlmostEqual(begins, seconds_of(first["time"]) - 1, places=3)
 
 
 class NotYetStarted(ClusterCase):

@@ -56,8 +56,7 @@ def finished(client, seq, deadline=60):
 
     def look():
         answer = client.get(f"{PATH}/{seq}")
-        is_finished = answer.status == 200 and answer.json["finished"]
-        return answer.json if is_finished and not answer.json.get("absentEdges") else None
+        return answer.json if answer.status == 200 and answer.json["finished"] else None
 
     return eventually(look, deadline, f"the end of erasure {seq}")
 

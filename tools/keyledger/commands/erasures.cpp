@@ -87,9 +87,18 @@ std::string not_erased_text(const JsonValue& erasure) {
     return text;
 }
 
+// A sentence that ends with `end`, or nothing.
+std::string coming_format_text(const JsonValue& found, char end) {
+    const std::optional<std::uint64_t> format = number_at(found, "movesToFormat");
+    if (!format) return "";
+    return "Erasing moves the ledger to format " + std::to_string(*format) +
+           ", which older versions may not read." + end;
+}
+
 std::string erasure_preview_text(const JsonValue& found) {
     return "Nothing was erased. To erase: " + erased_count(found, "keys", "key") + ", " +
-           erased_beside_keys(found) + ".\n" + remaining_text(found) + not_erased_text(found);
+           erased_beside_keys(found) + ".\n" + coming_format_text(found, '\n') +
+           remaining_text(found) + not_erased_text(found);
 }
 
 std::string erasure_text(const JsonValue& erasure) {
@@ -118,9 +127,12 @@ std::optional<ExitCode> refused_at_terminal(Api& api, const std::string& subject
     if (!can_ask() || api.line().has("yes")) return {};
     const Understood found = api.understand(api.ask(preview), erasure_members);
     if (!found.value) return found.exit_code;
+    std::string caution = coming_format_text(*found.value, ' ');
+    if (has_remaining(*found.value, "upgrade_unfinished"))
+        caution += "Values that need format 4 will remain: see --upgrade-format. ";
     return refused_by_person(
         api, "erase",
-        "Erase the personal data of " + subject + " from " +
+        caution + "Erase the personal data of " + subject + " from " +
             erased_count(*found.value, "keys", "key") + ", of which " +
             std::to_string(number_at(*found.value, "workingKeys").value_or(0)) + " still work, " +
             erased_beside_keys(*found.value) + "? This can't be undone.");
@@ -135,8 +147,9 @@ ExitCode show_new_erasure(const Api& api, const std::string& subject, const Json
     const auto is_left = [&](std::string_view why) { return has_remaining(erasure, why); };
     if (is_left("upgrade_unfinished"))
         return api.fail(
-            "some values can't be erased until all nodes read format 4: then erase again, "
-            "with --mention for the addresses and nicknames in the listed events",
+            "some values need format 4: once all nodes read it and you won't go back to an older "
+            "version, erase again with --upgrade-format, and with --mention for the addresses and "
+            "nicknames in the listed events",
             ExitCode::conflict);
     if (is_left("in_use"))
         return api.fail(
@@ -153,7 +166,7 @@ ExitCode show_new_erasure(const Api& api, const std::string& subject, const Json
     return has_erased ? shown : api.fail("nothing was erased", ExitCode::not_found);
 }
 
-// An erasure counts as finished without these edges, so the table alone would promise too much.
+// These edges keep an erasure unfinished until the operator acts.
 ExitCode list_with_absent_edges(Api& api) {
     std::set<std::string> edges;
     const auto collect = [&edges](const JsonValue& erasure) {
@@ -164,7 +177,7 @@ ExitCode list_with_absent_edges(Api& api) {
     for (const std::string& edge : edges)
         api.fail("warning: edge " + edge +
                      " is absent, and its disk may still hold erased data: start it, or wipe the "
-                     "disk and remove it from the cluster",
+                     "disk and remove it from the cluster (a light edge: `edges forget`)",
                  ExitCode::success);
     return listed;
 }
@@ -187,6 +200,7 @@ ExitCode erase_person(Api& api) {
         return api.fail("erase needs --owner, --mention, --account or --webhook", ExitCode::usage);
     if (line.has("revoke")) body.set("keys", json_text("revoke"));
     if (line.has("keep")) body.set("keys", json_text("keep"));
+    if (line.has("upgrade-format")) body.set("upgradeFormat", json_truth(true));
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     const HttpCall preview =

@@ -51,7 +51,9 @@ constexpr CommandRow rows[] = {
      .words = "edges forget",
      .summary = "Drop a light edge that won't come back",
      .about = "EDGE is a name or an ID. The leader does this by itself after edges.forget_after.\n"
-              "The edge must be silent. It may join again; to lock it out, rotate the token.\n",
+              "The edge must be silent. It may join again; to lock it out, rotate the token.\n\n"
+              "Erasures stop waiting for the edge, so stop it and delete its directory first.\n"
+              "For an edge that the leader has dropped, give the ID from `erasures list`.\n",
      .example = "keyledger edges forget edge-7 --reason 'machine deleted'\n",
      .flags = forget_flags,
      .argument = "EDGE",

@@ -1,0 +1,16 @@
+#pragma once
+// What a light edge says about itself in the version text of its EdgeStarted. Older programs pass
+// that text through, while a new field would need a new format.
+
+#include <string_view>
+
+namespace keyledger { inline namespace ledger {
+
+// The run records client addresses, or has found reports of an earlier run that may hold some.
+inline constexpr std::string_view edge_addresses_mark = "+addresses";
+
+inline bool may_spool_addresses(std::string_view edge_version) {
+    return edge_version.find(edge_addresses_mark) != std::string_view::npos;
+}
+
+}}  // namespace keyledger::ledger

@@ -1,0 +1,81 @@
+"""An erasure is unfinished while a light edge may hold its data, also one that has gone."""
+
+import contextlib
+
+from harness.program import eventually, run_program
+from retention.erased_data import PATH, finished
+
+from edges.reports import OFTEN, ReportCase, spooled
+
+ADDRESS = "192.0.2.7"
+
+
+class GoneEdges(ReportCase):
+    arguments = ("--edges-forget-after", "3s")
+
+    def erase(self):
+        body = {"owner": self.slug, "keys": "revoke"}
+        return self.root.post(PATH, body).json["seq"]
+
+    def awaited_edge(self, seq):
+        """Returns the ID of the one absent edge that keeps the erasure unfinished."""
+        eventually(lambda: self.root.get(f"{PATH}/{seq}").json["nodes"][0]["finished"], 30)
+        erasure = self.expect(self.root.get(PATH))["items"][-1]
+        self.assertFalse(erasure["finished"])
+        self.assertEqual(erasure["absentEdges"], erasure["nodes"][1:])
+        (edge,) = erasure["absentEdges"]
+        return edge["id"]
+
+    def wait_until_dropped(self, group):
+        eventually(lambda: not self.run_of(group), 30, "the end of the run")
+
+    def test_addresses_on_a_stopped_edge_count_until_it_has_delivered_them(self):
+        key, link = self.key(self.slug, owner=self.slug), self.link()
+        edge = self.edge(self.shop, *OFTEN, "--usage-detail", "each", upstreams=link)
+        link.cut()
+        with contextlib.closing(edge.client()) as client:
+            self.verify(key.token, client, ip=ADDRESS)
+        (report,) = eventually(lambda: spooled(edge))
+        edge.kill()
+        seq = self.erase()
+        self.wait_until_dropped(self.shop)
+        self.awaited_edge(seq)
+        self.assertIn(ADDRESS.encode(), report.read_bytes())
+        link.mend()
+        edge.start()
+        finished(self.root, seq)
+        self.assertEqual(spooled(edge), [])
+        edge.stop()
+
+    def test_a_dropped_edge_counts_until_it_has_loaded_its_keys_again(self):
+        key, link = self.key(self.slug, owner=self.slug), self.link()
+        group = self.group(self.slug, disclose=["owner"])
+        edge = self.edge(group, upstreams=link)
+        self.edge(self.shop).kill()  # it has had nothing personal
+        link.cut()
+        self.wait_until_dropped(group)
+        seq = self.erase()
+        self.restart()
+        self.awaited_edge(seq)
+        self.assertEqual(self.verify(key.token, edge.client())["owner"], self.slug)
+        link.mend()
+        finished(self.root, seq)
+        edge.stop()
+
+    def test_an_edge_of_a_removed_group_counts_until_an_operator_forgets_it(self):
+        self.key(self.slug, owner=self.slug)
+        group = self.group(self.slug, disclose=["owner"])
+        self.edge(group).kill()
+        self.expect(self.root.delete(f"/v1/edge-groups/{group.id}"), 204)
+        seq = self.erase()
+        edge = self.awaited_edge(seq)
+        environment = {
+            "KEYLEDGER_URL": f"http://{self.server.host}:{self.server.port}",
+            "KEYLEDGER_TOKEN": self.server.root_token,
+        }
+        forgotten = run_program("edges", "forget", edge, "--yes", environment=environment)
+        self.assertEqual(forgotten.returncode, 0, forgotten)
+        self.problem(self.root.delete(f"/v1/edges/{edge}"), 404)
+        finished(self.root, seq)
+        self.key(self.slug, owner=self.slug)
+        finished(self.root, self.erase())
