@@ -42,6 +42,9 @@ info:
     for everything that any node had confirmed before the request, as agreed by a majority of the cluster (a
     linearizable read).
 
+    **Formats.** If a change moves the ledger to a newer format, its response has `X-Ledger-Format-Moved` with
+    that format. Versions that don't read it can no longer open the ledger. The setting `format_max` prevents this.
+
     **Quarantine.** If the ledger does not match its last signed checkpoint, it is in quarantine. Every response
     then has `X-Ledger-Quarantine` with the reason; checks return 503 `stale`, changes return 503 `unavailable`,
     and existing data can be read.
@@ -4950,7 +4953,8 @@ paths:
       summary: Forget a silent light edge
       description: |
         Scope `cluster:write`. Ends its run with a `UsageGap`, as `edges.forget_after` would later. Erasures no
-        longer wait for it. If the edge comes back, it starts a new run, and its late reports count.
+        longer wait for it, so delete its data first. That also works for an edge in an erasure's `absentEdges`
+        whose run has ended. If the edge comes back, it starts a new run, and its late reports count.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -8211,7 +8215,7 @@ components:
         suspendUnusedAfter:
           description: |
             Suspends keys that were unused for this long, from `1d` to `3650d`, after two notices
-            `api_key.unused`. A `UsageGap` starts the period again. Not for `system`. Omitted if not set.
+            `api_key.unused`. A `UsageGap` after the last one repeats it. Not for `system`. Omitted if not set.
           oneOf:
             - $ref: '#/components/schemas/Duration'
             - type: 'null'
@@ -12561,6 +12565,11 @@ components:
           type: [string, 'null']
           description: What happens to the erased keys that still work.
           enum: [revoke, keep, null]
+        upgradeFormat:
+          type: [boolean, 'null']
+          description: |
+            Also erase the values that need format 4, even if a version that can't read it has served this ledger.
+            `mentions` and `webhook` imply it.
         reason:
           type: [string, 'null']
           description: Recorded in the event, with `[erased]` in place of the names that are searched for. Name a ticket.
@@ -12586,6 +12595,9 @@ components:
         values:
           type: integer
           description: Number of single values in other records.
+        movesToFormat:
+          type: integer
+          description: Only in a preview, and only if the erasure would move the ledger to a newer format.
         remainingCount:
           type: integer
           description: Only in the response to a POST. How many findings were not erased.
@@ -12602,7 +12614,7 @@ components:
           description: Number of keys that were revoked with it.
         finished:
           type: boolean
-          description: Whether no file of any node contains the data any more, apart from `absentEdges` and `removedNodes`.
+          description: Whether no file of any node contains the data any more, apart from `removedNodes`.
         nodes:
           type: array
           items:
@@ -12611,7 +12623,7 @@ components:
           type: array
           description: |
             The edges among `nodes` that are stopped or out of reach, and have not confirmed that they deleted the
-            data. `finished` doesn't wait for them. Start them, or wipe their disks.
+            data. `finished` waits for them. Start them, or wipe their disks and remove or forget them.
           items:
             $ref: '#/components/schemas/ErasureNode'
         removedNodes:
@@ -12647,7 +12659,7 @@ components:
           type: string
           description: |
             - `in_use`: current metadata or a current webhook URL names the person. Change it, and erase again
-            - `upgrade_unfinished`: some node can't read format 4 yet. Finish the upgrade, and erase again
+            - `upgrade_unfinished`: it needs format 4. Finish the upgrade, and erase again with `upgradeFormat`
             - `other_owner`: the name of another owner contains the person's. If it is theirs, erase it too
             - `shared_account`: other keys have used this account too. `account` erases it anyway
             - `permanent`: the key's resource names the person, and can't be erased

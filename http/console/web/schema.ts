@@ -140,6 +140,7 @@ export type Erasure = {
   keys: number;
   accounts?: number;
   values?: number;
+  movesToFormat?: number;
   remainingCount?: number;
   remaining?: RemainingValue[];
   workingKeys: number | null;
