@@ -1,6 +1,7 @@
 #include "http/admin/key_list_handler.hpp"
 
 #include "http/door/paging.hpp"
+#include "http/door/private_query.hpp"
 #include "http/lists/customer_cursor.hpp"
 #include "http/lists/health_json.hpp"
 #include "http/lists/list_request.hpp"
@@ -315,7 +316,7 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, const Calle
     if (!door.workspace_in_path(exchange, caller)) co_return;
     const Timestamp now = door.now();
     const Authority* customer = caller.portal ? &caller.authority : nullptr;
-    QueryReader query = list_query(exchange.request.query);
+    QueryReader query = list_query(query_of_url_or_header(exchange));
     ListRequest request = read_list_request(query, customer, now);
     KeyFilter& filter = request.filter;
     filter.status.is_account = listed == Listed::accounts;

@@ -1,6 +1,7 @@
 #include "http/audit/access_handler.hpp"
 
 #include "http/door/paging.hpp"
+#include "http/door/private_query.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/values/scope.hpp"
@@ -148,8 +149,9 @@ void begin_search(std::optional<AccessSearch>& search, const AdminDoor& door,
 }  // namespace
 
 asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    QueryReader query(exchange.request.query, {"workspace", "asOf", "since", "until", "scope",
-                                               "resource", "wildcards", "limit", "cursor"});
+    QueryReader query(query_of_url_or_header(exchange),
+                      {"workspace", "asOf", "since", "until", "scope", "resource", "wildcards",
+                       "limit", "cursor"});
     const std::size_t limit =
         query.whole_number("limit", 1, page_limit_max).value_or(page_limit_default);
     const std::optional<Cursor> cursor = read_cursor(query, door.tables().applied());

@@ -1,5 +1,6 @@
 #include "http/audit/explanation_handler.hpp"
 
+#include "http/door/private_query.hpp"
 #include "http/requests/client_address.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/policy/token_bounds.hpp"
@@ -126,7 +127,7 @@ std::string versions_of(const KeyState& key) {
 asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     const std::optional<KeyId> key = door.key_in_path(exchange, caller);
     if (!key) co_return;
-    QueryReader query(exchange.request.query,
+    QueryReader query(query_of_url_or_header(exchange),
                       {"at", "scopes", "resource", "environment", "workspace", "ip", "secret",
                        "origin", "derived"});
     const std::optional<AskedMoment> moment = query.moment("at", door.now());

@@ -1,5 +1,6 @@
 #include "http/jobs/job_handlers.hpp"
 
+#include "http/door/private_query.hpp"
 #include "http/jobs/job_orders.hpp"
 #include "http/jobs/job_stream.hpp"
 #include "ledger/base/bytes.hpp"
@@ -87,7 +88,7 @@ asio::awaitable<void> JobHandlers::run(Exchange& exchange, const Caller& caller,
 
 asio::awaitable<void> JobHandlers::report(Exchange& exchange, const Caller& caller) {
     ReportOrder asked =
-        read_report_order(exchange.captures.front(), exchange.request.query, door_.now());
+        read_report_order(exchange.captures.front(), query_of_url_or_header(exchange), door_.now());
     if (!asked.faults.empty()) co_return answer_problem(exchange, asked.faults);
     // Reports of events would be empty for a misspelled workspace, and look complete.
     if (const auto& slug = asked.workspace;

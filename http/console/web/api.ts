@@ -127,6 +127,19 @@ export async function read<Body>(path: string, signal?: AbortSignal): Promise<Bo
   return (await call<Body>(path, { signal })).body;
 }
 
+// Any text that people type may be a token, and proxies log URLs. These routes have such filters,
+// and can take their query from a header.
+const searches =
+  /^(workspaces\/[^/]+\/(keys|accounts)|access|keys\/[^/]+\/explanation|reports\/.+)$/;
+const freeText = /(^|&)(q|owner|scopes?|resource|ip|origin)=/;
+
+function moveSearchToHeader(path: string, headers: Headers): string {
+  const [route, search = ''] = path.split('#')[0].split('?');
+  if (!searches.test(route) || !freeText.test(search)) return path;
+  headers.set('X-Keyledger-Query', search);
+  return `${route}?query=header`;
+}
+
 async function send<Body>(path: string, options: Call): Promise<Answer<Body>> {
   const headers = new Headers({ ...caller.headers(), Accept: 'application/json' });
   headers.set('Accept-Language', document.documentElement.lang);
@@ -135,10 +148,11 @@ async function send<Body>(path: string, options: Call): Promise<Answer<Body>> {
   if (options.idempotencyKey) headers.set('Idempotency-Key', options.idempotencyKey);
   if (options.token) headers.set('Authorization', `Bearer ${options.token}`);
   if (options.revision !== undefined) headers.set('If-Match', `"${options.revision}"`);
+  const url = caller.api + moveSearchToHeader(path, headers);
   let response: Response;
   let text: string;
   try {
-    response = await fetch(`${caller.api}${path}`, {
+    response = await fetch(url, {
       method: options.method ?? 'GET',
       headers,
       body: options.body === undefined ? undefined : JSON.stringify(options.body),

@@ -1,6 +1,8 @@
 // The address of a screen is the page's fragment: #/keys/key_01...?workspace=acme
 
+import { useEffect } from 'react';
 import { Shared, useShared } from './store';
+import { makePublic, toParameter, withTypedText } from './typed_filters';
 
 export interface Route {
   screen: string;
@@ -24,7 +26,7 @@ const moved: Record<string, string> = {
 function parse(hash: string): Route {
   const [path = '', search = ''] = hash.replace(/^#\/?/, '').split('?', 2);
   const [screen = '', ...rest] = (Object.hasOwn(moved, path) ? moved[path] : path).split('/');
-  return { screen, id: safely(rest.join('/')), query: new URLSearchParams(search) };
+  return { screen, id: safely(rest.join('/')), query: withTypedText(search) };
 }
 
 function safely(part: string): string {
@@ -70,7 +72,7 @@ export function address(
 ): string {
   const search = new URLSearchParams();
   for (const [name, value] of Object.entries({ at: pastMoment(), ...fields })) {
-    if (value) search.set(name, value);
+    if (value) search.set(...toParameter(name, value));
   }
   const text = search.toString();
   return `#/${screen}${id && `/${encodeURIComponent(id)}`}${text && `?${text}`}`;
@@ -85,6 +87,18 @@ export function replace(to: string): void {
   history.replaceState(null, '', to);
   here = to;
   route.set(parse(to));
+}
+
+// Spells out a typed filter in the address once `isKnown` says that it is part of a name, a scope or
+// other data from the server. The link can then be shared and reloaded.
+export function usePublicFilter(name: string, value: string, isKnown: boolean): void {
+  useEffect(() => {
+    // The browser may already be on its way to another screen.
+    if (!isKnown || here !== location.hash || !makePublic(name, value)) return;
+    const { screen, id, query } = route.value;
+    here = address(screen, id, Object.fromEntries(query));
+    history.replaceState(null, '', here);
+  });
 }
 
 // Keeps a screen's filters in its address, so that a link or the Back button restores them.

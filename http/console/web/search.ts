@@ -10,6 +10,7 @@ export function hasWords(search: string, fields: (string | null | undefined)[]):
 }
 
 // The same rule as on the server: such a long run is a secret, not a name, and must not be logged.
+// Imported tokens may have no such run, so a false result doesn't make a text safe for a URL.
 export function isToken(entered: string): boolean {
   return /[A-Za-z0-9_]{32}/.test(entered);
 }

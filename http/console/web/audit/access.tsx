@@ -14,11 +14,12 @@ import { Trouble } from '../parts/trouble';
 import { StatedReason, Who } from '../parts/who';
 import { Hint, When } from '../parts/words';
 import { useReading } from '../reading';
-import { address, go, pastMoment, type ScreenProperties } from '../routes';
+import { address, go, pastMoment, usePublicFilter, type ScreenProperties } from '../routes';
 import { expecting } from '../parts/fields';
 import { offeredScopes } from '../scopes';
 import { text } from '../text';
 import { clock } from '../text/formats';
+import { typed } from '../typed_filters';
 import type { AccessItem, Page, Workspace } from '../types';
 import { useWorkspace } from '../workspaces';
 import { resourcePattern } from '../screens/key_form';
@@ -43,7 +44,8 @@ function Field(of: { name: string; label: string; children: ReactNode }): ReactE
 function ask(event: FormEvent<HTMLFormElement>): void {
   event.preventDefault();
   const fields = Object.fromEntries(new FormData(event.currentTarget)) as Record<string, string>;
-  go(address('audit', '', fields));
+  const { scope, resource } = fields;
+  go(address('audit', '', { ...fields, ...typed({ scope, resource }) }));
 }
 
 // The day as a bar: when the key could, between midnight and midnight.
@@ -150,9 +152,10 @@ function WhoCould({ query }: { query: URLSearchParams }): ReactElement {
     resource: query.get('resource'),
   };
   const day = query.get('day');
+  const isListed = all.some((one) => offeredScopes(one).some(({ name }) => name === asked.scope));
+  usePublicFilter('scope', asked.scope ?? '', isListed);
 
   if (!workspace) return <Trouble problem={workspaces.problem} again={workspaces.again} />;
-  const isListed = all.some((one) => offeredScopes(one).some(({ name }) => name === asked.scope));
   return (
     <>
       <form className="question" onSubmit={ask}>

@@ -9,11 +9,11 @@ import { Trouble } from '../parts/trouble';
 import { Status } from '../parts/words';
 import { address } from '../routes';
 import { Verdict } from '../screens/explanation';
-import { findToken, type Found } from '../screens/found_token';
 import { words } from '../screens/limit_form';
 import { ended, may } from '../session';
 import { text } from '../text';
 import { fill } from '../text/formats';
+import { findToken, type Found } from '../token_search';
 
 const blank = { token: '', scopes: '', origin: '', ip: '' };
 

@@ -13,11 +13,12 @@ import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
 import { usePlans } from '../plans/known_plans';
 import { useReading } from '../reading';
-import { address, go, pastMoment, useFilter } from '../routes';
+import { address, go, pastMoment, useFilter, usePublicFilter } from '../routes';
 import type { ListCounts, Plan } from '../schema';
-import { isToken } from '../search';
+import { FoundToken } from '../screens/found_token';
 import { may } from '../session';
 import { text } from '../text';
+import { useTokenSearch } from '../token_search';
 import type { Key, Workspace } from '../types';
 import { customerColumns, exportedColumns } from './customer_table';
 import { health, withoutAccount } from './keys_of';
@@ -48,6 +49,7 @@ export function CustomerList({ workspace }: { workspace: Workspace }): ReactElem
   const keys = usePages<Key>(isNow ? `workspaces/${slug}/keys${loose}` : null, 100, 30);
   const plans = usePlans(slug).body?.items ?? [];
   const owners = ownersOf(keys.items, q);
+  usePublicFilter('q', q, [found, keys].some((one) => one.isCurrent && one.items.length > 0));
   const isEmpty = found.isWhole && found.items.length === 0;
   return (
     <main className="customers">
@@ -109,12 +111,7 @@ function Filters({ slug, filter, change, plans }: FilterProperties): ReactElemen
   const counted = query({ q: q.trim(), plan, counts: 'true', limit: 1 });
   const path = pastMoment() ? null : `workspaces/${slug}/accounts${counted}`;
   const counts = useReading<{ counts?: ListCounts }>(path).body?.counts;
-  // A pasted token must reach neither the address nor a query, which proxies log.
-  const [token, setToken] = useState('');
-  const search = (entered: string): void => {
-    setToken(isToken(entered) ? entered : '');
-    if (!isToken(entered)) change({ q: entered });
-  };
+  const { token, search } = useTokenSearch(change);
   const chips = [['all', 'total'] as const, ...views].map(([name, member]) => (
     <Chip
       key={name}
@@ -138,7 +135,7 @@ function Filters({ slug, filter, change, plans }: FilterProperties): ReactElemen
           />
         )}
       </FilterBar>
-      {token && <p className="banner warn note">{text.customersToken}</p>}
+      {token && <FoundToken token={token} />}
     </>
   );
 }

@@ -3,7 +3,6 @@
 import { useState, type ReactElement } from 'react';
 import { FilterBar, FilterSelect } from '../parts/filter_bar';
 import { SearchField } from '../parts/search';
-import { isToken } from '../search';
 import { text } from '../text';
 import type { Workspace } from '../types';
 import { Chips, type FilterProperties } from './chips';
@@ -13,7 +12,7 @@ interface Properties extends FilterProperties {
   workspace: Workspace;
   // Secrets stay out of the address, so neither a token nor a list becomes a filter.
   token: string;
-  onToken: (token: string) => void;
+  onSearch: (entered: string) => void;
   onList?: (list: string) => void;
 }
 
@@ -38,11 +37,10 @@ function OptionsToggle({ filter }: Pick<Properties, 'filter'>): ReactElement {
 }
 
 export function Filters(properties: Properties): ReactElement {
-  const { filter, counts, change, workspace, token, onToken, onList } = properties;
+  const { filter, counts, change, workspace, token, onSearch, onList } = properties;
   const search = (entered: string): void => {
     if (onList && isList(entered)) onList(entered);
-    else if (isToken(entered)) onToken(entered);
-    else change({ q: entered });
+    else onSearch(entered);
   };
   const setDays = (days: number): void =>
     change(

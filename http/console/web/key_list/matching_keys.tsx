@@ -1,16 +1,18 @@
 // The keys that match the address. The server searches, filters, sorts and counts them.
 
-import { useState, type ReactElement } from 'react';
+import type { ReactElement } from 'react';
 import { health } from '../customers/keys_of';
 import { CustomerMatches } from '../customers/matches';
 import { usePages, type Pages } from '../pages';
 import { More } from '../parts/more';
 import { Trouble } from '../parts/trouble';
 import { useReturn } from '../reading';
-import { address, pastMoment, replace } from '../routes';
+import { address, pastMoment, replace, usePublicFilter } from '../routes';
 import { FoundToken } from '../screens/found_token';
 import { useSelection } from '../selection';
 import { text } from '../text';
+import { useTokenSearch } from '../token_search';
+import { typed } from '../typed_filters';
 import type { Key, Workspace } from '../types';
 import { Actions } from './actions';
 import { useCounts } from './counts';
@@ -45,7 +47,9 @@ export function MatchingKeys({ workspace, query, onList }: Properties): ReactEle
   useReturn(found.again);
   const counts = useCounts(slug, filter);
   const counted = counts.busy ? undefined : counts.matching;
-  const [token, setToken] = useState('');
+  const { token, search, clear } = useTokenSearch((part) => change(part));
+  usePublicFilter('q', filter.q, found.isCurrent && items.length > 0);
+  usePublicFilter('owner', filter.owner, found.isCurrent && items.length > 0);
 
   const isFiltered = Object.values(filter).some(Boolean);
   const isEmpty = found.isCurrent && items.length === 0;
@@ -53,7 +57,7 @@ export function MatchingKeys({ workspace, query, onList }: Properties): ReactEle
   const hasRows = !token && !isEmpty && (found.isCurrent || !problem);
   const selection = useSelection<Key>((key) => key.id, hasRows ? items : null);
   const change = (part: Partial<Filter & { order: string }>): void => {
-    setToken('');
+    clear();
     replace(address('keys', '', { workspace: slug, ...filter, order, ...part }));
   };
   const sort = (by: string): void => change({ order: by });
@@ -64,11 +68,11 @@ export function MatchingKeys({ workspace, query, onList }: Properties): ReactEle
   return (
     <>
       {(isFiltered || !isEmpty || token) && (
-        <Filters {...{ workspace, filter, counts, change, token, onList }} onToken={setToken} />
+        <Filters {...{ workspace, filter, counts, change, token, onList }} onSearch={search} />
       )}
       {!token && <CustomerMatches workspace={slug} q={filter.q} keys={items} />}
       <Trouble problem={problem} again={again} />
-      {token && <FoundToken token={token} asOwner={(owner) => change({ q: '', owner })} />}
+      {token && <FoundToken token={token} asOwner={(owner) => change(typed({ q: '', owner }))} />}
       {!token && isEmpty && <NoKeys workspace={workspace} isFiltered={isFiltered} />}
       {hasRows && (
         <>

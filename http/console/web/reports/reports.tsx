@@ -9,12 +9,13 @@ import { Icon } from '../parts/icons';
 import { More } from '../parts/more';
 import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
-import { address, pastMoment, useFilter, type ScreenProperties } from '../routes';
+import { address, pastMoment, useFilter, usePublicFilter, type ScreenProperties } from '../routes';
 import { offeredScopes } from '../scopes';
 import { may, session } from '../session';
 import { useShared } from '../store';
 import { text } from '../text';
 import { date } from '../text/formats';
+import { typed } from '../typed_filters';
 import type { Review } from '../types';
 import { systemWorkspace, useWorkspace, useWorkspaceOptions, workspaces } from '../workspaces';
 import { DownloadAll, Downloads } from './downloads';
@@ -68,7 +69,9 @@ function ScopeChoice({ only }: { only: string }): ReactElement {
   const [{ scope }, change] = useFilter(noFilter);
   const covered = (useShared(workspaces) ?? []).filter(({ slug }) => !only || slug === only);
   const names = new Set(covered.flatMap((one) => offeredScopes(one).map(({ name }) => name)));
-  const take = ({ value }: HTMLInputElement): void => change({ scope: value.replace(/\s/g, '') });
+  usePublicFilter('scope', scope, names.has(scope));
+  const take = ({ value }: HTMLInputElement): void =>
+    change(typed({ scope: value.replace(/\s/g, '') }));
   return (
     <>
       <input
@@ -169,8 +172,8 @@ function OfKey({ kind }: Properties): ReactElement {
   const [{ id }, change] = useFilter(noFilter);
   const asked = { id, asOf: pastMoment() };
   // Anything else may be a token, which must stay out of the address.
-  const take = (typed: string): void =>
-    change({ id: /key_[0-9A-Z]{26}\b/i.exec(typed)?.[0] ?? '' });
+  const take = (entered: string): void =>
+    change({ id: /key_[0-9A-Z]{26}\b/i.exec(entered)?.[0] ?? '' });
   return (
     <>
       <FilterBar>

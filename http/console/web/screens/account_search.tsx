@@ -6,7 +6,7 @@ import { TextField } from '../parts/fields';
 import { isToken } from '../search';
 import { text } from '../text';
 
-// A pasted token is not sent: proxies log queries.
+// An obvious token need not leave the browser.
 export function accountsPath(workspace: string, entered: string): string {
   const q = isToken(entered) ? '' : entered.trim();
   return `workspaces/${workspace}/accounts${query({ order: 'newest', q })}`;

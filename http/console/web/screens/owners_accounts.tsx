@@ -25,7 +25,7 @@ export function OwnersAccounts({ workspace, form, change }: Properties): ReactEl
     return () => clearTimeout(timer);
   }, [typed]);
   const filter = query({ owner, status: 'active,suspended', limit: 5 });
-  // A pasted token is not sent: proxies log queries.
+  // An obvious token need not leave the browser.
   const asks = owner && !isToken(owner) && may('keys:read');
   const { body } = useReading<Page<Key>>(asks ? `workspaces/${workspace}/accounts${filter}` : null);
   const accounts = body?.items.filter((one) => one.owner === typed) ?? [];

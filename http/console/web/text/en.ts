@@ -181,6 +181,8 @@ export const en = {
   keysTokenReplaced: 'This is a replaced secret of {key}. It is no longer accepted.',
   keysTokenUnknown: 'No key that you may see has this secret.',
   keysTokenPrivate: 'The secret was not sent: the browser looked up its digest.',
+  keysTokenSent:
+    'Some imported keys have no digest yet, so the server got the secret. It keeps no copy.',
   keysAsOwner: 'Search for an owner of this name',
   newKeyOwnerHelp: 'Your own ID of the customer or team',
   newKeyAccess: 'Access',
@@ -1277,7 +1279,6 @@ export const en = {
   customerOne: 'Customer',
   countCustomers: (n: number) => count(n, 'customer', 'customers'),
   customersFind: 'Search by name, owner or ID',
-  customersToken: 'This looks like a token, so it wasn’t sent. Search for tokens under Keys.',
   customersEmpty: 'No customers yet',
   customersNoMatch: 'No customer matches',
   customersHelp: 'A customer’s keys share one plan and quota, and can be suspended together.',

@@ -183,6 +183,8 @@ export const es: typeof en = {
   keysTokenReplaced: 'Es un secreto ya sustituido de {key}. Ya no se acepta.',
   keysTokenUnknown: 'Ninguna clave visible tiene este secreto.',
   keysTokenPrivate: 'El secreto no se envió: el navegador buscó solo su huella.',
+  keysTokenSent:
+    'Hay claves importadas sin huella: el servidor recibió el secreto, y no lo guarda.',
   keysAsOwner: 'Buscar un propietario con este nombre',
   newKeyOwnerHelp: 'El ID propio del cliente o del equipo',
   newKeyAccess: 'Acceso',
@@ -1319,7 +1321,6 @@ export const es: typeof en = {
   customerOne: 'Cliente',
   countCustomers: (n: number) => count(n, 'cliente', 'clientes'),
   customersFind: 'Nombre, propietario o ID',
-  customersToken: 'Parece un token y no se ha enviado. Los tokens se buscan en Claves.',
   customersEmpty: 'Aún no hay clientes',
   customersNoMatch: 'Ningún cliente coincide',
   customersHelp: 'Las claves de un cliente comparten plan y cuota, y se suspenden juntas.',
