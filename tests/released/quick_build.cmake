@@ -3,7 +3,7 @@
 #
 # A compiler spends about ten seconds on the headers and templates of almost any file. So the files of all
 # targets are included into three, `core`, `server` and `tools`. COMMIT.cmake settles the clashes among them.
-# A commit with a unity build of its own has no clashes within a target, and compiles each target in one piece.
+# A commit with a unity build of its own keeps it, and its COMMIT.cmake may enlarge the batches.
 
 set(released_folder ${CMAKE_CURRENT_LIST_DIR})
 
@@ -81,21 +81,11 @@ function(take_files_of target)
     endif()
 endfunction()
 
-function(compile_whole_targets folder)
-    get_directory_property(targets DIRECTORY ${folder} BUILDSYSTEM_TARGETS)
-    set_property(TARGET ${targets} PROPERTY UNITY_BUILD_BATCH_SIZE 0)
-    get_directory_property(children DIRECTORY ${folder} SUBDIRECTORIES)
-    foreach(child IN LISTS children)
-        compile_whole_targets(${child})
-    endforeach()
-endfunction()
-
 function(compile_in_batches)
+    include(${released_folder}/${RELEASED_COMMIT}.cmake)
     if(CMAKE_UNITY_BUILD)
-        compile_whole_targets(${PROJECT_SOURCE_DIR})
         return()
     endif()
-    include(${released_folder}/${RELEASED_COMMIT}.cmake)
     file(CONFIGURE OUTPUT empty.cpp CONTENT "")
     foreach(layer ledger projections replication http tools)
         get_directory_property(targets DIRECTORY ${layer} BUILDSYSTEM_TARGETS)
