@@ -3,61 +3,72 @@
 #include "replication/cluster/passed_command.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 namespace keyledger { inline namespace replication {
-namespace {
 
-struct TimedRow {
-    Timestamp first;
-    std::size_t index;
-    std::size_t bytes;
-};
-
-std::vector<TimedRow> oldest_first(const std::vector<UseRow>& rows) {
-    std::vector<TimedRow> timed;
-    timed.reserve(rows.size());
-    for (const UseRow& row : rows)
-        timed.push_back({row.first, timed.size(), encoded_bytes_max(row)});
-    std::ranges::stable_sort(timed, {}, &TimedRow::first);
-    return timed;
+void FlushParts::add(std::vector<UseRow> rows) {
+    if (!rows.empty()) sources_.push_back({.rows = std::move(rows), .needs_sorting = true});
 }
 
-bool is_one_flush(const std::vector<UseRow>& rows, const FlushLimits& limits) {
-    if (rows.size() > limits.rows_wanted) return false;
-    std::size_t bytes = 0;
-    for (const UseRow& row : rows) bytes += encoded_bytes_max(row);
-    return bytes <= limits.bytes_max;
+void FlushParts::add_in_order(std::vector<UseRow> rows) {
+    if (!rows.empty()) sources_.push_back({.rows = std::move(rows)});
 }
 
-}  // namespace
+FlushPart FlushParts::take(const FlushLimits& limits) {
+    if (auto whole = take_whole(limits)) return std::move(*whole);
+    for (Source& source : sources_)
+        if (std::exchange(source.needs_sorting, false)) source.sort();
 
-std::vector<std::vector<UseRow>> flush_parts(std::vector<UseRow> rows, const FlushLimits& limits) {
-    std::vector<std::vector<UseRow>> parts;
-    if (rows.empty()) return parts;
-    if (is_one_flush(rows, limits)) {
-        parts.push_back(std::move(rows));
-        return parts;
+    FlushPart part;
+    std::vector<std::pair<Source*, std::size_t>> chosen;
+    while (Source* const source = oldest()) {
+        const std::size_t bytes = part.bytes + encoded_bytes_max(source->rows[source->next()]);
+        const bool is_full = chosen.size() >= limits.rows_wanted || bytes > limits.bytes_max;
+        if (is_full && !chosen.empty()) break;
+        chosen.emplace_back(source, source->next());
+        source->taken += 1;
+        part.bytes = bytes;
     }
+    std::ranges::sort(chosen);
+    part.rows.reserve(chosen.size());
+    for (const auto& [source, index] : chosen) part.rows.push_back(std::move(source->rows[index]));
+    std::erase_if(sources_, [](const Source& source) { return source.is_done(); });
+    return part;
+}
 
-    std::vector<std::size_t> part_of(rows.size());
-    std::vector<std::size_t> sizes{0};
-    std::size_t bytes = 0;
-    for (const TimedRow& row : oldest_first(rows)) {
-        const bool is_full =
-            sizes.back() >= limits.rows_wanted || bytes + row.bytes > limits.bytes_max;
-        if (is_full && sizes.back() > 0) {
-            sizes.push_back(0);
-            bytes = 0;
-        }
-        part_of[row.index] = sizes.size() - 1;
-        sizes.back() += 1;
-        bytes += row.bytes;
+// The usual case, in which no row is sorted or moved.
+std::optional<FlushPart> FlushParts::take_whole(const FlushLimits& limits) {
+    Source& source = sources_.front();
+    if (sources_.size() > 1 || source.taken > 0 || source.rows.size() > limits.rows_wanted)
+        return {};
+    FlushPart part;
+    for (const UseRow& row : source.rows) part.bytes += encoded_bytes_max(row);
+    if (part.bytes > limits.bytes_max) return {};
+    part.rows = std::move(source.rows);
+    sources_.clear();
+    return part;
+}
+
+// Null if all rows are taken.
+FlushParts::Source* FlushParts::oldest() {
+    Source* found = nullptr;
+    for (Source& source : sources_) {
+        if (source.is_done()) continue;
+        if (found == nullptr || source.rows[source.next()].first < found->rows[found->next()].first)
+            found = &source;
     }
+    return found;
+}
 
-    for (const std::size_t size : sizes) parts.emplace_back().reserve(size);
-    for (std::size_t i = 0; i < rows.size(); ++i) parts[part_of[i]].push_back(std::move(rows[i]));
-    return parts;
+// Rows are large, so it compares copies of their times.
+void FlushParts::Source::sort() {
+    std::vector<Timestamp> times(rows.size());
+    std::ranges::transform(rows, times.begin(), &UseRow::first);
+    order.resize(rows.size());
+    std::iota(order.begin(), order.end(), std::size_t{0});
+    std::ranges::stable_sort(order, {}, [&times](std::size_t index) { return times[index]; });
 }
 
 }}  // namespace keyledger::replication

@@ -5,6 +5,7 @@
 #include "ledger/rules/event.hpp"
 
 #include <cstddef>
+#include <optional>
 #include <vector>
 
 namespace keyledger { inline namespace replication {
@@ -15,9 +16,41 @@ struct FlushLimits {
     std::size_t bytes_max = std::size_t{32} * 1024 * 1024;
 };
 
-// Rows that begin earlier come in earlier parts; within a part, rows keep their order. No part is
-// empty. After a crash, `UsageGap` begins before the latest `first` of the recorded rows, so it
-// covers all parts that are missing.
-std::vector<std::vector<UseRow>> flush_parts(std::vector<UseRow> rows, const FlushLimits& limits);
+struct FlushPart {
+    std::vector<UseRow> rows;
+    std::size_t bytes = 0;
+};
+
+// Rows that begin earlier come in earlier parts; within a part, rows keep their order. After a
+// crash, `UsageGap` begins before the latest `first` of the recorded rows, so it covers all parts
+// that are missing.
+class FlushParts {
+public:
+    // The rows may be in any order.
+    void add(std::vector<UseRow> rows);
+    // For rows in the order of their checks. It doesn't read them, so their number costs nothing.
+    void add_in_order(std::vector<UseRow> rows);
+
+    bool empty() const { return sources_.empty(); }
+    // Returns at least one row. There must be one.
+    FlushPart take(const FlushLimits& limits);
+
+private:
+    struct Source {
+        std::vector<UseRow> rows;
+        bool needs_sorting = false;
+        std::vector<std::size_t> order{};  // oldest first; empty if that is the order of `rows`
+        std::size_t taken = 0;
+
+        std::size_t next() const { return order.empty() ? taken : order[taken]; }
+        bool is_done() const { return taken == rows.size(); }
+        void sort();
+    };
+
+    std::optional<FlushPart> take_whole(const FlushLimits& limits);
+    Source* oldest();
+
+    std::vector<Source> sources_;
+};
 
 }}  // namespace keyledger::replication

@@ -426,15 +426,19 @@ void Sequencer::flush_uses() {
         // The start declares the gap of a previous run that crashed.
         if (is_start_recorded_) recorded_until_ = uses_taken_at_;
         uses_taken_at_ = std::max(clock_.now(), tables_.ledger_time());
-        for (std::vector<UseRow>& part : flush_parts(uses_.take(), settings_.flush_limits))
-            backlog_.push_back(std::move(part));
+        uses_.take_into(backlog_);
     }
     if (backlog_.empty()) return;
     flush_in_flight_ = true;
     const FlushTag tag{.node = settings_.node, .boot = boot_, .number = ++flushes_};
-    RecordUses flush{tag, std::move(backlog_.front())};
-    backlog_.pop_front();
-    submit_own(std::move(flush), [this](const Submitted&) {
+    FlushLimits limits = settings_.flush_limits;
+    if (flush_pace_) limits.bytes_max = std::min(limits.bytes_max, flush_pace_->bytes());
+    const auto began = std::chrono::steady_clock::now();
+    FlushPart part = backlog_.take(limits);
+    RecordUses flush{tag, std::move(part.rows)};
+    submit_own(std::move(flush), [this, began, bytes = part.bytes](const Submitted&) {
+        const auto took = std::chrono::floor<Duration>(std::chrono::steady_clock::now() - began);
+        if (flush_pace_) flush_pace_->committed(bytes, took);
         flush_in_flight_ = false;
         if (stopping_) {
             finish();

@@ -12,6 +12,7 @@
 #include "replication/commit/unavailable.hpp"
 #include "replication/disk/disk_level.hpp"
 #include "replication/leases/quota_purses.hpp"
+#include "replication/sequencer/flush_pace.hpp"
 #include "replication/sequencer/flush_parts.hpp"
 #include "replication/sequencer/read_batcher.hpp"
 #include "replication/sequencer/use_batcher.hpp"
@@ -25,7 +26,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -43,6 +43,7 @@ struct SequencerSettings {
     std::size_t batch_bytes_max = 4 * 1024 * 1024;
     Duration flush_interval = std::chrono::milliseconds(100);  // a use is committed within it
     FlushLimits flush_limits{};
+    std::optional<FlushPace> flush_pace{};  // a server without peers needs none
     std::uint64_t snapshot_every_events = 1'000'000;
     std::size_t snapshots_kept = 2;
     std::uint64_t node = 0;
@@ -203,7 +204,8 @@ private:
     bool is_start_recorded_ = false;
     Timestamp uses_taken_at_{};
     std::atomic<Timestamp> recorded_until_{Timestamp{}};
-    std::deque<std::vector<UseRow>> backlog_;  // the flushes that follow the one in flight
+    FlushParts backlog_;  // the flushes that follow the one in flight
+    std::optional<FlushPace> flush_pace_ = settings_.flush_pace;
     std::uint64_t boot_ = 0;
     std::uint64_t flushes_ = 0;
     std::uint64_t reads_said_ = 0;

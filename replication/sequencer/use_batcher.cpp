@@ -203,17 +203,33 @@ std::uint64_t UseBatcher::checks_counted() const {
     return checks;
 }
 
-std::vector<UseRow> UseBatcher::take(const RowSink& early) {
+// Leaves the unfolded rows in each shard's `taken`.
+std::vector<UseRow> UseBatcher::take_folded(const RowSink& early) {
     std::vector<const Tallies*> taken;
-    std::size_t single = 0;
     for (const auto& shard : shards_) {
         shard->lock();
         std::swap(shard->now, shard->taken);
         shard->unlock();
         taken.push_back(&shard->taken);
-        single += shard->taken.each.size();
     }
-    std::vector<UseRow> folded = rows_of(taken, early);
+    return rows_of(taken, early);
+}
+
+void UseBatcher::take_into(FlushParts& parts) {
+    parts.add(take_folded({}));
+    for (const auto& shard : shards_) {
+        const std::size_t single = shard->taken.each.size();
+        parts.add_in_order(std::exchange(shard->taken.each, {}));
+        shard->taken.clear();
+        // Growing it row by row would hold up checks.
+        shard->taken.each.reserve(std::min(2 * single, use_rows_per_thread_max));
+    }
+}
+
+std::vector<UseRow> UseBatcher::take(const RowSink& early) {
+    std::vector<UseRow> folded = take_folded(early);
+    std::size_t single = 0;
+    for (const auto& shard : shards_) single += shard->taken.each.size();
     folded.reserve(folded.size() + single);
     for (const auto& shard : shards_) {
         std::ranges::move(shard->taken.each, std::back_inserter(folded));

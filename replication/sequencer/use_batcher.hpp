@@ -4,6 +4,7 @@
 #include "ledger/rules/event.hpp"
 #include "ledger/values/usage_detail.hpp"
 #include "projections/tables/tables.hpp"
+#include "replication/sequencer/flush_parts.hpp"
 #include "replication/sequencer/use_tallies.hpp"
 
 #include <cstddef>
@@ -45,6 +46,8 @@ public:
     // use_rows_per_key_max a key (the rest as scope "other"), without totals. See rows_of() for
     // `early`.
     std::vector<UseRow> take(const RowSink& early = {});
+    // The same, but the time that it takes doesn't depend on the number of unfolded rows.
+    void take_into(FlushParts& parts);
 
     // How many rows the threads hold, before `take` folds them. Any thread.
     std::size_t rows_waiting() const;
@@ -55,6 +58,8 @@ public:
 
 private:
     struct Shard;
+    std::vector<UseRow> take_folded(const RowSink& early);
+
     std::vector<std::unique_ptr<Shard>> shards_;
     UsageDetail detail_;
 };

@@ -29,6 +29,22 @@ UseRow backlog_row(std::uint32_t count, int first_second, int last_second) {
     return row;
 }
 
+std::vector<std::vector<UseRow>> flush_parts(const std::vector<UseRow>& rows,
+                                             const FlushLimits& limits) {
+    FlushParts backlog;
+    backlog.add(rows);
+    std::vector<std::vector<UseRow>> parts;
+    while (!backlog.empty()) parts.push_back(backlog.take(limits).rows);
+    return parts;
+}
+
+// Commits 30 full flushes, and returns the CPU time that the next one would take.
+Duration paced_work(FlushPace& pace, std::size_t bytes_per_millisecond, Duration latency) {
+    const auto work = [&] { return Duration(pace.bytes() / bytes_per_millisecond); };
+    for (int i = 0; i < 30; ++i) pace.committed(pace.bytes(), latency + work());
+    return work();
+}
+
 FlushedCounts counts_by_part(const std::vector<UseRow>& rows, const FlushLimits& limits) {
     FlushedCounts counts;
     for (const auto& part : flush_parts(rows, limits)) {
@@ -39,6 +55,28 @@ FlushedCounts counts_by_part(const std::vector<UseRow>& rows, const FlushLimits&
 }
 
 }  // namespace
+
+TEST_CASE("flushes grow and shrink with the free CPU time, however slow the link is") {
+    const Duration latency(GENERATE(0, 300));
+    FlushPace pace(Duration(50));
+    for (const std::size_t speed : {300'000U, 10'000U, 300'000U}) {
+        const Duration work = paced_work(pace, speed, latency);
+        CHECK(work >= Duration(40));
+        CHECK(work <= Duration(70));
+    }
+    for (int i = 0; i < 30; ++i) pace.committed(1000, latency);
+    CHECK(pace.bytes() == FlushPace::bytes_min);
+}
+
+TEST_CASE("the rows of several threads are flushed oldest first") {
+    FlushParts backlog;
+    backlog.add({backlog_row(6, 6, 7), backlog_row(3, 3, 9)});
+    backlog.add_in_order({backlog_row(1, 1, 1), backlog_row(5, 5, 5)});
+    backlog.add_in_order({backlog_row(2, 2, 2), backlog_row(4, 4, 4)});
+    std::vector<std::uint32_t> counts;
+    while (!backlog.empty()) counts.push_back(backlog.take({.bytes_max = 1}).rows.at(0).count);
+    CHECK(counts == std::vector<std::uint32_t>{1, 2, 3, 4, 5, 6});
+}
 
 TEST_CASE("few uses are one flush, and none are no flush") {
     CHECK(counts_by_part({}, {}).empty());

@@ -48,6 +48,10 @@ SequencerSettings sequencer_settings(const Settings& settings, std::uint64_t nod
     sequencer.snapshot_every_events = settings.snapshot.every_events;
     sequencer.snapshots_kept = settings.snapshot.keep;
     sequencer.node = node;
+    constexpr int flushes_per_election_timeout = 10;
+    if (!settings.cluster.peer_listen.empty())
+        sequencer.flush_pace.emplace(settings.cluster.election_timeout /
+                                     flushes_per_election_timeout);
     sequencer.format = static_cast<std::uint32_t>(settings.format_max);
     return sequencer;
 }
