@@ -3290,6 +3290,9 @@ paths:
         16 KiB per second or loses its permission. `keyledger backup` checks all this, and `keyledger restore`
         creates a ledger from the archive.
 
+        The server verifies the events while it sends them. If they can't be restored, the manifest has a line
+        `# unrestorable` with the reason, and the connection is closed after the archive without the last chunk.
+
         With `have`, the backup is incremental: tables whose name, size and CRC-32C match are in the manifest, but
         are neither read nor sent. Such a backup counts as made only after `POST /v1/backups:confirm`.
       requestBody:
@@ -9715,6 +9718,11 @@ components:
         - type: object
           required: [atSeq, keys, heads]
           properties:
+            datedBy:
+              description: |
+                An event with a `seq` of at most `atSeq` + 1, which proves that the seal covers everything before
+                its time. The seal's own time proves that only if it directly follows `atSeq`.
+              $ref: '#/components/schemas/ProvedEntry'
             atSeq:
               $ref: '#/components/schemas/Seq'
             keys:

@@ -92,5 +92,7 @@ add_library(projections STATIC
     lists/sorted_page.cpp
     integrity/verify.cpp
     integrity/verify_export.cpp
+    integrity/outdated_seals.cpp
+    integrity/backup_check.cpp
     history/edge_holdings.cpp)
 target_link_libraries(projections PUBLIC ledger)

@@ -43,6 +43,7 @@ import struct
 import sys
 import time
 import urllib.parse
+from collections.abc import Iterator
 
 # More than a server writes, and than is read.
 NOTE_BYTES, TILE_BYTES, BUNDLE_BYTES = 256 * 1024, 256 * 32, 256 * (2 + 65_535)
@@ -889,6 +890,9 @@ def check_reviews(reviews, entries):
                 require(is_settled, f"{name} was signed with a key that was neither kept nor revoked")
 
 
+FALSE_SEAL = "seals key histories that do not match the events before it"
+
+
 class Chains:
     """Holds each event to those before it: time, its stream, keys' uses, and seals of all heads."""
 
@@ -899,6 +903,7 @@ class Chains:
         self.heads, self.feeds, self.reports = Heads(), Feeds(), Reports()
         self.reviews = {}
         self.plans = {}  # the revision of each
+        self.outdated = []  # seals of an older state than an earlier seal, for check_outdated_seals
 
     def add(self, entry, leaf):
         event, seq = Event(entry), self.size
@@ -942,10 +947,25 @@ class Chains:
         self.heads.later += tip_of(key, self.streams[key][0], seq, total)
 
     def check_seal(self, seq, event):
-        require(self.sealed <= event.until < seq, "seals events that come after it")
-        root, self.sealed = self.heads.root_at(event.until), event.until
-        good = event.keys == len(self.heads.keys) and event.root == root
-        require(good, "seals key histories that do not match the events before it")
+        require(event.until < seq, "seals events that come after it")
+        if event.until < self.sealed:
+            self.outdated.append(event)
+        else:
+            require(self.matches(event), FALSE_SEAL)
+
+    def matches(self, seal: Event) -> bool:
+        root, self.sealed = self.heads.root_at(seal.until), seal.until
+        return seal.keys == len(self.heads.keys) and seal.root == root
+
+
+def check_outdated_seals(seals: list, entries: Iterator) -> None:
+    """Reads the events again, to compare each seal with the earlier state that it describes."""
+    chains = Chains()
+    for seal in sorted(seals, key=lambda seal: seal.until):
+        while chains.size <= seal.until:
+            entry = next(entries)
+            chains.add(entry, leaf_hash(entry))
+        require(chains.matches(seal), f"event {seal.seq} {FALSE_SEAL}")
 
 
 # An export.
@@ -1022,9 +1042,12 @@ def verify_export(directory, vkeys=(), kept=()):
         compare(*tile)
     if newer:
         raise newer
+    check_outdated_seals(chains.outdated, entries_of(directory, tree.size))
     check_reviews(chains.reviews.values(), entries_of(directory, tree.size))
     lacks = f"; {len(missing)} tiles of hashes are missing, {missing[0]} first" if missing else ""
     held = f", {len(kept)} earlier checkpoints match" if kept else ""
+    for seal in chains.outdated:
+        held += f"; event {seal.seq} is an outdated seal, and matches the key histories at event {seal.until}"
     if chains.reviews:
         held += f"; access reviews that left out no key: {len(chains.reviews)}"
     return (
@@ -1428,12 +1451,24 @@ class KeyProof(Proof):
         self.removal = self.check_removal(member(anchor, "removal", dict)) if "removal" in anchor else None
         # The seal is known to cover all events before this time.
         self.horizon = seal.time if seal.seq == seal.until + 1 else 0
+        if "datedBy" in anchor["seal"]:
+            self.open_date(member(anchor["seal"], "datedBy", dict))
         self.period, self.is_range = Period(), is_paged and "range" in anchor
         if self.is_range:
             self.open_range(member(anchor, "range", dict))
         self.history = KeyHistory(self.key, self.removal, self.period)
         for plan in member(anchor, "plans", list) if "plans" in anchor else []:
             self.add_plan(plan)
+
+    def open_date(self, item: dict) -> None:
+        """A seal may have been written long after the state that it describes."""
+        entry, seq, _ = self.in_tree(item)
+        numbers, _ = Message(entry).struct((1,), 0)  # it may be of any type
+        require(numbers[0] == seq <= self.seal.until + 1, f"event {seq} is too late to date the seal")
+        self.horizon = max(self.horizon, numbers[3])
+
+    def seal_coverage(self) -> str:
+        return f"its seal is only proved to cover the time before {time_of(self.horizon)}"
 
     def add_plan(self, document):
         plan, _, tip = self.head(member(document, "head", dict), self.seal.keys, self.seal.root)
@@ -1540,6 +1575,9 @@ class KeyProof(Proof):
         else:
             require(self.is_gap(heads, self.seal.keys), "the seal does not prove that the key did not exist")
         require(self.plans.keys() == self.named_plans, "the proof does not have exactly the key's plans")
+        if self.demands.max_age is not None:
+            is_recent = time.time() - self.horizon / 1000 <= self.demands.max_age
+            require(is_recent, f"the proof is older than --max-age: {self.seal_coverage()}")
         if self.demands.period:
             self.check_period(self.demands.period)
         return f"{self.name}: {self.contents(shown[0])} up to event {self.extent()}"
@@ -1560,6 +1598,8 @@ class KeyProof(Proof):
     def extent(self):
         history, removal = self.history, self.removal
         until = f"{self.seal.until}, sealed at {time_of(self.seal.time)}, in a ledger of {self.size} events"
+        if self.seal.time - self.horizon > 1000:  # a seal is usually written within a second
+            until += f"; {self.seal_coverage()}"
         if self.pages > 1:
             until += f"; {self.pages} pages"
         if self.later:

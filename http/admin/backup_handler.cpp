@@ -36,7 +36,7 @@ RunningBackup::~RunningBackup() {
     if (held_) sources_.thread.destroy_there(std::move(held_));
 }
 
-bool RunningBackup::make_copy(BackupBody asked, Timestamp now) {
+bool RunningBackup::make_copy(BackupBody asked, Timestamp now, BackupCheckSchedule& checks) {
     awaits_confirmation_ = asked.is_incremental;
     auto made =
         BackupCopy::make({.log = sources_.log,
@@ -49,21 +49,27 @@ bool RunningBackup::make_copy(BackupBody asked, Timestamp now) {
         sources_.on_fault(*fault);
         return false;
     }
-    held_->writer = std::make_unique<BackupWriter>(
-        std::move(std::get<std::unique_ptr<BackupCopy>>(made)), now);
+    auto& copy = std::get<std::unique_ptr<BackupCopy>>(made);
+    BackupCheck check;
+    if (!asked.is_incremental || checks.is_due(std::chrono::steady_clock::now()))
+        check = checks.begin(*copy);
+    held_->writer = std::make_unique<BackupWriter>(std::move(copy), now, std::move(check));
     return true;
 }
 
 bool RunningBackup::read_on(std::string& piece) {
     piece = held_->writer->next();
     const std::optional<LogFault> fault = held_->writer->fault();
+    const std::string flaw = held_->writer->flaw();
+    if (!flaw.empty() && !std::exchange(has_flaw_, true))
+        sources_.on_fault({"the backup can't be restored: " + flaw});
     if (fault)
         sources_.on_fault(*fault);
-    else if (piece.empty() && !awaits_confirmation_)
+    else if (piece.empty() && !awaits_confirmation_ && !has_flaw_)
         sources_.on_done(std::nullopt);
     // Before the response ends, so that a client's next backup doesn't find this one running.
     if (piece.empty()) held_.reset();
-    return !fault;
+    return !fault && !(piece.empty() && has_flaw_);
 }
 
 bool BackupStream::is_too_slow() const {
@@ -76,7 +82,9 @@ asio::awaitable<std::string> BackupStream::next() {
     is_cut_ = is_too_slow() || !door_.authenticator().still_holds(reader_, backup_scope);
     if (is_cut_) co_return piece;
     const auto read = [&] { is_cut_ = !backup_->read_on(piece); };
+    const auto asked = std::chrono::steady_clock::now();
     co_await thread_.once(read);
+    began_ += std::chrono::steady_clock::now() - asked;  // verification isn't the reader's delay
     sent_ += piece.size();
     co_return piece;
 }
@@ -101,7 +109,7 @@ asio::awaitable<void> BackupHandler::make(Exchange& exchange, const Caller& call
         co_return;
     }
     bool is_made = false;
-    const auto copy = [&] { is_made = backup->make_copy(std::move(*body), door_.now()); };
+    const auto copy = [&] { is_made = backup->make_copy(std::move(*body), door_.now(), checks_); };
     co_await sources_.thread.once(copy);
     if (!is_made) {
         answer_problem(exchange, ApiError::internal);

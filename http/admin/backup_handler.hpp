@@ -6,6 +6,7 @@
 #include "http/requests/backup_bodies.hpp"
 #include "http/wire/body_stream.hpp"
 #include "ledger/backup/backup_writer.hpp"
+#include "projections/integrity/backup_check.hpp"
 #include "replication/commit/checkpoint_signer.hpp"
 #include "replication/disk/disk_level.hpp"
 
@@ -54,9 +55,9 @@ public:
     RunningBackup& operator=(const RunningBackup&) = delete;
 
     // On the backup thread, once. False, and on_fault has it, where no copy could be made.
-    bool make_copy(BackupBody asked, Timestamp now);
+    bool make_copy(BackupBody asked, Timestamp now, BackupCheckSchedule& checks);
     // On the backup thread, where there is a copy: BackupWriter::next. False at a fault. An empty
-    // piece is the last, and deletes the copy.
+    // piece is the last, and deletes the copy. It is false too if the backup has a flaw.
     bool read_on(std::string& piece);
 
     std::uint64_t events() const { return held_->writer->events(); }
@@ -75,6 +76,7 @@ private:
     const BackupSources& sources_;
     std::shared_ptr<Held> held_;
     bool awaits_confirmation_ = false;
+    bool has_flaw_ = false;
 };
 
 // Lives on the session's thread; what it was made of outlives it.
@@ -113,6 +115,7 @@ public:
 private:
     AdminDoor& door_;
     const BackupSources sources_;
+    BackupCheckSchedule checks_;  // used on the backup thread
     const std::shared_ptr<std::atomic<bool>> busy_ = std::make_shared<std::atomic<bool>>(false);
 };
 

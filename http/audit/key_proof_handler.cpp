@@ -234,6 +234,7 @@ asio::awaitable<void> prove_key(const AdminDoor& door, const ProofSources& sourc
         answer_not_covered_yet(exchange);
         co_return;
     }
+    if (start->anchor) start->anchor->may_show_any_event = !caller.authority.bound_workspace;
     const auto shown = co_await answer_proof_page(door, exchange, *under, asked, *start);
     if (!shown) co_return;
     door.note_read(caller, query,

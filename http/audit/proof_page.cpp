@@ -2,6 +2,7 @@
 
 #include "http/responses/documents.hpp"
 #include "ledger/base/sha256.hpp"
+#include "ledger/stored/removed_event.hpp"
 #include "projections/indexes/index_rows.hpp"
 
 #include <algorithm>
@@ -140,6 +141,22 @@ void ProofPage::write_plans(const SealedHeads& sealed) {
     writer_.end_array();
 }
 
+// The first event that the seal doesn't cover dates it best. If that can't be shown, an earlier
+// seal takes its place, which discloses nothing about other workspaces.
+void ProofPage::write_seal_date(const ProofAnchor& anchor) {
+    const SealedHeads& sealed = *anchor.sealed;
+    const std::uint64_t next = sealed.at_seq + 1;
+    if (next == sealed.seq || anchor.times.is_limited()) return;  // the proof has that event
+    const std::optional<StoredEvent> stored = history_.log().read(next);
+    if (anchor.may_show_any_event && stored && !is_removed(stored->leaf)) {
+        begin_entry(writer_.key("datedBy"), body_, next, stored->leaf);
+        writer_.end_object();
+    } else if (sealed.earlier_seal) {
+        begin_member("datedBy", *sealed.earlier_seal);
+        writer_.end_object();
+    }
+}
+
 void ProofPage::write_anchor(const ProofAnchor& anchor) {
     const SealedHeads& sealed = *anchor.sealed;
     writer_.field("withUses", anchor.with_uses);
@@ -151,6 +168,7 @@ void ProofPage::write_anchor(const ProofAnchor& anchor) {
     begin_member("seal", sealed.seq);
     writer_.field("atSeq", sealed.at_seq).field("keys", sealed.heads->keys());
     write_tips(writer_, *sealed.heads, key_);
+    write_seal_date(anchor);
     writer_.end_object();
     write_plans(sealed);
     if (!anchor.times.is_limited()) return;

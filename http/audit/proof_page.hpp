@@ -29,6 +29,7 @@ struct ProofAnchor {
     bool with_uses = false;
     std::optional<std::uint64_t> removal{};  // the seq of the newest DetailsRemoved
     CheckTimes times{};
+    bool may_show_any_event = false;  // the caller isn't bound to a workspace
 };
 
 // Reads the disk, so it belongs on the history thread. `history` and `tree` outlive it, and `tree`
@@ -60,6 +61,7 @@ private:
     void begin_member(std::string_view name, std::uint64_t seq);
     void write_event(std::uint64_t seq);
     void write_plans(const SealedHeads& sealed);
+    void write_seal_date(const ProofAnchor& anchor);
     void write_anchor(const ProofAnchor& anchor);
     void write_next_cursor();
 

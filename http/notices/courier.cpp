@@ -49,6 +49,10 @@ void Courier::cancel() {
 asio::awaitable<Connector::Outcome> Courier::deliver(const Parcel& parcel) {
     const auto deadline = std::chrono::steady_clock::now() + attempt_time_max;
     Connector::Outcome outcome{SendError::address_not_allowed, 0, false};
+    if (rules_.is_trial_copy) {
+        outcome.cause = "this is a trial copy, which calls no webhooks";
+        co_return outcome;
+    }
     const std::optional<WebhookUrl> url = parse_webhook_url(without_headers(parcel.url));
     if (!url) co_return outcome;
     const std::string request = signed_request(parcel, *url, clock_.now());

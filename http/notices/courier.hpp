@@ -26,6 +26,7 @@ struct CourierRules {
     std::function<std::vector<OwnListener>()> own_listeners;  // asked for each message
     ProxyRules proxy{};
     std::uint16_t demo_port = 0;  // on 127.0.0.1, where the demo's own receiver listens; 0: none
+    bool is_trial_copy = false;   // its webhooks belong to the real ledger, so none is called
 };
 
 struct Parcel {

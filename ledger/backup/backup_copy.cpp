@@ -38,6 +38,7 @@ std::string mark_of_backup_copy(const std::string& directory) {
 }
 
 BackupCopy::~BackupCopy() {
+    log_.reset();
     remove_backup_copy(directory_);
 }
 
@@ -101,7 +102,9 @@ std::optional<LogFault> BackupCopy::look_inside(const SignedCheckpoint& checkpoi
     options.mode = OpenOptions::Mode::read_only;
     auto opened = RocksdbLog::open(std::move(options));
     if (auto* fault = std::get_if<LogFault>(&opened)) return std::move(*fault);
-    const RocksdbLog& log = *std::get<std::unique_ptr<RocksdbLog>>(opened);
+    log_ = std::move(std::get<std::unique_ptr<RocksdbLog>>(opened));
+    const RocksdbLog& log = *log_;
+    signed_tree_ = checkpoint.checkpoint.tree;
     events_ = log.next_seq();
     checksums_ = log.file_checksums();
     const auto begins_with = [&](const TreeHead& tree) {

@@ -57,6 +57,9 @@ public:
     const std::vector<Part>& parts() const { return parts_; }  // by name
     std::uint64_t events() const { return events_; }
     const BackupLineage& lineage() const { return lineage_; }
+    // The copy, open for reading, and the tree of its checkpoint.
+    const EventLog& log() const { return *log_; }
+    const TreeHead& signed_tree() const { return signed_tree_; }
 
 private:
     explicit BackupCopy(std::string directory) : directory_(std::move(directory)) {}
@@ -71,6 +74,8 @@ private:
     std::vector<Part> parts_;
     std::uint64_t events_ = 0;
     BackupLineage lineage_;
+    std::unique_ptr<RocksdbLog> log_;
+    TreeHead signed_tree_;
 };
 
 // Takes away what a copy in `directory` left behind when its process was killed.

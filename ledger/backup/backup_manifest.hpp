@@ -10,7 +10,8 @@
 // The manifest is what `sha256sum -c manifest` reads, with remarks:
 //
 //   manifest := "# keyledger-backup-1\n" "# made " RFC 3339 "\n" "# events " number "\n"
-//               "# bytes " number "\n" (hex(SHA-256) "  " name "\n")+
+//               "# bytes " number "\n" ["# unrestorable " text "\n"]
+//               (hex(SHA-256) "  " name "\n")+
 //
 // The names rise; the bytes are those of all files but the manifest. It is not signed: who can
 // change a file can change its line. That the events are the log's shows against the checkpoint,
@@ -61,6 +62,7 @@ struct BackupManifest {
     std::uint64_t events = 0;
     std::uint64_t bytes = 0;
     std::vector<BackupFile> files;
+    std::string flaw{};  // why its events failed verification, in one line; usually empty
 
     const BackupFile* find(std::string_view name) const;
     friend bool operator==(const BackupManifest&, const BackupManifest&) = default;

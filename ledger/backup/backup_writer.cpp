@@ -12,30 +12,47 @@
 
 namespace keyledger { inline namespace ledger {
 
-BackupWriter::BackupWriter(std::unique_ptr<BackupCopy> copy, Timestamp made)
-    : copy_(std::move(copy)) {
+BackupWriter::BackupWriter(std::unique_ptr<BackupCopy> copy, Timestamp made, BackupCheck check)
+    : copy_(std::move(copy)), check_(std::move(check)) {
     manifest_.made = made;
     manifest_.events = copy_->events();
 }
 
 std::string BackupWriter::next() {
-    std::string piece;
-    if (ended_) return piece;
-    piece.reserve(backup_piece_bytes + 2 * tar_block_bytes);
-    while (!fault_ && !ended_ && piece.size() < backup_piece_bytes) {
+    do {
+        if (check_ && !fault_) check_on();
+        read_ahead();
+        if (fault_) return {};
+    } while (check_ && ahead_.empty());
+    if (!check_) return std::exchange(ahead_, {});
+    // At this rate, even the smallest archive lasts for thousands of calls.
+    constexpr std::size_t shares = 512;
+    std::string piece = ahead_.substr(0, ahead_.size() / shares + 1);
+    ahead_.erase(0, piece.size());
+    return piece;
+}
+
+void BackupWriter::check_on() {
+    std::optional<std::string> verdict = check_();
+    if (!verdict) return;
+    check_ = nullptr;
+    manifest_.flaw = std::move(*verdict);
+    std::ranges::replace(manifest_.flaw, '\n', ' ');
+}
+
+void BackupWriter::read_ahead() {
+    ahead_.reserve(backup_piece_bytes + 2 * tar_block_bytes);
+    while (!fault_ && !ended_ && ahead_.size() < backup_piece_bytes) {
         if (file_) {
-            read_on(piece);
+            read_on(ahead_);
         } else if (part_ < copy_->parts().size()) {
-            begin_part(piece);
+            begin_part(ahead_);
+        } else if (check_) {
+            return;  // the manifest needs the verdict
         } else {
-            add_manifest(piece);
+            add_manifest(ahead_);
         }
     }
-    if (fault_) {
-        ended_ = true;
-        piece.clear();
-    }
-    return piece;
 }
 
 void BackupWriter::begin_part(std::string& piece) {

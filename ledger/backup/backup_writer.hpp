@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -17,28 +18,37 @@ namespace keyledger { inline namespace ledger {
 
 inline constexpr std::size_t backup_piece_bytes = 256 * 1024;
 
+// Verifies a copy's events for a few seconds at a time. Returns nothing while there is more to do,
+// and then why `restore` would refuse them, or an empty text.
+using BackupCheck = std::function<std::optional<std::string>()>;
+
 // Used by one thread at a time. Reads each file once, and holds one piece in memory. A file that is
 // not as the log wrote it is a fault.
 class BackupWriter {
 public:
-    // `made` stands in the manifest.
-    BackupWriter(std::unique_ptr<BackupCopy> copy, Timestamp made);
+    // `made` stands in the manifest, and so does a flaw that `check` finds.
+    BackupWriter(std::unique_ptr<BackupCopy> copy, Timestamp made, BackupCheck check = {});
 
     // The next bytes, about backup_piece_bytes; empty when all has been given, or at a fault. Waits
-    // for the disk.
+    // for the disk. While the check runs, the pieces are small: they keep a connection alive.
     std::string next();
     const std::optional<LogFault>& fault() const { return fault_; }
+    const std::string& flaw() const { return manifest_.flaw; }
 
     std::uint64_t events() const { return copy_->events(); }
     const BackupLineage& lineage() const { return copy_->lineage(); }
 
 private:
+    void check_on();
+    void read_ahead();
     void begin_part(std::string& piece);
     void read_on(std::string& piece);
     void end_part(std::string& piece);
     void add_manifest(std::string& piece);
 
     std::unique_ptr<BackupCopy> copy_;
+    BackupCheck check_;  // null once it has ended
+    std::string ahead_;  // read, but not yet returned
     BackupManifest manifest_;
     std::size_t part_ = 0;            // which one comes, or is under way
     std::optional<Descriptor> file_;  // the part under way, where it is a file

@@ -294,6 +294,8 @@ private:
         result_.sealed = std::get<OpenedSeal>(seal).time;
         result_.whole_until = sealed_.at_seq;
         if (first.seal.event.seq == sealed_.at_seq + 1) result_.horizon = result_.sealed;
+        if (first.seal.dated_by)
+            if (auto wrong = open_date(*first.seal.dated_by)) return wrong;
         if (first.removal) {
             const auto removal = open_removal(*first.removal, result_.tree);
             if (const auto* wrong = std::get_if<std::string>(&removal)) return *wrong;
@@ -307,6 +309,16 @@ private:
         history_.emplace(first.key, removal_ ? &removal_->removed : nullptr,
                          first.range ? first.range->times : CheckTimes{});
         return first.range ? open_range(*first.range) : std::nullopt;
+    }
+
+    Problem open_date(const ProvedEntry& entry) {
+        if (auto wrong = check_in_tree(entry, leaf_hash(entry.leaf), result_.tree)) return wrong;
+        LeafLinks links;
+        if (!read_links(entry.leaf, links)) return not_valid(entry);
+        if (links.seq != entry.seq || entry.seq > sealed_.at_seq + 1)
+            return of_event(entry.seq, "is too late to date the seal");
+        result_.horizon = std::max(result_.horizon, links.time);
+        return {};
     }
 
     Problem add_plan(const ProvedPlan& plan) {

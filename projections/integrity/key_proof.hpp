@@ -43,6 +43,9 @@ struct ProvedSeal {
     ProvedEntry event;  // StreamHeadsSealed
     // That of the key; or those around the place where it would stand, one at either end.
     std::vector<ProvedTip> tips;
+    // The first event that the seal doesn't cover, or an earlier one. A seal may have been written
+    // long after the state that it describes, so its own time doesn't say how recent that is.
+    std::optional<ProvedEntry> dated_by{};
 };
 
 // All sealed events of a plan that the key has had.

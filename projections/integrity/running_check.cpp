@@ -181,13 +181,21 @@ std::deque<SealCheck::Step> read_steps(CheckReader& in, const std::vector<KeyId>
 std::optional<Flaw> RunningCheck::add(std::string_view entry) {
     const std::uint64_t seq = state_.tree.size();
     const Digest hash = leaf_hash(entry);
+    std::optional<Flaw> wrong;
+    if (const char* what = check(entry, hash)) wrong = Flaw{seq, what};
     state_.tree.append(hash);
-    if (is_of_newer_format(entry)) return Flaw{seq, has_newer_format};
-    if (!read_links(entry, links_) || links_.is_removed) return Flaw{seq, "is damaged"};
-    if (const char* wrong = state_.chains.add(links_, hash)) return Flaw{seq, wrong};
-    if (const char* wrong = state_.seals.add(links_)) return Flaw{seq, wrong};
-    if (const char* wrong = state_.feeds.add(entry, links_, hash)) return Flaw{seq, wrong};
-    return {};
+    return wrong;
+}
+
+const char* RunningCheck::check(std::string_view entry, const Digest& hash) {
+    if (is_of_newer_format(entry)) return has_newer_format;
+    if (!read_links(entry, links_) || links_.is_removed) return "is damaged";
+    if (const char* wrong = state_.chains.add(links_, hash)) return wrong;
+    if (state_.seals.is_outdated(links_))
+        outdated_.push_back({state_.tree.head(), *links_.seal});
+    else if (const char* wrong = state_.seals.add(links_))
+        return wrong;
+    return state_.feeds.add(entry, links_, hash);
 }
 
 void RunningCheck::append_to(std::string& out) {

@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace keyledger { inline namespace projections {
 
@@ -30,6 +31,9 @@ public:
 
     // Takes in the next event. After a flaw only `tree` is of use: the event is in it.
     std::optional<Flaw> add(std::string_view entry);
+    // The outdated seals since the last call. An OutdatedSealCheck must pass them before their
+    // events count as verified, and before this check is saved.
+    std::vector<OutdatedSeal> take_outdated_seals() { return std::exchange(outdated_, {}); }
 
     const CompactRange& tree() const { return state_.tree; }
     Timestamp time() const { return state_.chains.time(); }  // of the newest event
@@ -53,7 +57,10 @@ public:
     static std::optional<RunningCheck> read(std::string_view bytes);
 
 private:
+    const char* check(std::string_view entry, const Digest& hash);
+
     State state_;
+    std::vector<OutdatedSeal> outdated_;
     LeafLinks links_;
 };
 

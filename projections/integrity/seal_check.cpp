@@ -21,6 +21,19 @@ const char* SealCheck::add(const LeafLinks& links) {
     return nullptr;
 }
 
+bool SealCheck::is_outdated(const LeafLinks& links) const {
+    if (!links.seal) return false;
+    const std::uint64_t at_seq = links.seal->at_seq;
+    return at_seq < links.seq && at_seq >= state_.known_from && at_seq + 1 < state_.taken_in;
+}
+
+void SealCheck::resume_after_removal(const LeafLinks& next, LostTotals& lost, Chains& chains) {
+    const bool is_removed_use = next.is_removed && next.stream.kind == StreamKind::uses;
+    if (is_removed_use || !chains.lacks_uses()) return;
+    if (const auto totals = lost.before(chains.next_seq()))
+        *this = begin_with(chains, chains.take_up(*totals));
+}
+
 SealCheck SealCheck::begin_with(const Chains& chains, std::uint64_t known_from) {
     std::vector<StreamTip> tips;
     tips.reserve(chains.keys().size());
@@ -62,7 +75,7 @@ const char* SealCheck::compare(const LeafLinks& links) {
     const SealLink& seal = *links.seal;
     if (seal.at_seq >= links.seq) return "seals events that come after it";
     if (seal.at_seq < state_.known_from) return nullptr;
-    if (seal.at_seq + 1 < state_.taken_in) return "seals an older state than the previous seal";
+    if (is_outdated(links)) return "seals an older state than the previous seal";
     for (; !state_.steps.empty() && state_.steps.front().seq <= seal.at_seq;
          state_.steps.pop_front())
         take_in(state_.steps.front());

@@ -3,6 +3,7 @@
 // would be the log's word alone.
 
 #include "projections/integrity/chains.hpp"
+#include "projections/integrity/lost_totals.hpp"
 #include "projections/integrity/stream_heads.hpp"
 
 #include <boost/unordered/unordered_flat_map.hpp>
@@ -18,6 +19,12 @@ class SealCheck {
 public:
     // Says what is wrong with the seal that the event is, or null. The text stands for ever.
     const char* add(const LeafLinks& links);
+    // Whether the event seals a state that this check has already left behind. `add` refuses such
+    // a seal; an OutdatedSealCheck can verify it.
+    bool is_outdated(const LeafLinks& links) const;
+    // For a ledger from which checks were removed; call it before `chains` gets the event. From
+    // the last removed use on, it makes the chains and this check exact again.
+    void resume_after_removal(const LeafLinks& next, LostTotals& lost, Chains& chains);
 
     // What an event says of a key.
     struct Step {
@@ -37,11 +44,11 @@ public:
     };
     SealCheck() = default;
     explicit SealCheck(State state) : state_(std::move(state)) {}
-    // Where details were removed: begins with the next event. `known_from` as Chains::take_up says.
-    static SealCheck begin_with(const Chains& chains, std::uint64_t known_from);
     const State& state();
 
 private:
+    // Begins with the next event. `known_from` is the result of Chains::take_up.
+    static SealCheck begin_with(const Chains& chains, std::uint64_t known_from);
     void note(const Step& step);
     void take_in(const Step& step);
     const char* compare(const LeafLinks& links);

@@ -54,14 +54,10 @@ Flaw narrowed(Flaw wrong, const EventLog& log) {
 
 }  // namespace
 
-std::string to_text(const Flaw& flaw) {
-    if (!flaw.seq) return flaw.what;
-    return "event seq=" + std::to_string(*flaw.seq) + " " + flaw.what;
-}
-
 LedgerCheck::LedgerCheck(std::vector<TreeHead> published, const EventLog* log)
     : log_(log), published_(std::move(published)) {
     std::ranges::sort(published_, {}, &TreeHead::size);
+    if (log_) lost_.emplace(*log_);
 }
 
 std::optional<Flaw> LedgerCheck::add(std::string_view leaf,
@@ -87,23 +83,20 @@ std::optional<Flaw> LedgerCheck::add(std::string_view leaf,
     const Digest hash = stored_leaf_hash(leaf);
     if (const char* wrong = chains_.add(links_, hash)) return at(seq, wrong);
     if (const char* wrong = reports_.add(leaf, links_)) return at(seq, wrong);
-    const char* wrong = chains_.lacks_uses() ? nullptr : seals_.add(links_);
+    const bool is_outdated = seals_.is_outdated(links_);
+    if (is_outdated) outdated_.push_back({tree_.head(), *links_.seal});
+    const char* wrong = is_outdated || chains_.lacks_uses() ? nullptr : seals_.add(links_);
     if (!wrong) wrong = feeds_.add(leaf, links_, hash);
     if (wrong) return at(seq, wrong);
     tree_.append(hash, tiles);
     return {};
 }
 
-// From the last removed use on, the chains and seals are exact again.
 std::optional<Flaw> LedgerCheck::check_removal() {
     const std::uint64_t seq = tree_.size();
     if (links_.is_removed && !log_) return at(seq, "was removed: only its hash is there");
     if (const char* wrong = removals_.add(links_)) return at(seq, wrong);
-    const bool is_removed_use = links_.is_removed && links_.stream.kind == StreamKind::uses;
-    if (is_removed_use || !chains_.lacks_uses()) return {};
-    if (!lost_) lost_.emplace(*log_);
-    if (const auto totals = lost_->before(seq))
-        seals_ = SealCheck::begin_with(chains_, chains_.take_up(*totals));
+    if (lost_) seals_.resume_after_removal(links_, *lost_, chains_);
     return {};
 }
 
@@ -136,33 +129,61 @@ std::optional<Flaw> LedgerCheck::wrong_with_removals() const {
     return at(removals_.found().front().end - 1, "was removed before a summary stated its checks");
 }
 
+LogVerifier::LogVerifier(const EventLog& log, std::vector<TreeHead> published)
+    : log_(log), total_(log.next_seq()), check_(std::move(published), &log), cursor_(log.scan(0)) {}
+
+bool LogVerifier::step() {
+    if (!second_reading_) {
+        check_next();
+        return !wrong_;
+    }
+    if (second_reading_->wants_more()) {
+        if (const auto item = cursor_->next()) {
+            second_reading_->add(item->leaf);
+            return true;
+        }
+    }
+    wrong_ = second_reading_->finish();
+    return false;
+}
+
+void LogVerifier::check_next() {
+    const auto item = cursor_->next();
+    if (!item) return check_end();
+    std::vector<Row> tiles;
+    wrong_ = item->seq == size() ? check_.add(item->leaf, item->personal, tiles)
+                                 : at(size(), "is missing");
+    for (const Row& tile : tiles) {
+        const auto stored = log_.row(tile.family, tile.key);
+        if (!wrong_ && stored != tile.value) wrong_ = difference(tile, stored, size());
+    }
+}
+
+void LogVerifier::check_end() {
+    if (cursor_->fault()) wrong_ = at(size(), "can't be read: " + cursor_->fault()->what);
+    if (!wrong_ && size() < total_) wrong_ = at(size(), "is missing");
+    if (!wrong_) wrong_ = check_.finish();
+    if (!wrong_) wrong_ = compare_end(log_, check_);
+    second_reading_.emplace(check_.outdated_seals(), &log_);
+    if (second_reading_->wants_more()) cursor_ = log_.scan(0);
+}
+
+Verification LogVerifier::result() const {
+    return {.head = check_.head(),
+            .keys = check_.chains().key_count(),
+            .wrong = wrong_ ? std::optional(narrowed(*wrong_, log_)) : std::nullopt,
+            .newest = check_.chains().time(),
+            .removals = check_.removals(),
+            .erased_events = check_.erased_events(),
+            .outdated_seals = check_.outdated_seals()};
+}
+
 Verification verify_log(const EventLog& log, std::vector<TreeHead> published,
                         const Progress& progress) {
-    const std::uint64_t total = log.next_seq();
-    LedgerCheck check(std::move(published), &log);
-    std::optional<Flaw> wrong;
-    const std::unique_ptr<EventCursor> cursor = log.scan(0);
-    std::vector<Row> tiles;
-    while (!wrong) {
-        const auto item = cursor->next();
-        if (!item) break;
-        wrong = item->seq == check.size() ? check.add(item->leaf, item->personal, tiles)
-                                          : at(check.size(), "is missing");
-        for (const Row& tile : tiles) {
-            const auto stored = log.row(tile.family, tile.key);
-            if (!wrong && stored != tile.value) wrong = difference(tile, stored, check.size());
-        }
-        tiles.clear();
-        if (check.size() % leaves_per_progress == 0 && progress) progress(check.size(), total);
-    }
-    if (!wrong && cursor->fault())
-        wrong = at(check.size(), "can't be read: " + cursor->fault()->what);
-    if (!wrong && check.size() < total) wrong = at(check.size(), "is missing");
-    if (!wrong) wrong = check.finish();
-    if (!wrong) wrong = compare_end(log, check);
-    if (wrong) wrong = narrowed(std::move(*wrong), log);
-    return {check.head(),     check.chains().key_count(), std::move(wrong), check.chains().time(),
-            check.removals(), check.erased_events()};
+    LogVerifier verifier(log, std::move(published));
+    for (std::uint64_t steps = 1; verifier.step(); ++steps)
+        if (steps % leaves_per_progress == 0 && progress) progress(verifier.size(), log.next_seq());
+    return verifier.result();
 }
 
 }}  // namespace keyledger::projections

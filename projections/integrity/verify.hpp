@@ -10,27 +10,20 @@
 #include "projections/integrity/erasures.hpp"
 #include "projections/integrity/feed_check.hpp"
 #include "projections/integrity/lost_totals.hpp"
+#include "projections/integrity/outdated_seals.hpp"
 #include "projections/integrity/removals.hpp"
 #include "projections/integrity/report_check.hpp"
 #include "projections/integrity/seal_check.hpp"
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace keyledger { inline namespace projections {
-
-// What does not hold.
-struct Flaw {
-    std::optional<std::uint64_t> seq;  // the first event that it is about; nothing: of none alone
-    std::string what;
-};
-
-// "event seq=7 holds another seq".
-std::string to_text(const Flaw& flaw);
 
 // Takes in the events of a ledger, one after the other, and holds them to each other and to the
 // trees that were signed. Lives on one thread.
@@ -55,6 +48,8 @@ public:
     const RemovalsByDetails& removals() const { return removals_.found(); }
     // How many events lack personal values, all of which were erased after a finish without a flaw.
     std::size_t erased_events() const { return erasures_.events(); }
+    // The ledger is verified only once an OutdatedSealCheck has passed these too.
+    const std::vector<OutdatedSeal>& outdated_seals() const { return outdated_; }
 
 private:
     std::optional<Flaw> compare_published();
@@ -67,11 +62,12 @@ private:
     TreeWriter tree_;
     Chains chains_;
     SealCheck seals_;
+    std::vector<OutdatedSeal> outdated_;
     FeedCheck feeds_;
     ReportCheck reports_;
     Removals removals_;
     Erasures erasures_;
-    std::optional<LostTotals> lost_;  // once uses were removed
+    std::optional<LostTotals> lost_;  // only with a log
     // From an event of a newer format on, only the tree is checked: it tells whether that event
     // was signed, or is damaged.
     std::optional<std::uint64_t> first_newer_;
@@ -85,6 +81,29 @@ struct Verification {
     Timestamp newest{};         // the time of the last event
     RemovalsByDetails removals{};
     std::size_t erased_events = 0;  // that lack personal values
+    std::vector<OutdatedSeal> outdated_seals{};
+};
+
+// Verifies a stored ledger in small steps. `log` outlives it.
+class LogVerifier {
+public:
+    LogVerifier(const EventLog& log, std::vector<TreeHead> published);
+
+    // Reads one event. Returns false when the result is known.
+    bool step();
+    std::uint64_t size() const { return check_.size(); }
+    Verification result() const;
+
+private:
+    void check_next();
+    void check_end();
+
+    const EventLog& log_;
+    const std::uint64_t total_;
+    LedgerCheck check_;
+    std::optional<OutdatedSealCheck> second_reading_;
+    std::unique_ptr<EventCursor> cursor_;
+    std::optional<Flaw> wrong_;
 };
 
 // `progress(done, total)` is called now and then. Any thread; the log may be open for reading

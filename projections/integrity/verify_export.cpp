@@ -72,19 +72,46 @@ std::optional<Flaw> compare_partial_tiles(const ExportFiles& files, const TreeWr
     return {};
 }
 
-std::optional<Flaw> check_bundle(const ExportFiles& files, const Tile& tile, LedgerCheck& check,
-                                 Rotations* rotations) {
+// Passes each entry of the bundle that begins at `begin` to `take`, until that returns a flaw.
+template <class Take>
+std::optional<Flaw> read_bundle_at(const ExportFiles& files, std::uint64_t begin,
+                                   const TreeHead& tree, const Take& take) {
+    const Tile tile{.kind = TileKind::entries,
+                    .level = 0,
+                    .index = begin / tile_width_max,
+                    .width = std::min(tile_width_max, tree.size - begin)};
     const FileBytes file = read_export_tile(files, tile);
     if (file.fault) return of_files(file.fault->what);
     const auto entries = split_bundle(file.bytes);
     if (!entries || entries->size() != tile.width)
         return of_files(files.place + tile_path(tile) + " has the wrong number of entries");
+    for (const std::string_view entry : *entries)
+        if (auto wrong = take(entry)) return wrong;
+    return {};
+}
+
+std::optional<Flaw> check_bundle(const ExportFiles& files, const TreeHead& tree, LedgerCheck& check,
+                                 Rotations* rotations) {
     std::vector<Row> tiles;
-    for (const std::string_view entry : *entries) {
-        if (auto wrong = check.add(entry, std::nullopt, tiles)) return wrong;
-        if (rotations) rotations->look_at(entry);
-    }
+    const auto take = [&](std::string_view entry) {
+        auto wrong = check.add(entry, std::nullopt, tiles);
+        if (!wrong && rotations) rotations->look_at(entry);
+        return wrong;
+    };
+    if (auto wrong = read_bundle_at(files, check.size(), tree, take)) return wrong;
     return compare_tiles(files, tiles);
+}
+
+std::optional<Flaw> check_outdated_seals(const ExportFiles& files, const LedgerCheck& first) {
+    OutdatedSealCheck check(first.outdated_seals());
+    const TreeHead tree = first.head();
+    const auto take = [&](std::string_view entry) {
+        if (check.wants_more()) check.add(entry);
+        return std::optional<Flaw>();
+    };
+    while (check.wants_more())
+        if (auto wrong = read_bundle_at(files, check.next_seq(), tree, take)) return wrong;
+    return check.finish();
 }
 
 // What its few files say of the whole.
@@ -145,20 +172,21 @@ ExportVerification verify_export(const ExportFiles& files, const ExportTrust& tr
     Rotations rotations;
     std::optional<Flaw> wrong;
     while (!wrong && check.size() < tree.size) {
-        const std::uint64_t index = check.size() / tile_width_max;
-        const std::uint64_t width = std::min(tile_width_max, tree.size - check.size());
-        wrong = check_bundle(
-            files, {.kind = TileKind::entries, .level = 0, .index = index, .width = width},
-            check, trust.kept ? &rotations : nullptr);
+        wrong = check_bundle(files, tree, check, trust.kept ? &rotations : nullptr);
         if (progress) progress(check.size(), tree.size);
     }
     if (!wrong) wrong = check.finish();
     if (!wrong) wrong = compare_partial_tiles(files, check.tree());
+    if (!wrong) wrong = check_outdated_seals(files, check);
     // Which older keys there were is known now.
     if (!wrong && trust.kept &&
         !open_checkpoint(trust.kept->note, rotations.with_older(opened.keys)))
         wrong = of_files(trust.kept->file + " is not a checkpoint signed by a known key");
-    return {{check.head(), check.chains().key_count(), std::move(wrong), check.chains().time()},
+    return {{.head = check.head(),
+             .keys = check.chains().key_count(),
+             .wrong = std::move(wrong),
+             .newest = check.chains().time(),
+             .outdated_seals = check.outdated_seals()},
             signers_of(opened)};
 }
 

@@ -166,6 +166,7 @@ void HeadSealer::seal_feeds() {
 void HeadSealer::seal() {
     auto sealed = std::make_shared<SealedHeads>(
         SealedHeads{.heads = keeper_->seal(), .at_seq = keeper_->next_seq() - 1, .seq = 0});
+    if (const auto earlier = this->sealed(keeper_->next_seq())) sealed->earlier_seal = earlier->seq;
     const StreamHeadsSealed event{
         .root = sealed->heads->root(), .keys = sealed->heads->keys(), .at_seq = sealed->at_seq};
     sealed_until_ = keeper_->next_seq();

@@ -24,6 +24,7 @@ struct SealedHeads {
     std::shared_ptr<const StreamHeads> heads;
     std::uint64_t at_seq = 0;
     std::uint64_t seq = 0;
+    std::optional<std::uint64_t> earlier_seal{};  // the seq of a seal that this one covers
 };
 
 // Has a thread of its own, which reads the new events from the log and hashes what has changed; the

@@ -22,6 +22,7 @@ FULL = (
     "power_loss",
     "bucket_backups",
     "bucket_drill",
+    "bucket_unrestorable",
     "monitoring",
     "pages",
     "release",

@@ -360,6 +360,26 @@ export default run({
     }
   },
 
+  'an outdated seal does not make a proof that hides a revocation look recent': async () => {
+    const ledger = await TestLedger.create();
+    const key = parseKeyId(KEY);
+    await ledger.add(2, 1, key, [undefined, ...NOTHING], { words: [0n], pointers: [] });
+    const revoked = await ledger.add(8, 2, key, [ledger.leaves[0], ...NOTHING], { words: [] });
+    const newer = await ledger.seal([{ key, revision: 2, lastSeq: revoked, total: 0 }]);
+    const outdated = await ledger.seal([{ key, revision: 1, lastSeq: 0, total: 0 }], 0);
+    const seal = { ...(await ledger.prove(outdated)), heads: [await ledger.proveHead(0)] };
+    const [checkpoint, items] = [await ledger.checkpoint(), [await ledger.prove(0)]];
+    const proof = (datedBy?: object): ProofDocument =>
+      ({ keyId: KEY, checkpoint, withUses: true, items, seal: { ...seal, datedBy } }) as never;
+    const dateOf = async (datedBy?: object): Promise<number> =>
+      (await verifyKeyProof([proof(datedBy)], KEY, ledger.verifierKey)).sealedAt;
+    isEqual(await dateOf(), 1_800_000_000_000);
+    isEqual(await dateOf(await ledger.prove(revoked)), 1_800_000_000_000 + revoked);
+    const late = await ledger.prove(newer);
+    isEqual(await faultOf(proof(late), ledger.verifierKey), 'seal');
+    isEqual(await faultOf(proof({ ...late, seq: revoked }), ledger.verifierKey), 'notInLog');
+  },
+
   'anything but a proof is refused, whatever its form': async () => {
     const parts = ['checkpoint', 'items', 'seal'] as const;
     for (const part of parts) {

@@ -122,11 +122,11 @@ export class TestLedger {
     return seq;
   }
 
-  /** Seals these heads, which must be sorted by key, as the state after the newest event. */
-  async seal(heads: Head[]): Promise<number> {
+  /** Seals these heads, which must be sorted by key, as the state after the event `atSeq`. */
+  async seal(heads: Head[], atSeq = this.entries.length - 1): Promise<number> {
     this.heads = heads;
     const body = {
-      words: [BigInt(heads.length), BigInt(this.entries.length - 1)],
+      words: [BigInt(heads.length), BigInt(atSeq)],
       pointers: [await rootOf(await this.headLeaves())],
     };
     return this.add(

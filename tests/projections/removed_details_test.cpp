@@ -93,6 +93,28 @@ TEST_CASE("a ledger verifies whenever its checks were summarized and removed") {
     CHECK(wrong_with(ledger.history.log) == "");
 }
 
+TEST_CASE("an outdated seal is compared with its own state, also after checks were removed") {
+    Pruned ledger(test_seed());
+    const EventLog& log = ledger.history.log;
+    const auto early =
+        std::get<StreamHeadsSealed>(decode(log.read(ledger.seal_seq)->leaf, {})->body);
+    ledger.steps(20);
+    ledger.seal();
+    ledger.seal();
+    const auto with_last_seal = [&](const StreamHeadsSealed& seal) {
+        const auto change = [&](Event& event) {
+            if (event.envelope.seq == ledger.seal_seq) event.body = seal;
+        };
+        return verify_log(*forged(log, change), {});
+    };
+    const Verification found = with_last_seal(early);
+    CHECK_FALSE(found.wrong);
+    CHECK(found.outdated_seals.size() == 1);
+    StreamHeadsSealed wrong = early;
+    wrong.root[0] ^= 1;
+    CHECK(with_last_seal(wrong).wrong.value_or(Flaw{}).seq == ledger.seal_seq);
+}
+
 TEST_CASE("verification says what was removed, and by which event") {
     const Pruned ledger(test_seed());
     const EventLog& log = ledger.history.log;

@@ -105,10 +105,12 @@ TEST_CASE("a seal that leaves a key out, or tells another head of it, is found")
     CHECK(again.add(right) == nullptr);
 }
 
-TEST_CASE("a seal of before an earlier seal is refused, since nobody makes one") {
+TEST_CASE("a seal of before an earlier seal is outdated, and never passes unverified") {
     MadeLedger ledger(2);
     SealCheck check = after_events(ledger);
     REQUIRE(check.add(ledger.seal(90)) == nullptr);
+    CHECK_FALSE(check.is_outdated(ledger.seal(90)));
+    CHECK(check.is_outdated(ledger.seal(89)));
     CHECK(check.add(ledger.seal(80)) != nullptr);
 }
 

@@ -1,5 +1,6 @@
 #include "projections/integrity/verify.hpp"
 
+#include "projections/integrity/backup_check.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "tests/support/altered_log.hpp"
 #include "tests/support/random_history.hpp"
@@ -136,6 +137,20 @@ TEST_CASE("a changed row of the tree is found") {
     const std::string beyond = tile_row_key(0, ledger.history.log.next_seq() / 256);
     REQUIRE_FALSE(ledger.history.log.put({{Family::tree, beyond, std::string(8192, 'x')}}));
     CHECK(ledger.flaw(ledger.history.log));
+}
+
+TEST_CASE("checks of backups rest after a success, for at most a day, and never after a flaw") {
+    using namespace std::chrono_literals;
+    const BackupCheckSchedule::TimePoint now{100h};
+    BackupCheckSchedule schedule;
+    CHECK(schedule.is_due(now));
+    schedule.note(now - 1min, now, true);
+    CHECK_FALSE(schedule.is_due(now + 19min));
+    CHECK(schedule.is_due(now + 20min));
+    schedule.note(now - 5h, now, true);
+    CHECK(schedule.is_due(now + 24h));
+    schedule.note(now - 5h, now, false);
+    CHECK(schedule.is_due(now));
 }
 
 }  // namespace keyledger

@@ -98,7 +98,8 @@ add_library(tools_datadir STATIC
     datadir/last_events.cpp
     datadir/living_cluster.cpp
     datadir/regular_files.cpp
-    datadir/wanted_root_key.cpp)
+    datadir/wanted_root_key.cpp
+    datadir/trial_copy.cpp)
 target_link_libraries(tools_datadir PUBLIC tools_base replication
     PRIVATE http_edge_identity spdlog::spdlog)
 

@@ -296,7 +296,7 @@ class AlteredSource(BackupCase):
         self.assertEqual(places, 1, "a node without other members stores no Raft entry")
         kept = self.place("kept")
         taken = run_program("backup", "--data", self.server.data, "--to", kept)
-        self.assertEqual(taken.returncode, 0, taken.stderr)
+        self.assertEqual(taken.returncode, INTEGRITY, taken.stderr)
         for more in (["--until", "200"], ["--until", "9999"], ["--origin", "another"], []):
             data = self.place("-".join(["restored", *more]))
             result = self.restore(kept, data, *more, status=INTEGRITY)

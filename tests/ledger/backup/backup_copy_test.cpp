@@ -306,4 +306,22 @@ TEST_CASE("copies that are made while the log grows hold what was signed before"
     CHECK(copies >= 5);
 }
 
+TEST_CASE("an archive trickles while its events are verified, and then states the verdict") {
+    SignedLog signed_log;
+    signed_log.append(10);
+    // The longer check outlasts the archive's bytes.
+    const int turns = GENERATE(1000, 100'000);
+    int turn = 0;
+    BackupWriter writer(signed_log.copy(), made_at, [&] {
+        return ++turn < turns ? std::nullopt : std::optional<std::string>("a\nflaw");
+    });
+    const auto files = directory_at(signed_log.directory.file("backup"));
+    BackupReader reader(*files);
+    int pieces = 0;
+    for (std::string piece; !(piece = writer.next()).empty(); ++pieces) REQUIRE(reader.take(piece));
+    CHECK(pieces >= 1000);
+    REQUIRE(reader.is_whole());
+    CHECK(reader.manifest().flaw == "a flaw");
+}
+
 }  // namespace keyledger

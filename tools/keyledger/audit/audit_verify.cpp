@@ -160,7 +160,8 @@ ExitCode conclude(const CommandLine& line, const Verification& found, const std:
     if (found.wrong) return say(line, to_text(*found.wrong), verdict_code(found.wrong->what));
     return show("verified: " + grouped(found.head.size) + " events, " + grouped(found.keys) +
                 " keys, root " + to_base64(view_of(found.head.root)) + "\n" +
-                told_of_removals(found.removals) + told_of_erasures(found.erased_events) + more);
+                told_of_removals(found.removals) + told_of_erasures(found.erased_events) +
+                outdated_seal_lines(found.outdated_seals) + more);
 }
 
 Progress progress_on(ProgressLine& progress) {

@@ -54,6 +54,13 @@ std::string plan_line(const Event& event) {
     return text + "\n";
 }
 
+// A seal is usually written within this time after the state that it describes.
+constexpr std::chrono::seconds seal_delay_usual{1};
+
+std::string seal_coverage(const KeyProofResult& result) {
+    return "its seal is only proved to cover the time before " + to_rfc3339(result.horizon);
+}
+
 // Why the proof is too old for the checkpoint that the user has.
 std::optional<std::string> older_than(const TreeHead& kept, const std::string& file,
                                       const KeyProofResult& result) {
@@ -121,6 +128,7 @@ std::string key_proof_verdict(const KeyProofResult& result) {
                        std::to_string(result.whole_until) + ", sealed at " +
                        to_rfc3339(result.sealed) + "\nthe ledger had " + grouped(result.tree.size) +
                        " events\n";
+    if (result.sealed - result.horizon > seal_delay_usual) text += seal_coverage(result) + "\n";
     if (result.pages > 1) text += "the proof has " + grouped(result.pages) + " pages\n";
     if (result.range) text += "checks outside this range of time are not included\n";
     if (result.removed) text += told_of(*result.removed);
@@ -181,6 +189,8 @@ ExitCode verify_key_proof(const CommandLine& line, const InputFile& input, JsonS
     if (demands.age_max && system_clock().now() - result.sealed > *demands.age_max)
         return wrong("the proof is older than --max-age: it was sealed at " +
                      to_rfc3339(result.sealed));
+    if (demands.age_max && system_clock().now() - result.horizon > *demands.age_max)
+        return wrong("the proof is older than --max-age: " + seal_coverage(result));
     if (demands.checkpoint) {
         const FileBytes read = read_regular_file(*demands.checkpoint, note_bytes_max);
         if (read.fault) return say(line, read.fault->what, ExitCode::error);

@@ -177,18 +177,11 @@ ExitCode EventWatch::read(const SignedCheckpoint& seen) {
 ExitCode EventWatch::read_bundle(const SignedCheckpoint& seen) {
     const std::uint64_t begin = check_->tree().size();
     const Tile tile = bundle_with(begin, seen.checkpoint.tree.size);
-    HttpAnswer answer = server_.ask_entries(tile);
-    const std::string whole_from(answer.header("X-Ledger-Minimum-Index"));
-    if (answer.status == 404 && !whole_from.empty()) {
-        const ExitCode failed = read_archive(tile, whole_from, answer);
-        if (failed != ExitCode::success) return failed;
-    }
+    HttpAnswer answer;
+    const ExitCode failed = fetch_bundle(tile, answer);
+    if (failed != ExitCode::success) return failed;
     if (answer.status != 200) return not_read(seen, answer);
     const auto entries = split_bundle(answer.body);
-    if (!entries || entries->size() != tile.width) {
-        return unavailable("the response to GET " + tile_path(tile) + " is not " +
-                           std::to_string(tile.width) + " events");
-    }
     bundle_index_ = tile.index;
     bundle_ = answer.body;
     for (std::uint64_t i = begin % tile_width_max; i < tile.width; ++i) {
@@ -199,6 +192,51 @@ ExitCode EventWatch::read_bundle(const SignedCheckpoint& seen) {
         found_more_ = found_more_ || !records_reading(entry);
     }
     return unproved_.size() >= unproved_max ? prove(seen) : ExitCode::success;
+}
+
+// On success, an answer with status 200 is a bundle of the tile's width.
+ExitCode EventWatch::fetch_bundle(const Tile& tile, HttpAnswer& answer) {
+    answer = server_.ask_entries(tile);
+    const std::string whole_from(answer.header("X-Ledger-Minimum-Index"));
+    if (answer.status == 404 && !whole_from.empty()) {
+        const ExitCode failed = read_archive(tile, whole_from, answer);
+        if (failed != ExitCode::success) return failed;
+    }
+    if (answer.status != 200) return ExitCode::success;
+    const auto entries = split_bundle(answer.body);
+    if (entries && entries->size() == tile.width) return ExitCode::success;
+    return unavailable("the response to GET " + tile_path(tile) + " is not " +
+                       std::to_string(tile.width) + " events");
+}
+
+ExitCode EventWatch::verify_outdated_seals(const SignedCheckpoint& seen) {
+    while (true) {
+        if (!second_reading_) {
+            outdated_ = check_->take_outdated_seals();
+            if (outdated_.empty()) return ExitCode::success;
+            second_reading_.emplace(outdated_);
+        }
+        if (const ExitCode failed = read_again(seen); failed != ExitCode::success) return failed;
+        if (const auto flaw = second_reading_->finish())
+            return mismatch(seen, flaw->seq.value_or(0), to_text(*flaw));
+        second_reading_.reset();
+        for (const OutdatedSeal& seal : outdated_) say(line_, to_text(seal), ExitCode::success);
+    }
+}
+
+ExitCode EventWatch::read_again(const SignedCheckpoint& seen) {
+    while (second_reading_->wants_more()) {
+        const Tile tile = bundle_with(second_reading_->next_seq(), seen.checkpoint.tree.size);
+        HttpAnswer answer;
+        const ExitCode failed = fetch_bundle(tile, answer);
+        if (failed != ExitCode::success) return failed;
+        if (answer.status != 200)
+            return unavailable("an outdated seal needs the earlier events again: " + why(answer));
+        const auto entries = split_bundle(answer.body);
+        for (const std::string_view entry : *entries)
+            if (second_reading_->wants_more()) second_reading_->add(entry);
+    }
+    return ExitCode::success;
 }
 
 // What the server has removed by a rule. It is held to the signed tree, as all events are.
@@ -256,6 +294,8 @@ ExitCode EventWatch::prove(const SignedCheckpoint& seen) {
     if (extends == Extends::unanswered)
         return unavailable("no proof that they are the signed ones");
     if (extends == Extends::no) return altered(seen);
+    if (const ExitCode failed = verify_outdated_seals(seen); failed != ExitCode::success)
+        return failed;
     heads_.tree = check_->tree().head();
     heads_.newest = check_->time();
     heads_.pace.done(unproved_.size(), found_more_, system_clock().now());

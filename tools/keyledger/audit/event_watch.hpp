@@ -55,6 +55,9 @@ private:
     ExitCode load(const TreeHead& there);
     ExitCode read(const SignedCheckpoint& seen);
     ExitCode read_bundle(const SignedCheckpoint& seen);
+    ExitCode fetch_bundle(const Tile& tile, HttpAnswer& answer);
+    ExitCode verify_outdated_seals(const SignedCheckpoint& seen);
+    ExitCode read_again(const SignedCheckpoint& seen);
     ExitCode read_archive(const Tile& tile, const std::string& whole_from, HttpAnswer& answer);
     ExitCode not_read(const SignedCheckpoint& seen, const HttpAnswer& answer);
     ExitCode unavailable(const std::string& why);
@@ -83,6 +86,9 @@ private:
     std::optional<RunningCheck> check_;
     CompactRange proved_;
     std::vector<Digest> unproved_;
+    // Seals among those events, and their check, which continues after an outage.
+    std::vector<OutdatedSeal> outdated_;
+    std::optional<OutdatedSealCheck> second_reading_;
     bool found_more_ = false;  // than records of readings, among the new events
     std::string bundle_;       // that was read last
     std::uint64_t bundle_index_ = 0;

@@ -73,7 +73,7 @@ ExitCode back_up_repeatedly(BucketWriter& writer, BackupSource& source, HttpClie
         const auto began = std::chrono::steady_clock::now();
         const ExitCode result = writer.back_up(source);
         if (writer.is_refused() || result == ExitCode::not_authorised) return result;
-        Duration pause = std::min(every, backup_retry_pause);
+        Duration pause = writer.is_unrestorable() ? every : std::min(every, backup_retry_pause);
         if (result == ExitCode::success) {
             writer.prune();
             pause = every - std::chrono::ceil<Duration>(std::chrono::steady_clock::now() - began);
@@ -100,7 +100,12 @@ ExitCode back_up_to_bucket(const CommandLine& line, BackupSource& source, HttpCl
 }
 
 struct DiscardedFiles final : BackupFiles {
-    std::optional<LogFault> begin(const TarEntry&) override { return {}; }
+    bool has_manifest = false;
+
+    std::optional<LogFault> begin(const TarEntry& entry) override {
+        has_manifest = entry.name == backup_manifest;
+        return {};
+    }
     std::optional<LogFault> write(std::string_view) override { return {}; }
     std::optional<LogFault> end() override { return {}; }
 };
@@ -109,20 +114,23 @@ ExitCode back_up_to_output(const CommandLine& line, BackupSource& source) {
     if (is_terminal(STDOUT_FILENO))
         return say(line, "--to - writes a tar archive; redirect it to a file or a program",
                    ExitCode::usage);
+    DiscardedFiles files;
     const auto send = [&](const TakeArchive& check) {
         bool is_written = true;
         const auto pass_on = [&](std::string_view piece) {
-            if (!check(piece)) return false;
-            is_written = print_all(piece);
-            return is_written;
+            const bool wants_more = check(piece);
+            // The piece that ends an archive with a flaw belongs to it.
+            if (wants_more || files.has_manifest) is_written = print_all(piece);
+            return wants_more && is_written;
         };
         const ExitCode sent = source.send(pass_on, nullptr);
         return is_written ? sent : say(line, "the archive could not be written", ExitCode::error);
     };
-    DiscardedFiles files;
     const auto received = receive_backup(line, send, files);
     if (const auto* failed = std::get_if<ExitCode>(&received)) return *failed;
-    print_error(backup_summary(std::get<BackupManifest>(received), "standard output"));
+    const auto& manifest = std::get<BackupManifest>(received);
+    if (!manifest.flaw.empty()) return report_unrestorable(line, manifest, "standard output");
+    print_error(backup_summary(manifest, "standard output"));
     return ExitCode::success;
 }
 
@@ -134,7 +142,9 @@ ExitCode back_up_from(const CommandLine& line, BackupSource& source, HttpClient*
     const auto send = [&](const TakeArchive& take) { return source.send(take, nullptr); };
     const auto received = receive_backup(line, send, to);
     if (const auto* failed = std::get_if<ExitCode>(&received)) return *failed;
-    return show(backup_summary(std::get<BackupManifest>(received), to) + '\n');
+    const auto& manifest = std::get<BackupManifest>(received);
+    if (!manifest.flaw.empty()) return report_unrestorable(line, manifest, to);
+    return show(backup_summary(manifest, to) + '\n');
 }
 
 ExitCode back_up_server(Api& api) {

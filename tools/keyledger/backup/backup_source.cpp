@@ -8,6 +8,7 @@
 #include "ledger/proof/saved_note.hpp"
 #include "projections/history/past_erasures.hpp"
 #include "projections/indexes/use_tail.hpp"
+#include "projections/integrity/backup_check.hpp"
 #include "tools/keyledger/backup/recovered_ledger.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/datadir/copied_ledger.hpp"
@@ -16,6 +17,7 @@
 #include "tools/keyledger/datadir/last_events.hpp"
 #include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
+#include "tools/keyledger/terminal/terminal.hpp"
 
 #include <filesystem>
 #include <utility>
@@ -50,7 +52,8 @@ public:
         bool is_wanted = true;
         const HttpAnswer answer =
             ask([&](std::string_view piece) { return is_wanted = take(piece); }, increment);
-        if (!is_wanted) return ExitCode::success;
+        // The receiver may have stopped because it has the whole archive.
+        if (!is_wanted) return increment ? describe(answer, *increment) : ExitCode::success;
         if (answer.interrupted || answer.status == 0)
             return api_.fail(answer.problem + "; the backup was interrupted",
                              ExitCode::unavailable);
@@ -187,8 +190,9 @@ public:
                                       .base = increment ? increment->base : BackupBase{}});
         if (const auto* fault = std::get_if<LogFault>(&made))
             return say(line_, fault->what, ExitCode::integrity);
-        BackupWriter writer(std::move(std::get<std::unique_ptr<BackupCopy>>(made)),
-                            system_clock().now());
+        auto& copy = std::get<std::unique_ptr<BackupCopy>>(made);
+        BackupCheck check = backup_check(*copy);
+        BackupWriter writer(std::move(copy), system_clock().now(), std::move(check));
         if (increment) {
             const UseTail no_uses;
             increment->lineage = writer.lineage();
@@ -228,7 +232,8 @@ std::variant<BackupManifest, ExitCode> receive_backup(const CommandLine& line,
                        .things = "bytes",
                        .bytes_done = reader.bytes_taken(),
                        .bytes_all = 0});
-        return reader.take(piece);
+        // After an archive with a flaw, the server breaks the connection to alarm other clients.
+        return reader.take(piece) && !(reader.is_whole() && !reader.manifest().flaw.empty());
     });
     progress.clear();
     if (sent != ExitCode::success) return sent;
@@ -255,6 +260,14 @@ std::variant<BackupManifest, ExitCode> receive_backup(const CommandLine& line,
     if (std::holds_alternative<ExitCode>(received)) return received;
     if (const auto fault = files.finish()) return say(line, fault->what, ExitCode::error);
     return received;
+}
+
+ExitCode report_unrestorable(const CommandLine& line, const BackupManifest& manifest,
+                             const std::string& place) {
+    return say(line,
+               "the backup was written to " + place + ", but it can't be restored: " +
+                   shown_text(manifest.flaw) + "; keep your earlier backups, and try another node",
+               ExitCode::integrity);
 }
 
 std::string backup_summary(const BackupManifest& manifest, const std::string& place) {

@@ -46,6 +46,10 @@ std::variant<BackupManifest, ExitCode> receive_backup(const CommandLine& line,
                                                       const SendArchive& send,
                                                       const std::string& directory);
 
+// Reports the flaw that the manifest states. The backup stays: it may be the only copy of events.
+ExitCode report_unrestorable(const CommandLine& line, const BackupManifest& manifest,
+                             const std::string& place);
+
 // "backed up 12 events, 3,456 bytes, to PLACE"
 std::string backup_summary(const BackupManifest& manifest, const std::string& place);
 

@@ -39,6 +39,7 @@ std::optional<Failure> replace_lost_piece(Bucket& bucket, const std::string& obj
 }  // namespace
 
 ExitCode BucketWriter::back_up(BackupSource& source) {
+    is_unrestorable_ = false;
     if (const auto failure = survey()) return say(line_, failure->what, failure->exit_code);
     if (damage_) say(line_, "warning: " + damage_->what, ExitCode::success);
     Increment increment;
@@ -55,6 +56,9 @@ ExitCode BucketWriter::back_up(BackupSource& source) {
             "warning: the ledger lacks events of the backup " + to_text(newest_.previous) +
                 ", as after a restore; this backup begins a new history",
             ExitCode::success);
+    is_unrestorable_ = !sent.flaw.empty();
+    if (is_unrestorable_)
+        return report_unrestorable(line_, sent, bucket_.url_of() + " as " + to_text(newest_.name));
     if (const ExitCode noted = source.confirm(); noted != ExitCode::success) return noted;
     return show(backup_summary(sent, bucket_.url_of()) + " as " + to_text(newest_.name) +
                 "; uploaded " + grouped(uploaded_) + " bytes\n");

@@ -27,6 +27,8 @@ public:
     ExitCode prune();
     // The prefix belongs to another ledger or other recipients, so another attempt is useless.
     bool is_refused() const { return is_refused_; }
+    // The last backup is stored but has a flaw, which an early retry would only find again.
+    bool is_unrestorable() const { return is_unrestorable_; }
 
 private:
     struct KnownFile {
@@ -59,7 +61,7 @@ private:
     BucketManifest newest_;              // of those, if there are any
     std::optional<Failure> damage_;      // that the last read_manifests() met
     std::uint64_t uploaded_ = 0;
-    bool is_refused_ = false;
+    bool is_refused_ = false, is_unrestorable_ = false;
 };
 
 }}  // namespace keyledger::tools

@@ -11,7 +11,7 @@ std::variant<SigningKeys, Failure> keys_of_other_log(const CommandLine& line,
                                                      const std::string& current) {
     const std::string origin = line.value("origin").value_or(made_up_origin());
     const auto refuse = [](const char* why) { return Failure{why, ExitCode::usage}; };
-    if (line.has("log-key"))
+    if (line.has("log-key") && !line.has("trial"))
         return refuse(
             "--log-key can't be used here: --origin, or an --until that removes signed events, "
             "creates a separate ledger with a new key");

@@ -22,6 +22,7 @@
 #include "tools/keyledger/datadir/directory_in_use.hpp"
 #include "tools/keyledger/datadir/last_events.hpp"
 #include "tools/keyledger/datadir/living_cluster.hpp"
+#include "tools/keyledger/datadir/trial_copy.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 
 #include <algorithm>
@@ -37,6 +38,9 @@ namespace {
 namespace fs = std::filesystem;
 
 using MayFail = std::optional<Failure>;
+
+constexpr const char* key_was_rotated =
+    "the signing key was rotated after this one; use the newest log.key";
 
 MayFail failed(std::string what, ExitCode exit_code) {
     return Failure{std::move(what), exit_code};
@@ -82,6 +86,7 @@ private:
     void know_cluster(EventLog& log);
     MayFail choose_end(const EventLog& log);
     MayFail choose_other_key();
+    MayFail read_key();
     MayFail bring_all();
     MayFail bring_some();
     void remove_unfinished() const;
@@ -95,7 +100,7 @@ private:
     KnownCluster cluster_;
     RemovalsByDetails removals_{};        // from the backup's events
     std::uint64_t events_ = 0;            // that are kept
-    std::string told_of_erasures_, told_of_revocations_;
+    std::string told_of_erasures_, told_of_revocations_, told_of_seals_;
     bool is_other_log_ = false;           // it must not sign as the log that it was
     std::optional<SigningKeys> signing_;  // none: it can't be served yet
     std::optional<DirectoryLock> lock_;   // of the target
@@ -128,7 +133,7 @@ MayFail Restoration::look_at_target() {
 }
 
 MayFail Restoration::look_at_events() {
-    is_other_log_ = line_.has("origin");
+    is_other_log_ = line_.has("origin") || line_.has("trial");
     if (!until_) return {};
     if (auto failure = backup_.check_all()) return failure;
     source_ = open_ledger_to_read(backup_.directory(), {});
@@ -146,6 +151,7 @@ MayFail Restoration::verify(const EventLog& log) {
     const Verification found =
         verify_log(log, {backup_.checkpoint().checkpoint.tree}, progress_on(progress));
     removals_ = found.removals;
+    told_of_seals_ = outdated_seal_lines(found.outdated_seals);
     return found.wrong ? failed(to_text(*found.wrong), ExitCode::integrity) : std::nullopt;
 }
 
@@ -191,9 +197,20 @@ MayFail Restoration::choose_other_key() {
     return {};
 }
 
-// The one that was given, or that of the backup, or none.
 MayFail Restoration::choose_key() {
-    if (is_other_log_) return choose_other_key();
+    if (!is_other_log_) return read_key();
+    // A trial shows that the saved key would do, but must never sign with it.
+    if (line_.has("trial") && line_.has("log-key")) {
+        if (auto failure = read_key()) return failure;
+        const std::vector<VerifierKey> given = signing_->verifiers();
+        if (std::ranges::find(given, backup_.keys().front()) == given.end())
+            return failed(key_was_rotated, ExitCode::integrity);
+    }
+    return choose_other_key();
+}
+
+// The one that was given, or that of the backup, or none.
+MayFail Restoration::read_key() {
     const BackupFile* const in_backup = backup_.manifest().find(backup_signing_key);
     std::string file = line_.value("log-key").value_or("");
     if (file.empty() && in_backup) {
@@ -286,8 +303,7 @@ MayFail Restoration::bring_key() {
     // One from before a rotation has signed the backup's checkpoint too, for a while.
     const auto is_newest = [this](const EventLog& log) {
         if (is_other_log_ || !other_key_than_stated(log, signing_->verifiers())) return MayFail();
-        return failed("the signing key was rotated after this one; use the newest log.key",
-                      ExitCode::integrity);
+        return failed(key_was_rotated, ExitCode::integrity);
     };
     if (auto failure = look_into_it(is_newest)) return failure;
     return unless_good(replace_signing_key_file(signing_key_path(data_), *signing_));
@@ -307,6 +323,8 @@ MayFail Restoration::bring_checkpoint() {
 }
 
 MayFail Restoration::give_name() {
+    if (line_.has("trial"))
+        if (auto failure = unless_good(mark_as_trial_copy(data_))) return failure;
     for (const std::string& directory : {unfinished_, data_}) {
         if (auto failure = unless_good(sync_directory(directory))) return failure;
     }
@@ -321,12 +339,13 @@ MayFail Restoration::give_name() {
 std::string Restoration::summary() const {
     std::string text = "restored " + grouped(events_) + " events from the backup of " +
                        to_rfc3339(backup_.manifest().made) + " to " + data_ + "\n" +
-                       told_of_revocations_ + std::string(advice_after_loss) +
+                       told_of_seals_ + told_of_revocations_ + std::string(advice_after_loss) +
                        told_of_retention(data_);
     text += told_of_erasures_ + (is_other_log_ ? "" : told_of_webhooks(data_));
     if (is_other_log_)
         text += "this is now a separate ledger, no longer " + backup_.keys().front().name +
                 "; its verifier key is:\n" + to_text(signing_->current.verifier()) + "\n";
+    if (line_.has("trial")) text += std::string(trial_copy_notice) + "\n";
     if (!signing_)
         text +=
             "it has no signing key yet: before you start the server, copy log.key into the data "
@@ -356,7 +375,7 @@ ExitCode run_restore(const CommandLine& line) {
     Restoration restoration(line, fetched, std::get<KeptBackup>(read), until);
     if (const MayFail failure = restoration.run())
         return say(line, failure->what, failure->exit_code);
-    warn_of_living_cluster(line, restoration.cluster());
+    if (!line.has("trial")) warn_of_living_cluster(line, restoration.cluster());
     return show(restoration.summary());
 }
 

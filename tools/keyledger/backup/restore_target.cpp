@@ -2,6 +2,7 @@
 
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/datadir/directory_access.hpp"
+#include "tools/keyledger/datadir/trial_copy.hpp"
 
 #include <filesystem>
 #include <system_error>
@@ -14,7 +15,8 @@ std::string unfinished_restore_path(const std::string& data) {
 }
 
 std::vector<std::string> files_beside_ledger(const std::string& data) {
-    return {signing_key_path(data), checkpoint_path(data), verifier_keys_path(data)};
+    return {signing_key_path(data), checkpoint_path(data), verifier_keys_path(data),
+            trial_mark_path(data)};
 }
 
 std::optional<Failure> why_not_restored_to(const std::string& data) {

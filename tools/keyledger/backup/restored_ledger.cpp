@@ -114,7 +114,7 @@ std::string told_of_webhooks(const std::string& data) {
     const OpenedLedger ledger = open_ledger_to_read(data, {});
     if (!ledger.log || !has_webhooks(*ledger.log)) return {};
     return "it has webhooks: once it is served, it calls their receivers and may repeat notices; "
-           "for a trial copy, restore with --origin\n";
+           "for a trial copy, restore with --trial\n";
 }
 
 }}  // namespace keyledger::tools

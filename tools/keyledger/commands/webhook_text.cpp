@@ -36,7 +36,7 @@ constexpr KnownFault known_delivery_faults[] = {
      "check the scheme and port of the URL"},
     {"secret_missing", "the leader lacks the signing key that the webhook's secret is derived from",
      "run `keyledger webhooks rotate`, give the receiver the new secret, and set the headers again "
-     "if it had any. In a trial copy made with `restore --origin` this is intended"},
+     "if it had any. After `restore --trial` or `--origin` this is intended"},
     {"proxy_failed", "the server can't reach the receiver through the proxy",
      "check notices.proxy; 407 means wrong notices.proxy_credentials, and a proxy that allows only "
      "certain names needs notices.proxy_by_name"},

@@ -45,6 +45,7 @@ constexpr CommandFlag restore_flags[] = {
                "Erase personal data again that was erased after the backup: `erasures list "
                "--for-restore`"}),
     {"origin", "NAME", "Make it a separate ledger, with this name and a new signing key"},
+    {"trial", "", "Make a separate ledger that calls no webhooks or witnesses; checks --log-key"},
     {"identity", "FILE", "For a bucket: secret key from age-keygen"},
     {"backup", "NAME", "For a bucket: a name from `backup list` [the newest, or as --until needs]"},
     credentials_command_flag,
@@ -78,7 +79,8 @@ constexpr CommandRow rows[] = {
          "Downloads everything from the server at --url or KEYLEDGER_URL; this needs a key of the\n"
          "workspace `system` with the scope cluster:write, and only one backup can run at a time.\n"
          "With --data it reads the directory of a stopped server instead. The backup is verified\n"
-         "against the last checkpoint; incomplete backups are deleted.\n\n"
+         "as `restore` would verify it: exit code 6 if it can't be restored. Incomplete backups\n"
+         "are deleted.\n\n"
          "A backup holds every event with names, owners and addresses, but no tokens. It does not\n"
          "include the signing key: keep a copy of log.key elsewhere. To check the files later, "
          "run\n"

@@ -89,7 +89,8 @@ bool read(const JsonValue& from, ProvedSeal& seal) {
     for (const JsonValue& head : heads->items) {
         if (!read(head, seal.tips.emplace_back())) return false;
     }
-    return true;
+    const JsonValue* dated_by = from.find("datedBy");
+    return !dated_by || read(*dated_by, seal.dated_by.emplace());
 }
 
 bool read(const JsonValue& from, std::vector<ProvedEntry>& entries) {

@@ -12,6 +12,7 @@
 #include "replication/commit/closed_commit_log.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_engine.hpp"
+#include "tools/keyledger/datadir/trial_copy.hpp"
 #include "tools/keyledger/datadir/wanted_root_key.hpp"
 #include "tools/keyledger/input/client_secret.hpp"
 #include "tools/keyledger/input/read_file.hpp"
@@ -508,6 +509,7 @@ std::string RunningNode::prepare_notices(const std::vector<std::uint16_t>& ports
     }
     if (std::string problem = prepare_sign_on(sending.rules); !problem.empty()) return problem;
     sending.rules.demo_port = settings_.notices.demo_port;
+    sending.rules.is_trial_copy = is_trial_copy(settings_.data);
     sending.authority = settings_.notices.ca;
     sending.leads = [this] { return member_->leads(); };
     sending.is_current = [this] { return static_cast<const Cluster&>(*member_).is_current(); };

@@ -8,6 +8,7 @@
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_disk.hpp"
 #include "tools/keyledger/datadir/directory_access.hpp"
+#include "tools/keyledger/datadir/trial_copy.hpp"
 #include "tools/keyledger/demo/demo_receiver.hpp"
 #include "tools/keyledger/profiles/profile.hpp"
 #include "tools/keyledger/server/dev_ledger.hpp"
@@ -214,7 +215,11 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLe
 
 ExitCode run_serve(const Settings& asked, spdlog::logger& logger, JobRunner jobs) {
     block_signals();
-    const Settings settings = with_file_limit(asked, logger);
+    Settings settings = with_file_limit(asked, logger);
+    if (!settings.dev && is_trial_copy(settings.data)) {
+        logger.warn("trial_copy what=\"{}\"", trial_copy_notice);
+        isolate_trial_copy(settings);
+    }
     if (!settings.upstream.urls.empty()) return serve_edge(settings, logger);
     if (!settings.dev && is_edge_directory(settings.data)) {
         logger.critical("not_serving what=\"{} belongs to a light edge, which needs --upstream\"",

@@ -37,7 +37,7 @@ interface Anchor {
   withUses: boolean;
   /** The event that has removed the key's oldest checks. */
   removal?: ProofItem;
-  seal: ProofItem & { heads: SealedHead[] };
+  seal: ProofItem & { heads: SealedHead[]; datedBy?: ProofItem };
   plans?: ProvedPlan[];
 }
 interface ProvedPlan {
@@ -88,7 +88,8 @@ export interface ProvedHistory {
   checks: number;
   /** If it is set, the proof says nothing about checks outside this range. */
   period?: Period;
-  sealedAt: number; // in milliseconds since 1970
+  /** The seal is proved to cover all events before this time, in milliseconds since 1970. */
+  sealedAt: number;
   /** Without checks, the proof covers only changes. */
   withChecks: boolean;
   /** Checks before the event `until` that the proof doesn't show, since a rule has removed them. */
@@ -282,6 +283,17 @@ async function verifyRange(
   return { since, until, horizon };
 }
 
+/** Step 5: a seal may be written long after the state that it describes, so an event dates it. */
+async function verifyDate(
+  item: ProofItem,
+  checkpoint: Checkpoint,
+  completeUpTo: number,
+): Promise<number> {
+  const [bytes] = await verifyLeaf(item, checkpoint);
+  ensure(item.seq <= completeUpTo + 1, 'seal', item.seq);
+  return eventIn(bytes).number(3);
+}
+
 /** The verified anchor, which all pages rest on. */
 interface Basis {
   checkpoint: Checkpoint;
@@ -310,11 +322,15 @@ async function verifyAnchor(first: ProofPage, key: bigint, verifierKey: string):
     checkpoint,
     withChecks: anchor.withUses === true,
     completeUpTo,
-    sealedAt: seal.time,
+    sealedAt: seal.seq === completeUpTo + 1 ? seal.time : 0,
     head: found.length === 1 && found[0] === key ? heads[0] : undefined,
     isAbsent: isAbsent(key, found, heads, keys),
     plans: new Map(),
   };
+  if (anchor.seal.datedBy !== undefined) {
+    const time = await verifyDate(object(anchor.seal.datedBy), checkpoint, completeUpTo);
+    basis.sealedAt = Math.max(basis.sealedAt, time);
+  }
   for (const plan of objects(anchor.plans ?? [])) {
     const id = await verifyHead(object(plan.head), keys, root);
     ensure(!basis.plans.has(id), 'format');
@@ -327,6 +343,7 @@ async function verifyAnchor(first: ProofPage, key: bigint, verifierKey: string):
   if (anchor.range !== undefined) {
     ensure(basis.withChecks, 'format');
     basis.range = await verifyRange(object(anchor.range), checkpoint, completeUpTo);
+    basis.sealedAt = basis.range.horizon;
   }
   return basis;
 }
@@ -410,7 +427,8 @@ class Walk {
   private addItem({ entry, leaf, disclosed }: InLedger): void {
     const isSealed = entry.seq <= this.basis.completeUpTo;
     ensure(isSealed || !this.basis.range, 'range', entry.seq);
-    if (!isSealed) this.stateAtSeal();
+    if (isSealed) this.basis.sealedAt = Math.max(this.basis.sealedAt, entry.time);
+    else this.stateAtSeal();
     this.chain.add(entry, leaf);
     if (this.options.keep) this.kept.push({ ...entry, isSealed, disclosed });
   }

@@ -594,7 +594,7 @@ export const en = {
       'edited, removed or moved would be found.',
   historyCovers: 'Covers',
   historyCoversChanges: (seq: string) => `All changes up to event ${seq}`,
-  historySealed: 'Sealed',
+  historySealed: 'Sealed up to',
   historyLedger: 'Ledger',
   historyEvents: (value: number) => count(value, 'event', 'events'),
   historyNotCovered: 'Not covered',

@@ -616,7 +616,7 @@ export const es: typeof en = {
       'cualquier cambio modificado, eliminado o movido.',
   historyCovers: 'Incluye',
   historyCoversChanges: (seq: string) => `Todos los cambios hasta el evento ${seq}`,
-  historySealed: 'Sellado',
+  historySealed: 'Sellado hasta',
   historyLedger: 'Registro',
   historyEvents: (value: number) => count(value, 'evento', 'eventos'),
   historyNotCovered: 'No incluye',

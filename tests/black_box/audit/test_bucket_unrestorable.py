@@ -1,0 +1,17 @@
+"""A backup that can't be restored never takes the place of good ones in a bucket."""
+
+from storage.backups import INTEGRITY
+from storage.bucket_backups import BucketBackups
+
+from audit.test_unrestorable_backups import FLAW, ForgedCase
+
+
+class Bucket(ForgedCase):
+    def test_it_is_reported_is_not_counted_and_prunes_nothing(self):
+        backups = BucketBackups(self)
+        backups.take(self.server)
+        server = self.serve(self.stored(is_forged=True))
+        self.assertIn(FLAW, backups.take(server, "--keep", "1ms", status=INTEGRITY))
+        self.assert_not_counted(server)
+        good, _ = backups.listed()
+        backups.restore(self.place("restored"), "--backup", good["name"])
