@@ -28,7 +28,7 @@ export function Amounts({ of }: Properties): ReactElement {
   );
 }
 
-// The server doesn't wait for these, but their disks may still hold the data.
+// These are out of reach, and their disks may still hold the data.
 const unreached = (of: Erasure): ErasureNode[] => [...(of.absentEdges ?? []), ...of.removedNodes];
 
 export function ErasureState({ of }: Properties): ReactElement {
