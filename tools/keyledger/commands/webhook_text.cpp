@@ -50,7 +50,7 @@ std::string status_advice(std::uint64_t status) {
         return "check that the receiver has this webhook's secret, verifies the raw body, and has "
                "the right time; and whether it needs headers or Basic credentials";
     if (status == 410)
-        return "410 tells the server to stop; a successful test or a new URL resumes delivery";
+        return "410 makes the server back off; any 2xx or a new URL resumes delivery";
     if (status == 429)
         return "the receiver limits its rate; notices wait as long as it asks, up to an hour";
     if (status == 404 || status == 405)

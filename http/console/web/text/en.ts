@@ -1034,7 +1034,7 @@ export const en = {
   webhookStateHelp: {
     retrying: 'Failed notices are retried automatically. A successful test retries them now.',
     blocked: 'Too many notices have failed. New ones wait until the receiver accepts these.',
-    gone: 'The receiver answered 410. Notices wait for a successful test or a new URL.',
+    gone: 'The receiver answered 410. New notices try again, and any success resumes delivery.',
     secret_missing: secretMissing,
   } as Partial<Record<WebhookState, string>>,
   attemptErrors: {

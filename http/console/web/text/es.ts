@@ -1072,7 +1072,7 @@ export const es: typeof en = {
   webhookStateHelp: {
     retrying: 'Los avisos fallidos se reintentan solos. Una prueba correcta los reintenta ahora.',
     blocked: 'Han fallado demasiados avisos. Los nuevos esperan hasta que el receptor los acepte.',
-    gone: 'El receptor respondió 410. Los avisos esperan una prueba correcta o una URL nueva.',
+    gone: 'El receptor respondió 410. La entrega se reanuda en cuanto acepte un aviso nuevo.',
     secret_missing: secretMissing,
   },
   attemptErrors: {
