@@ -34,6 +34,9 @@ FULL = (
     "workload_backups",
     "oauth_libraries",
     "oidc_provider",
+    "hang_ups",
+    "stalled_edges",
+    "storm",
 )
 
 # They need the released programs, which tests/released/build makes.
@@ -66,6 +69,7 @@ ASAN = (
     "expired_sessions",
     "ext_authz",
     "feed",
+    "hang_ups",
     "health",
     "history",
     "idempotency",
@@ -90,6 +94,7 @@ ASAN = (
     "rotation_and_revocation",
     "siem",
     "sign_on",
+    "storm",
     "transport",
     "unused_keys",
     "usage",
@@ -110,6 +115,7 @@ TSAN = (
     "edge_reload",
     "expired_sessions",
     "feed",
+    "hang_ups",
     "idempotency",
     "jobs",
     "keys",
@@ -118,6 +124,7 @@ TSAN = (
     "quotas",
     "rate_windows",
     "sign_on",
+    "storm",
     "unused_keys",
     "usage",
     "verify",

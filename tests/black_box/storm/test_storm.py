@@ -1,0 +1,175 @@
+"""Rude clients call every route of a whole fleet, while its links and processes fail."""
+
+import random
+import time
+import unittest
+
+from harness.budget import LONG, SEED
+from harness.cases import logs_on_failure
+from harness.client import PATIENCE, TIMEOUT_SECONDS
+from harness.identity_provider import FakeProvider
+from harness.program import eventually
+from harness.receiver import Receiver
+from harness.restorable import assert_restorable
+
+from storm import faults
+from storm.customers import make_customers
+from storm.fleet import Fleet, descriptors, memory_mib, metric
+from storm.routes import MAKERS, YARD, Routes, workspace_body
+from storm.rude_clients import RUDE, Call, Crowd, post, send
+
+SHOP = "shop"
+FIRST_STORM = ("stall light edge", "kill leader", "stop_while_stalled light edge", "stop follower")
+SECOND_STORM = ("pause leader", "reload edges", "stall leader", "stall full edge")
+# A light edge keeps a few connections, at whichever voter it used last.
+DESCRIPTORS_SLACK = 10
+# The ledger grows, and allocators keep some of what is freed.
+MEMORY_SLACK_MIB, MEMORY_SLACK_SHARE = 16, 0.25
+# Clients only get refusals from these. The first six succeed for the fleet's own light edges.
+REFUSED = {"followEdgeFeed", "askEdgeLease", "reportEdgeUsage", "askEdgeAllowance"}
+REFUSED |= {"commitEdgeCheck", "rehashEdgeTokens", "forgetEdge", "getDenial", "finishSso"}
+REFUSED |= {"reportGitHubLeaks", "signReview", "listReviewReceipts"}
+
+
+class Storm(unittest.TestCase):
+    def run(self, result=None):
+        self.fleet, self.receiver, self.provider = Fleet(), Receiver(), FakeProvider()
+        self.servers = self.fleet.servers
+        try:
+            with logs_on_failure(self, result, self.servers):
+                return super().run(result)
+        finally:
+            for part in (self.fleet, self.receiver, self.provider):
+                part.close()
+
+    def setUp(self):
+        for slug in (SHOP, YARD):
+            self.fleet.ask("POST", "/v1/workspaces", workspace_body(slug))
+        self.customers = make_customers(self.fleet, SHOP)
+        self.fleet.add_light_edges(2, [SHOP, YARD])
+        self.servers += self.fleet.light_edges
+        self.choice = random.Random(SEED)
+        self.routes = Routes(self.fleet, self.receiver, self.provider, random.Random(SEED))
+        self.fleet.wait_until_calm()
+
+    def check_call(self, choice):
+        customer = choice.choice(self.customers)
+        customer.note_request()
+        if choice.random() < 0.5:
+            body = {"token": customer.token, "durable": choice.random() < 0.2}
+            call = post("/v1/verify", body, judge=customer.judge_verify)
+        else:
+            headers = {"Authorization": f"Bearer {customer.token}"}
+            call = Call("GET", f"/v1/authorize/{SHOP}", headers, judge=customer.judge_authorize)
+        if choice.random() < 0.1:
+            call.headers["X-Ledger-At-Least"] = "latest"
+        return call
+
+    def check(self, choice):
+        server = choice.choice(self.fleet.nodes + 3 * self.fleet.light_edges)
+        calls = [self.check_call(choice) for _ in range(choice.choice((1, 1, 3)))]
+        manner = choice.choice(("patient", "patient", "time out", *RUDE))
+        answers = send(server, calls, manner, choice)
+        return [manner, *("verdicts" for answer in answers if answer.status != 503)]
+
+    def administer(self, choice):
+        name, manner = self.routes.draw(), choice.choice(RUDE)
+        call = self.routes.call(name, is_plain=choice.random() < 0.6)
+        node = choice.choice(self.fleet.nodes)
+        send(node, [call], manner, choice)
+        if manner != "break off" and node.is_running():
+            self.uncalled.discard(name)
+        if name in ("chargeKey", "refundKey") or choice.random() < 0.1:
+            send(choice.choice(self.fleet.light_edges), [call], manner, choice)
+        if name in MAKERS:
+            send(node, [self.routes.call(name, is_plain=True)], "patient", choice)
+        return [manner]
+
+    def rehearse(self):
+        """Shows that the storm's requests get past validation, to the code that waits."""
+        last = {}
+
+        def is_answered(name):
+            call = self.routes.call(name, is_plain=True)
+            leader = self.fleet.wait_for_leader()
+            (last[name],) = send(leader, [call], "patient", self.choice, TIMEOUT_SECONDS)
+            return last[name].status != 503
+
+        for name in self.routes.operations:
+            # An earlier operation may have ended what this one is about.
+            for steps in ([name], ["createPlan", *MAKERS, name]):
+                for step in steps:
+                    eventually(lambda step=step: is_answered(step), 30, f"an answer to {step}")
+                if name in self.routes.succeeded | REFUSED:
+                    break
+        failed = set(self.routes.operations) - self.routes.succeeded - REFUSED
+        self.assertFalse(failed, "".join(f"\n{name}: {last[name]}" for name in failed))
+
+    def storm(self, names):
+        self.uncalled = set(self.routes.operations)
+        actions = 24 * [self.check] + 16 * [self.administer]
+        with Crowd(self.choice.random(), actions, pause=0.1 * PATIENCE) as crowd:
+            for name in names:
+                self.wait_for_verdicts(crowd, f"before '{name}'")
+                with faults.ALL[name](self.fleet, self.choice):
+                    time.sleep(self.choice.uniform(3.5, 4.5))
+            self.wait_for_verdicts(crowd, "after the last fault")
+            eventually(lambda: not self.uncalled, 120, "a call of every route")
+        self.assert_unharmed(crowd, "at the end")
+        self.fleet.wait_until_calm()
+        print(f"storm of {len(names)} faults: {dict(crowd.counts)}")
+
+    def wait_for_verdicts(self, crowd, when):
+        enough = crowd.counts["verdicts"] + 100
+
+        def has_recovered():
+            self.assert_unharmed(crowd, when)
+            return crowd.counts["verdicts"] >= enough
+
+        eventually(has_recovered, 60, f"verdicts {when}")
+
+    def assert_unharmed(self, crowd, when):
+        if harm := self.fleet.dead() + crowd.failures[:5]:
+            self.fail("\n".join([f"{when}, with seed {SEED}:", *harm]))
+
+    def wait_until_released(self, server, descriptors_before, memory_before):
+        """Idle connections of light edges last 45 seconds."""
+        limits = {
+            "descriptors": descriptors_before + DESCRIPTORS_SLACK,
+            "MiB": memory_before * (1 + MEMORY_SLACK_SHARE) + MEMORY_SLACK_MIB,
+            "bytes of bodies": 0,
+        }
+        held = {}
+
+        def is_released():
+            held["descriptors"], held["MiB"] = len(descriptors(server)), memory_mib(server)
+            held["bytes of bodies"] = metric(server, "keyledger_http_bodies_bytes")
+            return all(held[name] <= limits[name] for name in limits)
+
+        try:
+            eventually(is_released, 90, f"a return to {limits}")
+        finally:
+            name = type(server).__name__
+            print(f"{name} had {descriptors_before} descriptors, {memory_before} MiB; now {held}")
+
+    def test_no_process_dies_and_every_answer_belongs_to_its_request(self):
+        first, second = list(FIRST_STORM), list(SECOND_STORM)
+        if LONG:
+            first += self.choice.sample(2 * list(faults.ALL), 2 * len(faults.ALL))
+            second += self.choice.sample(list(faults.PASSING), len(faults.PASSING))
+        self.rehearse()
+        descriptors_before = {server: len(descriptors(server)) for server in self.servers}
+        # The last faults warm up the processes that were restarted.
+        self.storm([*first, "stall light edge"])
+        memory_before = {server: memory_mib(server) for server in self.servers}
+        self.storm(second)
+        for server in self.servers:
+            self.wait_until_released(server, descriptors_before[server], memory_before[server])
+        for customer in self.customers:
+            self.assertEqual(bool(customer.balances), customer.code == "valid")
+            customer.judge_bill(self.fleet)
+        # LeakSanitizer reports when a process ends.
+        for server in reversed(self.servers):
+            server.stop()
+        for node in self.fleet.nodes:
+            assert_restorable(self, node.data)
