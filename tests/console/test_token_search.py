@@ -65,6 +65,17 @@ class TokenSearch(BrowserCase):
         expect(page.get_by_role("rowheader")).to_have_text(["Old"])
         self.assert_quiet()
 
+    def test_a_mistyped_token_of_ours_is_never_sent(self):
+        self.import_key("Without a digest", hash="sha512:" + "ab" * 64)
+        _, token = self.key()
+        for mistyped in (token + "x", f"{token[:-30]} {token[-30:]}"):
+            page = self.watched("#/keys")
+            page.get_by_role("searchbox").fill(mistyped)
+            expect(page.get_by_text("The secret was not sent")).to_be_visible()
+            expect(page.get_by_role("button", name="Search for an owner")).to_have_count(0)
+            sent = [(one.url, one.headers, one.post_data) for one in self.asked]
+            self.assertNotIn(token[-30:], str(sent))
+
     def test_an_unknown_token_reaches_no_url(self):
         _, token = self.key()
         for screen, field, prefix in (

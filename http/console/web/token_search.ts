@@ -2,7 +2,7 @@
 
 import { useEffect, useRef, useState } from 'react';
 import { call } from './api';
-import { isToken } from './search';
+import { hasOwnToken, isToken } from './search';
 import { typed } from './typed_filters';
 import type { FoundTokens } from './types';
 
@@ -28,7 +28,7 @@ function candidates(entered: string): string[] {
 }
 
 // No digest finds a key that still has another system's hash. With `maySend`, the text then goes to
-// the server in a body.
+// the server in a body, unless it holds one of our tokens: those always have a digest.
 export async function findToken(
   entered: string,
   signal: AbortSignal,
@@ -39,7 +39,8 @@ export async function findToken(
   const first = ({ items }: FoundTokens): Found => items.find(({ key }) => key) ?? { key: null };
   const tokens = candidates(entered);
   const byDigest = await ask({ digests: await Promise.all(tokens.map(digestOf)) });
-  if (first(byDigest).key || !byDigest.needsTokens || !maySend) return first(byDigest);
+  const sends = maySend && byDigest.needsTokens && !hasOwnToken(entered);
+  if (first(byDigest).key || !sends) return first(byDigest);
   return { ...first(await ask({ tokens })), wasSent: true };
 }
 

@@ -1,5 +1,6 @@
 // Finds the IDs and tokens in pasted text, whatever separates them.
 
+import { hasOwnToken } from '../search';
 import type { Key } from '../types';
 
 export interface Missing {
@@ -44,6 +45,8 @@ function shortened(part: string): string {
 
 // Tells a list from a search for a name or for one token.
 export function isList(entered: string): boolean {
+  // Lists go to the server, so a stray character must not turn one of our tokens into two entries.
+  if (hasOwnToken(entered) && /^([a-z\d]{1,16}_){2}.{47,48}$/.test(entered.trim())) return false;
   const isRandom = (part: string): boolean => part.length >= 20 && /\d/.test(part);
   return (
     /[\r\n]/.test(entered.trim()) ||

@@ -9,6 +9,7 @@ import { Trouble } from '../parts/trouble';
 import { Status } from '../parts/words';
 import { useReading } from '../reading';
 import { address } from '../routes';
+import { hasOwnToken } from '../search';
 import { text } from '../text';
 import { fill } from '../text/formats';
 import { findToken, type Found } from '../token_search';
@@ -41,6 +42,7 @@ export function FoundToken({ token, asOwner }: Properties): ReactElement | null 
   if (problem) return <Trouble problem={problem} />;
   if (!found) return null;
   const { key } = found;
+  const mayBeOwner = token.length <= 200 && !looksIssued.test(token) && !hasOwnToken(token);
   const replaced = found.tokenStatus === 'revoked' && key?.status !== 'revoked';
   return (
     <section className="empty" role="status">
@@ -65,7 +67,7 @@ export function FoundToken({ token, asOwner }: Properties): ReactElement | null 
         <Icon name="seal" />
         {found.wasSent ? text.keysTokenSent : text.keysTokenPrivate}
       </p>
-      {asOwner && !key && token.length <= 200 && !looksIssued.test(token) && (
+      {asOwner && !key && mayBeOwner && (
         <button type="button" onClick={() => asOwner(token)}>
           {text.keysAsOwner}
         </button>
