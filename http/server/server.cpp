@@ -238,6 +238,7 @@ TransportCounts Server::Threads::counts() const {
         sum.connections_refused += counts.refused.value();
         sum.requests += counts.requests.value();
         sum.faults += counts.faults.value();
+        sum.abandoned += counts.abandoned.value();
         sum.bytes_received += counts.bytes_received.value();
         sum.bytes_sent += counts.bytes_sent.value();
     }

@@ -36,6 +36,7 @@ void Session::sweep(TimePoint now) {
     if (waiting_ == Waiting::service) {
         if (!peer_has_gone()) return wait_for(Waiting::service, pool_.limits.sweep);
         deadline_ = TimePoint::max();
+        pool_.counts.abandoned.add(1);
         // The last thing done here: the session may be gone when it returns.
         return service_cancelled_.emit(asio::cancellation_type::terminal);
     }

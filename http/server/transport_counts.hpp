@@ -27,6 +27,7 @@ struct ThreadCounts {
     Counter refused;         // connections over connections_max
     Counter requests;        // that were read whole
     Counter faults;          // requests that could not be read
+    Counter abandoned;       // requests whose client hung up while they waited
     Counter bytes_received;  // after TLS
     Counter bytes_sent;      // before TLS
 };
@@ -38,6 +39,7 @@ struct TransportCounts {
     std::uint64_t connections_refused = 0;
     std::uint64_t requests = 0;
     std::uint64_t faults = 0;
+    std::uint64_t abandoned = 0;
     std::uint64_t bytes_received = 0;
     std::uint64_t bytes_sent = 0;
 };

@@ -112,7 +112,7 @@ struct StreamHead {
 struct NodeRun {
     std::uint64_t boot = 0;
     std::uint64_t last_flush = 0;
-    Timestamp last_counted{};  // the newest use that a flush has told of, or the start
+    Timestamp last_counted{};  // the latest `first` of its flushed rows, or the start
     bool stopped = true;       // it said that it stopped
     friend bool operator==(const NodeRun&, const NodeRun&) = default;
 };

@@ -4,6 +4,7 @@ from harness.budget import budget
 
 # They take long or need more than Debian's small tools. The longest come first and start first.
 FULL = (
+    "storm",
     "crash_test",
     "cluster_faults",
     "soak",
@@ -36,7 +37,6 @@ FULL = (
     "oidc_provider",
     "hang_ups",
     "stalled_edges",
-    "storm",
 )
 
 # They need the released programs, which tests/released/build makes.

@@ -89,8 +89,8 @@ export function replace(to: string): void {
   route.set(parse(to));
 }
 
-// Spells out a typed filter in the address once `isKnown` says that it is part of a name, a scope or
-// other data from the server. The link can then be shared and reloaded.
+// Spells out a typed filter in the address once `isKnown` says that it is part of a name, a scope
+// or other data from the server. The link can then be shared and reloaded.
 export function usePublicFilter(name: string, value: string, isKnown: boolean): void {
   useEffect(() => {
     // The browser may already be on its way to another screen.

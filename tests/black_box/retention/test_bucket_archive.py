@@ -76,7 +76,8 @@ class Uploading(BucketCase):
         self.upload()
         old = {name for name in self.bucket.objects() if name.startswith("tile/")}
         self.grow(300)
-        self.assertEqual(self.upload("--confirm"), "")
+        (notice,) = self.upload("--confirm").splitlines()
+        self.assertIn("this has moved the ledger to format 3", notice)
         self.assertFalse(old & {*self.named("PUT"), *self.named("GET")})
         self.assertEqual(self.named("PUT")[-1], "checkpoint")
         self.assertGreater(len(self.named("LIST")), 6)

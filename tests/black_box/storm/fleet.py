@@ -1,5 +1,6 @@
 """Three voters, a full edge and light edges, with links that can stall."""
 
+import collections
 import contextlib
 import os
 import pathlib
@@ -12,6 +13,7 @@ from harness.light_edge import LightEdge, Link, make_group
 from harness.program import eventually, free_port
 from harness.receiver import ALLOW_LOOPBACK
 
+EDGE_CONNECTION = "connection between a light edge and a voter"
 THREADS = ("--threads", "2")
 
 
@@ -25,7 +27,13 @@ def metric(server, name):
         return float(re.search(rf"(?m)^{name} (\S+)", client.get("/metrics").body.decode())[1])
 
 
-def descriptors(server):
+def tcp_ports():
+    """The local and the remote port of each socket, by its name in /proc/PID/fd."""
+    rows = map(str.split, pathlib.Path("/proc/net/tcp").read_text().splitlines()[1:])
+    return {f"socket:[{row[9]}]": [int(end[-4:], 16) for end in row[1:3]] for row in rows}
+
+
+def open_files(server):
     """What the process has open, except for RocksDB's live files, which grow with the ledger."""
     targets = []
     for link in pathlib.Path(f"/proc/{server.child.process.pid}/fd").iterdir():
@@ -85,6 +93,22 @@ class Fleet(Cluster):
         self.wait_until_applied()
         for edge in self.light_edges:
             edge.wait_until_ready()
+
+    def descriptors(self, server):
+        """Counts the descriptors of a process by their kind."""
+        targets, ports, linked = open_files(server), tcp_ports(), set()
+        for end in [end for link in self.edge_links for end in list(link.sockets)]:
+            with contextlib.suppress(OSError):
+                linked.add((end.getpeername()[1], end.getsockname()[1]))
+
+        def kind_of(target):
+            if target not in ports:
+                return re.sub(r"\d+", "", target.removeprefix(f"{server.directory}/"))
+            if tuple(ports[target]) in linked:
+                return EDGE_CONNECTION
+            return "API socket" if ports[target][0] == server.port else "other socket"
+
+        return collections.Counter(map(kind_of, targets))
 
     def dead(self):
         return [

@@ -1,10 +1,11 @@
 """A client hangs up during each kind of wait, and the answer arrives afterwards."""
 
+import base64
 import contextlib
 import random
+import select
 import socket
 import threading
-import time
 import unittest
 
 from harness.cases import logs_on_failure
@@ -15,12 +16,11 @@ from harness.receiver import Receiver
 from keys.old_hash_steps import item
 
 from storm.customers import make_customers
-from storm.fleet import Fleet
+from storm.fleet import Fleet, metric
 from storm.routes import workspace_body
 from storm.rude_clients import Call, post, send
 
-# A server looks for its client after two seconds, with a clock that ticks twice a second.
-UNTIL_NOTICED = 3.3
+ABANDONED = "keyledger_http_abandoned_total"
 KEYS = "/v1/workspaces/shop/keys"
 
 
@@ -54,6 +54,7 @@ class HangUps(unittest.TestCase):
     def setUp(self):
         self.fleet.wait_until_calm()
         self.leader, self.abandoned = self.fleet.wait_for_leader(), []
+        self.cancelled_before = self.cancelled()
 
     def tearDown(self):
         """Servers close the abandoned connections, and go on giving the right verdicts."""
@@ -79,6 +80,20 @@ class HangUps(unittest.TestCase):
             self.abandoned.append(self.begin(server, call))
             self.abandoned[-1].socket.shutdown(socket.SHUT_WR)
 
+    def cancelled(self):
+        return sum(metric(server, ABANDONED) for server in self.fleet.servers)
+
+    def wait_until_cancelled(self):
+        """Requests that are answered within two seconds are never cancelled."""
+        sockets = [connection.socket for connection in self.abandoned]
+
+        def is_settled():
+            readable = select.select(sockets, [], [], 0)[0]
+            answered = sum(bool(end.recv(1, socket.MSG_PEEK)) for end in readable)
+            return self.cancelled() - self.cancelled_before >= max(1, len(sockets) - answered)
+
+        eventually(is_settled, 10, "the cancellation of the waiting requests")
+
     def key(self, **fields):
         made = self.fleet.ask("POST", KEYS, item(**fields))
         return made["key"]["id"], made["token"]
@@ -87,7 +102,7 @@ class HangUps(unittest.TestCase):
         paying, exhausted = self.customers[:2]
         with self.fleet.edges_stalled():
             self.hang_up(self.edge, *(verify(paying) for _ in range(4)))
-            time.sleep(UNTIL_NOTICED)
+            self.wait_until_cancelled()
             calls = [verify(exhausted) for _ in range(4)]
             connections = [self.begin(self.edge, call) for call in calls]
             self.edge.get("/livez")
@@ -100,13 +115,13 @@ class HangUps(unittest.TestCase):
             charge = post(f"/v1/keys/{key}:charge", {"cost": 1}, self.root)
             latest = get("/v1/authorize/shop", token, **{"X-Ledger-At-Least": "latest"})
             self.hang_up(self.edge, charge, get("/v1/me", token), latest)
-            time.sleep(UNTIL_NOTICED)
+            self.wait_until_cancelled()
 
     def test_while_a_light_edge_waits_for_places_in_a_rate_limit(self):
         _, token = self.key(rateLimit={"limit": 20, "window": "1d"})
         with self.fleet.edges_stalled():
             self.hang_up(self.edge, *30 * [get("/v1/authorize/shop", token)])
-            time.sleep(UNTIL_NOTICED)
+            self.wait_until_cancelled()
 
     def test_while_nodes_wait_for_a_commit_the_leader_or_an_event(self):
         with self.fleet.peers_stalled(self.leader):
@@ -114,13 +129,20 @@ class HangUps(unittest.TestCase):
                 self.hang_up(node, verify(self.customers[0]), post(KEYS, item(), self.root))
                 for seq in ("latest", 10**9):
                     self.hang_up(node, get(KEYS, self.root, **{"X-Ledger-At-Least": seq}))
-            time.sleep(UNTIL_NOTICED)
+            self.wait_until_cancelled()
+
+    def test_while_a_job_waits_for_a_commit(self):
+        table = f"digest,name,environment,scopes\nsha256:{64 * 'a'},old,live,a:read"
+        body = {"file": base64.b64encode(table.encode()).decode()}
+        with self.fleet.peers_stalled(self.leader):
+            self.hang_up(self.leader, post(f"{KEYS}:import-table", body, self.root))
+            self.wait_until_cancelled()
 
     def test_while_a_revocation_waits_for_an_edge(self):
         key, token = self.key()
         with self.fleet.edges_stalled():
             self.hang_up(self.leader, post(f"/v1/keys/{key}:revoke", {}, self.root))
-            time.sleep(UNTIL_NOTICED)
+            self.wait_until_cancelled()
         with contextlib.closing(self.edge.client(token)) as client:
             eventually(lambda: client.get("/v1/authorize/shop").status == 401, 30, "a denial")
 
@@ -141,5 +163,5 @@ class HangUps(unittest.TestCase):
         for target in (f"/v1/webhooks/{webhook['id']}:test", "/v1/sso:test"):
             self.hang_up(self.leader, post(target, {}, self.root))
             self.assertTrue(asked.acquire(timeout=TIMEOUT_SECONDS), target)
-        time.sleep(UNTIL_NOTICED)
+        self.wait_until_cancelled()
         released.set()

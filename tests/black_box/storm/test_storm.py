@@ -1,5 +1,6 @@
 """Rude clients call every route of a whole fleet, while its links and processes fail."""
 
+import collections
 import random
 import time
 import unittest
@@ -14,17 +15,29 @@ from harness.restorable import assert_restorable
 
 from storm import faults
 from storm.customers import make_customers
-from storm.fleet import Fleet, descriptors, memory_mib, metric
+from storm.fleet import EDGE_CONNECTION, Fleet, memory_mib, metric
 from storm.routes import MAKERS, YARD, Routes, workspace_body
 from storm.rude_clients import RUDE, Call, Crowd, post, send
 
 SHOP = "shop"
 FIRST_STORM = ("stall light edge", "kill leader", "stop_while_stalled light edge", "stop follower")
 SECOND_STORM = ("pause leader", "reload edges", "stall leader", "stall full edge")
-# A light edge keeps a few connections, at whichever voter it used last.
-DESCRIPTORS_SLACK = 10
+# A node opens these on first use and keeps them: the poller of Go's runtime, the reactor of the
+# thread that calls identity providers, and RocksDB's diagnostic log.
+OPENED_ONCE = collections.Counter(
+    {
+        "pipe:[]": 2,
+        "anon_inode:[eventpoll]": 2,
+        "anon_inode:[eventfd]": 1,
+        "anon_inode:[timerfd]": 1,
+        "ledger/ledger/LOG": 1,
+    }
+)
+# For the feed, the lease and the reports, and a spare one; at whichever voter the edge used last.
+CONNECTIONS_PER_EDGE = 4
 # The ledger grows, and allocators keep some of what is freed.
-MEMORY_SLACK_MIB, MEMORY_SLACK_SHARE = 16, 0.25
+MEMORY_SLACK_MIB, MEMORY_SLACK_SHARE = 8, 0.1
+STORMS_TO_WARM_UP = 4
 # Clients only get refusals from these. The first six succeed for the fleet's own light edges.
 REFUSED = {"followEdgeFeed", "askEdgeLease", "reportEdgeUsage", "askEdgeAllowance"}
 REFUSED |= {"commitEdgeCheck", "rehashEdgeTokens", "forgetEdge", "getDenial", "finishSso"}
@@ -132,25 +145,31 @@ class Storm(unittest.TestCase):
         if harm := self.fleet.dead() + crowd.failures[:5]:
             self.fail("\n".join([f"{when}, with seed {SEED}:", *harm]))
 
-    def wait_until_released(self, server, descriptors_before, memory_before):
+    def storm_until_memory_is_level(self, names):
+        """A leak grows in every storm. A process that first takes on a role grows in only one."""
+        sizes = {server: [memory_mib(server)] for server in self.servers}
+        growing = set(self.servers)
+        for _ in range(STORMS_TO_WARM_UP + 1):
+            self.storm(names)
+            for server, size in sizes.items():
+                size.append(memory_mib(server))
+                if size[-1] <= size[-2] * (1 + MEMORY_SLACK_SHARE) + MEMORY_SLACK_MIB:
+                    growing.discard(server)
+            if not growing:
+                break
+        print(f"MiB after each storm: {list(sizes.values())}")
+        self.assertEqual([sizes[server] for server in growing], [])
+
+    def wait_until_released(self, server, before):
         """Idle connections of light edges last 45 seconds."""
-        limits = {
-            "descriptors": descriptors_before + DESCRIPTORS_SLACK,
-            "MiB": memory_before * (1 + MEMORY_SLACK_SHARE) + MEMORY_SLACK_MIB,
-            "bytes of bodies": 0,
-        }
-        held = {}
-
-        def is_released():
-            held["descriptors"], held["MiB"] = len(descriptors(server)), memory_mib(server)
-            held["bytes of bodies"] = metric(server, "keyledger_http_bodies_bytes")
-            return all(held[name] <= limits[name] for name in limits)
-
+        edges = self.fleet.light_edges
+        allowed = before.copy() if server in edges else before + OPENED_ONCE
+        allowed[EDGE_CONNECTION] = CONNECTIONS_PER_EDGE * (1 if server in edges else len(edges))
         try:
-            eventually(is_released, 90, f"a return to {limits}")
+            eventually(lambda: self.fleet.descriptors(server) <= allowed, 75, "closed descriptors")
         finally:
-            name = type(server).__name__
-            print(f"{name} had {descriptors_before} descriptors, {memory_before} MiB; now {held}")
+            print(f"{type(server).__name__} gained {dict(self.fleet.descriptors(server) - before)}")
+        eventually(lambda: metric(server, "keyledger_http_bodies_bytes") == 0, 10, "freed bodies")
 
     def test_no_process_dies_and_every_answer_belongs_to_its_request(self):
         first, second = list(FIRST_STORM), list(SECOND_STORM)
@@ -158,13 +177,12 @@ class Storm(unittest.TestCase):
             first += self.choice.sample(2 * list(faults.ALL), 2 * len(faults.ALL))
             second += self.choice.sample(list(faults.PASSING), len(faults.PASSING))
         self.rehearse()
-        descriptors_before = {server: len(descriptors(server)) for server in self.servers}
+        descriptors_before = {server: self.fleet.descriptors(server) for server in self.servers}
         # The last faults warm up the processes that were restarted.
         self.storm([*first, "stall light edge"])
-        memory_before = {server: memory_mib(server) for server in self.servers}
-        self.storm(second)
+        self.storm_until_memory_is_level(second)
         for server in self.servers:
-            self.wait_until_released(server, descriptors_before[server], memory_before[server])
+            self.wait_until_released(server, descriptors_before[server])
         for customer in self.customers:
             self.assertEqual(bool(customer.balances), customer.code == "valid")
             customer.judge_bill(self.fleet)

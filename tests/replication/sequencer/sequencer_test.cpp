@@ -130,6 +130,8 @@ TEST_CASE("a commit that fails is told, and nobody is answered after it") {
     answers.push_back(running.submit(asked(SuspendKey{key_id(99)})));
     running.commits.release();
     CHECK_THROWS_WITH(running.run_until([] { return false; }), "the disk is full");
+    // The exception stands for the end of the process, and drops the reply of the failed commit.
+    CHECK_THROWS_AS(running.run_ready(), boost::system::system_error);
     running.run_ready();
     CHECK(answered(answers) == 0);
     CHECK(running.tables.applied() == before - 1);
