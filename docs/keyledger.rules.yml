@@ -67,6 +67,13 @@ groups:
           summary: "{{ $value }} changes wait on {{ $labels.instance }}"
           action: Look at the disk's latency, and for a client that sends too many changes.
 
+      - alert: KeyledgerClockJumped
+        expr: keyledger_clock_jump_held_seconds > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} has jumped ahead"
+          action: docs/runbooks.md, A clock is wrong.
+
       - alert: KeyledgerClockBehind
         expr: keyledger_clock_behind_seconds > 1
         for: 1m

@@ -368,6 +368,9 @@ void add_transport(MetricsPage& page, const TransportCounts& transport,
                  number(transport.requests));
     page.counter("keyledger_http_faults_total", "Number of invalid or incomplete HTTP requests.",
                  number(transport.faults));
+    page.counter("keyledger_http_abandoned_total",
+                 "Number of slow HTTP requests that were cancelled because their client had left.",
+                 number(transport.abandoned));
     page.counter("keyledger_http_received_bytes_total", "Bytes received over HTTP.",
                  number(transport.bytes_received));
     page.counter("keyledger_http_sent_bytes_total", "Bytes sent over HTTP.",
@@ -439,6 +442,14 @@ std::string metrics_page(const MetricsSources& sources) {
                "Seconds by which the system clock is behind the newest event. Until it catches up, "
                "limits and expiry are paused.",
                std::max(0.0, std::chrono::duration<double>(behind).count()));
+    if (const ClockJumps* jumps = sources.checker.clock_jumps()) {
+        page.gauge("keyledger_clock_jump_held_seconds",
+                   "Length of a jump of the system clock that the ledger has not followed.",
+                   std::chrono::duration<double>(jumps->held.load()).count());
+        page.gauge("keyledger_clock_majority_jump_seconds",
+                   "Sum of the jumps that the clocks of most voters made since this node started.",
+                   std::chrono::duration<double>(jumps->of_majority.load()).count());
+    }
     page.counter("keyledger_events_committed_total", "Number of events committed.",
                  number(writer.events.load()));
     page.counter("keyledger_batches_committed_total", "Number of batches written to disk.",

@@ -127,7 +127,8 @@ add_library(replication STATIC
     raft/raft_tail.cpp
     raft/raft_types.cpp
     raft/read_rounds.cpp
-    raft/replica.cpp)
+    raft/replica.cpp
+    cluster/jump_guard.cpp)
 # GCC 12 takes the answer that a coroutine is resumed with for uninitialized.
 compile_alone(sequencer/sequencer.cpp)
 set_source_files_properties(sequencer/sequencer.cpp PROPERTIES

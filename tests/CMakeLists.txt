@@ -377,7 +377,8 @@ if(KEYLEDGER_TESTS)
         replication/simulation/lease_life.cpp
         replication/simulation/lease_simulation_test.cpp
         replication/simulation/lease_wiring.cpp
-        replication/simulation/lease_world.cpp)
+        replication/simulation/lease_world.cpp
+        replication/cluster/jump_guard_test.cpp)
     target_link_libraries(lease_tests PRIVATE replication Catch2::Catch2WithMain)
     add_test_files(lease_tests)
 

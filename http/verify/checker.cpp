@@ -62,6 +62,18 @@ bool takes_units(const Check& check) {
     if (look_up_derived(tables, token, check)) complete_check(tables, check);
 }
 
+// A jump that is held back may be real, so the token must also be valid by the wall clock. Sessions
+// and derived tokens that were issued since are exempt: their ends count from the ledger's time.
+[[gnu::noinline]] Outcome judge_after_jump(const Check& check, const ClockJumps& jumps) {
+    const Timestamp since = std::chrono::floor<std::chrono::seconds>(jumps.held_since.load());
+    const bool is_exempt = check.derived
+                               ? check.derived->claims->issued_at >= since
+                               : is_sign_in(*check.state) && check.state->created_at >= since;
+    if (is_exempt) return Outcome::valid;
+    return judge(*check.state, *check.secret, *check.workspace, *check.question,
+                 check.now + jumps.held.load());
+}
+
 }  // namespace
 
 // The read lease first, then the tables, and the clocks after them: a thread that was suspended in
@@ -83,6 +95,8 @@ void Checker::decide(Check& check, std::size_t thread, const ReadLeaseHolder* ho
             !authority_of(stored_keys(), *check.state, *check.digest, check.now)) [[unlikely]]
             check.outcome = Outcome::revoked;
     }
+    if (jumps_ && jumps_->held.load() > Duration::zero() && check.outcome == Outcome::valid)
+        check.outcome = judge_after_jump(check, *jumps_);
     const bool is_current = !holder || holder->is_current(lease);
 
     const bool spends = check.asked.spends && check.outcome == Outcome::valid;

@@ -8,6 +8,7 @@
 #include "ledger/rules/command.hpp"
 #include "projections/history/stored_keys.hpp"
 #include "projections/tables/tables.hpp"
+#include "replication/cluster/clock_jumps.hpp"
 #include "replication/leases/quota_purses.hpp"
 #include "replication/leases/read_lease.hpp"
 #include "replication/sequencer/use_batcher.hpp"
@@ -26,12 +27,14 @@ class Checker {
 public:
     // A light edge has no history, and only a light edge has an upstream.
     Checker(const Tables& tables, const History* history, UseBatcher& uses, QuotaPurses& purses,
-            const Clock& clock, std::size_t threads, UpstreamLimits* upstream = nullptr)
+            const Clock& clock, std::size_t threads, UpstreamLimits* upstream = nullptr,
+            const ClockJumps* jumps = nullptr)
         : tables_(tables),
           history_(history),
           uses_(uses),
           purses_(purses),
           clock_(clock),
+          jumps_(jumps),
           upstream_(upstream),
           shares_(upstream ? &upstream->shares() : nullptr),
           outcomes_(threads) {}
@@ -56,6 +59,8 @@ public:
     std::uint64_t outcome_count(Outcome outcome) const;
 
     Timestamp now() const;
+    // Null on a light edge and in quarantine.
+    const ClockJumps* clock_jumps() const { return jumps_; }
     const Tables& tables() const { return tables_; }
     StoredKeys stored_keys() const { return {tables_, history_}; }
 
@@ -71,6 +76,7 @@ private:
     UseBatcher& uses_;
     QuotaPurses& purses_;
     const Clock& clock_;
+    const ClockJumps* jumps_;
     UpstreamLimits* upstream_;
     RateShares* shares_;
     // Each thread's own, written by it alone.

@@ -53,6 +53,7 @@ void ClockExchange::tick(const MemberNodes& nodes, Timestamp ledger_time) {
     tell_clocks_if_due(nodes);
     send_probes();
     tell_own_clock();
+    log_held_jump();
     tell_if_ledger_is_ahead(ledger_time);
 }
 
@@ -117,6 +118,17 @@ void ClockExchange::tell_own_clock() {
             clocks_.off_by().value_or(Duration(0)).count());
     else
         logger_.info("own_clock_skew_resolved");
+}
+
+void ClockExchange::log_held_jump() {
+    const Duration jump = clocks_.jumps().held;
+    const bool is_held = jump > Duration::zero();
+    if (std::exchange(is_jump_logged_, is_held) == is_held) return;
+    if (is_held)
+        logger_.error("clock_jump_held seconds={} what=\"{}\"",
+                      std::chrono::round<std::chrono::seconds>(jump).count(), held_jump_advice);
+    else
+        logger_.info("clock_jump_ended");
 }
 
 // A clock that ran ahead, here or elsewhere, was set right again. While this node's own clock is

@@ -41,6 +41,7 @@ private:
     void send_probes();
     void tell_clocks_if_due(const MemberNodes& nodes);
     void tell_own_clock();
+    void log_held_jump();
     void tell_if_ledger_is_ahead(Timestamp ledger_time);
 
     const NodeId self_;
@@ -53,6 +54,7 @@ private:
     std::chrono::steady_clock::time_point own_clock_at_{};  // when it became what it is
     std::chrono::steady_clock::time_point clock_good_at_ = std::chrono::steady_clock::now();
     bool is_own_clock_off_ = false;
+    bool is_jump_logged_ = false;
     bool told_own_clock_off_ = false, is_ledger_ahead_ = false;  // as the log has them
 };
 

@@ -14,14 +14,15 @@ constexpr int timeouts_for_others = 4, timeouts_heard = 2;
 }  // namespace
 
 ClockKeeper::ClockKeeper(Replica& replica, NodeId self, const Clock& wall, const BootClock& boot,
-                         Duration election_timeout)
+                         Duration election_timeout, JumpGuardSettings guard)
     : replica_(replica),
       self_(self),
       wall_(wall),
       boot_(boot),
       election_timeout_(election_timeout),
-      watch_(self, timeouts_heard * election_timeout) {
-    believed_ = wall.now().time_since_epoch() - since_boot(boot.now());
+      watch_(self, timeouts_heard * election_timeout),
+      guard_(std::move(guard)) {
+    believe(wall.now(), boot.now());
     check_clock_.follow(*this);
 }
 
@@ -51,10 +52,35 @@ bool ClockKeeper::stepped() {
         const auto ticks = timeouts_for_others * election_timeout_ / RaftCommitLog::tick;
         (void)replica_.engine().stand_back(is_off ? static_cast<std::uint32_t>(ticks) : 0);
     }
-    if (!is_off) believed_ = wall.time_since_epoch() - since_boot(boot);
+    if (!is_off) believe(wall, boot);
+    note_majority_jump(boot);
     check_clock_.follow(*this);
     if (leads) hand_over(voters);
     return leads && is_good;
+}
+
+void ClockKeeper::believe(Timestamp wall, BootTime boot) {
+    const std::vector<NodeId>& voters = replica_.members().voters;
+    // A voter that joins during a hold doesn't confirm the jump.
+    const bool was_held = jumps_.held.load() > Duration::zero();
+    Duration held{};
+    if (was_held || (voters.size() == 1 && voters.front() == self_))
+        held = guard_.look(wall, boot);
+    else
+        guard_.forget();
+    if (!was_held && held > Duration::zero()) jumps_.held_since = wall - held;
+    // Every check reads this value, so a needless store would cost each thread a cache miss.
+    if (jumps_.held.load() != held) jumps_.held = held;
+    believed_ = (wall - held).time_since_epoch() - since_boot(boot);
+}
+
+void ClockKeeper::note_majority_jump(BootTime boot) {
+    const auto agreed = watch_.agreed(boot);
+    if (!agreed) return;
+    const Timestamp at_boot = agreed->wall - since_boot(boot);
+    const Duration jump = at_boot - std::exchange(agreed_at_boot_, at_boot).value_or(at_boot);
+    if (std::chrono::abs(jump) > clocks_apart_max)
+        jumps_.of_majority = jumps_.of_majority.load() + jump;
 }
 
 // Also what the replica does by itself goes to a node whose clock is right.

@@ -7,7 +7,9 @@
 
 #include "ledger/base/clock.hpp"
 #include "replication/cluster/check_clock.hpp"
+#include "replication/cluster/clock_jumps.hpp"
 #include "replication/cluster/clock_watch.hpp"
+#include "replication/cluster/jump_guard.hpp"
 #include "replication/leases/boot_clock.hpp"
 #include "replication/raft/replica.hpp"
 
@@ -20,7 +22,7 @@ namespace keyledger { inline namespace replication {
 class ClockKeeper final : private Clock {
 public:
     ClockKeeper(Replica& replica, NodeId self, const Clock& wall, const BootClock& boot,
-                Duration election_timeout);
+                Duration election_timeout, JumpGuardSettings guard = {});
 
     // The wall clock for what the node decides. Where that was set since the last step it is not
     // believed yet: time goes on as before.
@@ -28,6 +30,7 @@ public:
     // The same as of the last step, going on by the monotonic clock: for checks, which ask for the
     // time a million times a second. A jump of the wall clock never reaches them.
     const Clock& check_clock() const { return check_clock_; }
+    const ClockJumps& jumps() const { return jumps_; }
 
     // This node's clock readings, as sent to the others.
     ClockReading reading() const;
@@ -53,6 +56,8 @@ public:
 
 private:
     Timestamp now() const override;
+    void believe(Timestamp wall, BootTime boot);
+    void note_majority_jump(BootTime boot);
     void hand_over(const std::vector<NodeId>& voters);
 
     Replica& replica_;
@@ -61,6 +66,9 @@ private:
     const BootClock& boot_;
     const Duration election_timeout_;
     ClockWatch watch_;
+    JumpGuard guard_;
+    ClockJumps jumps_;
+    std::optional<Timestamp> agreed_at_boot_;  // the time of most voters, minus the boot clock
     bool is_refused_ = false, is_off_ = false;
     // The wall clock when the boot clock was at zero, as of the last step at which it was good.
     std::atomic<Duration> believed_;

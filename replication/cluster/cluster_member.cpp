@@ -77,7 +77,7 @@ ClusterMember::ClusterMember(asio::io_context& context, EventLog& log, const Tab
       edge_leases_(replica, tables, settings_.lease, settings_.forget_edges_after,
                    edge_lease_links()),
       clocks_(replica, NodeId{settings_.self.node}, system_clock(), system_boot_clock(),
-              settings_.lease.election_timeout),
+              settings_.lease.election_timeout, settings_.jump_guard),
       clock_exchange_(NodeId{settings_.self.node}, replica, clocks_, network_, logger),
       lease_exchange_(context, NodeId{settings_.self.node}, settings_.lease, tables, replica,
                       commit_log_, clocks_, clock_exchange_, network_, logger,

@@ -51,6 +51,7 @@ struct MemberSettings {
     std::optional<PeerSettings> peers;  // nothing: it is alone
     // Where others are by now, until the ledger has another address of theirs than at the start.
     std::vector<PeerAddress> moved;
+    JumpGuardSettings jump_guard{};
 };
 
 // The newest checkpoint, the newest that satisfies the policy, and that which readers are shown
@@ -105,6 +106,7 @@ public:
     // The wall clock, for what is decided here. Any thread.
     const Clock& ledger_clock() const { return clocks_.ledger_clock(); }
     const Clock& check_clock() const { return clocks_.check_clock(); }
+    const ClockJumps& clock_jumps() const { return clocks_.jumps(); }
     // For Sequencer::set_disks.
     const DiskRoom& disk_room() const { return disk_room_; }
     // For Sequencer::set_leader.

@@ -6,11 +6,17 @@
 
 #include <chrono>
 #include <string>
+#include <string_view>
 
 namespace keyledger { inline namespace replication {
 
 // Less is a matter of NTP.
 inline constexpr Duration ledger_ahead_told = std::chrono::seconds(10);
+
+// For a jump that the JumpGuard holds back.
+inline constexpr std::string_view held_jump_advice =
+    "if the clock is wrong, correct it, and keys that expired early work again. If it is right, "
+    "restart the server once with --clock-jumps follow";
 
 // For a log or a terminal. Whatever has a later time than `now` was decided since the clock ran
 // ahead.

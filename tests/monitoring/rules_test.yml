@@ -65,6 +65,7 @@ tests:
       - {series: 'keyledger_sync_seconds_bucket{instance="a", le="+Inf"}', values: 0+100x80}
       - {series: 'keyledger_commands_waiting{instance="a"}', values: 5000x80}
       - {series: 'keyledger_clock_behind_seconds{instance="a"}', values: 30x80}
+      - {series: 'keyledger_clock_jump_held_seconds{instance="a"}', values: 30x80}
       - {series: 'keyledger_certificate_end_timestamp_seconds{subject="CN=a"}', values: 86400x80}
       - {series: 'keyledger_witness_up_to_date{instance="a", witness="w"}', values: 0x80}
       - {series: 'keyledger_disk_level{instance="a"}', values: 1x80}
@@ -88,6 +89,7 @@ tests:
           - {labels: '{alertname="KeyledgerSlowDisk"}', value: 1}
           - {labels: '{alertname="KeyledgerChangesQueueUp"}', value: 1}
           - {labels: '{alertname="KeyledgerClockBehind"}', value: 1}
+          - {labels: '{alertname="KeyledgerClockJumped"}', value: 1}
           - {labels: '{alertname="KeyledgerCertificateExpires"}', value: 1}
           - {labels: '{alertname="KeyledgerWitnessAway"}', value: 1}
           - {labels: '{alertname="KeyledgerDiskLow"}', value: 1}

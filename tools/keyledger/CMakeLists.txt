@@ -145,7 +145,8 @@ add_library(tools_server STATIC
     server/unsaid_file.cpp
     server/witness_client.cpp
     server/witnesses.cpp
-    ${shipped_profiles_source})
+    ${shipped_profiles_source}
+    server/clock_file.cpp)
 target_link_libraries(tools_server PUBLIC tools_datadir http PRIVATE spdlog::spdlog)
 if(KEYLEDGER_TCMALLOC)
     # Its calls take the place of the C library's in the whole process, RocksDB's too.
@@ -309,7 +310,8 @@ add_library(tools_commands STATIC
     program/usage_commands.cpp
     usage/billing.cpp
     usage/exported_usage.cpp
-    report/report_writer.cpp)
+    report/report_writer.cpp
+    doctor/doctor_clocks.cpp)
 target_link_libraries(tools_commands PUBLIC tools_import tools_server tools_store
     PRIVATE http_transport PkgConfig::sodium spdlog::spdlog)
 

@@ -87,7 +87,14 @@ void doubt_certificates(std::vector<Finding>& findings, const AskedServer& serve
     for (Finding& finding : findings)
         if (finding.health != Health::ok)
             finding.advice =
-                "this machine's clock is wrong: correct it first, then run doctor again";
+                "most voters say that this machine's clock is wrong: correct it first, or theirs, "
+                "then run doctor again";
+}
+
+// Zero if the server lacks the metric.
+milliseconds gauged_time(const HttpAnswer& metrics, const char* name) {
+    const std::chrono::duration<double> seconds(gauge_of(metrics.body, name).value_or(0));
+    return std::chrono::round<milliseconds>(seconds);
 }
 
 std::vector<Finding> look_at_metrics(const AskedServer& server, const HttpAnswer& answer,
@@ -102,7 +109,10 @@ std::vector<Finding> look_at_metrics(const AskedServer& server, const HttpAnswer
         }
         findings.push_back(std::move(finding));
     }
-    if (const auto behind = gauge_of(answer.body, "keyledger_clock_behind_seconds")) {
+    const milliseconds jump = gauged_time(answer, "keyledger_clock_jump_held_seconds");
+    if (jump.count() > 0) {
+        findings.push_back(judge_held_jump(jump));
+    } else if (const auto behind = gauge_of(answer.body, "keyledger_clock_behind_seconds")) {
         const auto length = milliseconds(static_cast<long long>(*behind * 1000));
         Finding finding = judge_clock("clock, ledger", length);
         if (finding.health != Health::ok) {
@@ -136,13 +146,14 @@ std::vector<Finding> look_at_metrics(const AskedServer& server, const HttpAnswer
 }
 
 std::vector<Finding> look_at_cluster(const HttpAnswer& answer,
-                                     const std::optional<JsonValue>& cluster) {
+                                     const std::optional<JsonValue>& cluster,
+                                     const ClockEvidence& clocks) {
     if (answer.status != 200 || !cluster)
         return {{Health::warn, "cluster", "not checked: " + failure_lines(answer).front(),
                  exit_code_of(answer.status) == ExitCode::not_authorised
                      ? "use a token with the scope cluster:read"
                      : ""}};
-    return judge_cluster(*cluster);
+    return judge_cluster(*cluster, clocks);
 }
 
 // Empty if the server is too old to have the list, or the token may not read it.
@@ -179,10 +190,13 @@ void look_at_server(const AskedServer& server, Credential credential, const Sett
         if (const auto rotated =
                 look_for_rotation(settings, probe(server.client, "/v1/ledger/key").body))
             report.add(*rotated);
+    const ClockEvidence clocks{
+        .server_ahead = server.ahead,
+        .majority_jump = gauged_time(metrics, "keyledger_clock_majority_jump_seconds")};
     if (token.empty())
         report.add(Finding{Health::ok, "cluster", "not checked: this needs a token", {}});
     else
-        report.add(look_at_cluster(answer, cluster));
+        report.add(look_at_cluster(answer, cluster, clocks));
     // Only a leader can answer, and a server that is not ready may have none.
     if (server.readiness.status != 200) return;
     report.add(judge_webhooks(probe_list(server.client, "/v1/webhooks", token)));

@@ -28,9 +28,6 @@ constexpr std::string_view how_to_recover =
     "`keyledger recover --data DIR --force-new-cluster` on the one with the most events";
 constexpr std::string_view how_to_free_space =
     "free some space there, or enlarge the disk; the node notices it by itself";
-constexpr std::string_view how_to_set_clock =
-    "correct it there (`chronyc makestep`); within seconds the node answers checks again, and can "
-    "lead";
 
 struct Cause {
     std::string_view reason;  // as /readyz has it
@@ -46,7 +43,10 @@ constexpr std::array<Cause, 10> causes{{
     {"not_a_member", "it was removed from its cluster",
      "stop it and use another node; it can only rejoin as a new node, with an empty data directory "
      "and `serve --join`"},
-    {"clock_off", "its clock is wrong: it answers no checks, and can't lead", how_to_set_clock},
+    {"clock_off",
+     "its clock is wrong, or those of most voters are: it answers no checks, and can't lead",
+     "compare them with a clock that you trust, and correct the wrong ones (`chronyc makestep`); "
+     "within seconds the node answers checks again"},
     {"cut_off", "it can't reach any voter: it is cut off, but the others may be fine",
      "repair the network between them, and it catches up on its own; don't remove it. Use another "
      "node meanwhile. If all nodes have new addresses, set them with `serve --peer-at`"},
@@ -128,16 +128,6 @@ Finding judge_silence(const JsonValue& cluster, const JsonValue& node) {
     else if (silent >= silence_long)
         finding.advice += ". If it is permanently lost, add another node, then " + replace;
     return finding;
-}
-
-std::optional<Finding> judge_node_clock(const JsonValue& node) {
-    const auto ahead = clock_skew(node);
-    if (!ahead) return {};
-    return Finding{Health::fail, "cluster",
-                   "the clock of node " + text_at(node, "id") + " at " + text_at(node, "api") +
-                       " is " + length_text(std::chrono::abs(*ahead)) +
-                       (ahead->count() > 0 ? " ahead" : " behind") + ": it answers no checks",
-                   std::string(how_to_set_clock)};
 }
 
 std::optional<Finding> judge_node_disk(const JsonValue& node) {
@@ -276,7 +266,7 @@ Finding judge_readiness(const HttpAnswer& answer) {
             "start the server, or use another --url (or --ca)"};
 }
 
-std::vector<Finding> judge_cluster(const JsonValue& cluster) {
+std::vector<Finding> judge_cluster(const JsonValue& cluster, const ClockEvidence& clocks) {
     const std::vector<JsonValue>& nodes = items_at(cluster, "nodes");
     const std::string leader = text_at(cluster, "leader");
     if (!has_member(cluster)) {
@@ -300,7 +290,7 @@ std::vector<Finding> judge_cluster(const JsonValue& cluster) {
     for (const JsonValue& node : nodes) {
         if (auto disk = judge_node_disk(node)) findings.push_back(std::move(*disk));
         const JsonValue* const live = node.find("live");
-        if (auto clock = judge_node_clock(node)) {
+        if (auto clock = judge_node_clock(cluster, node, clocks)) {
             findings.push_back(std::move(*clock));
         } else if (live && !live->truth) {
             findings.push_back(judge_silence(cluster, node));

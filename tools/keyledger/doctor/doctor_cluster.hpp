@@ -5,6 +5,7 @@
 #include "http/client/http_call.hpp"
 #include "http/json/json_document.hpp"
 #include "tools/keyledger/doctor/doctor_checks.hpp"
+#include "tools/keyledger/doctor/doctor_clocks.hpp"
 
 #include <optional>
 #include <string_view>
@@ -26,6 +27,6 @@ std::vector<Finding> look_for_lost_witnesses(std::string_view metrics);
 bool sees_other_ledger(const JsonValue& cluster);
 
 // The document of GET /v1/cluster: a finding on the whole, and one for each node that is not well.
-std::vector<Finding> judge_cluster(const JsonValue& cluster);
+std::vector<Finding> judge_cluster(const JsonValue& cluster, const ClockEvidence& clocks = {});
 
 }}  // namespace keyledger::tools

@@ -17,6 +17,7 @@
 #include "tools/keyledger/input/client_secret.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/profiles/profile.hpp"
+#include "tools/keyledger/server/clock_file.hpp"
 #include "tools/keyledger/server/join.hpp"
 #include "tools/keyledger/server/serve_process.hpp"
 #include "tools/keyledger/server/serve_settings.hpp"
@@ -58,6 +59,14 @@ MemberSettings member_settings(const Settings& settings, const EventLog& log) {
         const std::size_t equals = at.find('=');
         member.moved.push_back({NodeId{std::stoull(at.substr(0, equals))}, at.substr(equals + 1)});
     }
+    return member;
+}
+
+MemberSettings with_jump_guard(const Settings& settings, const EventLog& log,
+                               const Tables& tables) {
+    MemberSettings member = member_settings(settings, log);
+    member.jump_guard = jump_guard_settings(settings.data, settings.clock_jumps);
+    member.jump_guard.ledger_time = [&tables] { return tables.ledger_time(); };
     return member;
 }
 
@@ -130,7 +139,8 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
       uses_(threads_, settings.usage.detail),
       member_(replica ? std::make_unique<ClusterMember>(
                             ledger_context_, *ledger.opened.log, tables, *replica,
-                            member_settings(settings, *ledger.opened.log), logger, end_for_fault_)
+                            with_jump_guard(settings, *ledger.opened.log, tables), logger,
+                            end_for_fault_)
                       : nullptr),
       closed_(replica ? nullptr : std::make_unique<ClosedCommitLog>()),
       sequencer_(ledger_context_, *ledger.opened.log,
@@ -155,7 +165,8 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
           },
           [this] { return mark_of_backup_copy(backup_copy_path(settings_.data)); }, end_for_fault_),
       checker_(tables, &history_, uses_, sequencer_.purses(),
-               member_ ? member_->check_clock() : system_clock(), threads_),
+               member_ ? member_->check_clock() : system_clock(), threads_, nullptr,
+               member_ ? &member_->clock_jumps() : nullptr),
       trust_({settings.trusted_networks, settings.trusted_proxies}),
       portals_(checker_, keys_),
       authenticator_(checker_, trust_, committer_, portals_),
@@ -238,7 +249,7 @@ std::string RunningNode::begin(const std::vector<std::uint16_t>& ports) {
     say_who_this_is();
     sealer_.start();
     use_indexer_.start();
-    key_indexer_.emplace(tables_, system_clock());
+    key_indexer_.emplace(tables_, member_->ledger_clock());
     index_builder_.emplace(*ledger_.opened.log, tables_, usage_index_, sequencer_,
                            [this] { return room_for_files(disk_.space()); });
     retention_.start();

@@ -6,6 +6,7 @@
 #include "ledger/values/address.hpp"
 #include "ledger/values/ledger_format.hpp"
 #include "ledger/values/usage_detail.hpp"
+#include "replication/cluster/jump_policy.hpp"
 #include "tools/keyledger/logging/logging.hpp"
 #include "tools/keyledger/settings/endpoint.hpp"
 #include "tools/keyledger/terminal/exit_codes.hpp"
@@ -142,6 +143,7 @@ struct Settings {
     std::uint64_t format_max = ledger_format_newest;
     Duration seal_interval = std::chrono::minutes(5);
     Duration stop_delay{0};
+    JumpPolicy clock_jumps = JumpPolicy::follow;
     LogSettings log;
     bool dev = false;
     std::vector<std::string> profiles;  // with dev alone

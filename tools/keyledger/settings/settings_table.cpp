@@ -19,6 +19,7 @@ constexpr std::size_t path_bytes_max = 4095;
 constexpr std::size_t origin_bytes_max = 255;
 
 constexpr std::array<std::string_view, 2> usage_details{"folded", "each"};
+constexpr std::array<std::string_view, 2> jump_policies{"follow", "hold"};
 constexpr std::array<std::string_view, 5> log_levels{"debug", "info", "warning", "error",
                                                      "critical"};
 constexpr std::array<std::string_view, 2> log_formats{"text", "json"};
@@ -254,6 +255,10 @@ const SettingRow settings[] = {
      "Time without a leader before an election starts (up to double); must be the same on all "
      "nodes",
      [](Settings& s) { return duration(s.cluster.election_timeout, 200ms, 10s); }},
+    {"clock_jumps", serve, anywhere, "WORD",
+     "What a single server does when its clock jumps ahead; hold keeps the jump out of the "
+     "ledger",
+     [](Settings& s) { return choice(jump_policies, s.clock_jumps); }},
     {"upstream", serve, anywhere, "URL",
      "Run as a light edge of the voters with these API URLs (docs/edges.md)",
      [](Settings& s) -> Field {

@@ -1,0 +1,57 @@
+#include "tools/keyledger/server/clock_file.hpp"
+
+#include "ledger/log/checkpoint_file.hpp"
+#include "ledger/log/descriptor.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+namespace keyledger { inline namespace tools {
+namespace {
+
+constexpr std::size_t clock_file_bytes_max = 256;
+constexpr Duration clock_offset_max = std::chrono::years(10'000);
+constexpr const char* unknown_in_clock_file = "-";
+
+std::string kernel_boot_id() {
+    std::ifstream file("/proc/sys/kernel/random/boot_id");
+    std::string id;
+    return file >> id ? id : unknown_in_clock_file;
+}
+
+std::optional<Duration> read_clock_offset(const std::string& file) {
+    std::istringstream line(read_regular_file(file, clock_file_bytes_max).bytes);
+    std::string boot_id;
+    std::int64_t offset = 0;
+    if (!(line >> boot_id >> offset) || offset < 0 || offset > clock_offset_max.count()) return {};
+    if (boot_id == unknown_in_clock_file || boot_id != kernel_boot_id()) return Duration::zero();
+    return Duration(offset);
+}
+
+void write_clock_offset(const std::string& file, Duration offset) {
+    const std::string line = kernel_boot_id() + " " + std::to_string(offset.count()) + "\n";
+    // A full disk must not stop the server, and the guard works without the file until a restart.
+    (void)replace_private_file(file, line);
+}
+
+}  // namespace
+
+JumpGuardSettings jump_guard_settings(const std::string& data, JumpPolicy policy) {
+    JumpGuardSettings settings;
+    settings.policy = policy;
+    if (data.empty()) return settings;
+    const std::string file = data + "/clock";
+    if (policy == JumpPolicy::follow) {
+        std::error_code ignored;
+        std::filesystem::remove(file, ignored);
+        return settings;
+    }
+    settings.saved = read_clock_offset(file);
+    settings.save = [file](Duration offset) { write_clock_offset(file, offset); };
+    return settings;
+}
+
+}}  // namespace keyledger::tools
