@@ -28,10 +28,6 @@ void read_erasure_subject(const Members& members, FaultNotes& notes, ErasureSubj
         subject.webhook = parse_webhook_id(webhook->text);
         if (!subject.webhook) notes.add(members.at("webhook"), FieldProblem::not_a_webhook_id);
     }
-    if (const JsonValue* upgrade = members.optional("upgradeFormat")) {
-        subject.upgrades_format =
-            read_boolean(*upgrade, members.at("upgradeFormat"), notes).value_or(false);
-    }
 }
 
 }  // namespace
@@ -39,9 +35,9 @@ void read_erasure_subject(const Members& members, FaultNotes& notes, ErasureSubj
 Parsed<ErasureBody> parse_erasure(std::string_view body) {
     const auto read = [](const JsonValue& json, FaultNotes& notes, ErasureBody& into) {
         const Place root;
-        const Members members(json, root, notes,
-                              {"owner", "mentions", "account", "webhook", "keys", "upgradeFormat",
-                               "reason", "force"});
+        const Members members(
+            json, root, notes,
+            {"owner", "mentions", "account", "webhook", "keys", "reason", "force"});
         read_remarks(members, notes, into.remarks);
         read_erasure_subject(members, notes, into.subject);
         const JsonValue* keys = members.optional("keys");

@@ -40,14 +40,10 @@ bool is_current_url(const Tables& tables, const Event& event, const PersonalValu
     return found != webhooks->end() && found->second.url == value.value;
 }
 
-bool asks_for_single_values(const ErasureSubject& subject) {
-    return subject.upgrades_format || !subject.mentions.empty() || subject.webhook;
-}
-
 // An owner's keys must stay erasable while some node can't read the erasure of single values.
-// A request that asks for these is rejected instead.
+// A request that names mentions or a webhook is rejected instead.
 bool must_leave_single_values(const Tables& tables, const ErasureSubject& subject) {
-    return !asks_for_single_values(subject) &&
+    return subject.mentions.empty() && !subject.webhook &&
            read_by_all(*tables.formats(), *tables.nodes()) < erased_values_format;
 }
 
@@ -75,9 +71,6 @@ ErasureSearch::ErasureSearch(const Tables& tables, const History& history,
 
 bool ErasureSearch::step() {
     switch (stage_) {
-        case Stage::starts:
-            if (!next_starts()) stage_ = Stage::earlier_erasures;
-            return true;
         case Stage::earlier_erasures:
             if (read_earlier_erasure()) return true;
             stage_ = Stage::values;
@@ -115,25 +108,6 @@ bool ErasureSearch::step() {
     }
     place_ = 0;
     return true;
-}
-
-// If an older version has served this ledger, the operator may want to go back to it. Erasing
-// single values would end that, so the request has to ask for it.
-bool ErasureSearch::next_starts() {
-    if (asks_for_single_values(subject_) || tables_.formats()->agreed >= erased_values_format)
-        return false;
-    IndexCursor starts(tables_.event_index());
-    starts.add({.events = class_of(LedgerStarted{})});
-    for (std::size_t read = 0; read < records_searched_per_step && !leaves_single_values_; ++read) {
-        const auto seq = starts.first_in({next_start_, tables_.applied() + 1});
-        if (!seq) return false;
-        next_start_ = *seq + 1;
-        const std::optional<PastEvent> past = history_.event(*seq);
-        if (!past) found_.is_unreadable = true;
-        if (const auto* start = past ? std::get_if<LedgerStarted>(&past->event.body) : nullptr)
-            leaves_single_values_ = format_in_version(start->version) < erased_values_format;
-    }
-    return !leaves_single_values_;
 }
 
 // Its values may still be on the disk, and must not be found a second time.

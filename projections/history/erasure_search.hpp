@@ -27,7 +27,6 @@ struct ErasureSubject {
     std::optional<KeyId> account;
     std::optional<WebhookId> webhook;
     bool settles_keys = false;  // the request says what becomes of keys that still work
-    bool upgrades_format = false;  // even if an older version could still open the ledger
 };
 
 // The most urgent comes first.
@@ -82,7 +81,6 @@ public:
 
 private:
     enum class Stage : std::uint8_t {
-        starts,
         earlier_erasures,
         values,
         keys,
@@ -93,7 +91,6 @@ private:
         events
     };
 
-    bool next_starts();
     bool read_earlier_erasure();
     bool next_values();
     void look_at_values(std::uint64_t seq, std::string_view personal);
@@ -128,13 +125,12 @@ private:
     const History& history_;
     const ErasureSubject& subject_;
     Mentions mentions_;
-    bool leaves_single_values_;
+    const bool leaves_single_values_;
     const bool has_index_;
     const Timestamp now_;
     ErasureFindings found_;
 
-    Stage stage_ = Stage::starts;
-    std::uint64_t next_start_ = 1;  // event 0 is from `init`, which claims as little as it can
+    Stage stage_ = Stage::earlier_erasures;
     std::uint64_t place_;        // the stage's next key or event
     ErasedSet taken_;            // by the times of `found_.keys`, or by unfinished erasures
     ErasedSet credentials_;      // the person's admin keys and console sessions

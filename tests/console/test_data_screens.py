@@ -2,8 +2,7 @@
 
 import secrets
 
-from browser_case import console_of, expect
-from harness.program import Server
+from browser_case import expect
 from job_case import JobCase
 from playwright.sync_api import Page
 
@@ -14,24 +13,12 @@ def preview_erasure(page: Page) -> None:
     expect(page.get_by_role("dialog").get_by_role("radio")).to_have_count(2)
 
 
-class AfterAnUpgrade(JobCase):
-    @classmethod
-    def start(cls) -> None:
-        cls.server = Server(("--format-max", "3"))
-        cls.addClassCleanup(cls.server.close)
-        cls.server.init()
-        cls.server.start()
-        cls.server.arguments = []
-        cls.server.restart()
-        cls.root = cls.server.client(cls.server.root_token)
-        cls.url = console_of(cls.server)
-
-    def test_an_erasure_moves_the_format_only_if_that_is_chosen(self) -> None:
+class Formats(JobCase):
+    def test_an_erasure_says_that_it_will_move_the_format(self) -> None:
         self.admin_key("for eva@example.com")
         page = self.signed_in("#/data")
         page.get_by_role("main").get_by_role("textbox").first.fill("eva@example.com")
         page.keyboard.press("Enter")
-        page.get_by_label("Also erase what needs a newer ledger format").check()
         expect(page.get_by_text("This moves the ledger to format 4")).to_be_visible()
         page.get_by_role("button", name="Erase permanently").click()
         expect(page.get_by_role("list", name="Nodes")).to_be_visible()

@@ -13,7 +13,6 @@ class Commands(TerminalCase):
         self.key(home, name="for ada@example.com")
         self.assertIn("has moved the ledger to format 3", self.cli(*update, "90d").stderr)
         self.assertNotIn("format", self.cli(*update, "80d").stderr)
-        # No older version has served this ledger, so nothing is left out for its sake.
         erase = "erase", "--owner", "ada@example.com"
         self.assertEqual(self.one(*erase, "--dry-run")["movesToFormat"], 4)
         self.assertIn("has moved the ledger to format 4", self.cli(*erase).stderr)

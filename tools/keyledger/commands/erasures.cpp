@@ -129,7 +129,7 @@ std::optional<ExitCode> refused_at_terminal(Api& api, const std::string& subject
     if (!found.value) return found.exit_code;
     std::string caution = coming_format_text(*found.value, ' ');
     if (has_remaining(*found.value, "upgrade_unfinished"))
-        caution += "Values that need format 4 will remain: see --upgrade-format. ";
+        caution += "Values that need format 4 will remain. ";
     return refused_by_person(
         api, "erase",
         caution + "Erase the personal data of " + subject + " from " +
@@ -147,9 +147,8 @@ ExitCode show_new_erasure(const Api& api, const std::string& subject, const Json
     const auto is_left = [&](std::string_view why) { return has_remaining(erasure, why); };
     if (is_left("upgrade_unfinished"))
         return api.fail(
-            "some values need format 4: once all nodes read it and you won't go back to an older "
-            "version, erase again with --upgrade-format, and with --mention for the addresses and "
-            "nicknames in the listed events",
+            "some values can't be erased until all nodes read format 4: then erase again, "
+            "with --mention for the addresses and nicknames in the listed events",
             ExitCode::conflict);
     if (is_left("in_use"))
         return api.fail(
@@ -200,7 +199,6 @@ ExitCode erase_person(Api& api) {
         return api.fail("erase needs --owner, --mention, --account or --webhook", ExitCode::usage);
     if (line.has("revoke")) body.set("keys", json_text("revoke"));
     if (line.has("keep")) body.set("keys", json_text("keep"));
-    if (line.has("upgrade-format")) body.set("upgradeFormat", json_truth(true));
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     const HttpCall preview =

@@ -17,7 +17,6 @@ constexpr CommandFlag erase_flags[] = {
     {"dry-run", "", "Only show what would be erased, and what would remain"},
     {"revoke", "", "Also revoke the keys that are erased"},
     {"keep", "", "Let these keys work on, without an owner"},
-    {"upgrade-format", "", "Also erase what needs format 4, which ends going back to 0.2.0"},
     {"yes", "", "Skip the confirmation"},
     {"force", "", "Proceed even if no administrator key would remain"},
 };

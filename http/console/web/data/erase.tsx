@@ -16,7 +16,6 @@ export interface Subject {
   owner?: string;
   account?: string;
   mentions?: string[];
-  upgradeFormat?: boolean;
 }
 
 interface Properties {
@@ -62,12 +61,11 @@ export function ErasureProgress(of: { erasure: Erasure; onClose: () => void }): 
 export function EraseDialog({ subject, name, onClose, onErased }: Properties): ReactElement {
   const { form, field, writing } = useForm({ keys: 'revoke', reason: '' });
   // The subject stays as it was previewed, even if the page behind the dialog changes.
-  const [asked, setAsked] = useState<Subject & { keys: string }>({ ...subject, keys: 'revoke' });
+  const [asked] = useState({ ...subject, keys: 'revoke' });
   const preview = usePreview<Erasure>('erasures?preview=true', asked);
   const [erasure, setErasure] = useState<Erasure | undefined>();
   const found = preview.body;
   const isEmpty = !found || found.keys + (found.accounts ?? 0) + (found.values ?? 0) === 0;
-  const needsFormat = found?.remaining?.some(({ why }) => why === 'upgrade_unfinished');
   const send = async (): Promise<void> => {
     const body = { ...asked, keys: form.keys, reason: form.reason.trim() || undefined };
     setErasure((await writing.write<Erasure>('erasures', { method: 'POST', body }))?.body);
@@ -82,7 +80,7 @@ export function EraseDialog({ subject, name, onClose, onErased }: Properties): R
       title={text.eraseTitle(name)}
       label={text.eraseConfirm}
       danger
-      isHeld={isEmpty || preview.busy}
+      isHeld={isEmpty}
       {...{ writing, send, onClose }}
     >
       <div className="erasure stack close" aria-busy={preview.busy}>
@@ -104,16 +102,6 @@ export function EraseDialog({ subject, name, onClose, onErased }: Properties): R
           />
         )}
         {found && <Remaining of={found} />}
-        {(needsFormat || asked.upgradeFormat !== undefined) && (
-          <label className="choice">
-            <input
-              type="checkbox"
-              checked={asked.upgradeFormat ?? false}
-              onChange={({ target }) => setAsked({ ...asked, upgradeFormat: target.checked })}
-            />
-            {text.eraseUpgrade}
-          </label>
-        )}
         {found?.movesToFormat && <p>{text.eraseMovesFormat(found.movesToFormat)}</p>}
         {!isEmpty && <Reason {...field} />}
         {found && <NeverErased of={found} />}

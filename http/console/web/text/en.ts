@@ -1526,7 +1526,6 @@ export const en = {
   eraseWorking: (n: number) => `${count(n, 'key', 'keys')} can still work`,
   eraseRevoke: 'Revoke',
   eraseKeep: 'Keep without an owner',
-  eraseUpgrade: 'Also erase what needs a newer ledger format',
   eraseMovesFormat: (format: number) =>
     `This moves the ledger to format ${format}, which older versions may not read.`,
   eraseConfirm: 'Erase permanently',
@@ -1544,7 +1543,7 @@ export const en = {
   eraseLeft: (n: number) => `${count(n, 'value stays', 'values stay')}, and may name the person`,
   eraseLeftBecause: {
     in_use: 'Metadata of other keys, or a webhook’s URL, is in use. Change it, and erase again.',
-    upgrade_unfinished: 'A newer ledger format is needed. Upgrade all nodes, and allow it.',
+    upgrade_unfinished: 'A node is older, or has format_max. Finish the upgrade, and erase again.',
     other_owner: 'Another owner has a similar name. If it is the same person, erase it too.',
     shared_account: 'An account is shared with others. You can erase it on its own page.',
     permanent: 'A key’s resource is part of a signed event, and can’t be erased.',

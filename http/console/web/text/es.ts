@@ -1571,7 +1571,6 @@ export const es: typeof en = {
   eraseWorking: (n: number) => `${count(n, 'clave aún puede', 'claves aún pueden')} funcionar`,
   eraseRevoke: 'Revocar',
   eraseKeep: 'Conservar sin propietario',
-  eraseUpgrade: 'Borrar también lo que requiere un formato más nuevo del registro',
   eraseMovesFormat: (format: number) =>
     `El registro pasará al formato ${format}, que las versiones anteriores quizá no lean.`,
   eraseConfirm: 'Borrar definitivamente',
@@ -1590,7 +1589,7 @@ export const es: typeof en = {
     `${count(n, 'valor permanece y puede', 'valores permanecen y pueden')} nombrar a la persona`,
   eraseLeftBecause: {
     in_use: 'Hay metadatos de otras claves o URL de webhooks en uso. Cámbielos y borre de nuevo.',
-    upgrade_unfinished: 'Se requiere un formato más nuevo. Actualice los nodos y permítalo.',
+    upgrade_unfinished: 'Un nodo es antiguo o tiene format_max. Actualícelo y borre de nuevo.',
     other_owner: 'Otro propietario tiene un nombre parecido. Si es la misma persona, bórrelo.',
     shared_account: 'Una cuenta se comparte con otros. Puede borrarla desde su página.',
     permanent: 'El recurso de una clave forma parte de un evento firmado y no se puede borrar.',
