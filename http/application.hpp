@@ -39,6 +39,7 @@ public:
 
     std::size_t reserved_body_bytes() const { return body_memory_.used(); }
 
+    std::uint64_t erasing_light_edges() const { return handlers_.holdings.outstanding(); }
     // Before the server starts: what /metrics shows. Called on HTTP threads.
     void set_metrics(std::function<std::string()> page) {
         handlers_.node.metrics = std::move(page);

@@ -250,13 +250,14 @@ void add_index(MetricsPage& page, const Tables& tables) {
                static_cast<double>(events - std::min(events, tables.event_index().end())));
 }
 
-void add_erasures(MetricsPage& page, const Tables& tables) {
+void add_erasures(MetricsPage& page, const Tables& tables, std::uint64_t light_edges) {
     const auto state = tables.retention();
-    const auto outstanding = std::ranges::count_if(
+    const auto nodes = std::ranges::count_if(
         nodes_with_ledger(*tables.formats(), *tables.nodes()),
         [&](std::uint64_t node) { return !state->has_erased(node, state->erased_until); });
+    const std::uint64_t outstanding = static_cast<std::uint64_t>(nodes) + light_edges;
     page.gauge("keyledger_erasures_outstanding",
-               "Number of nodes that still have erased personal data in their files.",
+               "Number of nodes, including light edges, that may still hold erased personal data.",
                state->erased_until == 0 ? 0 : static_cast<double>(outstanding));
 }
 
@@ -431,7 +432,7 @@ std::string metrics_page(const MetricsSources& sources) {
     add_disk(page, sources);
     add_backup(page, sources);
     add_retention(page, sources);
-    add_erasures(page, sources.tables);
+    add_erasures(page, sources.tables, sources.erasing_light_edges);
     add_index(page, sources.tables);
     add_certificates(page, sources.certificates);
     add_witnesses(page, sources.witnesses);

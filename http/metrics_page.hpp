@@ -51,6 +51,7 @@ struct MetricsSources {
     Duration backup_interval{};
     std::uint64_t reserved_body_bytes = 0;
     const SignOnCounts* sign_ons = nullptr;
+    std::uint64_t erasing_light_edges = 0;
 };
 
 struct EdgeMetricsSources {

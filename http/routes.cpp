@@ -104,6 +104,26 @@ awaitable<void> one_erasure(Handlers& all, Exchange& exchange) {
     return show_erasure(all.door, all.holdings, exchange);
 }
 
+// After a start there may be many events to read. The next scrape goes on with them.
+awaitable<void> metrics_with_edges(Handlers& all, Exchange& exchange) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(200);
+    const auto read = [&] {
+        return all.holdings.read_on() && std::chrono::steady_clock::now() < deadline;
+    };
+    co_await all.door.history_thread().run(read);
+    show_metrics(all.node, exchange);
+}
+
+// Only the history thread can tell which light edges the erasures wait for.
+Service::Later node_metrics(Handlers& all, Exchange& exchange) {
+    const auto edges = all.node.tables.edges();
+    const bool has_had_edges = !edges->running.empty() || !edges->ended.empty();
+    if (has_had_edges && all.node.tables.retention()->erased_until != 0)
+        return metrics_with_edges(all, exchange);
+    show_metrics(all.node, exchange);
+    return {};
+}
+
 awaitable<void> delete_edge(Handlers& all, Exchange& exchange, const Caller& caller) {
     return forget_edge(all.door, all.holdings, exchange, caller);
 }
@@ -302,7 +322,7 @@ constexpr Route rows[] = {
 
     {Method::get, "/livez", anyone, run<show_liveness>, BodyRead::nothing, at_once},
     {Method::get, "/readyz", anyone, run<show_readiness>, BodyRead::nothing, at_once},
-    {Method::get, "/metrics", anyone, run<show_metrics>, BodyRead::nothing, at_once},
+    {Method::get, "/metrics", anyone, run<node_metrics>, BodyRead::nothing, at_once},
     {Method::get, "/version", anyone, run<show_version>, BodyRead::nothing, at_once},
     {Method::get, "/openapi.json", anyone, run<show_openapi>, BodyRead::nothing, at_once},
     {Method::get, "/console/", anyone, run<show_console>, BodyRead::nothing, at_once},

@@ -29,7 +29,7 @@ enum class BodyRead : std::uint8_t {
 struct Dispatch {
     enum class To : std::uint8_t {
         this_node,
-        this_node_at_once,  // without a coroutine: only for public pages that never wait
+        this_node_at_once,  // for public pages; a handler that returns a coroutine runs again
         leader_if_reached,  // otherwise this node answers with what it knows
         leader,             // for changes
     };

@@ -1,13 +1,37 @@
 #include "projections/history/edge_holdings.hpp"
 
+#include "ledger/stored/personal.hpp"
 #include "ledger/values/edge_version.hpp"
 #include "projections/indexes/index_cursor.hpp"
 
 #include <algorithm>
-#include <set>
+#include <string_view>
 #include <variant>
 
 namespace keyledger { inline namespace projections {
+namespace {
+
+// For each workspace, the event that created the oldest of its erased keys.
+std::map<std::string, std::uint64_t> oldest_erased_keys(const Tables& tables,
+                                                        const PastErasure& erasure) {
+    std::map<std::string, std::uint64_t> oldest;
+    for (const ErasedKey& time : erasure.times) {
+        const ReadGuard reading = tables.read();
+        const KeyEntry* key = tables.find_key(time.key);
+        if (!key) continue;
+        const std::uint64_t created = key->state().created_seq;
+        std::uint64_t& seq = oldest.try_emplace(key->workspace.slug, created).first->second;
+        seq = std::min(seq, created);
+    }
+    return oldest;
+}
+
+bool is_erased_address(const ErasedValue& value) {
+    const std::string_view name = personal_name(value.ordinal);
+    return name == "address" || name == "actorAddress";
+}
+
+}  // namespace
 
 bool EdgeHoldings::read_on() {
     constexpr int events_per_call = 256;
@@ -16,42 +40,66 @@ bool EdgeHoldings::read_on() {
     if (const auto edges = tables_.edges(); edges->running.empty() && edges->ended.empty())
         return false;
     IndexCursor cursor(tables_.event_index());
-    for (const EventClass kind : {class_of(EdgeGroupSet{}), class_of(EdgeStarted{}),
-                                  class_of(EdgeStopped{}), class_of(ErasureFinished{})})
+    for (const EventClass kind :
+         {class_of(EdgeGroupSet{}), class_of(EdgeStarted{}), class_of(EdgeStopped{}),
+          class_of(ValuesErased{}), class_of(ErasureFinished{})})
         cursor.add({.events = kind});
     for (int read = 0; read < events_per_call && next_seq_ < end; ++read) {
         const std::optional<std::uint64_t> seq = cursor.first_in({next_seq_, end});
         const std::optional<PastEvent> past = seq ? history_.event(*seq) : std::nullopt;
         is_stuck_ = seq && !past;
-        if (is_stuck_) return false;
+        if (is_stuck_) break;
         next_seq_ = seq ? *seq + 1 : end;
         const auto take = [&]<class Fact>(const Fact& fact) {
             if constexpr (OfEdges<Fact> || OneOf<Fact, ErasureFinished>)
                 this->apply(past->event.envelope, fact);
+            else if constexpr (OneOf<Fact, ValuesErased>)
+                this->note_erasure(past->event.envelope.seq);
         };
         if (past) std::visit(take, past->event.body);
     }
-    return next_seq_ < end;
+    count_outstanding(next_seq_ >= end);
+    return !is_stuck_ && next_seq_ < end;
+}
+
+void EdgeHoldings::count_outstanding(bool has_read_all) {
+    const auto count = std::ranges::count_if(holdings_, [](const auto& entry) {
+        return entry.second.due_until > entry.second.erased_until;
+    });
+    outstanding_ = count == 0 && !has_read_all ? 1 : static_cast<std::size_t>(count);
+}
+
+void EdgeHoldings::note_erasure(std::uint64_t seq) {
+    erasures_until_ = seq + 1;
+    if (holdings_.empty()) return;
+    const std::optional<PastErasure> erasure = erasure_at(history_, seq);
+    if (!erasure) return;
+    for (const HoldingEdge& edge : holders_of(*erasure))
+        holdings_.at(edge.run.edge).due_until = erasure->last + 1;
 }
 
 std::vector<HoldingEdge> EdgeHoldings::holders_of(const PastErasure& erasure) const {
-    std::set<std::string> workspaces;
-    for (const ErasedKey& time : erasure.times) {
-        const ReadGuard reading = tables_.read();
-        if (const KeyEntry* key = tables_.find_key(time.key))
-            workspaces.insert(key->workspace.slug);
-    }
+    if (holdings_.empty()) return {};
+    const auto oldest_keys = oldest_erased_keys(tables_, erasure);
+    // Such an address may also have been used with any other key, at any time.
+    const bool takes_addresses = std::ranges::any_of(erasure.values, is_erased_address);
     std::vector<HoldingEdge> holders;
     for (const auto& entry : holdings_) {
         const Holding& holding = entry.second;
         if (holding.erased_until > erasure.last) continue;
-        const auto had_values = [&](const std::string& slug) {
-            const auto since = holding.values_since.find(slug);
-            return since != holding.values_since.end() && since->second < erasure.seq;
+        const bool was_gone = holding.edge.has_ended && holding.ended_seq < erasure.seq;
+        const auto had_key = [&](const auto& oldest) {
+            return !was_gone || oldest.second < holding.ended_seq;
         };
-        // An erasure doesn't record which addresses it concerned, so any of them may count.
-        const bool had_addresses = holding.addresses_since.value_or(erasure.seq) < erasure.seq;
-        if (had_addresses || std::ranges::any_of(workspaces, had_values))
+        const auto had_values = [&](const auto& oldest) {
+            const auto since = holding.values_since.find(oldest.first);
+            return since != holding.values_since.end() && since->second < erasure.seq &&
+                   had_key(oldest);
+        };
+        const bool had_addresses =
+            holding.addresses_since.value_or(erasure.seq) < erasure.seq &&
+            (!was_gone || takes_addresses || std::ranges::any_of(oldest_keys, had_key));
+        if (had_addresses || std::ranges::any_of(oldest_keys, had_values))
             holders.push_back(holding.edge);
     }
     return holders;
@@ -91,6 +139,8 @@ void EdgeHoldings::apply(const Envelope& envelope, const EdgeStarted& started) {
         holding.addresses_since = holding.addresses_since.value_or(envelope.seq);
     else
         holding.addresses_since.reset();
+    const bool is_due = holding.addresses_since.value_or(erasures_until_) < erasures_until_;
+    holding.due_until = is_due ? erasures_until_ : 0;
 }
 
 void EdgeHoldings::apply(const Envelope& envelope, const EdgeStopped& stopped) {
@@ -98,6 +148,7 @@ void EdgeHoldings::apply(const Envelope& envelope, const EdgeStopped& stopped) {
     if (found == holdings_.end()) return;
     Holding& holding = found->second;
     holding.edge.has_ended = true;
+    holding.ended_seq = envelope.seq;
     // An operator who forgets an edge vouches for it. One who removes its whole group doesn't.
     const bool is_vouched_for =
         envelope.actor.kind == ActorKind::admin_key && disclosed_.contains(holding.group);

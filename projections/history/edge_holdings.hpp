@@ -7,6 +7,8 @@
 #include "projections/history/past_erasures.hpp"
 #include "projections/tables/tables.hpp"
 
+#include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -36,6 +38,9 @@ public:
     std::vector<HoldingEdge> holders_of(const PastErasure& erasure) const;
     // The last run of an edge that has gone without deleting what it held.
     std::optional<EdgeRunId> ended_run(std::uint64_t edge) const;
+    // How many edges some erasure waited for at the last read_on(), and at least 1 if events were
+    // left unread. Any thread may call this.
+    std::size_t outstanding() const { return outstanding_; }
 
 private:
     struct Holding {
@@ -44,9 +49,13 @@ private:
         // The events from which on it has had each workspace's values, and addresses.
         std::map<std::string, std::uint64_t> values_since{};
         std::optional<std::uint64_t> addresses_since{};
+        std::uint64_t ended_seq = 0;  // only counts while `edge.has_ended`
+        std::uint64_t due_until = 0;  // the end of the newest erasure that concerns it
         std::uint64_t erased_until = 0;
     };
 
+    void count_outstanding(bool has_read_all);
+    void note_erasure(std::uint64_t seq);
     void apply(const Envelope& envelope, const EdgeGroupSet& set);
     void apply(const Envelope& envelope, const EdgeStarted& started);
     void apply(const Envelope& envelope, const EdgeStopped& stopped);
@@ -56,7 +65,9 @@ private:
     const Tables& tables_;
     const History& history_;
     std::uint64_t next_seq_ = 0;
+    std::uint64_t erasures_until_ = 0;
     bool is_stuck_ = false;
+    std::atomic<std::size_t> outstanding_{0};
     std::map<EdgeGroupId, std::vector<std::string>> disclosed_;  // the workspaces of each group
     std::map<std::uint64_t, Holding> holdings_;                  // by edge
 };
