@@ -149,6 +149,44 @@ class KeysLikeOthers(TerminalCase):
         self.assertEqual(len(run()), 1)
         self.assertEqual(run(), [])
 
+    def test_a_repeat_with_other_flags_creates_what_they_ask_for(self):
+        slug = self.workspace()
+        for flag, *values in (
+            ("--scopes", "*", "b:read,a:read"),
+            ("--expires-at", "30d", "7d", "2080-01-01", ""),
+            ("--rate-limit", "5/60s", "5/1h", ""),
+            ("--quota", "5/24h", "5/month", "5/never"),
+            ("--allowed-ips", "10.0.0.2,10.0.0.1/32", "2001:DB8::1"),
+            ("--metadata", '{"b": 1, "a": 2}', '{"b": 1}'),
+        ):
+            old = self.full_key(slug, owner=flag[2:])
+            self.act(old.id, "revoke")
+            command = ("keys", "create", "--workspace", slug, "--like-owner", flag[2:])
+            command += ("--as-of", old.document["seq"], flag)
+            for value in values:
+                with self.subTest(flag=flag, value=value):
+                    made = self.cli(*command, value)
+                    self.assertEqual(json.loads(made.stdout)["like"], old.id)
+                    self.assertEqual("doesn't match" in made.stderr, value != values[0])
+                    self.assertEqual(self.cli(*command, value).stdout, "")
+
+    def test_a_repeat_suspends_what_an_interrupted_run_left_active(self):
+        slug = self.workspace()
+        old = self.full_key(slug)
+        self.act(old.id, "suspend")
+        before = self.key(slug).document["seq"]
+        self.act(old.id, "revoke")
+        self.cli("keys", "get", old.id)  # so that the new key is from a later millisecond
+        left = self.full_key(slug, name=old.document["name"])
+        command = ("keys", "create", "--workspace", slug, "--like-owner", "ada", "--as-of", before)
+        self.cli(*command, "--curl")
+        self.assertEqual(self.document(left.id)["status"], "active")
+        self.assertEqual(self.cli(*command).stdout, "")
+        self.assertEqual(self.document(left.id)["status"], "suspended")
+        self.act(left.id, "resume")
+        self.cli(*command)
+        self.assertEqual(self.document(left.id)["status"], "active")
+
     def test_keys_that_were_not_usable_yet_are_made_again_too(self):
         slug = self.workspace()
         pending = self.full_key(slug, owner="globex", notBefore="2089-01-01T00:00:00Z")

@@ -1,6 +1,7 @@
 // `keyledger keys create --like`: a revoked key never works again, and its owner needs one like it.
 
 #include "ledger/base/clock.hpp"
+#include "ledger/base/moment.hpp"
 #include "tools/keyledger/api/key_members.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/commands/new_keys.hpp"
@@ -10,7 +11,9 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <list>
+#include <set>
 
 namespace keyledger { inline namespace tools {
 
@@ -21,6 +24,8 @@ constexpr std::array<std::string_view, 3> quota_state{"remaining", "resetsAt", "
 
 constexpr const char* end_has_passed = " got no new key: it has expired, so use --expires-at";
 constexpr const char* is_an_account = " got no new key: it is an account, so use --account";
+constexpr const char* is_not_suspended =
+    " is active, but the old key was suspended: use `keyledger keys suspend`";
 
 constexpr Column made_columns[] = {
     {"LIKE", "like"},       {"ID", "key.id"},     {"TOKEN", "token"},
@@ -116,11 +121,24 @@ public:
                  ExitCode::conflict);
         JsonValue made = json_object();
         add_member(made, "like", json_text(id));
-        if (state == State::suspended) suspend(*answer.value);
+        if (state == State::suspended)
+            suspend(*std::ranges::find(answer.value->items, "key", &JsonValue::name));
         for (JsonValue& member : answer.value->items) made.items.push_back(std::move(member));
         ++made_;
         mention_credits(api_, old_key);
         return show(made);
+    }
+
+    // Completes a run that ended between creating and suspending `key`. Such a run showed no
+    // token, so a key that was changed or used since is in somebody's hands.
+    void finish_suspending(JsonValue key) {
+        if (number_at(key, "revision") != 1U || api_.prints_curl()) return;
+        if (time_at(key, "lastUsedAt")) {
+            fail(text_at(key, "id") + is_not_suspended, ExitCode::conflict);
+            return;
+        }
+        api_.note("suspending " + text_at(key, "id") + ", because the old key was suspended");
+        suspend(key);
     }
 
     // A key without a new one; the program does not end with 0 then.
@@ -140,8 +158,7 @@ public:
 
 private:
     // Before anybody has its token.
-    void suspend(JsonValue& made) {
-        JsonValue& key = *std::ranges::find(made.items, "key", &JsonValue::name);
+    void suspend(JsonValue& key) {
         const std::string id = text_at(key, "id");
         RequestBody body(api_.line());
         body.remarks();
@@ -150,8 +167,7 @@ private:
             if (header.name == "Idempotency-Key") header.value += "-suspend-" + id;
         Understood answer = api_.understand(api_.ask(call), {"id"});
         if (!answer.value) {
-            fail(id + " is active, but the old key was suspended: use `keyledger keys suspend`",
-                 answer.exit_code);
+            fail(id + is_not_suspended, answer.exit_code);
             return;
         }
         answer.value->name = "key";
@@ -193,8 +209,7 @@ ExitCode create_for_ids(Api& api) {
     return keys.end();
 }
 
-// Whether `key` is what `request` creates. The server rewrites the values of flags, such as "30d",
-// so only the settings that the request copies from `old_key` are compared.
+// Whether `key` has the settings that `request` copies from `old_key`.
 bool is_copy_of(const JsonValue& key, const JsonValue& old_key, const JsonValue& request) {
     constexpr std::array<std::string_view, 5> with_defaults{"expiresAt", "rateLimit", "quota",
                                                             "plan", "billingAnchor"};
@@ -210,6 +225,58 @@ bool is_copy_of(const JsonValue& key, const JsonValue& old_key, const JsonValue&
                (in(before).empty() && std::ranges::count(with_defaults, member.name) > 0);
     };
     return std::ranges::all_of(before.items, agrees) && std::ranges::all_of(after.items, agrees);
+}
+
+// Without the differences in spelling that the server removes.
+std::set<std::string> comparable_items(const JsonValue& list) {
+    std::set<std::string> items;
+    for (const JsonValue& item : list.items) {
+        std::string text = item.text;
+        const bool is_ipv6 = text.find(':') != std::string::npos;
+        if (list.name == "allowedIps" && text.find('/') == std::string::npos)
+            text += is_ipv6 ? "/128" : "/32";
+        if (list.name != "scopes")
+            for (char& letter : text)
+                letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+        items.insert(std::move(text));
+    }
+    return items;
+}
+
+// Whether `object`, which is a key or one of its limits, has the member `asked`.
+bool has_asked_value(const JsonValue& object, const JsonValue& asked, Timestamp created) {
+    static const JsonValue missing;
+    const JsonValue* const found = object.find(asked.name);
+    const JsonValue& value = found ? *found : missing;
+    if (asked.kind == JsonKind::null) return value.text.empty() && value.items.empty();
+    if (asked.kind == JsonKind::array) return comparable_items(asked) == comparable_items(value);
+    if (asked.name == "quota" && !asked.find("window") && !text_at(value, "window").empty())
+        return false;
+    if (asked.name == "quota" || asked.name == "rateLimit")
+        return std::ranges::all_of(asked.items, [&](const JsonValue& part) {
+            return has_asked_value(value, part, created);
+        });
+    if (asked.name == "window" && parse_duration(asked.text))
+        return parse_duration(asked.text) == parse_duration(value.text);
+    const auto time = parse_time(asked.text, created, TimeRole::future);
+    if (const auto stored = parse_rfc3339(value.text); time && stored) {
+        // "30d" was counted from the request's arrival, shortly before the key was created.
+        const bool is_relative = time != parse_time(asked.text, *time, TimeRole::future);
+        return std::chrono::abs(*time - *stored) <= std::chrono::seconds(is_relative ? 30 : 0);
+    }
+    return to_json(asked) == to_json(value);
+}
+
+// Whether `key` has the settings that flags have changed in `request`.
+bool follows_flags(const JsonValue& key, const JsonValue& old_key, const JsonValue& request) {
+    const JsonValue copied = settings_of(old_key), wanted = settings_of(request);
+    const Timestamp created = time_at(key, "createdAt").value_or(Timestamp{});
+    return std::ranges::all_of(request.items, [&](const JsonValue& asked) {
+        const JsonValue* const before = copied.find(asked.name);
+        const bool is_changed =
+            before ? to_json(*before) != to_json(asked) : wanted.find(asked.name) != nullptr;
+        return !is_changed || has_asked_value(key, asked, created);
+    });
 }
 
 // The owner's keys that may have replaced revoked ones. The ledger doesn't link a key to its model,
@@ -228,28 +295,47 @@ public:
                 if (text_at(key, "status") == "revoked" || text_at(key, "owner") != owner) continue;
                 Understood created = as_created(key);
                 if (!created.value) return created.exit_code;
-                keys_.push_back(std::move(*created.value));
+                keys_.push_back({std::move(*created.value), key});
             }
             return std::nullopt;
         };
         return api_.pages(path, filter, keep);
     }
 
-    // Returns the replacement's ID. It counts only once, since an owner's keys can be alike.
-    std::optional<std::string> take(const JsonValue& old_key, std::optional<Timestamp> revoked) {
+    // Returns the replacement. It counts only once, since an owner's keys can be alike.
+    std::optional<JsonValue> take(const JsonValue& old_key, std::optional<Timestamp> revoked) {
         std::string problem;
         const auto request = parse_answer(call_for(api_, old_key, problem).body);
         if (!request || !problem.empty()) return std::nullopt;
-        const auto found = std::ranges::find_if(keys_, [&](const JsonValue& key) {
-            return time_at(key, "createdAt") > revoked && is_copy_of(key, old_key, *request);
+        const auto is_copy = [&](const Candidate& key) {
+            return time_at(key.created, "createdAt") > revoked &&
+                   is_copy_of(key.created, old_key, *request);
+        };
+        const auto fits = [&](const Candidate& key) {
+            return is_copy(key) && follows_flags(key.created, old_key, *request);
+        };
+        // Among keys that are alike, a suspended one must not take an active one's replacement.
+        auto found = std::ranges::find_if(keys_, [&](const Candidate& key) {
+            return fits(key) && text_at(key.current, "suspendedAt").empty() ==
+                                    text_at(old_key, "suspendedAt").empty();
         });
-        if (found == keys_.end()) return std::nullopt;
-        std::string id = text_at(*found, "id");
+        if (found == keys_.end()) found = std::ranges::find_if(keys_, fits);
+        if (found == keys_.end()) {
+            if (const auto other = std::ranges::find_if(keys_, is_copy); other != keys_.end())
+                api_.note(text_at(other->current, "id") + " is like " + text_at(old_key, "id") +
+                          ", but doesn't match these flags; revoke it if it was a mistake");
+            return std::nullopt;
+        }
+        JsonValue key = std::move(found->current);
         keys_.erase(found);
-        return id;
+        return key;
     }
 
 private:
+    struct Candidate {
+        JsonValue created, current;
+    };
+
     Understood as_created(const JsonValue& key) {
         if (number_at(key, "revision") == 1U) return {key, ExitCode::success};
         HttpCall call;
@@ -259,7 +345,7 @@ private:
     }
 
     Api& api_;
-    std::list<JsonValue> keys_;
+    std::list<Candidate> keys_;
 };
 
 // Why a key of the owner gets no new one, and how many there are of each.
@@ -304,18 +390,19 @@ ExitCode create_for_owner(Api& api) {
             skipped.not_revoked += is_revoked ? 0 : 1;
             skipped.expired += is_revoked && then == "expired" ? 1 : 0;
             if (!is_revoked || then == "expired") continue;
-            if (const auto id = replacements.take(old_key, time_at(*now.value, "revokedAt"))) {
+            const bool was_suspended = !text_at(old_key, "suspendedAt").empty();
+            if (const auto key = replacements.take(old_key, time_at(*now.value, "revokedAt"))) {
                 const std::string what =
-                    text_at(old_key, "id") + " already got its new key, " + *id;
+                    text_at(old_key, "id") + " already got its new key, " + text_at(*key, "id");
                 // As with --like-ids-file, a repeated Idempotency-Key is a conflict.
                 if (line.has("idempotency-key"))
                     keys.fail(what, ExitCode::conflict);
                 else
                     api.note(what + "; rotate that one if its token is lost");
+                if (was_suspended) keys.finish_suspending(*key);
                 ++skipped.replaced;
                 continue;
             }
-            const bool was_suspended = !text_at(old_key, "suspendedAt").empty();
             if (!keys.make(old_key, NewKeys::State{was_suspended})) return ExitCode::error;
         }
         return std::nullopt;
