@@ -36,7 +36,8 @@ RunningBackup::~RunningBackup() {
     if (held_) sources_.thread.destroy_there(std::move(held_));
 }
 
-bool RunningBackup::make_copy(BackupBody asked, Timestamp now, BackupCheckSchedule& checks) {
+bool RunningBackup::make_copy(BackupBody asked, bool verifies, Timestamp now,
+                              BackupCheckSchedule& checks) {
     awaits_confirmation_ = asked.is_incremental;
     auto made =
         BackupCopy::make({.log = sources_.log,
@@ -51,8 +52,15 @@ bool RunningBackup::make_copy(BackupBody asked, Timestamp now, BackupCheckSchedu
     }
     auto& copy = std::get<std::unique_ptr<BackupCopy>>(made);
     BackupCheck check;
-    if (!asked.is_incremental || checks.is_due(std::chrono::steady_clock::now()))
-        check = checks.begin(*copy);
+    if (!verifies) {
+        why_unverified_ = verification_is_off;
+    } else if (!asked.is_incremental || checks.is_due(std::chrono::steady_clock::now())) {
+        if (has_memory_to_verify(sources_.keys_count()))
+            check = checks.begin(*copy, sources_.on_unverified);
+        else
+            why_unverified_ = verification_lacks_memory;
+    }
+    if (!why_unverified_.empty()) sources_.on_unverified(why_unverified_);
     held_->writer = std::make_unique<BackupWriter>(std::move(copy), now, std::move(check));
     return true;
 }
@@ -90,7 +98,8 @@ asio::awaitable<std::string> BackupStream::next() {
 }
 
 asio::awaitable<void> BackupHandler::make(Exchange& exchange, const Caller& caller) {
-    const QueryReader query(exchange.request.query, {});
+    QueryReader query(exchange.request.query, {"verify"});
+    const bool verifies = query.boolean("verify").value_or(true);
     if (answer_faults(exchange, query)) co_return;
     Parsed<BackupBody> body = parse_backup_body(exchange.request.body);
     if (answer_faults(exchange, body)) co_return;
@@ -109,7 +118,9 @@ asio::awaitable<void> BackupHandler::make(Exchange& exchange, const Caller& call
         co_return;
     }
     bool is_made = false;
-    const auto copy = [&] { is_made = backup->make_copy(std::move(*body), door_.now(), checks_); };
+    const auto copy = [&] {
+        is_made = backup->make_copy(std::move(*body), verifies, door_.now(), checks_);
+    };
     co_await sources_.thread.once(copy);
     if (!is_made) {
         answer_problem(exchange, ApiError::internal);
@@ -126,6 +137,8 @@ asio::awaitable<void> BackupHandler::make(Exchange& exchange, const Caller& call
         append_header(exchange.response.headers, "X-Backup-Notice",
                       "The body was ignored, except for the members have and after.");
     }
+    if (!backup->why_unverified().empty())
+        append_header(exchange.response.headers, "X-Backup-Unverified", backup->why_unverified());
     const BackupLineage& lineage = backup->lineage();
     append_header(exchange.response.headers, "X-Backup-Root", to_hex(view_of(lineage.root)));
     append_header(exchange.response.headers, "X-Backup-Continues",

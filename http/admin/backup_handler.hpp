@@ -41,6 +41,9 @@ struct BackupSources {
     // has an interval, which may be zero. The backup thread.
     std::function<void(std::optional<Duration> interval)> on_done =
         [](std::optional<Duration>) {};
+    // Verification needs memory for each key that the ledger ever had. Any thread.
+    std::function<std::uint64_t()> keys_count = [] { return std::uint64_t{0}; };
+    OnUnverified on_unverified = [](std::string_view) {};  // the backup thread
 };
 
 // The one backup that is being made, with the copy that it is read from. Goes on the backup thread,
@@ -55,13 +58,15 @@ public:
     RunningBackup& operator=(const RunningBackup&) = delete;
 
     // On the backup thread, once. False, and on_fault has it, where no copy could be made.
-    bool make_copy(BackupBody asked, Timestamp now, BackupCheckSchedule& checks);
+    bool make_copy(BackupBody asked, bool verifies, Timestamp now, BackupCheckSchedule& checks);
     // On the backup thread, where there is a copy: BackupWriter::next. False at a fault. An empty
     // piece is the last, and deletes the copy. It is false too if the backup has a flaw.
     bool read_on(std::string& piece);
 
     std::uint64_t events() const { return held_->writer->events(); }
     const BackupLineage& lineage() const { return held_->writer->lineage(); }
+    // Empty unless make_copy skipped a verification that was due.
+    std::string_view why_unverified() const { return why_unverified_; }
 
 private:
     struct Held {
@@ -75,6 +80,7 @@ private:
 
     const BackupSources& sources_;
     std::shared_ptr<Held> held_;
+    std::string_view why_unverified_;
     bool awaits_confirmation_ = false;
     bool has_flaw_ = false;
 };

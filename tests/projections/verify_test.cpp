@@ -4,6 +4,7 @@
 #include "ledger/stored/event_codec.hpp"
 #include "tests/support/altered_log.hpp"
 #include "tests/support/random_history.hpp"
+#include "tests/support/temporary_directory.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -137,6 +138,25 @@ TEST_CASE("a changed row of the tree is found") {
     const std::string beyond = tile_row_key(0, ledger.history.log.next_seq() / 256);
     REQUIRE_FALSE(ledger.history.log.put({{Family::tree, beyond, std::string(8192, 'x')}}));
     CHECK(ledger.flaw(ledger.history.log));
+}
+
+TEST_CASE("spare memory is the least that the machine and any cgroup leave") {
+    const TemporaryDirectory root;
+    for (const char* name : {"proc/self", "sys/fs/cgroup/pod/node", "sys/fs/cgroup/memory"})
+        std::filesystem::create_directories(root.file(name));
+    root.write("proc/meminfo", "MemFree: 1 kB\nMemAvailable: 8 kB\n");
+    root.write("proc/self/cgroup", "4:memory:/hidden\n0::/pod/node\n");
+    root.write("sys/fs/cgroup/pod/node/memory.max", "max\n");
+    CHECK(spare_memory(root.path()) == 8192);
+    root.write("sys/fs/cgroup/pod/memory.max", "3000\n");
+    root.write("sys/fs/cgroup/pod/memory.current", "2900\n");
+    root.write("sys/fs/cgroup/pod/memory.stat", "anon 2000\ninactive_file 600\nactive_file 300\n");
+    CHECK(spare_memory(root.path()) == 1000);
+    root.write("sys/fs/cgroup/memory/memory.limit_in_bytes", "500\n");
+    root.write("sys/fs/cgroup/memory/memory.usage_in_bytes", "600\n");
+    CHECK(spare_memory(root.path()) == 0);
+    root.write("sys/fs/cgroup/memory/memory.stat", "inactive_file 1\ntotal_inactive_file 150\n");
+    CHECK(spare_memory(root.path()) == 50);
 }
 
 TEST_CASE("checks of backups rest after a success, for at most a day, and never after a flaw") {

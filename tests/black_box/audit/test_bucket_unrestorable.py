@@ -13,5 +13,11 @@ class Bucket(ForgedCase):
         server = self.serve(self.stored(is_forged=True))
         self.assertIn(FLAW, backups.take(server, "--keep", "1ms", status=INTEGRITY))
         self.assert_not_counted(server)
-        good, _ = backups.listed()
+        good, bad = backups.listed()
+        self.assertEqual((good["unrestorable"], bad["unrestorable"]), (False, True))
+        refused = backups.restore(self.place("refused"), status=INTEGRITY)
+        self.assertIn(f"--backup {good['name']}", refused)
         backups.restore(self.place("restored"), "--backup", good["name"])
+
+        self.assertIn("is unverified", backups.take(self.server, "--no-verify", "--keep", "1ms"))
+        self.assertEqual([name for name in backups.bucket.objects() if bad["name"] in name], [])

@@ -1,7 +1,11 @@
 """However a backup is made, it says at once if `restore` will refuse its events."""
 
 import http.client
+import pathlib
+import tempfile
 
+from harness.disks import has_own_mounts, run
+from harness.privileges import needs_privilege
 from harness.program import BINARY, eventually, run_program
 from storage.backups import CONFLICT, INTEGRITY
 
@@ -44,3 +48,34 @@ class Files(ForgedCase):
         self.assertIn(b"\n# unrestorable event seq=", cut.exception.partial)
         self.assert_reported_and_kept("--url", f"http://{server.host}:{server.port}")
         self.assert_not_counted(server)
+
+
+class Unverified(ForgedCase):
+    """The ledger is forged, so a backup succeeds only if nothing verifies it."""
+
+    def assert_skipped(self, reason, *flags):
+        data = self.stored(is_forged=True)
+        notice = f"is unverified, because .*{reason}.*restore --trial"
+
+        def take(name, *source):
+            command = ("backup", *source, *flags, "--to", self.place(name))
+            result = run_program(*command, environment={"KEYLEDGER_TOKEN": self.server.root_token})
+            self.assertEqual(result.returncode, 0, result)
+            self.assertRegex(result.stderr, notice)
+
+        take("stopped", "--data", data)
+        server = self.serve(data)
+        take("running", "--url", f"http://{server.host}:{server.port}")
+        self.assertRegex(server.log_tail(), f"backup_unverified .*{notice}")
+        self.restore(self.place("running"), self.place("trial"), "--trial", status=INTEGRITY)
+
+    def test_on_request(self):
+        self.assert_skipped("turned off", "--no-verify")
+
+    def test_with_little_memory(self):
+        meminfo = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "meminfo"
+        meminfo.write_text("MemAvailable: 20000 kB\n")
+        if not has_own_mounts() or run("mount", "--bind", meminfo, "/proc/meminfo").returncode:
+            self.skipTest(needs_privilege("mount a file system"))
+        self.addCleanup(run, "umount", "--lazy", "/proc/meminfo")
+        self.assert_skipped("too little free memory")

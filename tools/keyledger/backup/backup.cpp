@@ -148,7 +148,7 @@ ExitCode back_up_from(const CommandLine& line, BackupSource& source, HttpClient*
 }
 
 ExitCode back_up_server(Api& api) {
-    if (api.prints_curl()) return api.print_curl(api.call("POST", "/v1/backups"));
+    if (api.prints_curl()) return api.print_curl(api.call("POST", backup_request_path(api.line())));
     return back_up_from(api.line(), *server_source(api), &api.client());
 }
 

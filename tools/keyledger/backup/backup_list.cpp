@@ -16,10 +16,10 @@ namespace {
 
 constexpr Column backup_columns[] = {
     {"NAME", "name"},   {"MADE", "madeAt"},     {"SEQ", "seq"},
-    {"BYTES", "bytes"}, {"HISTORY", "history"},
+    {"BYTES", "bytes"}, {"HISTORY", "history"}, {"UNRESTORABLE", "unrestorable"},
 };
 
-JsonValue listed_backup(const BucketManifest& manifest) {
+JsonValue listed_backup(const BucketCatalog& catalog, const BucketManifest& manifest) {
     JsonValue item = json_object();
     add_member(item, "name", json_text(to_text(manifest.name)));
     add_member(item, "madeAt", json_time(manifest.made));
@@ -27,6 +27,7 @@ JsonValue listed_backup(const BucketManifest& manifest) {
     add_member(item, "bytes", json_number(manifest.unpacked().bytes));
     add_member(item, "encrypted", json_truth(manifest.is_encrypted));
     add_member(item, "history", json_text(to_text(manifest.history)));
+    add_member(item, "unrestorable", json_truth(catalog.is_unrestorable(manifest.name)));
     return item;
 }
 
@@ -64,7 +65,7 @@ ExitCode run_backup_list(const CommandLine& line) {
             result = say(line, failure->what, failure->exit_code);
             if (result != ExitCode::integrity) return result;
         } else {
-            items.push_back(listed_backup(std::get<BucketManifest>(manifest)));
+            items.push_back(listed_backup(catalog, std::get<BucketManifest>(manifest)));
         }
     }
     std::ranges::reverse(items);

@@ -44,6 +44,10 @@ std::string increment_body(const BackupBase& base, std::size_t files) {
     return to_json(body);
 }
 
+void warn_unverified(const CommandLine& line, std::string_view reason) {
+    say(line, "warning: " + shown_text(unverified_notice(reason)), ExitCode::success);
+}
+
 class RunningSource final : public BackupSource {
 public:
     explicit RunningSource(Api& api) : api_(api) {}
@@ -58,6 +62,8 @@ public:
             return api_.fail(answer.problem + "; the backup was interrupted",
                              ExitCode::unavailable);
         if (answer.status / 100 != 2) return api_.fail(answer);
+        if (!answer.header("X-Backup-Unverified").empty())
+            warn_unverified(api_.line(), answer.header("X-Backup-Unverified"));
         return increment ? describe(answer, *increment) : ExitCode::success;
     }
 
@@ -74,11 +80,12 @@ public:
 private:
     // If the list is above the server's limit, a part of it still saves work.
     HttpAnswer ask(const TakeArchive& take, const Increment* increment) {
-        if (!increment) return api_.stream(api_.call("POST", "/v1/backups"), take);
+        const std::string path = backup_request_path(api_.line());
+        if (!increment) return api_.stream(api_.call("POST", path), take);
         const BackupBase& base = increment->base;
         for (std::size_t files = std::min(base.have.size(), backup_files_max);; files /= 2) {
             HttpAnswer answer =
-                api_.stream(api_.call("POST", "/v1/backups", increment_body(base, files)), take);
+                api_.stream(api_.call("POST", path, increment_body(base, files)), take);
             if (answer.status != 413 || files == 0) return answer;
         }
     }
@@ -191,7 +198,12 @@ public:
         if (const auto* fault = std::get_if<LogFault>(&made))
             return say(line_, fault->what, ExitCode::integrity);
         auto& copy = std::get<std::unique_ptr<BackupCopy>>(made);
-        BackupCheck check = backup_check(*copy);
+        const auto warn = [this](std::string_view reason) { warn_unverified(line_, reason); };
+        BackupCheck check;
+        if (line_.has("no-verify"))
+            warn(verification_is_off);
+        else
+            check = backup_check(*copy, warn);
         BackupWriter writer(std::move(copy), system_clock().now(), std::move(check));
         if (increment) {
             const UseTail no_uses;
@@ -212,6 +224,10 @@ private:
 };
 
 }  // namespace
+
+std::string backup_request_path(const CommandLine& line) {
+    return line.has("no-verify") ? "/v1/backups?verify=false" : "/v1/backups";
+}
 
 std::unique_ptr<BackupSource> server_source(Api& api) {
     return std::make_unique<RunningSource>(api);

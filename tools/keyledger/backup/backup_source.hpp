@@ -14,6 +14,8 @@ namespace keyledger { inline namespace tools {
 using TakeArchive = std::function<bool(std::string_view)>;
 using SendArchive = std::function<ExitCode(const TakeArchive&)>;
 
+std::string backup_request_path(const CommandLine& line);
+
 struct Increment {
     BackupBase base;
     // The source sets these.

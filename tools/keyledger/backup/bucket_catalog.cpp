@@ -11,6 +11,11 @@ std::string manifest_object(const BackupName& name) {
     return "backups/" + to_text(name) + "/manifest";
 }
 
+// A separate object, because older versions refuse a manifest with an unknown line.
+std::string unrestorable_object(const BackupName& name) {
+    return "backups/" + to_text(name) + "/unrestorable";
+}
+
 std::string_view second_segment(std::string_view object) {
     object.remove_prefix(object.find('/') + 1);
     return object.substr(0, object.find('/'));
@@ -56,6 +61,7 @@ std::optional<Failure> BucketCatalog::refresh() {
     for (const ListedObject& object : std::get<std::vector<ListedObject>>(listed)) {
         const auto name = parse_backup_name(second_segment(object.name));
         if (name && manifest_object(*name) == object.name) found.insert(*name);
+        if (name && unrestorable_object(*name) == object.name) unrestorable_.insert(*name);
     }
     const auto newest = bucket_.get(newest_object, backup_text_bytes_max);
     if (const auto* failure = std::get_if<Failure>(&newest)) {
@@ -89,6 +95,11 @@ std::variant<BucketManifest, Failure> BucketCatalog::read(const BackupName& name
     return *std::move(manifest);
 }
 
+std::optional<Failure> BucketCatalog::mark_unrestorable(const BackupName& name,
+                                                        const std::string& flaw) {
+    return put_new_object(bucket_, unrestorable_object(name), flaw + '\n');
+}
+
 std::optional<Failure> BucketCatalog::add(const BucketManifest& manifest) {
     if (auto failure = put_new_object(bucket_, manifest_object(manifest.name), to_text(manifest)))
         return failure;
@@ -99,6 +110,7 @@ std::optional<Failure> BucketCatalog::add(const BucketManifest& manifest) {
 std::optional<Failure> BucketCatalog::remove(const BackupName& name) {
     if (auto failure = bucket_.remove(manifest_object(name))) return failure;
     names_.erase(name);
+    if (unrestorable_.erase(name) > 0) return bucket_.remove(unrestorable_object(name));
     return {};
 }
 

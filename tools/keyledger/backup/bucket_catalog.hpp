@@ -30,6 +30,9 @@ public:
 
     // May add the previous backup to names(). A damaged manifest fails with `integrity`.
     std::variant<BucketManifest, Failure> read(const BackupName& name);
+    // Whether the backup failed verification when it was made, as of the last refresh.
+    bool is_unrestorable(const BackupName& name) const { return unrestorable_.contains(name); }
+    std::optional<Failure> mark_unrestorable(const BackupName& name, const std::string& flaw);
     std::optional<Failure> add(const BucketManifest& manifest);
     std::optional<Failure> remove(const BackupName& name);
 
@@ -37,7 +40,7 @@ private:
     std::optional<Failure> look_for(const BackupName& name, std::set<BackupName>& found);
 
     Bucket& bucket_;
-    std::set<BackupName> names_;
+    std::set<BackupName> names_, unrestorable_;
 };
 
 // Stores an object that doesn't exist yet. After a failure it tries to delete what may have

@@ -42,6 +42,7 @@ public:
             return Failure{"the backup is encrypted; give the file from age-keygen with --identity",
                            ExitCode::usage};
         FetchedBackup fetched{room + "/chosen"};
+        fetched.advice = advice();
         if (auto failure = download(chosen_, fetched.directory)) return *failure;
         auto failure = fetch_erasures(fetched.erasures);
         if (!failure && chosen_.name != newest()) failure = fetch_newest(room + "/newest", fetched);
@@ -57,6 +58,17 @@ private:
     using TakePlain = std::function<std::optional<LogFault>(std::string_view)>;
 
     const BackupName& newest() const { return *catalog_.names().rbegin(); }
+
+    // Choosing an older backup loses changes, so that is left to the operator.
+    std::string advice() const {
+        if (!catalog_.is_unrestorable(chosen_.name)) return {};
+        const std::set<BackupName>& names = catalog_.names();
+        const auto good = std::find_if(
+            names.rbegin(), names.rend(),
+            [this](const BackupName& name) { return !catalog_.is_unrestorable(name); });
+        if (good == names.rend()) return "; all backups under this prefix are unrestorable";
+        return "; for the newest backup without a known flaw, use --backup " + to_text(*good);
+    }
 
     std::optional<Failure> read(const BackupName& name, BucketManifest& into) {
         auto manifest = catalog_.read(name);

@@ -203,6 +203,9 @@ std::optional<Failure> BucketWriter::store(BackupSpool& spool, const BackupManif
                            " doesn't list all files that it has accepted; check "
                            "that nothing else deletes objects there",
                        ExitCode::integrity};
+    // Before the manifest, so that an interruption can't leave the backup looking good.
+    if (!sent.flaw.empty())
+        if (auto failure = catalog_.mark_unrestorable(manifest.name, sent.flaw)) return failure;
     if (auto failure = catalog_.add(manifest)) return failure;
     uploaded_ += to_text(manifest).size();
     remember(manifest);

@@ -15,6 +15,7 @@ struct FetchedBackup {
     std::string directory;
     std::string newest{};                 // the directory of a later backup, if there is one
     std::vector<std::string> erasures{};  // the newest lists of erasures
+    std::string advice{};                 // follows the message if the events fail verification
 };
 
 // Unpacks inside the data directory, which may be the only large or writable disk, and deletes the

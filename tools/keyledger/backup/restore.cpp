@@ -373,8 +373,10 @@ ExitCode run_restore(const CommandLine& line) {
     if (const auto* failure = std::get_if<Failure>(&read))
         return say(line, failure->what, failure->exit_code);
     Restoration restoration(line, fetched, std::get<KeptBackup>(read), until);
-    if (const MayFail failure = restoration.run())
-        return say(line, failure->what, failure->exit_code);
+    if (const MayFail failure = restoration.run()) {
+        const bool is_flawed = failure->exit_code == ExitCode::integrity;
+        return say(line, failure->what + (is_flawed ? fetched.advice : ""), failure->exit_code);
+    }
     if (!line.has("trial")) warn_of_living_cluster(line, restoration.cluster());
     return show(restoration.summary());
 }

@@ -18,6 +18,7 @@ constexpr CommandFlag backup_flags[] = {
     {"every", "DURATION", "For a bucket: keep running, and back up this often, such as 5m"},
     {"keep", "DURATION", "For a bucket: delete backups that are older, such as 30d [keep all]"},
     credentials_command_flag,
+    {"no-verify", "", "Skip the verification, which takes the node time and memory"},
     {"data", "DIR", "Back up this data directory of a stopped server, instead of asking a server"},
     {"with-log-key", "", "With --data: include the signing key. Protect the backup accordingly"},
     {"signing-key", "FILE", "With --data: signing key, if not DIR/log.key"},

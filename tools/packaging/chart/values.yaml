@@ -73,6 +73,8 @@ backup:
   # Public keys from age-keygen. Keep the private keys outside this cluster.
   encryptTo: []
   unencrypted: false
+  # false saves the node the time and memory of verifying its backups.
+  verify: true
   every: 5m
   # "" keeps all backups.
   keep: 30d

@@ -70,6 +70,9 @@ spec:
             {{- else }}
             - --unencrypted
             {{- end }}
+            {{- if eq (toString $backup.verify) "false" }}
+            - --no-verify
+            {{- end }}
             {{- with $backup.credentialsCommand }}
             - {{ print "--credentials-command=" . | quote }}
             {{- end }}
