@@ -41,6 +41,13 @@ class TableImport(TerminalCase):
         self.expect(self.send(slug, table, columns=columns))
         self.assertEqual(self.code(token), "expired")
 
+    def test_an_account_is_a_label_until_the_workspace_has_accounts(self) -> None:
+        slug, table = self.workspace(), f"token,account\n{secrets.token_hex(20)},acme\n"
+        self.assertEqual(self.expect(self.send(slug, table, dryRun=True))["problems"], [])
+        account = {"name": "acme", "owner": "acme", "environment": "live"}
+        self.expect(self.root.post(f"/v1/workspaces/{slug}/accounts", account), 201)
+        self.assertIn("may name an account", self.expect(self.send(slug, table), 400)["detail"])
+
     def test_it_grants_no_more_than_was_confirmed_and_allowed(self) -> None:
         slug, token = self.workspace(emptyScopes="all"), secrets.token_hex(20)
         table = f"token,name,scopes\n{token},Wide,\n"

@@ -24,6 +24,11 @@ LITELLM = """token key_name key_alias soft_budget_cooldown spend expires models 
     max_budget budget_duration budget_reset_at allowed_routes model_spend model_max_budget budget_id
     organization_id created_at created_by updated_at last_active rotation_count auto_rotate"""
 SANCTUM = "id tokenable_type tokenable_id name token abilities last_used_at expires_at created_at"
+VAGUE_NAMES = "category segment source region platform info"
+RESTRICTING = f"""repository_id=42 device_id=ab12 bundle_id=com.acme.app package_name=com.acme.app
+    cert_thumbprint={"a" * 40} indexes=products collections=orders verbs=list rotated_to_id=7
+    successor_id=7 payment=past_due contract=2020-01-01 st=D stat_cd=I rec_flag=D reason=fraud
+    product=maps service=billing source_project_id=4 allowed_country=DE health=red location_id=L1"""
 SCOPES = ("--scopes", "a:b")
 PAST = "2020-01-01 00:00:00+00"
 
@@ -162,7 +167,8 @@ class Migrating(TerminalCase):
         labels |= {"vendor": "Müller & Söhne", "region": "eu-west-1", "category": "mobile app"}
         labels |= {"stripe_customer_id": "cus_9", "manager": "admin@example.com", "starred": True}
         labels |= {"website": "https://example.com", "mascot": "n/a", "city": "Київ"}
-        labels |= {"hash_algorithm": "SHA-256", "reviewed_at": PAST}
+        labels |= {"hash_algorithm": "SHA-256", "reviewed_at": PAST, "country": "NO"}
+        labels |= {"teamleadid": 7, "language": "ro", "dept": "Admin", "supplier": "Archive GmbH"}
         text = self.one_key(**labels)
         plan = json.loads(self.move(text, *SCOPES, "--dry-run").stdout)
         self.assertEqual({one["becomes"] for one in plan["columns"][1:]}, {"ignored: a label"})
@@ -177,7 +183,9 @@ class Migrating(TerminalCase):
         values += ["read-only", "a:b", "10.0.0.0/8", "example.com", "/v1/*", {"a": 1}, "禁用", "❌"]
         columns = dict.fromkeys(names.split(), "blue") | {"color": "revoked", "account": "closed"}
         columns |= {"algorithm": "hmac-sha256"}
-        columns |= {f"extra{n}": value for n, value in enumerate(values)}
+        vague = [f"{a}_{b}" for a in ("key", "user", "app") for b in VAGUE_NAMES.split()]
+        columns |= dict(zip(vague, values, strict=True))
+        columns |= dict(pair.split("=") for pair in RESTRICTING.split())
         rows = [{"hash": sha256(self.b)} | dict.fromkeys(columns, "blue")]
         text = as_csv([*rows, {"hash": sha256(self.a)} | columns])
         plan = json.loads(self.move(text, "--dry-run", status=ERROR).stdout)
@@ -187,12 +195,19 @@ class Migrating(TerminalCase):
 
     def test_a_label_among_the_ids_of_accounts_stops_the_import(self):
         text = self.one_key(account="Acme")
-        self.stops(f"{text}{sha256(self.b)},key_{'0' * 26}\n", ":2: column account has the ID")
+        self.stops(f"{text}{sha256(self.b)},key_{'0' * 26}\n", ":2: column account may name an")
         self.stops(text, "/account", "--column", "account=account", "--dry-run")
+
+    def test_an_account_is_no_label_in_a_workspace_with_accounts(self):
+        body = {"name": "acme", "owner": "acme", "environment": "live"}
+        self.expect(self.root.post(f"/v1/workspaces/{self.slug}/accounts", body), 201)
+        self.stops(self.one_key(account="acme"), ":2: column account may name an")
+        self.move(self.one_key(account="acme"), *SCOPES, "--ignore-column", "account")
 
     def test_a_word_for_no_limit_sets_none(self):
         text = self.one_key(quota="Unlimited", rate_limit="-", allowed_ips="*", resource="all")
-        self.move(text, *SCOPES)
+        self.stops(self.one_key(resource="NA"), "is not KIND/ID")
+        self.assertIn("column resource sets no restriction", self.move(text, *SCOPES).stderr)
         self.has(self.keys()[0], quota=None, rateLimit=None, resource=None)
         self.assertEqual(self.code(self.a), "valid")
 

@@ -12,7 +12,7 @@ namespace {
 
 std::string fate_of_column(const ImportColumn& column) {
     if (column.stops_at > 0) return "stops the import";
-    if (column.label_at > 0) return column.has_ids ? "stops the import" : "ignored: a label";
+    if (column.label_at > 0) return column.needs_ids ? "stops the import" : "ignored: a label";
     switch (column.use.kind) {
         case ColumnKind::label:
         case ColumnKind::attribute:

@@ -11,52 +11,55 @@ namespace keyledger { inline namespace tools {
 
 namespace {
 
-// These count anywhere in a name, since databases fold allowedModels to one case.
-constexpr WordList restricting_stems =
-    " expir valid until sunset deadline lifetime lifecycle duration timeout period window schedule "
-    "revo delet disab enab activ suspen block cancel termina archiv destroy purge kill frozen "
-    "freez pause leak compromis deprecat replac supersed status usable approv verif trial "
-    "limit quota budget credit balance remain throttl burst concurren subscription licen "
-    "allow deny denied permi privileg entitle capabilit abilit scope grant access restrict "
-    "constrain condition requir exclu forbid polic whitelist blacklist readonly admin security "
-    "tenant workspace namespace audience resource endpoint route method model feature dataset "
-    "bucket cidr subnet network ipaddr domain origins referer referrer pepper algorithm "
-    "gultig ablauf sperr berechtig recht zugriff erlaub kontingent caduc venc bloq acces cuota "
-    "droit autoris scaden ";
-// These are also parts of innocent words, so they count only on their own.
-constexpr WordList restricting_names =
-    " end ends exp nbf ttl till start starts stop state ban lock max cap rate rpm rps qps left "
-    "used uses usage plan tier level role roles rol rolle acl acls perm perms right rights rule "
-    "rules can only mode env environment stage ip ips host hosts origin path paths api apis aud "
-    "actions operations countries regions services groups geo hours days bound parent realm salt "
-    "alg algo ";
-constexpr WordList confining_records =
-    " account project org organization organisation team company app application group site "
-    "store shop service ";
+// What a column can be about. A word that is missing here only costs the user a flag.
+constexpr WordList descriptive_words =
+    " color colour farbe couleur colore kleur icon emoji avatar logo photo thumbnail theme mascot "
+    "department dept division squad tribe businessunit costcenter costcentre costcode "
+    "kostenstelle projectcode teamcode office building floor desk industry sector vendor "
+    "supplier employer "
+    "contact person manager lead maintainer requester requestor reviewer approver assignee "
+    "sponsor responsible rep engineer employee surname givenname familyname initials jobtitle "
+    "birthday ansprechpartner verantwortlich responsable contacto tel telephone telefon telefono "
+    "fax slack slackchannel twitter linkedin website homepage billingemail supportemail "
+    "notificationemail "
+    "ticket jira issue zendesk crm salesforce hubspot stripecustomer customernumber customerno "
+    "customerref invoicenumber contractnumber ponumber purchaseorder vat tax currency campaign "
+    "country land pais pays city stadt ciudad ville street zip postcode postal streetaddress "
+    "postaladdress billingaddress addressline language lang locale sprache idioma langue "
+    "timezone tz "
+    "sort sortorder sortkey sortindex displayorder position rank priority seq sequence rating "
+    "favorite favourite starred pinned newsletter revision sdk useragent logincount errorcount "
+    "note notes comment description summary usecase justification documentation docsurl wikiurl "
+    "runbook batch sheet sourcefile sourcerow utmmedium referral customersince "
+    "sdkversion oncall companysize fivetransynced pronouns glcode storedin nps ";
+// These describe a key in most tables, but some keep a rule in them.
+constexpr WordList vague_words =
+    " category segment cohort source sourcesystem region location platform integration partner "
+    "customertype version reference ref info details ";
+// Something that has happened to the row, which needs a circumstance: "synced_at".
+constexpr WordList event_words =
+    " migrated migration import export synced sync loaded copied entered recorded requested "
+    "reviewed audited notified contacted signup joined onboarded managed owned ";
+constexpr WordList circumstances = " at on by from via date time ";
+// These say nothing on their own: "team_lead_id" is a label, but "team_id" is not.
+constexpr WordList leading_words =
+    " key token user owner customer client account team project company org app product is last "
+    "primary secondary main backup preferred internal external legacy original import migration "
+    "row data signup utm tech technical business billing sales support marketing home ui display "
+    "bg background text label tag badge brand profile ";
+constexpr WordList trailing_words =
+    " id uuid no nr number code name email phone handle url link hex iso 1 2 3 ";
 
-// The last word of a name that explains why its values are numbers, dates, truths or links.
-constexpr WordList attribute_names =
-    " id uuid no number ref reference name color colour farbe couleur icon emoji avatar logo image "
-    "priority rank order sort position version revision seq sequence serial rating score "
-    "favorite favourite starred pinned newsletter language lang locale timezone tz city street "
-    "zip zipcode postcode floor room building tel telephone mobile fax birthday website homepage "
-    "docs documentation wiki link jira issue invoice contract batch campaign build ";
-constexpr WordList attribute_phrases =
-    " postalcode zipcode colorcode colorhex sortorder useragent logincount avatarurl logourl "
-    "iconurl imageurl docsurl ticketurl timezone streetaddress postaladdress billingaddress "
-    "reviewedat reviewedon lastreviewed lastreviewedat auditedat syncedat lastsync lastsyncedat "
-    "notifiedat contactedat requestedat signupdate joinedat customersince errorcount ";
-
+constexpr WordList ending_values =
+    " readonly writeonly restricted denied forbidden pending unverified unapproved rejected "
+    "paused frozen stopped ended dead killed gone left destroyed purged trashed void lapsed "
+    "leaked stolen fraud chargeback obsolete deprecated decommissioned offboarded churned "
+    "superseded replaced rotated unpaid overdue pastdue delinquent exhausted revoke disable "
+    "delete suspend expires until only donotuse ";
+// Under a descriptive name these are innocent: the country RO, the department Admin.
 constexpr WordList restricting_values =
-    " read write readonly readwrite writeonly ro rw only admin viewer reader guest restricted "
-    "limited deny denied forbidden publishable sandbox test staging trial temporary temp pending "
-    "unverified unapproved rejected paused frozen hold stopped ended dead killed gone destroyed "
-    "purged trashed void lapsed leaked stolen obsolete deprecated decommissioned superseded "
-    "replaced rotated unpaid overdue exhausted revoke disable delete suspend block expires until "
-    "not get post localhost hourly daily weekly monthly ";
-constexpr WordList month_names =
-    " jan january feb february mar march apr april may jun june jul july aug august sep sept "
-    "september oct october nov november dec december q1 q2 q3 q4 ";
+    " read write readwrite ro rw admin viewer reader guest limited deny publishable sandbox test "
+    "staging trial temporary temp hold block not get post localhost hourly daily weekly monthly ";
 
 bool is_beyond_ascii(char c) {
     return static_cast<unsigned char>(c) >= 0x80U;
@@ -82,14 +85,14 @@ bool has_word_of(WordList list, const std::vector<std::string>& words) {
     return std::ranges::any_of(words, [&](const auto& word) { return is_one_of(list, word); });
 }
 
-bool has_restricting_stem(std::string_view name) {
-    static const std::vector<std::string> stems = plain_words_in(restricting_stems);
-    return std::ranges::any_of(
-        stems, [&](const std::string& stem) { return name.find(stem) != std::string_view::npos; });
+bool is_word_of_ending(std::string_view word) {
+    return is_one_of(ending_values, word) ||
+           standing_of(ColumnKind::standing, word) == Standing::ended;
 }
 
-bool is_word_of_ending(std::string_view word) {
-    return standing_of(ColumnKind::standing, word) == Standing::ended;
+// Not in "Archive GmbH", "off-white" or "Baja California".
+bool ends_within_text(std::string_view word) {
+    return is_word_of_ending(word) && !is_one_of(" archive off baja ", word);
 }
 
 // The word lists can't vouch for Greek, Cyrillic or any later script of Unicode.
@@ -102,12 +105,6 @@ bool has_other_script(std::string_view text) {
     });
 }
 
-bool is_hex_identifier(std::string_view cell) {
-    constexpr std::size_t digits_min = 24;
-    return cell.size() >= digits_min &&
-           cell.find_first_not_of("0123456789abcdefABCDEF-") == std::string_view::npos;
-}
-
 // A scope, a path, a pattern, a setting, an address or a host, but no e-mail address.
 bool has_rule_syntax(std::string_view cell) {
     if (cell.find_first_of(":/*=<>") != std::string_view::npos) return true;
@@ -116,40 +113,49 @@ bool has_rule_syntax(std::string_view cell) {
            cell.find('@') == std::string_view::npos;
 }
 
+// Databases fold sortOrder to one case, so every way to divide a name into words is tried.
+ColumnKind kind_of_words(std::string_view rest, ColumnKind so_far) {
+    if (rest.empty()) return so_far;
+    for (std::size_t size = rest.size(); size > 0; --size) {
+        const std::string_view word = rest.substr(0, size), after = rest.substr(size);
+        ColumnKind kind = ColumnKind::unknown;
+        if (is_one_of(event_words, word) && is_one_of(circumstances, after))
+            kind = ColumnKind::attribute;
+        else if (is_one_of(descriptive_words, word))
+            kind = kind_of_words(after, ColumnKind::attribute);
+        else if (is_one_of(vague_words, word))
+            kind = kind_of_words(after, ColumnKind::label);
+        else if (is_one_of(leading_words, word))
+            kind = kind_of_words(after, ColumnKind::unknown);
+        else if (is_one_of(trailing_words, word))
+            kind = kind_of_words(after, so_far);
+        if (kind != ColumnKind::unknown) return kind;
+    }
+    return ColumnKind::unknown;
+}
+
 }  // namespace
 
 ColumnKind kind_of_foreign_column(std::string_view name) {
+    constexpr std::size_t letters_max = 40;  // bounds the search
     const std::string whole = plain_word(name);
-    const std::vector<std::string> words = plain_words_in(name);
-    const bool refers_to_record =
-        whole.ends_with("id") && (has_word_of(confining_records, words) ||
-                                  is_one_of(confining_records, whole.substr(0, whole.size() - 2)));
-    if (words.empty() || refers_to_record || has_other_script(whole) ||
-        has_restricting_stem(whole) || has_word_of(restricting_names, words) ||
-        std::ranges::any_of(words, is_word_of_ending) || !advice_on_column(name).empty())
-        return ColumnKind::unknown;
-    return is_one_of(attribute_names, words.back()) || is_one_of(attribute_phrases, whole)
-               ? ColumnKind::attribute
-               : ColumnKind::label;
+    if (whole.size() > letters_max || !advice_on_column(name).empty()) return ColumnKind::unknown;
+    const ColumnKind kind = kind_of_words(whole, ColumnKind::unknown);
+    // The key may be confined to the record that "location_id" refers to.
+    return kind == ColumnKind::label && whole.ends_with("id") ? ColumnKind::unknown : kind;
 }
 
 bool could_restrict(ColumnKind kind, std::string_view cell) {
     if (is_no_time(cell)) return false;
     const std::string whole = plain_word(cell);
-    if (is_word_of_ending(whole)) return true;
-    // An account may be called "Test" or "Archive GmbH".
-    if (kind == ColumnKind::attribute) return whole == "readonly";
-    if (is_hex_identifier(cell)) return false;
-    // A number may be a limit or a time, and either truth may be the one that ends a key.
-    if (whole.empty() || is_digit(whole.front()) || is_beyond_ascii(whole.front()) ||
-        is_truth(whole) || has_other_script(whole) || has_rule_syntax(cell))
-        return true;
-    if (cell.find('@') != std::string_view::npos && cell.find(' ') == std::string_view::npos)
-        return false;
     const std::vector<std::string> words = plain_words_in(cell);
-    return has_word_of(restricting_values, words) ||
-           std::ranges::any_of(words, is_word_of_ending) ||
-           (has_word_of(month_names, words) && std::ranges::any_of(cell, is_digit));
+    if (is_word_of_ending(whole) || std::ranges::any_of(words, ends_within_text)) return true;
+    if (kind == ColumnKind::attribute) return false;
+    // A letter may be a state, a number a limit or a time, and either truth may end a key.
+    return whole.size() <= 1 || is_digit(whole.front()) || is_beyond_ascii(whole.front()) ||
+           std::ranges::count_if(whole, is_digit) > 1 || is_truth(whole) ||
+           has_other_script(whole) || has_rule_syntax(cell) ||
+           has_word_of(restricting_values, words);
 }
 
 }}  // namespace keyledger::tools

@@ -75,6 +75,8 @@ void ImportPlan::allow_labels(ImportColumn& column) {
     if (column.use.kind == ColumnKind::unknown && !source_->use_of(plain_word(column.name)))
         column.use.kind = kind_of_foreign_column(column.name);
     column.may_hold_labels = column.use.member == "account";
+    // A key that lost its account would escape the account's plan and limits.
+    column.needs_ids = column.may_hold_labels && !choices_.lacks_accounts();
     const bool is_of_plan = column.use.member == "plan" || column.use.member == "billingAnchor";
     if (!is_of_plan || !choices_.lacks_plans()) return;
     column.use = {ColumnKind::harmless};
@@ -136,7 +138,7 @@ std::set<std::string> ImportPlan::notices() const {
     std::set<std::string> all = notices_;
     for (const ImportColumn& column : columns_) {
         const std::string name = "column " + log_value(column.name);
-        if (column.label_at > 0 && column.stops_at == 0 && !column.has_ids) {
+        if (column.label_at > 0 && column.stops_at == 0 && !column.needs_ids) {
             all.insert(name + " is taken for a label, and ignored; if it restricts keys, map it " +
                        "with --column");
         }
@@ -190,9 +192,10 @@ std::string ImportPlan::problem() const {
         if (column.stops_at > 0) return std::to_string(column.stops_at) + ": " + stopping_columns();
         if (const DayOrders::Unsettled date = column.dates.unsettled(); date.line > 0)
             return std::to_string(date.line) + ": " + unsettled_date(column, date.text, date.time);
-        if (column.has_ids && column.label_at > 0) {
+        if (column.needs_ids && column.label_at > 0) {
             return std::to_string(column.label_at) + ": column " + log_value(column.name) +
-                   " has the ID of an account in other rows, but not here";
+                   " may name an account of the workspace: write the account's ID, or set the "
+                   "column aside with --ignore-column";
         }
         // An empty cell is how a spreadsheet, or NULL in a database, says "not enabled".
         if (column.use.kind == ColumnKind::working && column.needs_value && column.empty_at > 0) {

@@ -31,8 +31,9 @@ struct ImportChoices {
     Timestamp exported_at = {};
     bool is_dry_run = false;
     ImportBounds bounds = {};
-    // Whether the workspace is known to have no plans. Only a table that names plans asks.
+    // Whether the workspace is known to have none. Only a table with such a column asks.
     std::function<bool()> lacks_plans = [] { return false; };
+    std::function<bool()> lacks_accounts = [] { return false; };
 
     bool changes_columns() const {
         return !columns.empty() || has_tokens || !hash.empty() || hash_skips_prefix;
@@ -49,7 +50,7 @@ struct ImportColumn {
     std::uint64_t label_at = 0;  // the first line in which its value is ignored as a label
     // A table's `account` holds either labels or the IDs of accounts.
     bool may_hold_labels = false;
-    bool has_ids = false;
+    bool needs_ids = false;  // the workspace or another row has an account
     // In a column such as `enabled` or `status`:
     std::uint64_t empty_at = 0;  // the first line of an imported key that has no value
     bool needs_value = false;    // other rows show that an empty cell isn't how it marks good keys

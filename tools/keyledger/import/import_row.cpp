@@ -190,10 +190,21 @@ private:
         }
     }
 
+    bool drops_limit(const RowCell& cell) {
+        if (!says_no_limit(cell.text)) return false;
+        // NA and INF can be the names of resources.
+        if (cell.column->use.member == "resource" && cell.text.find('/') == cell.text.npos &&
+            is_one_of(" na inf infinite infinity ", plain_word(cell.text)))
+            return false;
+        plan_.add_notice("column " + log_value(cell.column->name) +
+                         " sets no restriction where it has a value such as all or n/a");
+        return true;
+    }
+
     void collect_part(RowCell cell) {
         const ColumnKind kind = cell.column->use.kind;
         if (is_empty_value(cell.text)) cell.text = {};
-        if (is_amount_of_limit(kind) && says_no_limit(cell.text)) cell.text = {};
+        if (is_amount_of_limit(kind) && drops_limit(cell)) cell.text = {};
         // Data frames write the integers of a column with empty cells like this.
         if (kind >= ColumnKind::ttl && cell.text.size() > 2 && cell.text.ends_with(".0"))
             cell.text.remove_suffix(2);
@@ -237,10 +248,9 @@ private:
         const ColumnUse& use = cell.column->use;
         if (cell.column->may_hold_labels) {
             if (!cell.text.starts_with("key_")) return ignore_label(ColumnKind::attribute, cell);
-            cell.column->has_ids = true;
+            cell.column->needs_ids = true;
         }
-        if ((use.member == "allowedIps" || use.member == "resource") && says_no_limit(cell.text))
-            return;
+        if ((use.member == "allowedIps" || use.member == "resource") && drops_limit(cell)) return;
         if (use.form == MemberForm::time && is_no_time(cell.text)) return;
         if (use.form != MemberForm::text && cell.text == "null") return;
         if (use.member == "scopes" && is_empty_value(cell.text) && !means_no_scopes(cell)) return;

@@ -42,10 +42,10 @@ std::string reading_flags(const CommandLine& line) {
     return text.empty() ? "none" : text.substr(1);
 }
 
-// A server from before plans answers 404.
-bool workspace_lacks_plans(Api& api) {
+// A server from before plans and accounts answers 404.
+bool workspace_lacks(Api& api, const char* path) {
     const std::string workspace = url_encoded(*api.line().value("workspace"));
-    const HttpAnswer answer = api.ask(api.call("GET", "/v1/workspaces/" + workspace + "/plans"));
+    const HttpAnswer answer = api.ask(api.call("GET", "/v1/workspaces/" + workspace + path));
     if (answer.status != 200) return answer.status == 404;
     const std::optional<JsonValue> list = parse_answer(answer.body);
     return list && list->find("items") && items_at(*list, "items").empty();
@@ -365,7 +365,8 @@ ExitCode import_keys(Api& api) {
     const std::string problem = read_import_flags(api.line(), choices);
     if (!problem.empty()) return api.fail(problem, ExitCode::usage);
     if (api.host()) choices.bounds = served_import_bounds;
-    choices.lacks_plans = [&api] { return workspace_lacks_plans(api); };
+    choices.lacks_plans = [&api] { return workspace_lacks(api, "/plans"); };
+    choices.lacks_accounts = [&api] { return workspace_lacks(api, "/accounts?limit=1"); };
     if (!api.prints_curl()) return Import(api, std::move(choices)).run();
     if (choices.changes_columns() || choices.is_dry_run) {
         return api.fail(
