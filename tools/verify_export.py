@@ -1577,7 +1577,8 @@ class KeyProof(Proof):
         require(self.plans.keys() == self.named_plans, "the proof does not have exactly the key's plans")
         if self.demands.max_age is not None:
             is_recent = time.time() - self.horizon / 1000 <= self.demands.max_age
-            require(is_recent, f"the proof is older than --max-age: {self.seal_coverage()}")
+            problem = f"the proof can't be dated within --max-age: {self.seal_coverage()}"
+            require(is_recent, f"{problem}; get a new one with --url or `keyledger audit prove`")
         if self.demands.period:
             self.check_period(self.demands.period)
         return f"{self.name}: {self.contents(shown[0])} up to event {self.extent()}"
@@ -1839,6 +1840,20 @@ class Server:
             time.sleep(min(int(wait), 60) if wait.isdecimal() else 1)
         raise Unavailable(f"the server answered {response.status}: {body[:500].decode(errors='replace')!r}")
 
+    def add_date(self, page: dict) -> None:
+        """Servers up to 0.3.0 send no `datedBy`. It is verified with the rest of the page."""
+        anchor = member(page, "anchor", dict) if "page" in page else page
+        seal = member(anchor, "seal", dict)
+        seq, size = member(seal, "atSeq", int) + 1, member(page, "size", int)
+        if "datedBy" in seal or "range" in anchor or seal.get("seq") == seq:
+            return
+        with contextlib.suppress(Unavailable):  # the key's own events may be recent enough
+            entry = base64.b64encode(self.get(f"/v1/ledger/entries/{seq}")[1]).decode()
+            _, body = self.get(f"/v1/ledger/proofs/inclusion?seq={seq}&size={size}")
+            with decoded(io.BytesIO(body)) as text:
+                hashes = member(next(documents_in(text), None), "hashes", list)
+            seal["datedBy"] = {"seq": seq, "entry": entry, "hashes": hashes}
+
     def pages(self, demands, limit):
         always = {"proof": "true"} | ({} if limit is None else {"limit": limit})
         ends = demands.period.ends() if demands.period else {}
@@ -1848,6 +1863,8 @@ class Server:
             _, body = self.get(f"/v1/keys/{demands.key_id}/events?{urllib.parse.urlencode(always | query)}")
             with decoded(io.BytesIO(body)) as text:
                 page = next(documents_in(text), None)
+            if demands.max_age is not None and "cursor" not in query and isinstance(page, dict):
+                self.add_date(page)
             yield page
             if "cursor" not in query:
                 anchor = page["anchor"] if "page" in page else page

@@ -2,6 +2,7 @@
 
 #include "http/responses/documents.hpp"
 #include "ledger/base/sha256.hpp"
+#include "ledger/stored/event_codec.hpp"
 #include "ledger/stored/removed_event.hpp"
 #include "projections/indexes/index_rows.hpp"
 
@@ -31,6 +32,12 @@ void write_tips(JsonWriter& writer, const StreamHeads& heads, const KeyId& key) 
     if (!is_there && position > 0) write_tip(writer, heads, position - 1);
     if (position < heads.keys()) write_tip(writer, heads, position);
     writer.end_array();
+}
+
+// A node's start usually overtakes its first seal, and says nothing about any workspace.
+bool is_node_start(std::string_view leaf) {
+    const std::optional<Event> event = decode(leaf, {});
+    return event && std::holds_alternative<LedgerStarted>(event->body);
 }
 
 }  // namespace
@@ -148,7 +155,8 @@ void ProofPage::write_seal_date(const ProofAnchor& anchor) {
     const std::uint64_t next = sealed.at_seq + 1;
     if (next == sealed.seq || anchor.times.is_limited()) return;  // the proof has that event
     const std::optional<StoredEvent> stored = history_.log().read(next);
-    if (anchor.may_show_any_event && stored && !is_removed(stored->leaf)) {
+    if (stored && !is_removed(stored->leaf) &&
+        (anchor.may_show_any_event || is_node_start(stored->leaf))) {
         begin_entry(writer_.key("datedBy"), body_, next, stored->leaf);
         writer_.end_object();
     } else if (sealed.earlier_seal) {

@@ -1,7 +1,10 @@
 #include "replication/sequencer/head_sealer.hpp"
 
+#include "ledger/stored/event_codec.hpp"
+
 #include <algorithm>
 #include <cstddef>
+#include <future>
 #include <span>
 #include <string>
 #include <utility>
@@ -16,6 +19,9 @@ constexpr std::size_t sealed_kept = 4;
 
 // Between seals that somebody asks for, however many ask.
 constexpr std::chrono::milliseconds wanted_at_most_every{200};
+
+// A seal that dates a later one may be this much older.
+constexpr std::chrono::milliseconds dating_seal_age_max{500};
 
 // So many at a time, so that no second copy of all tips is held beside the heads.
 constexpr std::size_t tips_at_once = 4096;
@@ -46,6 +52,35 @@ std::vector<const KeyEntry*> entries_by_id(const Tables& tables) {
     for (const KeyEntry& entry : tables.keys()) entries.push_back(&entry);
     std::ranges::sort(entries, {}, &KeyEntry::id);
     return entries;
+}
+
+// Returns the seal's seq, or nothing if it was refused or `should_wait` has ended the wait.
+std::optional<std::uint64_t> write_heads_seal(Sequencer& sequencer, const SealedHeads& sealed,
+                                              const std::function<bool()>& should_wait) {
+    const StreamHeadsSealed event{
+        .root = sealed.heads->root(), .keys = sealed.heads->keys(), .at_seq = sealed.at_seq};
+    const auto written = std::make_shared<std::promise<std::optional<std::uint64_t>>>();
+    auto seq = written->get_future();
+    sequencer.submit_own(SealStreamHeads{event}, [written](const Submitted& submitted) {
+        const auto* receipt = std::get_if<Receipt>(&submitted);
+        written->set_value(receipt ? std::optional(receipt->seq) : std::nullopt);
+    });
+    while (seq.wait_for(std::chrono::milliseconds(20)) != std::future_status::ready) {
+        if (!should_wait()) return {};
+    }
+    return seq.get();
+}
+
+// Whether events that any proof may include show how recent the sealed state is.
+bool is_dated_for_all(const EventLog& log, const SealedHeads& sealed) {
+    if (sealed.seq == sealed.at_seq + 1) return true;
+    const auto next = decode(log.read(sealed.at_seq + 1).value_or(StoredEvent{}).leaf, {});
+    if (next && std::holds_alternative<LedgerStarted>(next->body)) return true;
+    if (!sealed.earlier_seal) return false;
+    const auto earlier = log.read(*sealed.earlier_seal), own = log.read(sealed.seq);
+    LeafLinks from, to;
+    return earlier && own && read_links(earlier->leaf, from) && read_links(own->leaf, to) &&
+           to.time - from.time <= dating_seal_age_max;
 }
 
 }  // namespace
@@ -162,28 +197,35 @@ void HeadSealer::seal_feeds() {
     }
 }
 
-// What is sealed is published once its event is in the ledger.
+// What is sealed is published once its event is in the ledger. If other events overtake a seal, its
+// own time doesn't date its state, and a caller who is bound to a workspace may not see those
+// events. So a second seal follows at once, and the first one only serves to date it.
 void HeadSealer::seal() {
-    auto sealed = std::make_shared<SealedHeads>(
-        SealedHeads{.heads = keeper_->seal(), .at_seq = keeper_->next_seq() - 1, .seq = 0});
+    const auto sealed = std::make_shared<SealedHeads>();
     if (const auto earlier = this->sealed(keeper_->next_seq())) sealed->earlier_seal = earlier->seq;
-    const StreamHeadsSealed event{
-        .root = sealed->heads->root(), .keys = sealed->heads->keys(), .at_seq = sealed->at_seq};
+    const auto write = [&] {
+        sealed->heads = keeper_->seal();
+        sealed->at_seq = keeper_->next_seq() - 1;
+        const auto seq = write_heads_seal(sequencer_, *sealed, [this] {
+            has_led_ = leads_();
+            return has_led_ && !thread_.is_stopping();
+        });
+        sealed->seq = seq.value_or(0);
+        return seq.has_value();
+    };
+    sealed_until_ = 0;  // so that the next request tries again after a failure
+    if (!write()) return;
+    if (!is_dated_for_all(log_, *sealed)) {
+        sealed->earlier_seal = sealed->seq;
+        if (!follow(std::max(tables_.applied(), sealed->seq)) || !write()) return;
+    }
     sealed_until_ = keeper_->next_seq();
-    sequencer_.submit_own(SealStreamHeads{event}, [this, sealed](const Submitted& submitted) {
-        const auto* receipt = std::get_if<Receipt>(&submitted);
-        if (!receipt) {
-            sealed_until_ = 0;  // so that the next request tries again
-            return;
-        }
-        sealed->seq = receipt->seq;
-        const std::uint64_t provable = provable_();
-        const std::scoped_lock lock(mutex_);
-        sealed_.push_back(sealed);
-        while (sealed_.size() > 1 && sealed_[1]->seq < provable) sealed_.pop_front();
-        // The older ones can be proved sooner.
-        if (sealed_.size() > sealed_kept) sealed_.erase(sealed_.end() - 2);
-    });
+    const std::uint64_t provable = provable_();
+    const std::scoped_lock lock(mutex_);
+    sealed_.push_back(sealed);
+    while (sealed_.size() > 1 && sealed_[1]->seq < provable) sealed_.pop_front();
+    // The older ones can be proved sooner.
+    if (sealed_.size() > sealed_kept) sealed_.erase(sealed_.end() - 2);
 }
 
 }}  // namespace keyledger::replication

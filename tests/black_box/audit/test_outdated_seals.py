@@ -110,9 +110,25 @@ class OutdatedSeals(LateSealCase):
         for date in ({}, {"datedBy": proved(first_uncovered)}):
             for said in verify(date, status=0) + verify(date, "--max-age", "0s"):
                 self.assertIn("only proved to cover the time before", said)
+            for said in verify(date, "--max-age", "0s"):
+                self.assertIn("can't be dated within --max-age", said)
         for said in verify({"datedBy": proved(first_uncovered + 1)}):
             self.assertIn("is too late to date the seal", said)
         verify({"datedBy": proved(self.seq) | {"seq": first_uncovered}})
+
+
+class RestartedServer(LedgerCase):
+    def test_the_first_seal_is_dated_for_a_bound_key(self):
+        home = self.workspace()
+        path = f"/v1/keys/{self.key(home).id}/events?proof=true"
+        bound = self.admin(["events:read"], resource={"kind": "workspace", "id": home})
+        self.restart()
+        client = self.server.client(bound.token)
+        seal = eventually(lambda: (got := client.get(path)).status == 200 and got.json, 10)["seal"]
+        date = seal.get("datedBy", seal)
+        self.assertIn(date["seq"], range(bound.document["seq"] + 1, seal["atSeq"] + 2))
+        shown = verifier.Event(base64.b64decode(date["entry"]))
+        self.assertIn(shown.type, ("StreamHeadsSealed", "LedgerStarted"))
 
 
 class BusyServer(LedgerCase):
@@ -144,7 +160,7 @@ class BusyServer(LedgerCase):
         is_done.set()
         self.assertEqual(of_root["seal"]["datedBy"]["seq"], of_root["seal"]["atSeq"] + 1)
         shown = verifier.Event(base64.b64decode(of_bound["seal"]["datedBy"]["entry"]))
-        self.assertEqual(shown.type, "StreamHeadsSealed")
+        self.assertIn(shown.type, ("StreamHeadsSealed", "LedgerStarted"))
         vkey, file = self.root.get("/v1/ledger/key").body.decode(), self.server.directory / "proof"
         for proof in (of_root, of_bound):
             file.write_text(json.dumps(proof))

@@ -229,7 +229,7 @@ TEST_CASE("heads that are read from the tables while keys come and are used are 
         });
     }
     // Each start reads all of them anew, and seals.
-    std::size_t starts = 0;
+    std::size_t starts = 0, repeats = 0;
     do {
         ++starts;
         HeadSealer sealer(log, ledger.tables, *ledger.sequencer, std::chrono::hours(1),
@@ -237,10 +237,12 @@ TEST_CASE("heads that are read from the tables while keys come and are used are 
         sealer.start();
         while (!sealer.sealed(~std::uint64_t{0})) std::this_thread::yield();
         sealer.stop();
+        if (sealer.sealed(~std::uint64_t{0})->earlier_seal) ++repeats;
     } while (ended < clients);
     for (std::thread& thread : threads) thread.join();
     ledger.stop();
-    CHECK(right_seals_in(log) == starts);
+    // A seal that other events overtake is followed by one more.
+    CHECK(right_seals_in(log) == starts + repeats);
 }
 
 TEST_CASE("whoever asks while the ledger stops has an answer, and the stop is the last event") {

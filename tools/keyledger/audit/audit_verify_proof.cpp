@@ -190,7 +190,8 @@ ExitCode verify_key_proof(const CommandLine& line, const InputFile& input, JsonS
         return wrong("the proof is older than --max-age: it was sealed at " +
                      to_rfc3339(result.sealed));
     if (demands.age_max && system_clock().now() - result.horizon > *demands.age_max)
-        return wrong("the proof is older than --max-age: " + seal_coverage(result));
+        return wrong("the proof can't be dated within --max-age: " + seal_coverage(result) +
+                     "; get a new one with `keyledger audit prove`");
     if (demands.checkpoint) {
         const FileBytes read = read_regular_file(*demands.checkpoint, note_bytes_max);
         if (read.fault) return say(line, read.fault->what, ExitCode::error);
