@@ -21,7 +21,6 @@ constexpr std::size_t fair_turn_every = 4;
 constexpr Duration receiver_pause_min = std::chrono::seconds(1);
 
 constexpr Duration gone_delay_min = std::chrono::seconds(1);
-constexpr Duration gone_urgent_delay_max = std::chrono::minutes(1);
 
 Duration doubled_delay(Duration first, std::size_t times) {
     const int factor = 1 << std::min<std::size_t>(times, 10);
@@ -212,13 +211,12 @@ void Deliveries::set_gone(Time now) {
 }
 
 // The first message after the 410 goes at once, since the endpoint may have refused just one.
+// Revocations never wait: they go one at a time, and stop when no more fit aside.
 void Deliveries::back_off(NoticeLane lane, Time now) {
-    if (!gone_) return;
+    if (!gone_ || lane == NoticeLane::status) return;
     BackOff& wait = gone_->lanes[lane];
     if (wait.tries == 0) return;
-    Duration delay = doubled_delay(gone_delay_min, wait.tries - 1);
-    if (lane == NoticeLane::status) delay = std::min(delay, gone_urgent_delay_max);
-    wait.until = now + with_jitter(delay);
+    wait.until = now + with_jitter(doubled_delay(gone_delay_min, wait.tries - 1));
 }
 
 // The time without an endpoint doesn't count against a message. The time before it does, or refused

@@ -6,8 +6,7 @@
 // the lane waits, and the ledger is the queue. The cursor is that of the slowest lane.
 //
 // After a 410 the endpoint is gone until it accepts something. Meanwhile one request goes at a
-// time, and nothing is given up. Each lane backs off on its own, so that refused routine messages
-// don't delay a revocation.
+// time, and nothing is given up. Each lane but the most urgent one backs off.
 
 #include "http/notices/attempt.hpp"
 #include "ledger/base/time.hpp"

@@ -279,6 +279,19 @@ TEST_CASE("routine messages that get 410 don't delay an urgent one") {
     CHECK(webhook.arrived.contains(101));
 }
 
+TEST_CASE("urgent messages that get 410 don't delay the next one, and their number is bounded") {
+    SimulatedWebhook webhook;
+    webhook.written = 31;
+    webhook.refusal.status = 410;
+    webhook.lane_of = [](auto) { return NoticeLane::status; };
+    webhook.takes = [](std::uint64_t seq) { return seq == 31; };
+    webhook.run_for(1s);
+    CHECK(webhook.arrived.contains(31));
+    webhook.written = 10'000;
+    webhook.run_for(1h);
+    CHECK(webhook.calls <= 2 * messages_aside_max);
+}
+
 TEST_CASE("single messages that always get 410 delay no others, and are given up") {
     SimulatedWebhook webhook;
     webhook.refusal.status = 410;

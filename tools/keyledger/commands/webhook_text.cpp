@@ -157,6 +157,8 @@ DeliveryFault delivery_fault(const JsonValue& attempt) {
     if (const auto status = number_at(attempt, "status"); status && error == "bad_status")
         return {"the receiver answered with status " + std::to_string(*status),
                 status_advice(*status)};
+    if (const std::string cause = text_at(attempt, "cause"); cause.starts_with("this is a trial"))
+        return {cause, "test webhooks on the real ledger"};
     for (const KnownFault& known : known_delivery_faults)
         if (known.error == error)
             return {std::string(known.what) + cause_suffix(attempt), std::string(known.advice)};
