@@ -29,6 +29,7 @@
 #include "http/usage/usage_export.hpp"
 #include "http/usage/usage_ranking.hpp"
 #include "http/usage/usage_refusals.hpp"
+#include "replication/async/run_on.hpp"
 
 #include <chrono>
 
@@ -105,12 +106,23 @@ awaitable<void> one_erasure(Handlers& all, Exchange& exchange) {
 }
 
 // After a start there may be many events to read. The next scrape goes on with them.
-awaitable<void> metrics_with_edges(Handlers& all, Exchange& exchange) {
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(200);
+awaitable<std::monostate> read_holdings(Handlers& all,
+                                        std::chrono::steady_clock::time_point deadline) {
     const auto read = [&] {
         return all.holdings.read_on() && std::chrono::steady_clock::now() < deadline;
     };
     co_await all.door.history_thread().run(read);
+    co_return std::monostate();
+}
+
+// A busy history thread must not fail a scrape, which then shows the previous count.
+awaitable<void> metrics_with_edges(Handlers& all, Exchange& exchange) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(200);
+    const auto executor = co_await boost::asio::this_coro::executor;
+    const std::function<void(Reply<>)> refresh = [&](Reply<> reply) {
+        spawn_for_reply(executor, read_holdings(all, deadline), std::move(reply));
+    };
+    co_await await_signal(deadline, refresh);
     show_metrics(all.node, exchange);
 }
 
