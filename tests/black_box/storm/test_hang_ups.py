@@ -39,7 +39,8 @@ class HangUps(unittest.TestCase):
         cls.fleet = cls.enterClassContext(contextlib.closing(Fleet("5s")))
         cls.fleet.ask("POST", "/v1/workspaces", workspace_body("shop"))
         cls.customers = make_customers(cls.fleet, "shop")
-        cls.fleet.add_light_edges(1, ["shop"])
+        # A single edge would own each rate limit whole, and never wait for places.
+        cls.fleet.add_light_edges(2, ["shop"])
         cls.edge, cls.root = cls.fleet.light_edges[0], cls.fleet.token
 
     @classmethod
