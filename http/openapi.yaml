@@ -3295,6 +3295,13 @@ paths:
 
         With `have`, the backup is incremental: tables whose name, size and CRC-32C match are in the manifest, but
         are neither read nor sent. Such a backup counts as made only after `POST /v1/backups:confirm`.
+      parameters:
+        - name: verify
+          in: query
+          description: With `false`, the server doesn't verify the events.
+          schema:
+            type: boolean
+            default: true
       requestBody:
         content:
           application/json:
@@ -3320,6 +3327,10 @@ paths:
                 type: string
             X-Backup-Notice:
               description: Present if the body, or a member of it, was ignored.
+              schema:
+                type: string
+            X-Backup-Unverified:
+              description: The reason, if the server skips the verification on request or for lack of memory.
               schema:
                 type: string
             X-Backup-Continues:
@@ -12573,11 +12584,6 @@ components:
           type: [string, 'null']
           description: What happens to the erased keys that still work.
           enum: [revoke, keep, null]
-        upgradeFormat:
-          type: [boolean, 'null']
-          description: |
-            Also erase the values that need format 4, even if a version that can't read it has served this ledger.
-            `mentions` and `webhook` imply it.
         reason:
           type: [string, 'null']
           description: Recorded in the event, with `[erased]` in place of the names that are searched for. Name a ticket.
@@ -12667,7 +12673,8 @@ components:
           type: string
           description: |
             - `in_use`: current metadata or a current webhook URL names the person. Change it, and erase again
-            - `upgrade_unfinished`: it needs format 4. Finish the upgrade, and erase again with `upgradeFormat`
+            - `upgrade_unfinished`: some node can't read format 4 yet, or has `format_max`. Finish the upgrade, and
+              erase again, with the addresses and nicknames in the listed events as `mentions`
             - `other_owner`: the name of another owner contains the person's. If it is theirs, erase it too
             - `shared_account`: other keys have used this account too. `account` erases it anyway
             - `permanent`: the key's resource names the person, and can't be erased

@@ -47,6 +47,16 @@ std::uint64_t erasures_before(const RetentionState& state, const PortalSession& 
     return state.erased_until;
 }
 
+// A jump of the clock that is held back may be real, so the key that opened the portal must also be
+// valid by the wall clock. The link's own end counts from the ledger's time.
+bool outlasts_held_jump(const Checker& checker, const PortalGrant& grant) {
+    const Duration held = checker.clock_jumps() ? checker.clock_jumps()->held.load() : Duration();
+    if (held == Duration::zero()) return true;
+    PortalGrant later = grant;
+    later.ends += held;
+    return authority_of(checker.stored_keys(), later, checker.now() + held).has_value();
+}
+
 }  // namespace
 
 std::string PortalSessions::erasure_marks(const std::vector<std::string>& names) const {
@@ -102,7 +112,7 @@ std::optional<PortalSessions::Found> PortalSessions::find(std::string_view token
     if (erased == WasErased::unknown) return {};
     bounds.is_owner_erased = erased == WasErased::yes;
     auto authority = authority_of(checker_.stored_keys(), *session, checker_.now());
-    if (!authority) return {};
+    if (!authority || !outlasts_held_jump(checker_, *session)) return {};
     return Found{std::make_shared<const PortalSession>(*std::move(session)), *std::move(authority)};
 }
 

@@ -37,6 +37,7 @@ class JumpThatTheSettingHolds(LedgerCase):
         self.assertEqual([self.code(key.token) for key in (monthly, brief)], ["valid", "valid"])
         self.act(rotated.id, "rotate", {"grace": "0s"})
         late = self.key(home)
+        self.assertEqual(self.root.post("/v1/backups").status, 200)
         doctor = run_program("doctor", "--url", f"http://{self.server.host}:{self.server.port}")
         self.assertRegex(doctor.stdout, "fail +clock, ledger +the server's clock jumped")
 
@@ -46,8 +47,28 @@ class JumpThatTheSettingHolds(LedgerCase):
             ["valid", "valid", "quota_exceeded", "revoked"],
         )
         self.assertLessEqual(seconds_of(self.key(home).document["createdAt"]), self.clock.now())
+        backed_up = eventually(lambda: self.root.get("/v1/cluster").json["newestBackupAt"])
+        self.assertLess(seconds_of(backed_up), self.clock.now() + HOUR)
         self.clock.move(59)
         eventually(lambda: self.code(brief.token) == "valid", 10, "a quota that has refilled")
+
+    def test_a_portal_link_ends_with_the_key_that_opened_it(self):
+        home = self.workspace()
+        admin = self.admin(["*"], expiresAt=rfc3339(self.clock.now() + DAY))
+        path = f"/v1/workspaces/{home}"
+        links = [
+            opener.post(f"{path}/portal-sessions", {"owner": "ada"}).json["url"]
+            for opener in (self.root, self.server.client(admin.token))
+        ]
+        customers = [self.server.client(link.partition("#")[2].split("=")[-1]) for link in links]
+
+        def statuses():
+            return [customer.get(f"/portal/{home}{path}/keys").status for customer in customers]
+
+        self.move(self.jump, "clock_jump_held")
+        self.assertEqual(statuses(), [200, 401])
+        self.move(-self.jump, "clock_jump_ended")
+        self.assertEqual(statuses(), [200, 200])
 
     def test_the_operator_can_confirm_a_jump(self):
         self.move(self.jump, "clock_jump_held")

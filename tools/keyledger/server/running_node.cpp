@@ -197,7 +197,8 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
                              witnesses_ ? witnesses_->states() : std::vector<WitnessState>(),
                              disk_.space(), disk_.full_in(), oldest_details(),
                              webhook_statuses(), newest_backup_.time(), newest_backup_.interval(),
-                             application_.reserved_body_bytes(), &application_.sso().counts()});
+                             application_.reserved_body_bytes(), &application_.sso().counts(),
+                             application_.erasing_light_edges()});
     });
     application_.set_disk([this] { return disk_.space(); });
 }
@@ -437,8 +438,13 @@ BackupSources RunningNode::backups(ServedLedger& ledger) {
     BackupSources sources =
         backup_sources(settings_, ledger, keys_, signer_, backup_thread_, logger_);
     sources.disk = [this] { return disk_.space(); };
+    sources.keys_count = [this] { return tables_.keys_count(); };
+    sources.on_unverified = [this](std::string_view reason) {
+        logger_.warn("backup_unverified what=\"{}\"", unverified_notice(reason));
+    };
     sources.on_done = [this](std::optional<Duration> interval) {
-        newest_backup_.note(system_clock().now(), interval);
+        const Duration held = member_ ? member_->clock_jumps().held.load() : Duration();
+        newest_backup_.note(system_clock().now() - held, interval);
     };
     return sources;
 }
