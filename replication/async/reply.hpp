@@ -37,8 +37,10 @@ public:
     }
     Reply(const Reply& other) : Reply(other.state_) {}
     Reply(Reply&&) noexcept = default;
-    Reply& operator=(Reply other) noexcept {
-        state_.swap(other.state_);
+    Reply& operator=(const Reply&) = delete;
+    Reply& operator=(Reply&& other) noexcept {
+        Reply taken(std::move(other));
+        state_.swap(taken.state_);
         return *this;
     }
     ~Reply() {
