@@ -405,6 +405,7 @@ if(KEYLEDGER_TESTS)
         replication/raft/entry_codec_test.cpp
         replication/cluster/going_alone_test.cpp
         replication/retention/quarter_test.cpp
+        replication/leases/lease_keeper_test.cpp
         replication/leases/quota_purses_test.cpp
         replication/edges/rate_shares_test.cpp
         replication/raft/raft_commit_log_test.cpp

@@ -77,7 +77,10 @@ void LeaseKeeper::begin_round() {
 // Since a message of an older term was sent, the node may have started again and got a lease from
 // another leader.
 void LeaseKeeper::given_back(NodeId node, std::uint64_t term, std::uint64_t nonce) {
-    if (term != replica_.engine().status().term) return;
+    const RaftStatus status = replica_.engine().status();
+    if (term != status.term) return;
+    // The others hear of a new leader while its first step still waits for the disk.
+    follow_role(status);
     book_.give_back(node, nonce);
     answer();
 }
