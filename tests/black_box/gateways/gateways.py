@@ -61,7 +61,8 @@ class App:
                     "body": body.decode("latin-1"),
                 }
                 app.seen.append(seen)
-                text = json.dumps(seen).encode()
+                # Go's reverse proxy can cut off a long answer to a long request.
+                text = json.dumps(seen | {"body": seen["body"][:1000]}).encode()
                 self.send_response(200)
                 self.send_header("Content-Type", "application/json")
                 self.send_header("Content-Length", str(len(text)))
