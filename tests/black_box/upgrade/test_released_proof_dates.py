@@ -48,10 +48,14 @@ class ProofDates(LedgerCase):
         demands = verifier.Demands(self.quiet.id, "1h")
         return next(verifier.Server(self.url, token).pages(demands, None))
 
+    def checkpoint_size(self):
+        return int(self.root.get("/checkpoint").body.split(b"\n")[1])
+
     def fresh_date(self, fetch, token):
         def overtaken():
             too_old = self.key(self.home).document["seq"]
-            time.sleep(1.5)  # until earlier seals are stale, and a checkpoint covers newer events
+            time.sleep(1.5)  # so that earlier seals are too old to date the next one
+            eventually(lambda: self.checkpoint_size() > too_old + 1, 10, "a newer checkpoint")
             proof = fetch(token)
             seal = proof["seal"]
             return too_old < seal["atSeq"] < seal["seq"] - 1 and (proof, too_old)
