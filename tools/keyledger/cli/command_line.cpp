@@ -73,11 +73,22 @@ CLI::App* app_for(CLI::App& root, std::string_view words) {
     return space == std::string_view::npos ? app : app_for(*app, words.substr(space + 1));
 }
 
-std::vector<Leaf> add_commands(CommandTable table, CLI::App& root) {
+// Building the whole tree would slow every start. So a command that the arguments don't mention
+// gets only its name, which is enough to suggest it.
+std::vector<Leaf> add_commands(CommandTable table, const std::vector<std::string>& arguments,
+                               CLI::App& root) {
+    const std::string typed = joined(arguments, " ");
+    const auto is_typed = [&typed](std::string_view word) {
+        return typed.find(word) != std::string::npos;
+    };
     std::vector<Leaf> leaves;
     leaves.reserve(table.size());  // arguments are bound by address
     for (const CommandRow& row : table) {
-        Leaf& leaf = leaves.emplace_back(Leaf{&row, app_for(root, row.words), {}, {}, {}});
+        const std::string_view first = row.words.substr(0, row.words.find(' '));
+        const std::string_view last = row.words.substr(row.words.rfind(' ') + 1);
+        CLI::App* const app = app_for(root, is_typed(first) ? row.words : first);
+        if (!is_typed(first) || !is_typed(last)) continue;
+        Leaf& leaf = leaves.emplace_back(Leaf{&row, app, {}, {}, {}});
         leaf.own_flags = flags_of(row);
         for (const CommandFlag& flag : leaf.own_flags) {
             const std::string name(flag.name);
@@ -359,7 +370,7 @@ ParsedCommandLine parse_command_line(CommandTable table,
     root.require_subcommand(0, 1);
     root.set_help_flag("-h,--help");
     root.add_flag("--version")->disable_flag_override();
-    const std::vector<Leaf> leaves = add_commands(table, root);
+    const std::vector<Leaf> leaves = add_commands(table, arguments, root);
     // CLI11 reports by throwing; from here on it is a value.
     try {
         root.parse(std::vector<std::string>(arguments.rbegin(), arguments.rend()));
