@@ -355,8 +355,9 @@ rocksdb::DBOptions database_options(const OpenOptions& options) {
 void make_background_threads(const rocksdb::DBOptions& options) {
     std::thread([&] {
         begin_thread("rocksdb", Pace::patient);
-        for (const auto pool : {rocksdb::Env::Priority::HIGH, rocksdb::Env::Priority::LOW})
-            options.env->IncBackgroundThreadsIfNeeded(options.max_background_jobs / 2, pool);
+        // That many threads merge, and one writes. Env's own functions end in a jump to an unlock,
+        // which ThreadSanitizer would blame on this caller.
+        rocksdb::DBOptions(options).IncreaseParallelism(options.max_background_jobs / 2);
     }).join();
 }
 
