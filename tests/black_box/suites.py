@@ -41,6 +41,8 @@ FULL = (
 
 # They need the released programs, which tests/released/build makes.
 UPGRADE = ("rolling_upgrade", "released_*")
+# It needs an older release, which only a long run builds.
+OLDER_RELEASE = budget(("released_watch",), ())
 
 # They download whole toolchains, or repeat a long file against a light edge.
 LONG = ("edge_gateways", "generated_clients", "keycloak", "real_collector", "real_witnesses")
@@ -164,7 +166,7 @@ SUITES = {
     "quick": ((), FULL + UPGRADE + LONG),
     "full": ((), UPGRADE + LONG),
     "long": ((), UPGRADE),
-    "upgrade": (UPGRADE, ()),
+    "upgrade": (UPGRADE, OLDER_RELEASE),
     "asan": (ASAN + SLOW_ASAN, ()),
     "tsan": (TSAN + SLOW_TSAN, ()),
 }

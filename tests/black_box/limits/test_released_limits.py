@@ -2,7 +2,7 @@
 
 from harness.program import eventually
 from harness.receiver import ALLOW_LOOPBACK, Receiver
-from upgrade.released import BEFORE_FORMAT_4, TODAY, add_case
+from upgrade.released import BEFORE_FORMAT_4, TODAY, add_case, programs_below
 from upgrade.test_rolling_upgrade import SECONDS, WORKSPACE, Rolling
 
 
@@ -26,8 +26,9 @@ class MixedLimits:
         for node in self.cluster.nodes:
             self.assertEqual(self.read(node, usage)["cost"], 7)
             self.assertEqual(self.read(node, f"/v1/keys/{durable['keyId']}/usage")["cost"], 100)
-        priced = f"/v1/authorize/cost=5/{WORKSPACE}/-"
-        self.assertEqual(old.client(key.token).get(priced).status, 404)
+        if self.release in BEFORE_FORMAT_4:
+            priced = f"/v1/authorize/cost=5/{WORKSPACE}/-"
+            self.assertEqual(old.client(key.token).get(priced).status, 404)
 
     def assert_waits(self, edge):
         """The edge may not have applied the first check when it denies the second."""
@@ -75,5 +76,5 @@ class MixedLimits:
         self.assertEqual(self.check(edge, key, 1, origin="tauri://localhost")["code"], "valid")
 
 
-for release in BEFORE_FORMAT_4:
+for release in programs_below(4):
     add_case(globals(), (MixedLimits, Rolling), f"Beside_{release.commit}", release=release)

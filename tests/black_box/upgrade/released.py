@@ -8,6 +8,7 @@ import dataclasses
 import os
 import pathlib
 
+from harness.budget import budget
 from harness.program import BINARY, NO_DISK_GUARD, ROOT, HarnessError, run_program
 
 PLACE = pathlib.Path(os.environ.get("KEYLEDGER_RELEASED") or ROOT / "build" / "released")
@@ -41,9 +42,17 @@ def read_releases():
 
 
 TODAY = Program()
-RELEASES = read_releases()
+ALL_RELEASES = read_releases()
+# The ones that tests/released/build makes.
+RELEASES = budget(ALL_RELEASES[-1:], ALL_RELEASES)
 # These lack the features of format 4, and the routes and proofs that came with them.
-BEFORE_FORMAT_4 = [release for release in RELEASES if release.format < 4]
+BEFORE_FORMAT_4 = [release for release in ALL_RELEASES if release.format < 4]
+
+
+def programs_below(format):
+    """The releases that can't read a format. If none is built, the newest is held below it."""
+    older = [release for release in RELEASES if release.format < format]
+    return older or [Program(RELEASES[-1].commit, format - 1, format_max=format - 1)]
 
 
 class RunsProgram:

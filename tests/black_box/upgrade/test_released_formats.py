@@ -10,12 +10,12 @@ from harness.terminal import TerminalCase
 from retention.erased_data import PATH, finished
 from storage.backups import CONFLICT
 
-from upgrade.released import RELEASES, TODAY, RunsProgram
+from upgrade.released import TODAY, RunsProgram, programs_below
 
 MAIL = "ada@example.com"
 ADDRESS = "127.0.0.77"
 MOVED = "X-Ledger-Format-Moved"
-RELEASE = next(release for release in RELEASES if release.format == 3)
+RELEASE = programs_below(4)[-1]
 
 
 class SwitchedServer(RunsProgram, Server):

@@ -4,7 +4,7 @@ from harness.identity_provider import SERVE_FLAGS, FakeProvider
 from harness.program import eventually, run_program
 from identity.people_case import PeopleCase
 
-from upgrade.released import BEFORE_FORMAT_4, RELEASES, TODAY
+from upgrade.released import RELEASES, TODAY, programs_below
 from upgrade.test_rolling_upgrade import SECONDS, Rolling
 
 
@@ -17,7 +17,7 @@ class MixedCluster(Rolling):
         provider = FakeProvider()
         self.addCleanup(provider.close)
         document = provider.document("http://127.0.0.1:8470")
-        self.begin(BEFORE_FORMAT_4[-1])
+        self.begin(programs_below(4)[-1])
         first, second, last = self.cluster.nodes
         self.upgrade(first)
         changes = (

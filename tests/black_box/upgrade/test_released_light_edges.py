@@ -5,8 +5,8 @@ import unittest
 from harness.light_edge import LightEdge, make_group
 from harness.program import eventually
 
+from upgrade.history import History, Ledger
 from upgrade.released import RELEASES, TODAY, RunsProgram
-from upgrade.test_released_ledgers import History, Ledger
 
 
 class AgedLightEdge(RunsProgram, LightEdge):

@@ -5,13 +5,15 @@ import secrets
 from harness.program import eventually, run_program
 from harness.terminal import TerminalCase
 
-from upgrade.released import BEFORE_FORMAT_4, TODAY
+from upgrade.released import BEFORE_FORMAT_4, TODAY, programs_below
 from upgrade.test_rolling_upgrade import SECONDS, Rolling
+
+RELEASE = programs_below(4)[-1]
 
 
 class MixedCluster(Rolling):
     def test_plans_and_customers_begin_when_the_last_node_is_upgraded(self):
-        self.begin(BEFORE_FORMAT_4[-1])
+        self.begin(RELEASE)
         first, second, last = self.cluster.nodes
         home, new = "/v1/workspaces/shop", {"name": "Globex", "environment": "live"}
         shop = {"slug": "shop", "name": "Shop", "prefix": "shop"}
@@ -47,7 +49,8 @@ class MixedCluster(Rolling):
 
         # This needs an upgraded leader, but no new format.
         self.assertEqual(self.led_by(first, suspend_many).status, 200)
-        self.assertEqual(self.led_by(last, suspend_many).json["rule"], "upgrade_unfinished")
+        if RELEASE in BEFORE_FORMAT_4:
+            self.assertEqual(self.led_by(last, suspend_many).json["rule"], "upgrade_unfinished")
         self.restart(second, TODAY)
         self.restart(last, TODAY)
         eventually(lambda: self.asker.ask(*changes[0], (201, 409)).status == 201, SECONDS)
@@ -61,7 +64,7 @@ class ReleasedScripts(TerminalCase):
             "KEYLEDGER_URL": f"http://127.0.0.1:{self.server.port}",
             "KEYLEDGER_TOKEN": self.server.root_token,
         }
-        for program in ({"binary": BEFORE_FORMAT_4[-1].binary}, {}):
+        for program in ({"binary": RELEASE.binary}, {}):
             slug = self.workspace()
             table = self.server.directory / f"{slug}.csv"
             table.write_text(f"digest,name,owner,Plan\n{secrets.token_hex(32)},old,ana,Gold\n")

@@ -3,7 +3,7 @@
 from harness.derived import DERIVING, ask_for_token
 from harness.program import eventually
 
-from upgrade.released import BEFORE_FORMAT_4, TODAY, add_case
+from upgrade.released import BEFORE_FORMAT_4, TODAY, add_case, programs_below
 from upgrade.test_rolling_upgrade import SECONDS, WORKSPACE, Rolling
 
 REVIEW = {"name": "First quarter", "workspace": WORKSPACE, "dueAt": "+1d"}
@@ -34,8 +34,9 @@ class MixedTokens:
 
         waits = 409, "upgrade_unfinished"
         self.assertEqual(self.led_by(new, refusals), [waits, waits, (400, "unauthorized_client")])
-        # The released leader doesn't know the setting's field.
-        self.assertEqual(self.led_by(old, refusals), [waits, (400, None), waits])
+        if self.release in BEFORE_FORMAT_4:
+            # The released leader doesn't know the setting's field.
+            self.assertEqual(self.led_by(old, refusals), [waits, (400, None), waits])
         self.restart(old, TODAY)
         eventually(lambda: ask(SETTING).status == 200, SECONDS, "format 4")
         self.assertEqual(ask(OPENING).json["counts"]["pending"], 1)
@@ -44,5 +45,5 @@ class MixedTokens:
         self.assertEqual(self.code(old, token), "valid")
 
 
-for release in BEFORE_FORMAT_4:
+for release in programs_below(4):
     add_case(globals(), (MixedTokens, Rolling), f"Beside_{release.commit}", release=release)

@@ -12,6 +12,7 @@ from audit.paged_proof import (
     verified,
     verifier_key,
 )
+from harness.budget import budget
 from harness.cases import LedgerCase
 from harness.program import ROOT, run_program, tool
 
@@ -40,10 +41,9 @@ class ReleasedVerifiers(LedgerCase):
         sources = ("tools/verify_export.py", "tools/verify_key_proof.py", CONSOLE)
         for path in git("ls-tree", "-r", "--name-only", release.commit, *sources).split():
             (place / path.split("/")[-1]).write_text(git("show", f"{release.commit}:{path}"))
-        commands = [
-            [release.binary, "audit", "verify", "--key", vkey, "--file"],
-            [sys.executable, place / "verify_export.py", "--key", vkey],
-        ]
+        commands = [[sys.executable, place / "verify_export.py", "--key", vkey]]
+        if release in RELEASES:
+            commands.append([release.binary, "audit", "verify", "--key", vkey, "--file"])
         if (place / "key_proof.ts").exists():
             (place / "driver.ts").write_text(CONSOLE_DRIVER)
             bundle = [tool("esbuild", "esbuild"), "--bundle", "--platform=node", "driver.ts"]
@@ -61,7 +61,7 @@ class ReleasedVerifiers(LedgerCase):
         commands = [
             command for release in BEFORE_FORMAT_4 for command in self.verifiers_of(release)
         ]
-        self.assertGreater(len(commands), 2 * len(BEFORE_FORMAT_4))
+        self.assertGreater(len(commands), budget(1, 2) * len(BEFORE_FORMAT_4))
         for given in (whole, pages[:1], pages[1:], pages, ranged):
             for binary, *arguments in commands:
                 result = run_program(*arguments, saved(self.server, given), binary=binary)
@@ -81,9 +81,10 @@ class ReleasedVerifiers(LedgerCase):
         url = f"http://127.0.0.1:{self.server.port}"
         flags = ("--url", url, "--token-file", token, "-o", "json")
         report = ("audit", "report", "key", key.id, "--key", verifier_key(self.server), *flags)
-        result = run_program(*report, binary=BEFORE_FORMAT_4[-1].binary)
-        self.assertEqual(result.returncode, 0, result.stderr)
-        self.assertRegex(result.stdout, r'"withUses": ?false')
+        if BEFORE_FORMAT_4[-1] in RELEASES:
+            result = run_program(*report, binary=BEFORE_FORMAT_4[-1].binary)
+            self.assertEqual(result.returncode, 0, result.stderr)
+            self.assertRegex(result.stdout, r'"withUses": ?false')
         result = run_program(*report)
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertRegex(result.stdout, r'"withUses": ?true')

@@ -1,0 +1,299 @@
+"""Writes a ledger with every feature of a format, and asks a program about it."""
+
+import hashlib
+import random
+import time
+import urllib.parse
+
+from harness.budget import SEED, budget
+from harness.cases import rfc3339
+from harness.derived import DERIVING
+from harness.moved_clock import DAY, HOUR, MovedServer
+from harness.program import eventually
+
+from upgrade.released import RunsProgram
+
+BUNDLE = 256  # events in a tile; details are removed in whole bundles
+BULK_KEYS = budget(BUNDLE + 10, 3000)
+RANDOM_CHANGES = budget(20, 1000)
+SCOPES = ["leads:read", "leads:write", "files:read"]
+AGENT = {"kind": "agent", "id": "agent_123"}
+ERASED = "erika@example.org"
+# The first is what most keys allow; each of the others is a reason to deny some.
+QUESTIONS = (
+    {"scopes": ["leads:read"], "ip": "192.0.2.7", "resource": AGENT},
+    {"scopes": ["files:read"], "environment": "live"},
+    {"ip": "2001:db8::1", "resource": {"kind": "agent", "id": "other"}},
+)
+
+
+class Ledger(RunsProgram, MovedServer):
+    def __init__(self, program, ahead, root_token=None):
+        super().__init__()
+        self.program, self.root_token = program, root_token
+        self.move_clock(ahead)
+
+    def now(self):
+        return time.time() + self.ahead
+
+    def ask(self, method, path, body=None, **named):
+        answer = self.root.request(method, path, body, **named)
+        assert answer.status in (200, 201, 202, 204), f"{method} {path}: {answer}"
+        return answer.json if answer.body else None
+
+    def start(self):
+        super().start()
+        self.root = self.client(self.root_token)
+        return self
+
+    def size(self):
+        return self.root.get("/v1/me").seq + 1
+
+    def read(self, path):
+        """The status and the body; of a list, all its pages as one."""
+        answer = self.root.get(path)
+        if "json" not in answer.header("Content-Type"):
+            return {"status": answer.status, "sha256": hashlib.sha256(answer.body).hexdigest()}
+        if answer.status != 200:
+            return {"status": answer.status, "code": answer.json["code"]}
+        body = page = answer.json
+        while "limit=" in path and page["items"] and (cursor := page.pop("nextCursor")):
+            page = self.ask("GET", f"{path}&cursor={urllib.parse.quote(cursor)}")
+            body["items"] += page["items"]
+        body.pop("nextCursor", None)
+        return {"status": 200, "body": body}
+
+    def verdict(self, token, question):
+        answer = self.ask("POST", "/v1/verify", {"token": token, **question}, token=None)
+        # A rate limit is kept in memory, and the check itself takes from the quota.
+        for holder in (answer, answer.get("account") or {}):
+            for limit in ("rateLimit", "quota"):
+                holder[limit] = (holder.get(limit) or {}).get("limit")
+        return answer
+
+
+class History:
+    """Writes with every feature of a format, and knows what can be asked about it afterwards."""
+
+    def __init__(self, ledger, format, workspace):
+        self.ledger, self.format, self.workspace = ledger, format, workspace
+        self.ask = ledger.ask
+        self.home = f"/v1/workspaces/{workspace}"
+        self.ids, self.tokens, self.paths = {}, {}, []
+        self.random = random.Random(SEED)
+
+    def key(self, name, home=None, **fields):
+        body = {"name": name, "environment": "live", "scopes": ["leads:read"], **fields}
+        made = self.ask("POST", f"{home or self.home}/keys", body)
+        self.ids[name], self.tokens[name] = made["key"]["id"], made["token"]
+        return f"/v1/keys/{self.ids[name]}"
+
+    def rotate(self, name, grace):
+        self.tokens[f"{name}, token {len(self.tokens)}"] = self.tokens[name]
+        path = f"/v1/keys/{self.ids[name]}:rotate"
+        self.tokens[name] = self.ask("POST", path, {"grace": grace})["token"]
+
+    def write(self):
+        self.write_workspace()
+        self.write_keys()
+        self.write_changes()
+        if self.format >= 2:
+            self.key("leased", quota={"limit": 100_000, "window": None, "lease": True})
+        if self.format >= 3:
+            self.write_limits()
+            self.write_leaks()
+        if self.format >= 4:
+            self.write_customers()
+            self.write_administration()
+
+    def write_workspace(self):
+        environments = [
+            {"name": "live", "tag": "live"},
+            {"name": "test", "tag": "test", "rateLimit": {"limit": 1000, "window": "1m"}},
+        ]
+        body = {
+            "slug": self.workspace,
+            "name": "Compañía",
+            "prefix": self.workspace[:2],
+            "environments": environments,
+            "scopes": [{"name": name, "description": f"may {name}"} for name in SCOPES],
+            "errors": {"body": {"error": "denied"}},
+        }
+        self.ask("POST", "/v1/workspaces", body)
+        self.ask("PATCH", self.home, {"name": "Compañía 2", "locale": "es", "reason": "renamed"})
+
+    def write_keys(self):
+        now = self.ledger.now()
+        self.key("plain", owner="Ana Núñez <ana@example.com>", metadata={"plan": [1, {"a": None}]})
+        self.key("test", environment="test", scopes=SCOPES)
+        self.key("bound", resource=AGENT)
+        self.key("addresses", allowedIps=["192.0.2.0/24", "2001:db8:1::/48"])
+        self.key("pending", notBefore=rfc3339(now + 100 * DAY))
+        self.key("expiring", expiresAt=rfc3339(now + 100 * DAY))
+        self.key("expired", expiresAt=rfc3339(now + HOUR))
+        self.key("rate", rateLimit={"limit": 1000, "window": "1s"})
+        self.key("quota", quota={"limit": 1000, "window": "30d"})
+        self.key("exhausted", quota={"limit": 1, "window": None})
+        self.key("admin", "/v1/workspaces/system", environment="admin", scopes=["keys:read"])
+
+    def write_changes(self):
+        self.ask("POST", self.key("revoked") + ":revoke", {"reason": "no longer needed"})
+        self.ask("POST", self.key("suspended") + ":suspend", {"reason": "unpaid"})
+        resumed = self.key("resumed")
+        self.ask("POST", resumed + ":suspend", {})
+        self.ask("POST", resumed + ":resume", {})
+        self.ask("PUT", self.key("scoped") + "/scopes", {"scopes": ["files:read"]})
+        change = {"name": "renamed", "owner": "cy", "metadata": {"a": "b"}, "allowedIps": ["::1"]}
+        self.ask("PATCH", self.key("changed"), change)
+        self.key("rotated")
+        self.rotate("rotated", "0s")
+        self.rotate("rotated", "7d")
+        self.key("of one who left", owner="left@example.com")
+        self.ask("POST", f"{self.home}/keys:revoke", {"owner": "left@example.com"})
+        self.key("found")
+        self.ask("POST", "/v1/tokens:revoke", {"tokens": [self.tokens["found"]]})
+
+    def write_bulk(self):
+        """Fills a tile, and changes some of the keys in any order."""
+        tokens = [f"imported-token-{self.workspace}-{number:06}" for number in range(BULK_KEYS)]
+        items = [
+            {
+                "digest": "sha256:" + hashlib.sha256(token.encode()).hexdigest(),
+                "name": token[-6:],
+                "environment": "live",
+                "scopes": self.random.sample(SCOPES, self.random.randint(1, len(SCOPES))),
+            }
+            for token in tokens
+        ]
+        ids = []
+        for first in range(0, BULK_KEYS, 1000):
+            body = {"items": items[first : first + 1000]}
+            ids += [
+                key["id"] for key in self.ask("POST", f"{self.home}/keys:import", body)["items"]
+            ]
+        self.ids["imported"], self.tokens["imported"] = ids[0], tokens[0]
+        for key in self.random.sample(ids[1:], RANDOM_CHANGES):
+            method, action, body = self.random.choice(
+                [
+                    ("POST", ":revoke", {}),
+                    ("POST", ":suspend", {}),
+                    ("POST", ":rotate", {"grace": "1h"}),
+                    ("PUT", "/scopes", {"scopes": self.random.sample(SCOPES, 2)}),
+                    ("PATCH", "", {"metadata": {"number": self.random.getrandbits(40)}}),
+                ]
+            )
+            self.ask(method, f"/v1/keys/{key}{action}", body)
+
+    def write_limits(self):
+        month = {"limit": 1000, "window": "month", "timeZone": "Europe/Madrid"}
+        account = {"name": "Globex", "environment": "live", "quota": month}
+        self.ids["account"] = self.ask("POST", f"{self.home}/accounts", account)["id"]
+        member = self.key("member", account=self.ids["account"])
+        self.ask("POST", member + ":charge", {"cost": 850, "reason": "job 7"})
+        prepaid = self.key("prepaid", quota={"limit": 0, "window": None})
+        self.ask("POST", prepaid + ":credit", {"units": 900, "reason": "order 118"})
+        debt = self.key("debt", quota={"limit": 10, "window": "month"})
+        self.ask("POST", debt + ":charge", {"cost": 25})
+        self.key("widget", allowedOrigins=["https://app.example.com"])
+        later = rfc3339(self.ledger.now() + 100 * DAY)
+        self.ask("PATCH", self.key("delayed"), {"resource": AGENT, "notBefore": later})
+        portal = {"origins": ["https://app.example.com"], "texts": {"es": {"title": "Acceso"}}}
+        self.ask("PATCH", self.home, {"portal": portal, "maxKeyLifetime": "365d"})
+        self.paths.append(f"{self.home}/accounts?limit=100")
+
+    def write_leaks(self):
+        retired = self.key("retired")
+        self.rotate("retired", "7d")
+        self.ask("POST", retired + ":retire", {})
+        self.key("leaked")
+        report = {"items": [{"token": self.tokens["leaked"], "place": "https://example.com/a"}]}
+        self.ask("POST", "/v1/leaks", report)
+
+    def write_customers(self):
+        plan = {"slug": "pro", "quota": {"limit": 1000, "window": "month"}}
+        self.ask("POST", f"{self.home}/plans", plan)
+        account = {"name": "Initech", "environment": "live", "owner": "initech", "plan": "pro"}
+        account["billingAnchor"] = "2026-03-27"
+        self.ids["customer"] = self.ask("POST", f"{self.home}/accounts", account)["id"]
+        self.key("of a suspended customer", account=self.ids["customer"])
+        self.ask("POST", f"/v1/keys/{self.ids['customer']}:suspend", {})
+        self.key("planned", plan="pro")
+        yearly = self.key("yearly", quota={"limit": 1000, "window": "year"})
+        self.ask("POST", yearly + ":charge", {"cost": 40})
+        self.ask("POST", yearly + ":refund", {"cost": 15})
+        self.key("app", allowedOrigins=["tauri://localhost"])
+        token = self.tokens["rehashed"] = f"token-of-another-system-{self.workspace}"
+        item = {"name": "rehashed", "environment": "live", "scopes": ["leads:read"]}
+        item["hash"] = "sha512:" + hashlib.sha512(token.encode()).hexdigest()
+        imported = self.ask("POST", f"{self.home}/keys:import", {"items": [item]})
+        self.ids["rehashed"] = imported["items"][0]["id"]
+        self.paths.append(f"{self.home}/plans?limit=100")
+
+    def write_administration(self):
+        portal = {"brand": {"color": "#5b3df5"}, "maxGrace": "1d"}
+        self.ask("PATCH", self.home, DERIVING | {"portal": portal, "suspendUnusedAfter": "90d"})
+        group = {"name": self.workspace, "workspaces": [self.workspace]}
+        self.ask("POST", "/v1/edge-groups", group)
+        review = {"name": "First quarter", "workspace": self.workspace, "dueAt": "+30d"}
+        review = self.ask("POST", "/v1/reviews", review)
+        self.paths += ["/v1/edge-groups", f"/v1/reviews/{review['id']}"]
+
+    def write_erasure(self):
+        self.key("erased", owner=ERASED, metadata={"name": "Erika"})
+        self.ask("POST", "/v1/erasures", {"owner": ERASED, "keys": "revoke", "reason": "asked"})
+
+        def is_finished():
+            return all(one["finished"] for one in self.ask("GET", "/v1/erasures")["items"])
+
+        eventually(is_finished, 30, "the end of the erasure")
+        self.paths.append("/v1/erasures")
+
+    def check_all(self):
+        for token in self.tokens.values():
+            for question in QUESTIONS:
+                self.ledger.verdict(token, question)
+
+    def all_paths(self):
+        """Reads whose answers don't change by being asked for."""
+        size = self.ledger.size()
+        paths = [
+            *self.paths,
+            self.home,
+            f"{self.home}/keys?limit=1000",
+            f"{self.home}/keys?limit=1000&status=revoked",
+            f"{self.home}/keys?limit=1000&owner=cy",
+            f"/v1/access?limit=1000&workspace={self.workspace}&scope=files:read",
+            "/v1/ledger/key",
+            f"/v1/ledger/proofs/inclusion?seq=7&size={BUNDLE}",
+            f"/v1/ledger/proofs/consistency?from=7&to={BUNDLE}",
+            "/tile/0/000",
+            "/tile/entries/000",
+            f"/v1/keys/{self.ids['changed']}?asOf={size // 2}",
+        ]
+        for key in self.ids.values():
+            paths += [f"/v1/keys/{key}", f"/v1/keys/{key}/events?limit=1000&uses=true"]
+            paths.append(f"/v1/keys/{key}/usage?bucket=1d&since=-9d")
+        return paths
+
+
+def verdicts_of(ledger, tokens):
+    return {
+        f"{name}, question {number}": ledger.verdict(token, question)
+        for name, token in tokens.items()
+        for number, question in enumerate(QUESTIONS)
+    }
+
+
+def answers_of(ledger, history):
+    """What a running program says about a history."""
+    tokens = dict(history.tokens)
+    verdicts = verdicts_of(ledger, tokens)
+    ledger.restart()  # which puts those checks into the ledger
+    # So that a crash leaves something in the write-ahead log alone.
+    history.ask("POST", history.key(f"last before {ledger.size()}") + ":revoke", {})
+    return {
+        "tokens": tokens,
+        "verdicts": verdicts,
+        "reads": {path: ledger.read(path) for path in history.all_paths()},
+        "events": ledger.read("/v1/events?limit=1000")["body"]["items"],
+    }
