@@ -1,11 +1,14 @@
 """What schemathesis loads for test_description.py."""
 
+import gc
 import itertools
 import os
 import random
 
 import schemathesis
 from harness.budget import SEED, budget
+
+gc.set_threshold(100_000)  # each collection walks the whole description
 
 numbers = itertools.count()
 EXAMPLE = "order-42"

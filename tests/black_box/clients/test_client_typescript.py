@@ -106,7 +106,8 @@ class Framework:
 
     @classmethod
     def driver_command(cls):
-        return ["node", compiled_project() / "driver.mjs", cls.framework]
+        # Otherwise each driver optimizes the WebAssembly of Node's HTTP parser, for a few requests.
+        return ["node", "--liftoff-only", compiled_project() / "driver.mjs", cls.framework]
 
 
 class Fetch(Framework, ClientCases, LedgerCase):

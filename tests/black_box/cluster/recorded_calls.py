@@ -10,6 +10,7 @@ import secrets
 import threading
 import time
 
+from harness.budget import budget
 from harness.cases import made_up_token
 from harness.client import Client
 from harness.program import eventually
@@ -102,7 +103,7 @@ class Caller:
 class Checker(Caller):
     """Checks at one node what others change meanwhile, most of all what was just revoked."""
 
-    pause = 0.004
+    pause = budget(0.016, 0.004)
 
     def step(self):
         key = self.random.choice([*self.traffic.watched, *self.traffic.switches])
@@ -144,7 +145,7 @@ class Switcher(Caller):
 class ScopeWriter(Caller):
     """Uses the scopes of a few keys as registers that all of its kind read and write."""
 
-    pause = 0.02
+    pause = budget(0.04, 0.02)
 
     def __init__(self, traffic, number):
         super().__init__(traffic, number)

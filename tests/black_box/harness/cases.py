@@ -45,7 +45,7 @@ def base62_of_crc(text):
 
 def made_up_token(prefix="hr", tag="live"):
     """A token of the right shape and with the right checksum that nobody was given."""
-    letters = "".join(secrets.choice(ALPHABET) for _ in range(40))
+    letters = "".join(ALPHABET[byte % 62] for byte in secrets.token_bytes(40))
     start = f"{prefix}_{tag}_{letters[:8]}_{letters[8:]}"
     return start + base62_of_crc(start)
 

@@ -1,8 +1,10 @@
 """HTTP clients of the tests: one that keeps its connection, and one that writes raw bytes."""
 
 import http.client
+import io
 import json
 import os
+import re
 import select
 import socket
 
@@ -10,6 +12,27 @@ import socket
 PATIENCE = float(os.environ.get("BLACK_BOX_PATIENCE", "1"))
 TIMEOUT_SECONDS = 30 * PATIENCE
 FROM_CALLER = object()  # the token that the client was made with
+PLAIN_HEADER = re.compile(r"^([!-9;-~]+):[ \t]*([^\r\n]*)\r\n", re.MULTILINE)
+HEADERS_MAX, LINE_BYTES_MAX = 100, 65536  # as in http.client
+parse_any_headers = http.client.parse_headers
+
+
+def parse_headers(stream, _class=http.client.HTTPMessage):
+    """Python reads headers with its slow parser for mail. This leaves it only the odd ones."""
+    lines = [stream.readline(LINE_BYTES_MAX + 1)]
+    while lines[-1] not in (b"\r\n", b"\n", b"") and len(lines) <= HEADERS_MAX:
+        lines.append(stream.readline(LINE_BYTES_MAX + 1))
+    head = b"".join(lines)
+    fields = PLAIN_HEADER.findall(head.decode("latin-1"))
+    if len(fields) != len(lines) - 1 or len(lines) > HEADERS_MAX or len(head) > LINE_BYTES_MAX:
+        return parse_any_headers(io.BytesIO(head), _class)
+    headers = _class()
+    for name, value in fields:
+        headers.set_raw(name, value)
+    return headers
+
+
+http.client.parse_headers = parse_headers  # for clients, proxies and mock servers alike
 
 
 class Answer:
