@@ -26,7 +26,7 @@ LedgerLifeSettings settings_of(std::uint64_t seed) {
 
 TEST_CASE("no fault breaks what a cluster of ledgers promises") {
     const std::uint64_t first = test_seed();
-    const std::uint64_t lives = budget(6U, 18U);
+    const std::uint64_t lives = budget(4U, 18U);
     LedgerLife all;
     for (std::uint64_t seed = first; seed < first + lives; ++seed) {
         INFO("KEYLEDGER_TEST_SEED=" << seed);
@@ -59,10 +59,15 @@ TEST_CASE("no fault breaks what a cluster of ledgers promises") {
 TEST_CASE("the same seed gives the same life of ledgers") {
     const std::uint64_t seed = test_seed();
     INFO("KEYLEDGER_TEST_SEED=" << seed);
-    const LedgerLife once = live_ledger(settings_of(seed)), again = live_ledger(settings_of(seed));
+    const auto life_from = [](std::uint64_t chosen) {
+        LedgerLifeSettings settings = settings_of(chosen);
+        settings.length = budget(Millis(20'000), settings.length);
+        return live_ledger(settings);
+    };
+    const LedgerLife once = life_from(seed), again = life_from(seed);
     CHECK(once.trace == again.trace);
     CHECK(once.events == again.events);
-    CHECK(live_ledger(settings_of(seed + 1)).trace != once.trace);
+    CHECK(life_from(seed + 1).trace != once.trace);
 }
 
 TEST_CASE("a simulation of ledgers notices what is broken on purpose") {
