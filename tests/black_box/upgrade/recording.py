@@ -1,7 +1,7 @@
 """Records the files that a released program writes, and what it answers about them.
 
 A recording is a folder. `notes.json` holds the answers, the tokens and the time on the ledger's
-clock. tests/released/record stores recordings, so that tests can read them without the program.
+clock. tests/released/record_ledgers stores recordings, which tests read without the program.
 """
 
 import contextlib
