@@ -33,34 +33,34 @@ target_link_libraries(http_client PUBLIC project_options boost_net PRIVATE ledge
 
 # What goes in and out as JSON and text: pure functions, without routes or sockets.
 add_library(http_documents STATIC
-    requests/backup_bodies.cpp
+    api/backups/backup_bodies.cpp
     requests/bodies.cpp
     responses/documents.cpp
     responses/field_messages_en.cpp
     responses/field_messages_es.cpp
-    requests/edge_signature.cpp
-    requests/erasure_body.cpp
+    api/edges/edge_signature.cpp
+    api/retention/erasure_body.cpp
     requests/field_reader.cpp
-    requests/group_body.cpp
-    requests/review_bodies.cpp
-    admin/key_patch.cpp
-    requests/limit_bodies.cpp
-    requests/plan_body.cpp
+    api/edges/group_body.cpp
+    api/reviews/review_bodies.cpp
+    api/keys/key_patch.cpp
+    api/accounts/limit_bodies.cpp
+    api/plans/plan_body.cpp
     requests/key_settings.cpp
-    requests/node_body.cpp
+    api/cluster/node_body.cpp
     requests/own_names.cpp
-    requests/portal_brand.cpp
+    api/portal/portal_brand.cpp
     requests/portal_session.cpp
-    requests/portal_settings.cpp
+    api/portal/portal_settings.cpp
     responses/problem.cpp
     responses/problem_codes.cpp
     requests/read_only.cpp
-    requests/retention_body.cpp
+    api/retention/retention_body.cpp
     requests/trust_body.cpp
-    requests/revocation_bodies.cpp
-    requests/selection_bodies.cpp
-    admin/workspace_body.cpp
-    oauth/token_form.cpp
+    api/keys/revocation_bodies.cpp
+    api/keys/selection_bodies.cpp
+    api/workspaces/workspace_body.cpp
+    api/oauth/token_form.cpp
     verify/caller_trust.cpp
     requests/client_address.cpp
     verify/credential.cpp
@@ -92,7 +92,7 @@ add_library(http_edge_identity STATIC edge/edge_identity.cpp)
 target_link_libraries(http_edge_identity PUBLIC http_documents)
 
 # Reports of leaked tokens: their bodies and signatures.
-add_library(http_leaks STATIC leaks/github_keys.cpp leaks/leak_bodies.cpp)
+add_library(http_leaks STATIC api/leaks/github_keys.cpp api/leaks/leak_bodies.cpp)
 target_link_libraries(http_leaks PUBLIC http_documents PRIVATE OpenSSL::Crypto)
 
 # What is sent to webhooks, where to and when; without the network.
@@ -105,18 +105,18 @@ add_library(http_notices STATIC
     notices/reply_reader.cpp
     notices/sealed_headers.cpp
     notices/signature.cpp
-    notices/webhook_body.cpp
+    api/webhooks/webhook_body.cpp
     notices/webhook_url.cpp)
 target_link_libraries(http_notices PUBLIC http_client http_documents PRIVATE PkgConfig::sodium)
 target_compile_options(http_notices PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 
 # The tokens, keys and messages of identity providers, without the network.
 add_library(http_oidc STATIC
-    sso/oidc_messages.cpp
-    sso/provider_keys.cpp
-    sso/provider_token.cpp
-    sso/sign_on_limit.cpp
-    sso/token_check.cpp)
+    api/sso/oidc_messages.cpp
+    api/sso/provider_keys.cpp
+    api/sso/provider_token.cpp
+    api/sso/sign_on_limit.cpp
+    api/sso/token_check.cpp)
 target_link_libraries(http_oidc PUBLIC http_notices PRIVATE OpenSSL::Crypto PkgConfig::cjose)
 
 # What nodes ask each other for their clients.
@@ -147,77 +147,77 @@ add_subdirectory(console)
 # The routes and their handlers.
 add_compile_options(${unfuzzed})
 add_library(http STATIC
-    audit/access_handler.cpp
+    api/audit/access_handler.cpp
     door/admin_door.cpp
-    audit/audit_handlers.cpp
-    admin/backup_handler.cpp
-    admin/cluster_handlers.cpp
-    audit/event_format.cpp
-    audit/event_progress.cpp
-    audit/event_query.cpp
-    audit/event_stream.cpp
-    admin/import_handler.cpp
-    admin/imported_keys.cpp
-    admin/incident_handlers.cpp
-    audit/explanation_handler.cpp
-    lists/customer_cursor.cpp
-    admin/erasure_handlers.cpp
-    admin/find_tokens_handler.cpp
-    admin/key_counts.cpp
-    admin/key_handlers.cpp
-    admin/shown_tokens.cpp
+    api/audit/audit_handlers.cpp
+    api/backups/backup_handler.cpp
+    api/cluster/cluster_handlers.cpp
+    api/audit/event_format.cpp
+    api/audit/event_progress.cpp
+    api/audit/event_query.cpp
+    api/audit/event_stream.cpp
+    api/keys/import_handler.cpp
+    api/keys/imported_keys.cpp
+    api/keys/incident_handlers.cpp
+    api/audit/explanation_handler.cpp
+    api/keys/customer_cursor.cpp
+    api/retention/erasure_handlers.cpp
+    api/keys/find_tokens_handler.cpp
+    api/keys/key_counts.cpp
+    api/keys/key_handlers.cpp
+    api/keys/shown_tokens.cpp
     hashes/hash_pool.cpp
     hashes/hash_search.cpp
     hashes/rehasher.cpp
-    admin/session_handlers.cpp
-    admin/late_checks.cpp
-    admin/limit_handlers.cpp
-    admin/plan_handlers.cpp
+    api/identity/session_handlers.cpp
+    api/accounts/late_checks.cpp
+    api/accounts/limit_handlers.cpp
+    api/plans/plan_handlers.cpp
     door/past_reader.cpp
-    admin/key_list_handler.cpp
-    admin/selection_handlers.cpp
-    lists/health_json.cpp
-    lists/list_request.cpp
-    audit/key_proof_handler.cpp
-    audit/ledger_handlers.cpp
-    audit/proof_cursor.cpp
-    audit/proof_page.cpp
-    audit/entry_prover.cpp
-    reviews/review_handlers.cpp
-    reviews/review_items.cpp
-    reviews/review_receipts.cpp
-    admin/masked_texts.cpp
-    admin/owned_keys.cpp
+    api/keys/key_list_handler.cpp
+    api/keys/selection_handlers.cpp
+    api/keys/health_json.cpp
+    api/keys/list_request.cpp
+    api/audit/key_proof_handler.cpp
+    api/audit/ledger_handlers.cpp
+    api/audit/proof_cursor.cpp
+    api/audit/proof_page.cpp
+    api/audit/entry_prover.cpp
+    api/reviews/review_handlers.cpp
+    api/reviews/review_items.cpp
+    api/reviews/review_receipts.cpp
+    api/keys/masked_texts.cpp
+    api/keys/owned_keys.cpp
     door/paging.cpp
-    admin/portal_handlers.cpp
-    portal/portal_address.cpp
-    portal/portal_meters.cpp
-    admin/usage_handler.cpp
-    usage/usage_export.cpp
-    usage/usage_ranking.cpp
-    usage/usage_refusals.cpp
-    usage/usage_request.cpp
-    responses/usage_json.cpp
-    oauth/client_check.cpp
-    oauth/oauth_answers.cpp
-    oauth/token_handlers.cpp
-    upstream/allowance_handlers.cpp
-    upstream/edge_access.cpp
-    upstream/edge_list_handlers.cpp
-    upstream/feed_handler.cpp
-    upstream/feed_source.cpp
-    upstream/feed_stream.cpp
-    upstream/group_handlers.cpp
-    upstream/lease_handler.cpp
-    upstream/rehash_handler.cpp
-    upstream/usage_handler.cpp
+    api/portal/portal_handlers.cpp
+    api/portal/portal_address.cpp
+    api/portal/portal_meters.cpp
+    api/usage/usage_handler.cpp
+    api/usage/usage_export.cpp
+    api/usage/usage_ranking.cpp
+    api/usage/usage_refusals.cpp
+    api/usage/usage_request.cpp
+    api/usage/usage_json.cpp
+    api/oauth/client_check.cpp
+    api/oauth/oauth_answers.cpp
+    api/oauth/token_handlers.cpp
+    api/edges/allowance_handlers.cpp
+    api/edges/edge_access.cpp
+    api/edges/edge_list_handlers.cpp
+    api/edges/feed_handler.cpp
+    api/edges/feed_source.cpp
+    api/edges/feed_stream.cpp
+    api/edges/group_handlers.cpp
+    api/edges/lease_handler.cpp
+    api/edges/rehash_handler.cpp
+    api/edges/usage_handler.cpp
     door/reads.cpp
-    admin/retention_handlers.cpp
-    admin/retention_preview.cpp
-    people/claims.cpp
-    people/identity_bodies.cpp
-    people/identity_handlers.cpp
-    people/verified_sign_in.cpp
+    api/retention/retention_handlers.cpp
+    api/retention/retention_preview.cpp
+    api/identity/claims.cpp
+    api/identity/identity_bodies.cpp
+    api/identity/identity_handlers.cpp
+    api/identity/verified_sign_in.cpp
     door/stale_answers.cpp
     edge/background_calls.cpp
     edge/edge_limits.cpp
@@ -230,7 +230,7 @@ add_library(http STATIC
     edge/upstream_client.cpp
     edge/upstream_link.cpp
     edge/usage_reporter.cpp
-    admin/workspace_handlers.cpp
+    api/workspaces/workspace_handlers.cpp
     application.cpp
     body_memory.cpp
     edge_application.cpp
@@ -256,19 +256,19 @@ add_library(http STATIC
     jobs/job_handlers.cpp
     jobs/job_orders.cpp
     jobs/job_stream.cpp
-    leaks/leak_handlers.cpp
+    api/leaks/leak_handlers.cpp
     notices/receiver_link.cpp
     notices/system_connector.cpp
     notices/system_resolver.cpp
     notices/webhook_channel.cpp
-    notices/webhook_handlers.cpp
-    notices/webhook_json.cpp
+    api/webhooks/webhook_handlers.cpp
+    api/webhooks/webhook_json.cpp
     notices/webhook_sender.cpp
-    sso/issuer_cache.cpp
-    sso/provider_calls.cpp
-    sso/provider_thread.cpp
-    sso/relying_party.cpp
-    sso/sso_handlers.cpp
+    api/sso/issuer_cache.cpp
+    api/sso/provider_calls.cpp
+    api/sso/provider_thread.cpp
+    api/sso/relying_party.cpp
+    api/sso/sso_handlers.cpp
     ${openapi_source})
 target_link_libraries(http
     PUBLIC http_edge_identity

@@ -1,11 +1,11 @@
 #include "http/application.hpp"
 
+#include "http/api/edges/edge_access.hpp"
 #include "http/console/compression.hpp"
 #include "http/forward/leader.hpp"
 #include "http/requests/field_reader.hpp"
 #include "http/responses/transport_answer.hpp"
 #include "http/server/server.hpp"
-#include "http/upstream/edge_access.hpp"
 #include "http/wire/media_type.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/text.hpp"

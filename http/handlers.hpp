@@ -1,21 +1,21 @@
 #pragma once
 // The state that handlers share, and how a row of the route table names its handler.
 
-#include "http/admin/backup_handler.hpp"
-#include "http/admin/portal_handlers.hpp"
-#include "http/admin/workspace_handlers.hpp"
-#include "http/audit/audit_handlers.hpp"
-#include "http/audit/ledger_handlers.hpp"
+#include "http/api/audit/audit_handlers.hpp"
+#include "http/api/audit/ledger_handlers.hpp"
+#include "http/api/backups/backup_handler.hpp"
+#include "http/api/edges/allowance_handlers.hpp"
+#include "http/api/edges/feed_handler.hpp"
+#include "http/api/edges/lease_handler.hpp"
+#include "http/api/leaks/leak_handlers.hpp"
+#include "http/api/oauth/token_handlers.hpp"
+#include "http/api/portal/portal_handlers.hpp"
+#include "http/api/sso/sso_handlers.hpp"
+#include "http/api/webhooks/webhook_handlers.hpp"
+#include "http/api/workspaces/workspace_handlers.hpp"
 #include "http/jobs/job_handlers.hpp"
-#include "http/leaks/leak_handlers.hpp"
 #include "http/node_pages.hpp"
-#include "http/notices/webhook_handlers.hpp"
-#include "http/oauth/token_handlers.hpp"
 #include "http/server/service.hpp"
-#include "http/sso/sso_handlers.hpp"
-#include "http/upstream/allowance_handlers.hpp"
-#include "http/upstream/feed_handler.hpp"
-#include "http/upstream/lease_handler.hpp"
 #include "projections/history/edge_holdings.hpp"
 
 #include <functional>

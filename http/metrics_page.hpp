@@ -1,9 +1,9 @@
 #pragma once
 // /metrics: the parts' counts as Prometheus text. The one place that knows that format.
 
+#include "http/api/sso/sign_on_counts.hpp"
 #include "http/notices/webhook_status.hpp"
 #include "http/server/transport_counts.hpp"
-#include "http/sso/sign_on_counts.hpp"
 #include "http/verify/checker.hpp"
 #include "ledger/base/time.hpp"
 #include "projections/tables/tables.hpp"

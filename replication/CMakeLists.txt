@@ -23,7 +23,7 @@ add_library(net_base STATIC
     async/reply_state.cpp
     net/certificate_watch.cpp
     net/certificates.cpp
-    net/coroutines.cpp
+    async/coroutines.cpp
     net/tls_files.cpp
     net/tls_identity.cpp)
 target_link_libraries(net_base PUBLIC project_options boost_net PRIVATE ledger spdlog::spdlog)

@@ -480,7 +480,7 @@ if(KEYLEDGER_FUZZERS)
 
     add_fuzzer(fuzz_backup ledger)
     add_fuzzer(fuzz_bodies http_documents http_leaks http_notices)
-    target_sources(fuzz_bodies PRIVATE ../http/people/claims.cpp ../http/people/identity_bodies.cpp)
+    target_sources(fuzz_bodies PRIVATE ../http/api/identity/claims.cpp ../http/api/identity/identity_bodies.cpp)
     add_fuzzer(fuzz_derived_token http_documents)
     add_fuzzer(fuzz_feed edge_protocol)
     add_fuzzer(fuzz_usage_report edge_protocol)

@@ -42,7 +42,7 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"projections/replay", {"indexes", "tables", "usage"}},
 
     {"replication/async", {}},
-    {"replication/net", {}},
+    {"replication/net", {"async"}},
     {"replication/disk", {}},
     {"replication/commit", {"async", "net", "disk"}},
     {"replication/raft/engine", {}},
@@ -65,23 +65,22 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"http/hashes", {"responses"}},
     {"http/verify", {"hashes", "wire", "json", "requests", "responses", "forward"}},
     {"http/door", {"wire", "requests", "responses", "verify"}},
-    {"http/usage", {"wire", "door"}},
-    {"http/portal", {"wire", "verify", "door"}},
-    {"http/lists", {"requests", "door"}},
-    {"http/admin",
-     {"portal", "usage", "hashes", "wire", "json", "requests", "responses", "verify", "door",
-      "lists"}},
-    {"http/people", {"client", "json", "requests", "verify", "door", "admin"}},
-    {"http/audit", {"wire", "requests", "responses", "door"}},
-    {"http/jobs", {"wire", "client", "json", "requests", "server", "door"}},
-    {"http/reviews", {"requests", "door", "audit"}},
     {"http/notices", {"wire", "client", "json", "requests", "door"}},
-    {"http/oauth", {"hashes", "wire", "requests", "responses", "verify", "door"}},
-    {"http/leaks", {"wire", "json", "requests", "server", "verify", "door", "oauth", "admin"}},
-    {"http/sso",
-     {"wire", "client", "json", "requests", "responses", "door", "notices", "oauth", "people"}},
-    {"http/upstream", {"hashes", "wire", "requests", "responses", "verify", "door", "audit"}},
-    {"http/edge", {"hashes", "client", "json", "requests", "verify", "upstream"}},
+    {"http/jobs", {"wire", "client", "json", "requests", "server", "door"}},
+    {"http/edge", {"hashes", "client", "json", "requests", "verify", "api/edges"}},
+
+    // Only the subjects of the API that use more than `shared_by_subjects`.
+    {"http/api/keys", {"api/usage"}},
+    {"http/api/accounts", {"api/keys"}},
+    {"http/api/portal", {"api/keys"}},
+    {"http/api/workspaces", {"api/keys", "api/portal"}},
+    {"http/api/retention", {"api/keys"}},
+    {"http/api/identity", {"client", "api/keys"}},
+    {"http/api/sso", {"client", "notices", "api/identity", "api/oauth"}},
+    {"http/api/leaks", {"server", "api/keys", "api/oauth"}},
+    {"http/api/reviews", {"api/audit"}},
+    {"http/api/edges", {"api/audit"}},
+    {"http/api/webhooks", {"client", "notices"}},
 
     {"tools/keyledger/terminal", {}},
     {"tools/keyledger/input", {}},
@@ -115,6 +114,11 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"tools/bench/uses", {"keyledger/datadir"}},
 };
 
+// What every folder of http/api may include.
+const std::set<std::string, std::less<>> shared_by_subjects{
+    "http/wire",   "http/json",   "http/requests", "http/responses",
+    "http/hashes", "http/verify", "http/door"};
+
 std::string_view folder_of(std::string_view path) {
     return path.substr(0, path.rfind('/'));
 }
@@ -132,6 +136,7 @@ std::string offence(std::string_view folder, std::string_view included) {
     if (layer == "tests" || other == folder || !is_same_layer) return {};
     if (!other.starts_with(layer)) return "the program may not include " + std::string(other);
     if (layer == folder) return {};
+    if (folder.starts_with("http/api/") && shared_by_subjects.contains(other)) return {};
     const auto row = may_include.find(folder);
     if (row == may_include.end()) return std::string(folder) + " is not in the table of folders";
     if (other != layer && row->second.contains(std::string(other.substr(layer.size() + 1))))
@@ -178,7 +183,8 @@ TEST_CASE("the table of folders has no circle") {
         for (const auto& [folder, others] : may_include) {
             const std::string layer(layer_of(folder));
             const bool is_done = std::ranges::all_of(others, [&](const std::string& other) {
-                return done.contains(layer + "/" + other);
+                const std::string path = layer + "/" + other;
+                return done.contains(path) || !may_include.contains(path);
             });
             if (is_done) done.insert(folder);
         }

@@ -1,6 +1,6 @@
 #include "http/edge/background_calls.hpp"
 
-#include "replication/net/ledger_coroutines.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 

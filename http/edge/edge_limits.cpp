@@ -1,8 +1,8 @@
 #include "http/edge/edge_limits.hpp"
 
 #include "ledger/base/log_value.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 #include "replication/async/run_on.hpp"
-#include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <spdlog/logger.h>

@@ -1,7 +1,7 @@
 #include "http/edge/edge_rehasher.hpp"
 
-#include "http/upstream/rehash_handler.hpp"
-#include "replication/net/ledger_coroutines.hpp"
+#include "http/api/edges/rehash_handler.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 

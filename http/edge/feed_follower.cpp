@@ -2,8 +2,8 @@
 
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/random.hpp"
-#include "replication/net/coroutines.hpp"
-#include "replication/net/ledger_coroutines.hpp"
+#include "replication/async/coroutines.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <spdlog/logger.h>

@@ -3,7 +3,7 @@
 #include "ledger/base/version.hpp"
 #include "ledger/values/edge_version.hpp"
 #include "ledger/values/ledger_format.hpp"
-#include "replication/net/ledger_coroutines.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <spdlog/spdlog.h>

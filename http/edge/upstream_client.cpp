@@ -1,10 +1,10 @@
 #include "http/edge/upstream_client.hpp"
 
+#include "http/api/edges/edge_access.hpp"
 #include "http/edge/upstream_link.hpp"
 #include "http/json/json_document.hpp"
-#include "http/upstream/edge_access.hpp"
 #include "ledger/base/sha256.hpp"
-#include "replication/net/ledger_coroutines.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 

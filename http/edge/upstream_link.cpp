@@ -1,6 +1,6 @@
 #include "http/edge/upstream_link.hpp"
 
-#include "replication/net/ledger_coroutines.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 
 #include <boost/asio/write.hpp>
 #include <poll.h>

@@ -2,9 +2,9 @@
 
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/thread_pace.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 #include "replication/async/run_on.hpp"
 #include "replication/edges/usage_report.hpp"
-#include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <spdlog/logger.h>

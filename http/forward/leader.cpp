@@ -1,8 +1,8 @@
 #include "http/forward/leader.hpp"
 
 #include "http/forward/passed_request.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 #include "replication/cluster/cluster.hpp"
-#include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/steady_timer.hpp>

@@ -3,7 +3,7 @@
 #include "http/client/client_tls.hpp"
 #include "http/notices/own_address.hpp"
 #include "ledger/base/clock.hpp"
-#include "replication/net/ledger_coroutines.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 
 #include <boost/asio/ssl/error.hpp>
 #include <boost/asio/write.hpp>

@@ -3,7 +3,7 @@
 
 #include "http/notices/network.hpp"
 #include "http/notices/own_address.hpp"
-#include "replication/net/ledger_coroutines.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>

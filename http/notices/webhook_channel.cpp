@@ -5,7 +5,7 @@
 #include "ledger/base/random.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/indexes/notice_rows.hpp"
-#include "replication/net/ledger_coroutines.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <spdlog/spdlog.h>

@@ -2,8 +2,8 @@
 
 #include "http/notices/signature.hpp"
 #include "ledger/base/thread_pace.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 #include "replication/async/run_on.hpp"
-#include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/post.hpp>

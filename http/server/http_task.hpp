@@ -2,7 +2,7 @@
 // The words in which the transport's coroutines are written.
 
 #include "http/server/session.hpp"
-#include "replication/net/coroutines.hpp"
+#include "replication/async/coroutines.hpp"
 
 namespace keyledger { inline namespace http {
 

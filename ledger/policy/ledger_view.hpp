@@ -1,6 +1,7 @@
 #pragma once
 // The state that a decision may read, and the result that it returns.
 
+#include "ledger/base/result.hpp"
 #include "ledger/rules/command.hpp"
 #include "ledger/rules/edges.hpp"
 #include "ledger/rules/event.hpp"
@@ -9,7 +10,7 @@
 #include "ledger/rules/node_formats.hpp"
 #include "ledger/rules/quota.hpp"
 #include "ledger/rules/quota_lease.hpp"
-#include "ledger/rules/result.hpp"
+#include "ledger/rules/rejection.hpp"
 #include "ledger/rules/retention.hpp"
 #include "ledger/rules/review.hpp"
 #include "ledger/rules/webhook.hpp"

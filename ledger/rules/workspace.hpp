@@ -62,7 +62,7 @@ struct PortalSettings {
     std::vector<std::string> origins;  // of pages that may show it in a frame
     // What replaces texts of the page, by language and name: "es.newKey".
     std::vector<std::pair<std::string, std::string>> texts;
-    // The company's look, by the names in http/requests/portal_brand.hpp.
+    // The company's look, by the names in http/api/portal/portal_brand.hpp.
     std::vector<std::pair<std::string, std::string>> brand{};
     std::optional<Duration> max_grace{};  // of a token that a customer replaces
     bool has_options() const { return !brand.empty() || max_grace; }

@@ -4,9 +4,10 @@
 
 #include "ledger/base/clock.hpp"
 #include "ledger/base/random.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/rules/command.hpp"
-#include "ledger/rules/result.hpp"
+#include "ledger/rules/rejection.hpp"
 #include "ledger/rules/workspace.hpp"
 #include "ledger/values/secret.hpp"
 #include "projections/tables/tables.hpp"

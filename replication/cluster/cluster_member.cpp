@@ -4,11 +4,11 @@
 #include "ledger/base/clock.hpp"
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/values/secret.hpp"  // wipe
+#include "replication/async/ledger_coroutines.hpp"
 #include "replication/async/run_on.hpp"
 #include "replication/cluster/joining.hpp"
 #include "replication/cluster/membership.hpp"
 #include "replication/cluster/passed_command.hpp"
-#include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>

@@ -1,9 +1,9 @@
 #include "replication/cluster/state_transfer.hpp"
 
 #include "ledger/base/bytes.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 #include "replication/async/reply.hpp"
 #include "replication/cluster/peer_events.hpp"
-#include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/post.hpp>
 #include <spdlog/spdlog.h>

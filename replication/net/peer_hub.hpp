@@ -2,7 +2,7 @@
 // What the links of one node share: its thread's io_context, its settings, and the sweep that keeps
 // all their deadlines.
 
-#include "replication/net/coroutines.hpp"
+#include "replication/async/coroutines.hpp"
 #include "replication/net/peer_hello.hpp"
 #include "replication/net/peer_network.hpp"
 #include "replication/net/tls_identity.hpp"

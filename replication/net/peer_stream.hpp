@@ -1,7 +1,7 @@
 #pragma once
 // A connection's bytes, with TLS or without.
 
-#include "replication/net/coroutines.hpp"
+#include "replication/async/coroutines.hpp"
 #include "replication/net/peer_hello.hpp"
 #include "replication/net/tls_identity.hpp"
 

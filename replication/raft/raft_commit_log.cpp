@@ -1,7 +1,7 @@
 #include "replication/raft/raft_commit_log.hpp"
 
+#include "replication/async/ledger_coroutines.hpp"
 #include "replication/async/reply.hpp"
-#include "replication/net/ledger_coroutines.hpp"
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>

@@ -3,8 +3,8 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/sha256.hpp"
 #include "ledger/base/version.hpp"
+#include "replication/async/ledger_coroutines.hpp"
 #include "replication/cluster/passed_command.hpp"
-#include "replication/net/ledger_coroutines.hpp"
 #include "replication/raft/node_identity.hpp"
 
 #include <boost/asio/as_tuple.hpp>

@@ -1,8 +1,9 @@
 #pragma once
 // The one writer: takes what is asked, in order, and makes it true.
 
+#include "ledger/base/result.hpp"
 #include "ledger/rules/command.hpp"
-#include "ledger/rules/result.hpp"
+#include "ledger/rules/rejection.hpp"
 #include "projections/replay/snapshot.hpp"
 #include "projections/replay/snapshot_scrubber.hpp"
 #include "projections/tables/tables.hpp"

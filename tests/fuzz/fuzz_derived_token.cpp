@@ -1,6 +1,6 @@
 // Feeds any text to the readers of derived tokens and of the token endpoint. Run by libFuzzer.
 
-#include "http/oauth/token_form.hpp"
+#include "http/api/oauth/token_form.hpp"
 #include "ledger/values/derived_token.hpp"
 #include "tests/fuzz/require.hpp"
 

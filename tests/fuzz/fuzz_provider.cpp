@@ -1,9 +1,9 @@
 // No text from an identity provider or a stranger crashes its reader, or passes as a signed token.
 // The lines of an input are a token's header, its claims and a key set.
 
+#include "http/api/sso/oidc_messages.hpp"
+#include "http/api/sso/provider_keys.hpp"
 #include "http/notices/reply_reader.hpp"
-#include "http/sso/oidc_messages.hpp"
-#include "http/sso/provider_keys.hpp"
 #include "ledger/base/bytes.hpp"
 
 #include <algorithm>

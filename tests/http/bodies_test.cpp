@@ -1,6 +1,6 @@
 #include "http/requests/bodies.hpp"
 
-#include "http/admin/key_patch.hpp"
+#include "http/api/keys/key_patch.hpp"
 #include "tests/http/faults.hpp"
 
 namespace keyledger::bodies_test {

@@ -1,4 +1,4 @@
-#include "http/admin/key_patch.hpp"
+#include "http/api/keys/key_patch.hpp"
 #include "http/requests/bodies.hpp"
 #include "http/responses/documents.hpp"
 #include "ledger/values/secret.hpp"

@@ -1,6 +1,6 @@
 #include "http/responses/documents.hpp"
 
-#include "http/admin/workspace_body.hpp"
+#include "http/api/workspaces/workspace_body.hpp"
 #include "http/json/json_document.hpp"
 
 #include <catch2/catch.hpp>

@@ -1,7 +1,7 @@
 // Reports of leaked tokens: what is read from them, and whose signatures count.
 
-#include "http/leaks/github_keys.hpp"
-#include "http/leaks/leak_bodies.hpp"
+#include "http/api/leaks/github_keys.hpp"
+#include "http/api/leaks/leak_bodies.hpp"
 #include "ledger/values/secret.hpp"
 #include "tests/http/faults.hpp"
 #include "tests/support/randomness.hpp"

@@ -1,4 +1,4 @@
-#include "http/requests/node_body.hpp"
+#include "http/api/cluster/node_body.hpp"
 
 #include "tests/http/faults.hpp"
 

@@ -1,6 +1,6 @@
 #include "http/requests/own_names.hpp"
 
-#include "http/admin/workspace_body.hpp"
+#include "http/api/workspaces/workspace_body.hpp"
 #include "http/requests/bodies.hpp"
 #include "tests/http/faults.hpp"
 

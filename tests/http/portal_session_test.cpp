@@ -2,7 +2,7 @@
 
 #include "http/requests/portal_session.hpp"
 
-#include "http/requests/portal_settings.hpp"
+#include "http/api/portal/portal_settings.hpp"
 
 #include <catch2/catch.hpp>
 

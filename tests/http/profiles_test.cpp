@@ -1,4 +1,4 @@
-#include "http/admin/workspace_body.hpp"
+#include "http/api/workspaces/workspace_body.hpp"
 #include "http/responses/error_dialect.hpp"
 #include "tests/support/project_root.hpp"
 

@@ -1,8 +1,8 @@
 // The cases that a provider on loopback can't show.
 
-#include "http/sso/provider_token.hpp"
+#include "http/api/sso/provider_token.hpp"
 
-#include "http/sso/sign_on_limit.hpp"
+#include "http/api/sso/sign_on_limit.hpp"
 #include "ledger/base/bytes.hpp"
 
 #include <catch2/catch.hpp>

@@ -1,4 +1,4 @@
-#include "http/requests/retention_body.hpp"
+#include "http/api/retention/retention_body.hpp"
 
 #include "tests/http/faults.hpp"
 

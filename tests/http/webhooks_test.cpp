@@ -1,9 +1,9 @@
 // A webhook's URL, secret and signatures, the bodies that set it, and its receiver's answers.
 
+#include "http/api/webhooks/webhook_body.hpp"
 #include "http/client/client_messages.hpp"
 #include "http/notices/reply_reader.hpp"
 #include "http/notices/signature.hpp"
-#include "http/notices/webhook_body.hpp"
 #include "http/notices/webhook_url.hpp"
 #include "tests/http/faults.hpp"
 #include "tests/support/given.hpp"

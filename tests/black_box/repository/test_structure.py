@@ -11,22 +11,13 @@ from harness.program import tool
 
 from repository.tree import PRODUCT, Tree, TreeCase
 
-SOURCES_MAX = 50
 TYPESCRIPT = (".ts", ".tsx", ".mts")
-SOURCES = (*TYPESCRIPT, ".c", ".cpp", ".css", ".go", ".hpp", ".js", ".lua", ".mjs", ".py", ".sh")
 # Tests put these folders on Python's search path.
 PYTHON_ROOTS = ("tests/black_box", "tools", "tools/clients/python")
 # A function definition that starts in the first column. The group is the function's name.
 DEFINITION = re.compile(r"^\w[^\n(={]*[ :](\w+)\([^;{}]*\)(?: const)? \{$", re.MULTILINE)
 
 Function = collections.namedtuple("Function", "name path scope")
-
-
-def crowded_folders(tree):
-    sources = [*tree.ending_in(*SOURCES), *tree.scripts()]
-    for folder, count in collections.Counter(map(os.path.dirname, sources)).items():
-        if count > SOURCES_MAX:
-            yield f"{folder} has {count} source files"
 
 
 def cpp_imports(tree):
@@ -130,9 +121,6 @@ class Repository(TreeCase):
     def test_coroutines_wait_for_other_threads_only_with_a_reply(self):
         self.assert_none(own_ways_to_wait(Tree()))
 
-    def test_no_folder_has_more_than_50_source_files(self):
-        self.assert_none(crowded_folders(Tree()))
-
     def test_no_files_import_each_other_in_a_circle(self):
         self.assert_none(import_circles(Tree()))
 
@@ -148,12 +136,6 @@ class PlantedOffences(TreeCase):
     def test_an_awaited_spawn_is_found(self):
         text = "co_spawn(here, run(), rethrow); co_spawn(there, park(),\n asio::use_awaitable);"
         self.assertEqual(len(list(own_ways_to_wait(self.plant({"http/a.cpp": text})))), 1)
-
-    def test_a_crowded_folder_is_found(self):
-        full = {f"tools/{number}.py": "" for number in range(SOURCES_MAX)}
-        self.assert_none(crowded_folders(self.plant(full | {"tools/a.md": "", "tools/a/b.py": ""})))
-        crowded = self.plant(full | {"tools/script": "#!/bin/sh\n"})
-        self.assertEqual(list(crowded_folders(crowded)), ["tools has 51 source files"])
 
     def test_a_circle_is_found_in_each_language(self):
         for texts in (

@@ -1,6 +1,6 @@
 #include "tools/keyledger/api/request_body.hpp"
 
-#include "http/requests/portal_brand.hpp"
+#include "http/api/portal/portal_brand.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/log_value.hpp"
 #include "tools/keyledger/api/key_members.hpp"

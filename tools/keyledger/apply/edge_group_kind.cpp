@@ -1,4 +1,4 @@
-#include "http/requests/group_body.hpp"
+#include "http/api/edges/group_body.hpp"
 #include "ledger/rules/edges.hpp"
 #include "tools/keyledger/apply/planner.hpp"
 

@@ -1,4 +1,4 @@
-#include "http/people/identity_bodies.hpp"
+#include "http/api/identity/identity_bodies.hpp"
 #include "projections/export/identity_json.hpp"
 #include "tools/keyledger/apply/field_changes.hpp"
 #include "tools/keyledger/apply/planner.hpp"

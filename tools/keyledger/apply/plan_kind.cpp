@@ -1,4 +1,4 @@
-#include "http/requests/plan_body.hpp"
+#include "http/api/plans/plan_body.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "projections/export/value_json.hpp"
 #include "tools/keyledger/apply/field_changes.hpp"

@@ -1,4 +1,4 @@
-#include "http/requests/retention_body.hpp"
+#include "http/api/retention/retention_body.hpp"
 #include "tools/keyledger/apply/planner.hpp"
 
 namespace keyledger { inline namespace tools {

@@ -1,7 +1,7 @@
 // The API shows neither a URL's path nor the values of headers. An entry either states them, and
 // the server compares them, or it has `origin` and `headerNames`, which keep the stored ones.
 
-#include "http/notices/webhook_body.hpp"
+#include "http/api/webhooks/webhook_body.hpp"
 #include "http/requests/read_only.hpp"
 #include "ledger/base/bytes.hpp"
 #include "tools/keyledger/apply/field_changes.hpp"

@@ -1,4 +1,4 @@
-#include "http/admin/workspace_body.hpp"
+#include "http/api/workspaces/workspace_body.hpp"
 #include "ledger/decide/decide_workspaces.hpp"
 #include "projections/export/value_json.hpp"
 #include "tools/keyledger/apply/field_changes.hpp"

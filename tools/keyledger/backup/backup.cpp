@@ -1,6 +1,6 @@
 #include "tools/keyledger/backup/backup.hpp"
 
-#include "http/requests/backup_bodies.hpp"
+#include "http/api/backups/backup_bodies.hpp"
 #include "ledger/log/directory.hpp"
 #include "tools/keyledger/backup/bucket_writer.hpp"
 #include "tools/keyledger/cli/command_output.hpp"

@@ -1,6 +1,6 @@
 #include "tools/keyledger/profiles/profile.hpp"
 
-#include "http/admin/workspace_body.hpp"
+#include "http/api/workspaces/workspace_body.hpp"
 #include "http/json/json_document.hpp"
 #include "http/responses/messages.hpp"
 #include "tools/keyledger/input/json_problem.hpp"

@@ -2,7 +2,7 @@
 // What `serve` does with the ledger's directory while it serves: its key, and where backups of it
 // are made.
 
-#include "http/admin/backup_handler.hpp"
+#include "http/api/backups/backup_handler.hpp"
 #include "replication/sequencer/sequencer.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/settings/settings.hpp"

@@ -1,0 +1,211 @@
+#include "http/api/audit/access_handler.hpp"
+
+#include "http/door/paging.hpp"
+#include "http/door/private_query.hpp"
+#include "ledger/base/bytes.hpp"
+#include "ledger/base/json_writer.hpp"
+#include "ledger/values/scope.hpp"
+#include "projections/export/event_json.hpp"
+#include "projections/export/value_json.hpp"
+#include "projections/history/access.hpp"
+
+#include <boost/asio/use_awaitable.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+
+namespace asio = boost::asio;
+
+namespace {
+
+constexpr AccessSearch::Budget turn_budget{.rows = 256, .events = 512};
+// For one page; a search that is longer goes on by its cursor.
+constexpr std::size_t turns_per_page_max = 64;
+constexpr std::size_t access_cursor_bytes_max = 2048;
+constexpr char moment_cursor_version = 3, range_cursor_version = 4;
+constexpr std::size_t as_of_bytes = 16;
+
+// A moment; or a range of time, with where it begins.
+struct AskedTime {
+    AsOf as_of;
+    std::optional<AsOf> begin;
+};
+
+// Where the last page ended: all pages tell of the same time, whatever changes meanwhile.
+//   version:u8 (seq:u64 at:u64){1 or 2} row
+struct Cursor {
+    AskedTime time;
+    std::string row;
+};
+
+void append(std::string& bytes, const AsOf& as_of) {
+    append_u64(bytes, as_of.seq);
+    append_u64(bytes, static_cast<std::uint64_t>(as_of.at.time_since_epoch().count()));
+}
+
+AsOf load_as_of(std::string_view bytes, std::uint64_t applied) {
+    const auto at = static_cast<std::int64_t>(load_u64(bytes.substr(8)));
+    return {.seq = std::min(load_u64(bytes), applied), .at = Timestamp(Duration(at))};
+}
+
+std::string encode(const Cursor& cursor) {
+    std::string bytes(1, cursor.time.begin ? range_cursor_version : moment_cursor_version);
+    append(bytes, cursor.time.as_of);
+    if (cursor.time.begin) append(bytes, *cursor.time.begin);
+    return to_base64url(bytes + cursor.row);
+}
+
+// A fault is noted in the query.
+std::optional<Cursor> read_cursor(QueryReader& query, std::uint64_t applied) {
+    const std::optional<std::string> text = read_cursor_text(query, access_cursor_bytes_max);
+    if (!text) return {};
+    const std::string bytes = from_base64url(*text).value_or("");
+    const bool is_range = bytes.starts_with(range_cursor_version);
+    const std::size_t head = 1 + (is_range ? 2 : 1) * as_of_bytes;
+    if (bytes.size() <= head || !(is_range || bytes.starts_with(moment_cursor_version))) {
+        query.add_fault("cursor", FieldProblem::not_a_cursor);
+        return {};
+    }
+    const std::string_view numbers = std::string_view(bytes).substr(1);
+    Cursor cursor{{load_as_of(numbers, applied), {}}, bytes.substr(head)};
+    if (is_range) cursor.time.begin = load_as_of(numbers.substr(as_of_bytes), applied);
+    return cursor;
+}
+
+// What the query says of the time.
+struct TimeQuestion {
+    std::optional<AskedMoment> as_of;
+    std::optional<Timestamp> since, until;
+};
+
+TimeQuestion read_time(QueryReader& query, Timestamp now) {
+    TimeQuestion asked{.as_of = query.moment("asOf", now),
+                       .since = query.time("since", now, TimeRole::past),
+                       .until = query.time("until", now, TimeRole::range_end)};
+    const bool is_range = query.has("since") || query.has("until");
+    if (is_range && query.has("asOf")) {
+        query.add_fault("asOf", FieldProblem::both_fields, {"asOf, since and until"});
+    }
+    return asked;
+}
+
+// Nothing where it is before the first event.
+std::optional<AskedTime> settle(const AdminDoor& door, const TimeQuestion& asked) {
+    if (!asked.since && !asked.until) {
+        const std::optional<AsOf> as_of = door.past().as_of(asked.as_of);
+        return as_of ? std::optional(AskedTime{*as_of, {}}) : std::nullopt;
+    }
+    const Timestamp until = asked.until.value_or(door.now());
+    const std::optional<AsOf> last = door.past().as_of(AskedMoment(until - Duration(1)));
+    if (!last) return {};
+    const Timestamp since = asked.since.value_or(Timestamp{});
+    const std::optional<AsOf> first = door.past().as_of(AskedMoment(since));
+    return AskedTime{{.seq = last->seq, .at = until},
+                     AsOf{.seq = first ? first->seq : 0, .at = since}};
+}
+
+void write_item(JsonWriter& writer, const AccessItem& item) {
+    writer.begin_object().field("keyId", to_text(item.key));
+    write_text_or_null(writer.key("name"), item.name);
+    write_text_or_null(writer.key("owner"), item.owner);
+    write_text_or_null(writer.key("hint"), item.hint);
+    write_text_or_null(writer.key("scope"), item.scope);
+    writer.field("sinceSeq", item.since_seq).field("since", item.since);
+    write_actor(writer.key("actor"), item.actor);
+    write_text_or_null(writer.key("reason"), item.reason);
+    if (item.is_from_portal) writer.field("inPortal", true);
+    if (item.period) writer.field("from", item.period->from).field("to", item.period->to);
+    writer.end_object();
+}
+
+// All that the caller may see, or the one that is asked for.
+std::vector<std::string> workspaces(const AdminDoor& door, const Caller& caller,
+                                    const std::optional<std::string>& asked) {
+    std::vector<std::string> slugs;
+    const ReadGuard reading = door.tables().read();
+    const auto& all = door.tables().workspaces();
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        if (is_bound_elsewhere(caller, all[i].slug)) continue;
+        if (!asked || all[i].slug == *asked) slugs.push_back(all[i].slug);
+    }
+    return slugs;
+}
+
+void begin_search(std::optional<AccessSearch>& search, const AdminDoor& door,
+                  const std::optional<AskedTime>& time, AccessQuestion question,
+                  std::string cursor) {
+    if (time) {
+        question.as_of = time->as_of.seq;
+        question.at = time->as_of.at;
+        if (time->begin) question.begin = AccessQuestion::Begin{time->begin->seq, time->begin->at};
+    } else {
+        question.workspaces.clear();  // there was nothing yet
+    }
+    search.emplace(door.history(), door.tables(), std::move(question), std::move(cursor));
+}
+
+}  // namespace
+
+asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    QueryReader query(query_of_url_or_header(exchange),
+                      {"workspace", "asOf", "since", "until", "scope", "resource", "wildcards",
+                       "limit", "cursor"});
+    const std::size_t limit =
+        query.whole_number("limit", 1, page_limit_max).value_or(page_limit_default);
+    const std::optional<Cursor> cursor = read_cursor(query, door.tables().applied());
+    const std::optional<std::string> workspace = query.text("workspace", scope_bytes_max);
+    AccessQuestion question;
+    question.scope = query.text("scope", scope_bytes_max);
+    if (question.scope && !is_scope(*question.scope)) {
+        query.add_fault("scope", FieldProblem::not_a_scope);
+    }
+    question.resource = query.resource("resource");
+    question.only_wildcards = query.boolean("wildcards").value_or(false);
+    if (question.only_wildcards && question.scope)
+        query.add_fault("wildcards", FieldProblem::both_fields, {"scope, wildcards"});
+    const TimeQuestion asked = read_time(query, door.now());
+    if (answer_faults(exchange, query)) co_return;
+    question.workspaces = workspaces(door, caller, workspace);
+    if (workspace && question.workspaces.empty()) {
+        answer_unknown_workspace(exchange, *workspace);
+        co_return;
+    }
+    std::optional<AskedTime> time;
+    std::optional<AccessSearch> search;
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object().key("items").begin_array();
+    std::size_t shown = 0;
+    std::size_t turns = 0;
+    const auto search_more = [&] {
+        if (!search) {
+            time = cursor ? cursor->time : settle(door, asked);
+            begin_search(search, door, time, std::move(question), cursor ? cursor->row : "");
+        }
+        for (AccessItem& item : search->step(turn_budget, limit - shown)) {
+            name_actor(item.actor, door.tables());
+            write_item(writer, item);
+            ++shown;
+        }
+        if (search->is_within_key()) return true;  // no cursor leads back there
+        return !search->at_end() && shown < limit && ++turns < turns_per_page_max;
+    };
+    co_await door.history_thread().run(search_more);
+    writer.end_array().key("nextCursor");
+    if (search->at_end()) {
+        writer.value(nullptr);
+    } else {
+        writer.value(encode({*time, search->cursor()}));
+    }
+    writer.end_object();
+    door.note_read(caller, query,
+                   {.route = "/v1/access",
+                    .from = time && time->begin ? time->begin->seq : 0,
+                    .until = time ? time->as_of.seq : 0,
+                    .of_workspace = workspace.value_or("")});
+    answer_json(exchange, 200, std::move(body));
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,252 @@
+#include "http/api/audit/audit_handlers.hpp"
+
+#include "http/api/audit/event_query.hpp"
+#include "http/api/audit/event_stream.hpp"
+#include "http/door/paging.hpp"
+#include "http/wire/media_type.hpp"
+#include "ledger/base/json_writer.hpp"
+
+#include <boost/asio/use_awaitable.hpp>
+
+#include <algorithm>
+#include <charconv>
+#include <limits>
+#include <memory>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+
+namespace asio = boost::asio;
+
+namespace {
+
+enum class Format : std::uint8_t { page, ndjson, server_sent };
+
+// The first of the three that Accept names; a page for whoever takes anything.
+Format format_of(const Request& request) {
+    std::string_view accept = header(request, "Accept").value_or("");
+    while (!accept.empty()) {
+        const std::size_t comma = accept.find(',');
+        const std::string_view type = media_type(accept.substr(0, comma));
+        if (equal_ignoring_case(type, "application/x-ndjson")) return Format::ndjson;
+        if (equal_ignoring_case(type, "text/event-stream")) return Format::server_sent;
+        if (equal_ignoring_case(type, json_content_type)) return Format::page;
+        accept = comma == std::string_view::npos ? "" : accept.substr(comma + 1);
+    }
+    return Format::page;
+}
+
+// A server-sent stream goes on behind the event that the client saw last. False if that is no seq.
+bool go_on_behind_last_event(const Request& request, std::uint64_t& begin) {
+    const auto field = header(request, "Last-Event-ID");
+    if (!field || field->empty()) return true;
+    std::uint64_t seq = 0;
+    const char* end = field->data() + field->size();
+    const auto [stop, error] = std::from_chars(field->data(), end, seq);
+    if (error != std::errc{} || stop != end) return false;
+    begin = seq == std::numeric_limits<std::uint64_t>::max() ? seq : seq + 1;
+    return true;
+}
+
+// What is asked of the ledger's events.
+struct EventQuestion {
+    Page page;
+    EventRange range;
+    std::optional<bool> follow;
+    bool progress = false;
+    EventFilter filter;
+};
+
+// From an event on, which newest first is the last one that is shown.
+EventRange range_of(QueryReader& query, std::uint64_t from, const Page& page) {
+    EventRange range{.order = read_event_order(query), .begin = from, .end = {}};
+    if (range.order == EventOrder::oldest)
+        range.begin = std::max(from, page.position);
+    else if (page.position > 0)  // no cursor names an end at 0, since nothing is left there
+        range.end = page.position;
+    return range;
+}
+
+EventQuestion read_question(QueryReader& query, const Caller& caller, Timestamp now) {
+    EventQuestion question;
+    question.page = read_page(query);
+    const std::uint64_t from =
+        query.whole_number("from", 0, std::numeric_limits<std::int64_t>::max()).value_or(0);
+    question.range = range_of(query, from, question.page);
+    question.follow = query.boolean("follow");
+    if (question.range.order == EventOrder::newest && question.follow.value_or(false))
+        query.add_fault("follow", FieldProblem::both_fields, {"order=newest, follow"});
+    question.filter = read_event_filter(query, now);
+    question.filter.format = read_event_format(query);
+    question.progress = query.boolean("progress").value_or(false);
+    question.filter.bound_workspace = caller.authority.bound_workspace;
+    return question;
+}
+
+// As long as the filter lasts.
+HistoryView noted_view(const EventFilter& filter, std::uint64_t begin, std::uint64_t newest) {
+    HistoryView view{.route = "/v1/events", .from = begin, .until = newest};
+    if (filter.key) view.of_key = *filter.key;
+    if (filter.workspace) view.of_workspace = *filter.workspace;
+    return view;
+}
+
+// Of uses the key's own rows. False if the event can't be read.
+bool append_key_event(JsonWriter& writer, const AdminDoor& door, const KeyId& key,
+                      std::uint64_t seq) {
+    std::optional<PastEvent> past = door.history().event(seq);
+    if (!past) return false;
+    name_actor(past->event.envelope.actor, door.tables());
+    if (std::holds_alternative<EventRemoved>(past->event.body)) return true;
+    std::string event;
+    append_event(event, past->event, past->leaf, [&](const UseRow& row) { return row.key == key; });
+    writer.raw(event);
+    return true;
+}
+
+// A page of what a search finds up to `newest`. It may be short, or empty, and still say where the
+// next one begins.
+struct EventPage {
+    std::size_t limit;
+    std::uint64_t newest;
+    std::string body{};
+    JsonWriter writer{body};
+    std::size_t shown = 0, looked = 0;
+
+    // One turn on the history thread; returns whether another is needed.
+    bool fill(EventSearch& search) {
+        if (looked == 0) writer.begin_object().key("items").begin_array();
+        bool at_end = false;
+        std::string event;
+        for (std::size_t found = 0; found < events_per_slice && shown < limit; ++found) {
+            event.clear();
+            const EventSearch::Step step = search.step(newest, event);
+            at_end = step.at_end || search.is_at_end(newest);
+            if (!step.seq) break;
+            writer.raw(event);
+            ++shown;
+        }
+        looked += events_per_slice;
+        if (!at_end && shown < limit && looked < events_per_page_max) return true;
+        writer.end_array();
+        write_next_cursor(writer, at_end ? std::nullopt : std::optional(search.next()));
+        writer.end_object();
+        return false;
+    }
+};
+
+}  // namespace
+
+asio::awaitable<void> AuditHandlers::events(Exchange& exchange, const Caller& caller) {
+    QueryReader query(exchange.request.query,
+                      {"from", "limit", "cursor", "type", "key", "workspace", "actor", "since",
+                       "until", "follow", "order", "format", "checks", "personal", "progress"});
+    EventQuestion question = read_question(query, caller, door_.now());
+    if (answer_faults(exchange, query)) co_return;
+    const Format format = format_of(exchange.request);
+    append_header(exchange.response.headers, "Vary", "Accept");
+    const bool newest_first = question.range.order == EventOrder::newest;
+    if (format == Format::server_sent && !newest_first &&
+        !go_on_behind_last_event(exchange.request, question.range.begin)) {
+        answer_bad_header(exchange, "Last-Event-ID", FieldProblem::malformed_header);
+        co_return;
+    }
+    const std::uint64_t newest = door_.tables().applied();
+    std::optional<EventSearch> begun;
+    EventPage page{.limit = question.page.limit, .newest = newest};
+    const auto search_on = [&] {
+        if (!begun && question.filter.format.identify_ledger(door_.history()))
+            begun.emplace(door_, question.filter, question.range);
+        return begun && format == Format::page && page.fill(*begun);
+    };
+    co_await door_.history_thread().run(search_on);
+    if (!begun || begun->has_failed())
+        co_return answer_unavailable(exchange, ApiError::unavailable);
+    EventSearch& search = *begun;
+    const std::uint64_t whole_from = search.whole_from();
+    std::uint64_t shown_from = search.begin();
+    HistoryView view = noted_view(question.filter, search.begin(), newest);
+    if (format == Format::page) {
+        view.events = page.shown;
+        if (newest_first) shown_from = search.next();
+        answer_json(exchange, 200, std::move(page.body));
+    } else {
+        EventStreamSettings settings;
+        const bool is_ndjson = format == Format::ndjson;
+        settings.framing = is_ndjson ? EventFraming::ndjson : EventFraming::server_sent;
+        settings.follow = question.follow.value_or(!is_ndjson && !newest_first);
+        settings.reports_progress = question.progress && is_ndjson && !newest_first;
+        if (query.has("limit")) settings.limit = question.page.limit;
+        Response& response = exchange.response;
+        response.content_type = is_ndjson ? "application/x-ndjson" : "text/event-stream";
+        append_header(response.headers, "Cache-Control", "no-store");
+        response.stream = std::make_shared<EventStream>(door_, signal_, std::move(search), settings,
+                                                        caller.authority);
+    }
+    tell_removed_details(exchange, shown_from, whole_from);
+    door_.note_read(caller, query, view);
+}
+
+asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange, const Caller& caller) {
+    const std::optional<KeyId> key = door_.key_in_path(exchange, caller);
+    if (!key) co_return;
+    QueryReader query(exchange.request.query,
+                      {"limit", "cursor", "uses", "proof", "order", "covers"});
+    const Page page = read_page(query);
+    const bool newest_first = read_event_order(query) == EventOrder::newest;
+    const KeyEvents which =
+        query.boolean("uses").value_or(false) ? KeyEvents::with_leases : KeyEvents::life_cycle;
+    query.boolean("proof");  // here it can only be false, or a fault
+    query.whole_number("covers", 0, door_.tables().applied());  // as each list does
+    if (answer_faults(exchange, query)) co_return;
+    std::vector<std::uint64_t> seqs;
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object().key("items").begin_array();
+    // Later ones may have rows already, and are not there to be shown yet.
+    const std::uint64_t newest = door_.tables().applied();
+    const auto find = [&] {
+        if (newest_first) {
+            const std::uint64_t end = page.position > 0 ? page.position : newest + 1;
+            seqs = door_.history().newest_key_events(*key, end, page.limit + 1, which);
+            std::ranges::reverse(seqs);
+        } else {
+            seqs = door_.history().key_events(*key, page.position, page.limit + 1, which);
+        }
+        std::erase_if(seqs, [newest](std::uint64_t seq) { return seq > newest; });
+    };
+    co_await door_.history_thread().once(find);
+    const std::size_t shown = std::min(seqs.size(), page.limit);
+    if (which == KeyEvents::with_leases) {
+        // Newest first, a page that is full ends with the last event that it shows.
+        const bool reaches_begin = seqs.size() <= page.limit;
+        const std::uint64_t oldest =
+            newest_first ? (reaches_begin ? 0 : seqs[shown - 1]) : page.position;
+        tell_removed_details(exchange, oldest,
+                             door_.tables().retention()->removal(Details::uses).until);
+    }
+    std::size_t place = 0;
+    const auto show_more = [&] {
+        const std::size_t end = std::min(shown, place + events_per_slice);
+        for (; place < end; ++place)
+            if (!append_key_event(writer, door_, *key, seqs[place])) return false;
+        return place < shown;
+    };
+    co_await door_.history_thread().run(show_more);
+    if (place < shown) co_return answer_unavailable(exchange, ApiError::unavailable);
+    writer.end_array();
+    // Newest first it names the end of what is left, which is behind its last event.
+    std::optional<std::uint64_t> next;
+    if (seqs.size() > page.limit) next = seqs[page.limit] + (newest_first ? 1 : 0);
+    write_next_cursor(writer, next);
+    writer.end_object();
+    door_.note_read(caller, query,
+                    {.route = "/v1/keys/{id}/events",
+                     .from = newest_first ? 0 : page.position,
+                     .until = newest,
+                     .of_key = *key,
+                     .events = shown});
+    answer_json(exchange, 200, std::move(body));
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,193 @@
+#include "http/api/audit/explanation_handler.hpp"
+
+#include "http/door/private_query.hpp"
+#include "http/requests/client_address.hpp"
+#include "ledger/base/json_writer.hpp"
+#include "ledger/policy/token_bounds.hpp"
+#include "ledger/values/scope.hpp"
+#include "ledger/values/web_origin.hpp"
+#include "projections/export/event_json.hpp"
+#include "projections/export/value_json.hpp"
+#include "projections/history/explanation.hpp"
+
+#include <boost/asio/use_awaitable.hpp>
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+
+namespace asio = boost::asio;
+
+namespace {
+
+constexpr std::size_t origin_query_bytes_max = 2048;
+
+// What a check would ask, owned.
+struct AskedQuestion {
+    std::optional<std::string> workspace, environment;
+    std::vector<std::string> scopes;
+    std::optional<Resource> resource;
+    std::optional<Address> address;
+    std::string origin;
+};
+
+AskedQuestion read_question(QueryReader& query) {
+    AskedQuestion asked;
+    asked.workspace = query.text("workspace", query_word_bytes_max);
+    asked.environment = query.text("environment", query_word_bytes_max);
+    asked.scopes = query.scopes("scopes");
+    asked.resource = query.resource("resource");
+    if (const std::optional<std::string> text = query.text("ip", query_word_bytes_max)) {
+        asked.address = parse_client_address(*text);
+        if (!asked.address) query.add_fault("ip", FieldProblem::not_an_address_range);
+    }
+    asked.origin = page_origin(query.text("origin", origin_query_bytes_max).value_or(""));
+    return asked;
+}
+
+// Only the claims are accepted, because a whole token must not be put into a URL.
+std::optional<DerivedClaims> read_derived(QueryReader& query, const KeyId& key) {
+    const std::optional<std::string> part = query.text("derived", derived_token_bytes_max);
+    std::optional<DerivedClaims> claims = parse_derived_claims(part.value_or(""));
+    if (part && (!claims || claims->key != key || query.has("secret")))
+        query.add_fault("derived", FieldProblem::not_derived_claims);
+    return claims;
+}
+
+void write_event(JsonWriter& writer, const AdminDoor& door,
+                 const std::optional<std::uint64_t>& seq) {
+    std::optional<PastEvent> past = seq ? door.history().event(*seq) : std::nullopt;
+    if (!past) {
+        writer.value(nullptr);
+        return;
+    }
+    name_actor(past->event.envelope.actor, door.tables());
+    const Envelope& envelope = past->event.envelope;
+    writer.begin_object()
+        .field("seq", envelope.seq)
+        .field("type", type_name(past->event.body))
+        .field("time", envelope.time);
+    write_actor(writer.key("actor"), envelope.actor);
+    write_text_or_null(writer.key("reason"), envelope.reason.value);
+    if (envelope.request_id.starts_with(portal_request_prefix)) writer.field("inPortal", true);
+    writer.end_object();
+}
+
+void write_rules(JsonWriter& writer, const AdminDoor& door, const Explanation& explanation) {
+    writer.begin_array();
+    for (const ExplainedRule& rule : explanation.rules) {
+        writer.begin_object()
+            .field("rule", to_text(rule.rule))
+            .field("result", to_text(rule.result));
+        write_text_or_null(writer.key("detail"), rule.detail);
+        if (rule.limit != Limit::none) writer.field("limit", to_text(rule.limit));
+        if (rule.rate_limit) write_rate_limit(writer.key("rateLimit"), rule.rate_limit);
+        if (rule.quota) write_quota_limit(writer.key("quota"), rule.quota);
+        if (!rule.plan.empty()) writer.field("plan", rule.plan);
+        if (rule.account) writer.field("account", to_text(*rule.account));
+        write_event(writer.key("event"), door, rule.event);
+        writer.end_object();
+    }
+    writer.end_array();
+}
+
+std::string document_of(const AdminDoor& door, const KeyId& key, const AsOf& as_of,
+                        const Explanation& explanation) {
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object()
+        .field("keyId", to_text(key))
+        .field("at", as_of.at)
+        .field("asOf", as_of.seq)
+        .field("secretVersion", explanation.secret_version)
+        .field("code", to_text(explanation.code));
+    write_rules(writer.key("rules"), door, explanation);
+    const bool is_valid = explanation.code == Outcome::valid;
+    write_text_or_null(writer.key("decidedBy"), is_valid ? "" : to_text(explanation.code));
+    writer.end_object();
+    return body;
+}
+
+bool has_secret(const KeyState& key, std::uint32_t version) {
+    return std::ranges::find(key.secrets, version, &Secret::version) != key.secrets.end();
+}
+
+std::string versions_of(const KeyState& key) {
+    std::string list;
+    for (const Secret& secret : key.secrets) {
+        list += (list.empty() ? "" : ", ") + std::to_string(secret.version);
+    }
+    return list;
+}
+
+}  // namespace
+
+asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
+    if (!key) co_return;
+    QueryReader query(query_of_url_or_header(exchange),
+                      {"at", "scopes", "resource", "environment", "workspace", "ip", "secret",
+                       "origin", "derived"});
+    const std::optional<AskedMoment> moment = query.moment("at", door.now());
+    const AskedQuestion asked = read_question(query);
+    const std::optional<DerivedClaims> derived = read_derived(query, *key);
+    const auto secret = query.whole_number("secret", 1, std::numeric_limits<std::uint32_t>::max());
+    if (answer_faults(exchange, query)) co_return;
+    const std::vector<std::string_view> scopes(asked.scopes.begin(), asked.scopes.end());
+    Question question{.workspace = asked.workspace,
+                      .environment = asked.environment,
+                      .scopes = scopes,
+                      .resource = {},
+                      .address = asked.address,
+                      .origin = asked.origin};
+    if (asked.resource) question.resource = {asked.resource->kind, asked.resource->id};
+    std::optional<AsOf> as_of;
+    std::optional<PastKey> past;
+    std::optional<std::string> document;
+    std::optional<std::uint32_t> version;
+    if (secret) version = static_cast<std::uint32_t>(*secret);
+    const auto find = [&] {
+        as_of = door.past().as_of(moment);
+        const auto read = [&](const KeyId& id) {
+            return moment ? door.past().key_as_of(id, as_of->seq)
+                          : door.past().key_after(id, as_of->seq);
+        };
+        if (as_of) past = read(*key);
+        if (!past) return;
+        if (derived) {
+            const Secret* source = secret_of(past->state, *derived);
+            version = source ? source->version : 0;
+        }
+        const auto& shared = past->state.settings.account;
+        const std::optional<PastKey> account = shared ? read(*shared) : std::nullopt;
+        if (shared && !account) return;
+        const auto explanation = explain(door.history(), *past, as_of->seq, as_of->at, question,
+                                         version, account ? &*account : nullptr,
+                                         derived ? &*derived : nullptr);
+        if (explanation) document = document_of(door, *key, *as_of, *explanation);
+    };
+    co_await door.history_thread().once(find);
+    if (!past) {
+        answer_problem(exchange, Rejection{Refusal::key_not_found, "", {to_text(*key)}});
+        co_return;
+    }
+    if (version && !has_secret(past->state, *version)) {
+        if (derived)
+            query.add_fault("derived", FieldProblem::not_derived_claims);
+        else
+            query.add_fault("secret", FieldProblem::not_one_of, {versions_of(past->state)});
+        answer_problem(exchange, query.faults());
+        co_return;
+    }
+    if (!document) {
+        answer_problem(exchange, ApiError::internal);
+        co_return;
+    }
+    door.note_read(caller, query,
+                   {.route = "/v1/keys/{id}/explanation", .until = as_of->seq, .of_key = *key});
+    answer_json(exchange, 200, std::move(*document));
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,159 @@
+#include "http/api/backups/backup_handler.hpp"
+
+#include "http/requests/query.hpp"
+
+#include <boost/asio/use_awaitable.hpp>
+
+#include <utility>
+#include <variant>
+
+namespace keyledger { inline namespace http {
+
+namespace asio = boost::asio;
+
+namespace {
+
+constexpr std::string_view archive_type = "application/x-tar";
+// A reader that takes less on average holds on to room on the disk, and keeps others from a backup.
+constexpr std::uint64_t bytes_per_second_min = 16 * 1024;
+constexpr std::chrono::seconds slow_start{60};
+
+}  // namespace
+
+RunningBackup::Held::~Held() {
+    writer.reset();  // and with it the copy: the next one may use its name
+    busy->store(false);
+}
+
+std::unique_ptr<RunningBackup> RunningBackup::begin(
+    const BackupSources& sources, const std::shared_ptr<std::atomic<bool>>& busy) {
+    if (busy->exchange(true)) return nullptr;
+    return std::unique_ptr<RunningBackup>(
+        new RunningBackup(sources, std::make_shared<Held>(busy)));
+}
+
+RunningBackup::~RunningBackup() {
+    if (held_) sources_.thread.destroy_there(std::move(held_));
+}
+
+bool RunningBackup::make_copy(BackupBody asked, bool verifies, Timestamp now,
+                              BackupCheckSchedule& checks) {
+    awaits_confirmation_ = asked.is_incremental;
+    auto made =
+        BackupCopy::make({.log = sources_.log,
+                          .directory = sources_.directory,
+                          .checkpoint = [this] { return sources_.signer.published()->note; },
+                          .keys = sources_.keys.load()->verifiers,
+                          .signing_key = {},
+                          .base = std::move(asked.base)});
+    if (const auto* fault = std::get_if<LogFault>(&made)) {
+        sources_.on_fault(*fault);
+        return false;
+    }
+    auto& copy = std::get<std::unique_ptr<BackupCopy>>(made);
+    BackupCheck check;
+    if (!verifies) {
+        why_unverified_ = verification_is_off;
+    } else if (!asked.is_incremental || checks.is_due(std::chrono::steady_clock::now())) {
+        if (has_memory_to_verify(sources_.keys_count()))
+            check = checks.begin(*copy, sources_.on_unverified);
+        else
+            why_unverified_ = verification_lacks_memory;
+    }
+    if (!why_unverified_.empty()) sources_.on_unverified(why_unverified_);
+    held_->writer = std::make_unique<BackupWriter>(std::move(copy), now, std::move(check));
+    return true;
+}
+
+bool RunningBackup::read_on(std::string& piece) {
+    piece = held_->writer->next();
+    const std::optional<LogFault> fault = held_->writer->fault();
+    const std::string flaw = held_->writer->flaw();
+    if (!flaw.empty() && !std::exchange(has_flaw_, true))
+        sources_.on_fault({"the backup can't be restored: " + flaw});
+    if (fault)
+        sources_.on_fault(*fault);
+    else if (piece.empty() && !awaits_confirmation_ && !has_flaw_)
+        sources_.on_done(std::nullopt);
+    // Before the response ends, so that a client's next backup doesn't find this one running.
+    if (piece.empty()) held_.reset();
+    return !fault && !(piece.empty() && has_flaw_);
+}
+
+bool BackupStream::is_too_slow() const {
+    const std::chrono::seconds allowed(sent_ / bytes_per_second_min);
+    return std::chrono::steady_clock::now() - began_ > slow_start + allowed;
+}
+
+asio::awaitable<std::string> BackupStream::next() {
+    std::string piece;
+    is_cut_ = is_too_slow() || !door_.authenticator().still_holds(reader_, backup_scope);
+    if (is_cut_) co_return piece;
+    const auto read = [&] { is_cut_ = !backup_->read_on(piece); };
+    const auto asked = std::chrono::steady_clock::now();
+    co_await thread_.once(read);
+    began_ += std::chrono::steady_clock::now() - asked;  // verification isn't the reader's delay
+    sent_ += piece.size();
+    co_return piece;
+}
+
+asio::awaitable<void> BackupHandler::make(Exchange& exchange, const Caller& caller) {
+    QueryReader query(exchange.request.query, {"verify"});
+    const bool verifies = query.boolean("verify").value_or(true);
+    if (answer_faults(exchange, query)) co_return;
+    Parsed<BackupBody> body = parse_backup_body(exchange.request.body);
+    if (answer_faults(exchange, body)) co_return;
+    const bool has_ignored_parts = (*body).has_ignored_parts;
+    if (!sources_.is_whole) {
+        answer_unavailable(exchange, ApiError::unavailable);
+        co_return;
+    }
+    if (const DiskSpace disk = sources_.disk(); disk.level != DiskLevel::ok) {
+        answer_problem(exchange, disk_refusal(disk));
+        co_return;
+    }
+    std::unique_ptr<RunningBackup> backup = RunningBackup::begin(sources_, busy_);
+    if (!backup) {
+        answer_problem(exchange, ApiError::backup_running);
+        co_return;
+    }
+    bool is_made = false;
+    const auto copy = [&] {
+        is_made = backup->make_copy(std::move(*body), verifies, door_.now(), checks_);
+    };
+    co_await sources_.thread.once(copy);
+    if (!is_made) {
+        answer_problem(exchange, ApiError::internal);
+        co_return;
+    }
+    door_.note_read(
+        caller, query,
+        {.route = "/v1/backups", .until = backup->events() - 1, .events = backup->events()});
+    exchange.response.content_type = archive_type;
+    append_header(exchange.response.headers, "Cache-Control", "no-store");
+    append_header(exchange.response.headers, "Content-Disposition",
+                  "attachment; filename=\"keyledger-backup.tar\"");
+    if (has_ignored_parts) {
+        append_header(exchange.response.headers, "X-Backup-Notice",
+                      "The body was ignored, except for the members have and after.");
+    }
+    if (!backup->why_unverified().empty())
+        append_header(exchange.response.headers, "X-Backup-Unverified", backup->why_unverified());
+    const BackupLineage& lineage = backup->lineage();
+    append_header(exchange.response.headers, "X-Backup-Root", to_hex(view_of(lineage.root)));
+    append_header(exchange.response.headers, "X-Backup-Continues",
+                  lineage.continues ? "true" : "false");
+    exchange.response.stream =
+        std::make_shared<BackupStream>(door_, sources_.thread, std::move(backup), caller.authority);
+}
+
+asio::awaitable<void> BackupHandler::confirm(Exchange& exchange) {
+    if (!has_no_query(exchange) || !door_.has_type(exchange, BodyType::json)) co_return;
+    Parsed<Duration> interval = parse_backup_confirmation(exchange.request.body);
+    if (answer_faults(exchange, interval)) co_return;
+    const auto note = [&] { sources_.on_done(*interval); };
+    co_await sources_.thread.once(note);
+    exchange.response.status = 204;
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,250 @@
+#include "http/api/cluster/cluster_handlers.hpp"
+
+#include "http/api/cluster/node_body.hpp"
+#include "http/requests/query.hpp"
+#include "ledger/base/clock.hpp"
+#include "ledger/base/json_writer.hpp"
+#include "ledger/decide/decide_nodes.hpp"
+#include "replication/cluster/cluster.hpp"
+
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace keyledger { inline namespace http {
+
+namespace asio = boost::asio;
+
+namespace {
+
+// For another node to catch up, and take over.
+constexpr Duration transfer_deadline = std::chrono::seconds(5);
+// For a node that was removed to have left.
+constexpr Duration leaving_deadline = std::chrono::seconds(5);
+constexpr Duration between_looks = std::chrono::milliseconds(20);
+// For who began to lead just now to have heard of the others.
+constexpr Duration hearing_deadline = std::chrono::seconds(1);
+
+// 64 bits, which a JSON number would not keep everywhere.
+std::optional<std::string> id_text(NodeId node) {
+    if (node == no_node) return {};
+    return std::to_string(static_cast<std::uint64_t>(node));
+}
+
+std::optional<std::int64_t> milliseconds_of(const std::optional<Duration>& time) {
+    return time ? std::optional(time->count()) : std::nullopt;
+}
+
+std::optional<std::string> text_or_null(const std::string& text) {
+    return text.empty() ? std::nullopt : std::optional(text);
+}
+
+// Without a leader, nobody hears of all nodes: then it is those that this one is linked to.
+bool is_live(const ClusterNode& node, const ClusterStatus& cluster) {
+    return node.live || (cluster.leader == no_node && node.is_linked);
+}
+
+void write_disk(JsonWriter& writer, const DiskSpace& disk) {
+    if (disk.size_bytes == 0) {
+        writer.value(nullptr);
+        return;
+    }
+    writer.begin_object()
+        .field("freeBytes", disk.free_bytes)
+        .field("sizeBytes", disk.size_bytes)
+        .field("level", to_text(disk.level))
+        .end_object();
+}
+
+void write_node(JsonWriter& writer, const ClusterNode& node, bool live, Timestamp now) {
+    const NodeReport report = node.report.value_or(NodeReport{});
+    std::optional<Timestamp> last_contact;
+    if (node.since_contact) last_contact = now - *node.since_contact;
+    writer.begin_object()
+        .field("id", id_text(node.node))
+        .field("role", to_text(node.role))
+        .field("edge", node.edge)
+        .field("api", node.api)
+        .field("peer", node.peer)
+        .field("format", node.format)
+        .field("appliedSeq", node.applied_seq)
+        .field("lagMs", milliseconds_of(node.lag))
+        .field("live", live)
+        .field("silentMs", milliseconds_of(node.silent))
+        .field("clockAheadMs", milliseconds_of(node.clock_ahead))
+        .field("linkProblem", text_or_null(node.link_problem))
+        .field("version", text_or_null(report.version))
+        .field("certificateExpiresAt", report.certificate_ends)
+        .field("lastContactAt", last_contact)
+        .key("disk");
+    write_disk(writer, report.disk);
+    writer.end_object();
+}
+
+// `self` is the node that the client asked, whichever one tells of the cluster.
+void answer_cluster(Exchange& exchange, const Tables& tables, int status) {
+    const ClusterStatus cluster = exchange.cluster->status();
+    const Timestamp now = system_clock().now();
+    const NodeId passed_by{exchange.request.passed_by};
+    const NodeId asked = passed_by == no_node ? cluster.self : passed_by;
+    const auto nodes = tables.nodes();
+    const auto named = nodes->find(static_cast<std::uint64_t>(asked));
+    const bool removed = named != nodes->end() && named->second.removed;
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object()
+        .field("clusterId", cluster.cluster_id)
+        .field("term", cluster.term)
+        .field("format", cluster.format)
+        .field("leader", id_text(cluster.leader))
+        .field("self", id_text(asked))
+        .field("member", cluster.is_member && !removed)
+        .key("nodes")
+        .begin_array();
+    std::optional<Timestamp> newest_backup;
+    for (const ClusterNode& node : cluster.nodes) {
+        write_node(writer, node, is_live(node, cluster), now);
+        if (node.report) newest_backup = std::max(newest_backup, node.report->newest_backup);
+    }
+    writer.end_array().field("newestBackupAt", newest_backup).end_object();
+    append_header(exchange.response.headers, "Cache-Control", "no-store");
+    answer_json(exchange, status, std::move(body));
+}
+
+bool is_member(const Cluster& cluster, NodeId node) {
+    const ClusterStatus status = cluster.status();
+    return std::ranges::find(status.nodes, node, &ClusterNode::node) != status.nodes.end();
+}
+
+// The cluster without the node, or else that error. Of two nodes that vote both must agree that one
+// leaves: who stops that one too early stops both. So the answer waits for it.
+asio::awaitable<void> answer_when_left(Exchange& exchange, const Tables& tables, NodeId node,
+                                       ApiError otherwise) {
+    asio::steady_timer pause(co_await asio::this_coro::executor);
+    for (Duration waited{0}; waited < leaving_deadline; waited += between_looks) {
+        if (!is_member(*exchange.cluster, node)) {
+            answer_cluster(exchange, tables, 200);
+            co_return;
+        }
+        pause.expires_after(between_looks);
+        co_await pause.async_wait(asio::use_awaitable);
+    }
+    answer_unavailable(exchange, otherwise);
+}
+
+std::vector<SeenVoter> voters_in(const ClusterStatus& cluster) {
+    std::vector<SeenVoter> voters;
+    for (const ClusterNode& node : cluster.nodes) {
+        if (node.role == NodeRole::learner) continue;
+        voters.push_back(
+            {static_cast<std::uint64_t>(node.node), node.live || node.node == cluster.self});
+    }
+    return voters;
+}
+
+// Who votes, once that is enough to spare the node, or as it is after a while.
+asio::awaitable<std::vector<SeenVoter>> look_for_voters(const Cluster& cluster,
+                                                        const Tables& tables, std::uint64_t node) {
+    asio::steady_timer pause(co_await asio::this_coro::executor);
+    std::vector<SeenVoter> voters = voters_in(cluster.status());
+    for (Duration waited{0}; waited < hearing_deadline; waited += between_looks) {
+        if (can_decide_without(node, voters, *tables.nodes())) break;
+        pause.expires_after(between_looks);
+        co_await pause.async_wait(asio::use_awaitable);
+        voters = voters_in(cluster.status());
+    }
+    // Who leads no more hears of nobody, and decides nothing either.
+    if (!cluster.leads()) voters.clear();
+    co_return voters;
+}
+
+// Returns false, and answers, if the request has a query or the node is in no cluster.
+bool can_ask_cluster(Exchange& exchange) {
+    if (!has_no_query(exchange)) return false;
+    if (!exchange.cluster) answer_unavailable(exchange, ApiError::unavailable);
+    return exchange.cluster != nullptr;
+}
+
+}  // namespace
+
+void show_cluster(AdminDoor& door, Exchange& exchange) {
+    if (!can_ask_cluster(exchange)) return;
+    const ReadLease lease = exchange.cluster->read_lease();
+    if (!exchange.cluster->is_current(lease)) mark_stale(exchange, exchange.cluster->age(lease));
+    answer_cluster(exchange, door.tables(), 200);
+}
+
+asio::awaitable<void> add_node(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!can_ask_cluster(exchange) || !door.has_type(exchange, BodyType::json)) co_return;
+    Parsed<AddNodeBody> body = parse_add_node(exchange.request.body);
+    if (answer_faults(exchange, body)) co_return;
+    Command command = AddNode{std::move(body->added), body->format};
+    const auto receipt =
+        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
+    if (receipt) answer_cluster(exchange, door.tables(), 201);
+}
+
+asio::awaitable<void> remove_node(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!can_ask_cluster(exchange) || !door.has_type(exchange, BodyType::json)) co_return;
+    const std::optional<std::uint64_t> node = parse_node_id(exchange.captures.front());
+    if (!node) {
+        answer_problem(exchange, Rejection{Refusal::node_not_found});
+        co_return;
+    }
+    Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
+    if (answer_faults(exchange, remarks)) co_return;
+    std::vector<SeenVoter> voters =
+        co_await look_for_voters(*exchange.cluster, door.tables(), *node);
+    Command command = RemoveNode{*node, std::move(voters)};
+    const auto outcome =
+        co_await door.try_submit(exchange, caller, std::move(command), std::move(*remarks));
+    if (std::holds_alternative<std::monostate>(outcome)) co_return;
+    // What the ledger has removed may be a member still: then this call is a repeated one.
+    const auto* refused = std::get_if<Rejection>(&outcome);
+    const bool repeated = refused && refused->refusal == Refusal::node_not_found &&
+                          is_member(*exchange.cluster, NodeId{*node});
+    if (refused && !repeated) {
+        answer_problem(exchange, *refused);
+        co_return;
+    }
+    co_await answer_when_left(exchange, door.tables(), NodeId{*node}, ApiError::node_still_votes);
+}
+
+asio::awaitable<void> await_node_removal(AdminDoor& door, Exchange& exchange) {
+    if (!can_ask_cluster(exchange)) co_return;
+    const std::optional<std::uint64_t> node = parse_node_id(exchange.captures.front());
+    if (node)
+        co_await answer_when_left(exchange, door.tables(), NodeId{*node},
+                                  ApiError::outcome_unknown);
+    else
+        answer_problem(exchange, Rejection{Refusal::node_not_found});
+}
+
+asio::awaitable<void> transfer_leadership(AdminDoor& door, Exchange& exchange) {
+    if (!can_ask_cluster(exchange) || !door.has_type(exchange, BodyType::json)) co_return;
+    const Parsed<std::optional<std::uint64_t>> to = parse_transfer(exchange.request.body);
+    if (answer_faults(exchange, to)) co_return;
+    const NodeId next{(*to).value_or(0)};
+    switch (co_await exchange.cluster->transfer(next, transfer_deadline)) {
+        case Transferred::done:
+            answer_cluster(exchange, door.tables(), 200);
+            break;
+        case Transferred::unknown_node:
+            answer_problem(exchange, ApiError::no_such_voter);
+            break;
+        case Transferred::clock_off:
+            answer_problem(exchange, ApiError::clock_off);
+            break;
+        case Transferred::not_leading:
+        case Transferred::too_late:
+            answer_unavailable(exchange, ApiError::unavailable);
+            break;
+    }
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,188 @@
+#include "http/api/edges/allowance_handlers.hpp"
+
+#include "http/verify/use_committer.hpp"
+#include "http/verify/verify_body.hpp"
+#include "ledger/values/scope.hpp"
+#include "replication/async/ledger_coroutines.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/this_coro.hpp>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+namespace {
+
+namespace asio = boost::asio;
+
+std::uint64_t new_pool_id(Random& random) {
+    Digest bytes{};
+    random.fill(bytes);
+    return load_u64(ledger::view_of(bytes)) | 1;
+}
+
+// The caller holds a ReadGuard.
+bool is_key_of_group(const EdgeCaller& caller, const KeyEntry* entry) {
+    if (!entry) return false;
+    if (entry->workspace.slug != system_slug)
+        return caller.group->has_workspace(entry->workspace.slug);
+    return FeedScope{caller.group->workspaces}.has_system_key(reach_of(entry->state()));
+}
+
+// These values go into an event, so they get the same tests as in a client's request.
+bool is_recordable(const UseKey& use) {
+    const auto& resource = use.resource;
+    return use.cost <= cost_max && use.scopes.size() <= scopes_per_key_max &&
+           std::ranges::all_of(use.scopes, is_scope) &&
+           (!resource ||
+            (is_name(resource->kind) && is_utf8(resource->id) && is_resource_id(resource->id)));
+}
+
+Command lease_command(const EdgeCaller& caller, const LeaseChange& change) {
+    const LeaseTag holder{.node = caller.edge, .boot = caller.boot, .number = change.number};
+    if (change.is_return) return ReturnQuota{change.key, holder, change.units};
+    return LeaseQuota{change.key, holder, change.units};
+}
+
+EdgeVerdict edge_verdict(const Submitted& submitted) {
+    if (const auto* receipt = std::get_if<Receipt>(&submitted))
+        return {receipt->replayed ? VerdictKind::replayed : VerdictKind::decided, receipt->use};
+    if (const auto* why = std::get_if<Unavailable>(&submitted)) {
+        return {*why == Unavailable::outcome_unknown ? VerdictKind::outcome_unknown
+                                                     : VerdictKind::undecided};
+    }
+    return {VerdictKind::mismatched};  // a use has no other refusal
+}
+
+// Submits them in order and all at once, so that they share a commit.
+asio::awaitable<std::vector<Submitted>> submit_together(Sequencer& sequencer,
+                                                        std::vector<Submission> submissions) {
+    struct Gathered {
+        asio::steady_timer done;
+        std::vector<Submitted> results{};
+        std::size_t count = 0;
+    };
+    const auto executor = co_await asio::this_coro::executor;
+    // Shared, because a server that stops destroys the coroutines in any order.
+    const auto all = std::make_shared<Gathered>(Gathered{asio::steady_timer(executor)});
+    all->done.expires_at(asio::steady_timer::time_point::max());
+    all->results.resize(submissions.size());
+    for (std::size_t i = 0; i < submissions.size(); ++i) {
+        asio::co_spawn(executor, sequencer.submit(std::move(submissions[i])),
+                       [all, i](const std::exception_ptr& thrown, Submitted result) {
+                           rethrow(thrown);
+                           all->results[i] = std::move(result);
+                           if (++all->count == all->results.size()) all->done.cancel();
+                       });
+    }
+    while (all->count < all->results.size()) co_await all->done.async_wait(as_tuple);
+    co_return std::move(all->results);
+}
+
+}  // namespace
+
+AllowanceHandlers::AllowanceHandlers(AdminDoor& door)
+    : door_(door), tables_(door.tables()), pools_(new_pool_id(door.random())) {}
+
+asio::awaitable<void> AllowanceHandlers::allowance(Exchange& exchange) {
+    const std::optional<EdgeCaller> caller = require_running(exchange);
+    if (!caller) co_return;
+    const auto request = decode_limits<AllowanceRequest>(exchange.request.body);
+    if (!request) co_return answer_problem(exchange, ApiError::invalid_request);
+    // A leader that was replaced without noticing must not hand out places beside the new one.
+    if (exchange.read_leases && !exchange.read_leases->is_current())
+        co_return answer_unavailable(exchange, ApiError::stale);
+
+    std::set<KeyId> keys(request->balances.begin(), request->balances.end());
+    std::vector<Submission> changes;
+    for (const LeaseChange& change : request->changes) {
+        const ReadGuard reading = tables_.read();
+        // An edge may still return units of a key that its group has lost.
+        if (!change.is_return && !is_key_of_group(*caller, tables_.find_key(change.key))) continue;
+        changes.emplace_back().command = lease_command(*caller, change);
+        keys.insert(change.key);
+    }
+    const auto results = co_await submit_together(door_.sequencer(), std::move(changes));
+    for (const Submitted& result : results) {
+        if (!std::holds_alternative<Receipt>(result))
+            co_return answer_unavailable(exchange, Unavailable::outcome_unknown);
+    }
+    LimitsAnswer answer;
+    for (const RateDraw& asked : request->draws) answer.grants.push_back(draw(*caller, asked));
+    respond(exchange, *caller, std::move(answer), std::move(keys));
+}
+
+asio::awaitable<void> AllowanceHandlers::check(Exchange& exchange) {
+    const std::optional<EdgeCaller> caller = require_running(exchange);
+    if (!caller) co_return;
+    auto request = decode_limits<EdgeCheckRequest>(exchange.request.body);
+    if (!request) co_return answer_problem(exchange, ApiError::invalid_request);
+
+    std::set<KeyId> keys;
+    std::vector<Submission> uses;
+    std::vector<std::size_t> positions;
+    for (std::size_t i = 0; i < request->uses.size(); ++i) {
+        UseKey& use = request->uses[i];
+        const ReadGuard reading = tables_.read();
+        const KeyEntry* entry = tables_.find_digest(use.digest);
+        if (!is_key_of_group(*caller, entry) || !is_recordable(use)) continue;
+        // An edge that named the slot could occupy those of other kinds of request.
+        if (use.idempotency) use.idempotency->slot = check_slot(use.repeat_name);
+        Submission& submission = uses.emplace_back();
+        submission.idempotency = use.idempotency;
+        submission.command = std::move(use);
+        keys.insert(entry->id);
+        positions.push_back(i);
+    }
+    const auto results = co_await submit_together(door_.sequencer(), std::move(uses));
+    LimitsAnswer answer;
+    answer.verdicts.resize(request->uses.size());
+    for (std::size_t i = 0; i < results.size(); ++i)
+        answer.verdicts[positions[i]] = edge_verdict(results[i]);
+    respond(exchange, *caller, std::move(answer), std::move(keys));
+}
+
+std::optional<EdgeCaller> AllowanceHandlers::require_running(Exchange& exchange) const {
+    std::optional<EdgeCaller> caller = require_edge(tables_, exchange, door_.now());
+    if (!caller || caller->run) return caller;
+    answer_problem(exchange, Rejection{Refusal::edge_run_ended});
+    return {};
+}
+
+RateGrant AllowanceHandlers::draw(const EdgeCaller& caller, const RateDraw& asked) {
+    const ReadGuard reading = tables_.read();
+    const KeyEntry* entry = tables_.find_key(asked.key);
+    if (!is_key_of_group(caller, entry)) return {};
+    const KeyState key = entry->state();
+    const RateLimit* rate = effective_rate_limit(key, entry->workspace.state.load()->document);
+    return rate ? pools_.draw(asked, *rate, entry->rate, door_.now()) : RateGrant{};
+}
+
+void AllowanceHandlers::respond(Exchange& exchange, const EdgeCaller& caller, LimitsAnswer answer,
+                                std::set<KeyId> keys) const {
+    answer.seq = tables_.applied();
+    const ReadGuard reading = tables_.read();
+    std::vector<KeyId> pending(keys.begin(), keys.end());
+    while (!pending.empty()) {
+        const KeyEntry* entry = tables_.find_key(pending.back());
+        pending.pop_back();
+        if (!is_key_of_group(caller, entry)) continue;
+        const KeyState key = entry->state();
+        const KeyUse use = entry->use();
+        answer.balances.push_back({.key = key.id,
+                                   .revision = key.revision,
+                                   .use = use,
+                                   .rate_bits = entry->rate.bits(),
+                                   .holders = tables_.lease_holders(
+                                       key.id, {caller.edge, caller.boot}, use.quota_window)});
+        const auto& account = key.settings.account;
+        if (account && keys.insert(*account).second) pending.push_back(*account);
+    }
+    exchange.response.status = 200;
+    exchange.response.content_type = "application/octet-stream";
+    exchange.response.body = encode_limits(std::move(answer));
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,103 @@
+#include "http/api/edges/edge_list_handlers.hpp"
+
+#include "http/requests/field_reader.hpp"
+#include "projections/export/value_json.hpp"
+#include "replication/cluster/cluster.hpp"
+
+#include <utility>
+
+namespace keyledger { inline namespace http {
+
+namespace asio = boost::asio;
+
+namespace {
+
+EdgeStatuses live_edges(const Exchange& exchange) {
+    return exchange.cluster ? exchange.cluster->edge_statuses() : EdgeStatuses{};
+}
+
+std::optional<std::int64_t> in_whole_ms(std::optional<Duration> time) {
+    return time ? std::optional(time->count()) : std::nullopt;
+}
+
+// Only the leader has a status.
+void write_edge_status(JsonWriter& writer, const EdgeStatuses& statuses, std::uint64_t edge) {
+    const auto found = statuses.find(edge);
+    if (found == statuses.end()) {
+        for (const std::string_view name : {"state", "applied", "lastContactMs", "roundTripMs"})
+            writer.field(name, nullptr);
+        return;
+    }
+    const EdgeStatus& status = found->second;
+    writer.field("state", to_text(status.state))
+        .field("applied", status.applied_seq)
+        .field("lastContactMs", in_whole_ms(status.since_contact))
+        .field("roundTripMs", in_whole_ms(status.round_trip));
+}
+
+void write_run_members(JsonWriter& writer, const EdgeRun& run, const EdgeGroup& group,
+                       const EdgeProgress& progress) {
+    writer.field("id", std::to_string(run.edge));
+    write_text_or_null(writer.key("name"), run.name);
+    writer.field("group", group.name)
+        .field("groupId", ledger::to_text(group.id))
+        .field("boot", std::to_string(run.boot))
+        .field("version", std::string_view(run.version).substr(0, run.version.find('+')))
+        .field("ledgerFormat", format_in_version(run.version))
+        .field("startedAt", run.started)
+        .field("lastReport", progress.last_report)
+        .field("reportedUntil", progress.last_counted);
+}
+
+}  // namespace
+
+void list_edges(AdminDoor& door, Exchange& exchange) {
+    if (!has_no_query(exchange)) return;
+    const auto edges = door.tables().edges();
+    const EdgeStatuses statuses = live_edges(exchange);
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object().key("items").begin_array();
+    for (const auto& [id, group] : edges->groups) {
+        for (const auto& [edge, run] : edges->running) {
+            if (run.group != id) continue;
+            write_run_members(writer.begin_object(), run, group,
+                              door.tables().edge_progress(run.id()));
+            write_edge_status(writer, statuses, edge);
+            writer.end_object();
+        }
+    }
+    writer.end_array().end_object();
+    append_header(exchange.response.headers, "Cache-Control", "no-store");
+    answer_json(exchange, 200, std::move(body));
+}
+
+asio::awaitable<void> forget_edge(AdminDoor& door, EdgeHoldings& holdings, Exchange& exchange,
+                                  const Caller& caller) {
+    if (!door.has_type(exchange, BodyType::json)) co_return;
+    const Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
+    if (answer_faults(exchange, remarks)) co_return;
+    ForgetEdge forget{.edge = parse_whole_number(exchange.captures.front()).value_or(0)};
+    const auto edges = door.tables().edges();
+    // The ledger refuses an unknown edge, unless the request repeats one that succeeded.
+    if (const auto run = edges->running.find(forget.edge); run != edges->running.end()) {
+        const EdgeStatuses statuses = live_edges(exchange);
+        const auto status = statuses.find(forget.edge);
+        // An edge that is in contact holds a lease, and would start a new run at once.
+        if (status == statuses.end() || status->second.state != EdgeState::silent)
+            co_return answer_problem(exchange, Rejection{Refusal::edge_not_silent});
+        forget.boot = run->second.boot;
+    } else {
+        const auto find_ended = [&] {
+            if (holdings.read_on()) return true;
+            forget.boot = holdings.ended_run(forget.edge).value_or(EdgeRunId{}).boot;
+            return false;
+        };
+        co_await door.history_thread().run(find_ended);
+    }
+    auto submitting = door.submit(exchange, caller, forget, *remarks);
+    const auto receipt = co_await std::move(submitting);
+    if (receipt) exchange.response.status = 204;
+}
+
+}}  // namespace keyledger::http

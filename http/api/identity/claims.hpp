@@ -1,0 +1,26 @@
+#pragma once
+// Compares the claims of a verified token with the identity document or a workload's trust.
+
+#include "http/json/json_document.hpp"
+#include "ledger/base/result.hpp"
+#include "ledger/rules/command.hpp"
+#include "ledger/rules/rejection.hpp"
+
+#include <string>
+
+namespace keyledger { inline namespace http {
+
+// Whether the userinfo endpoint should be asked, because a claim that a sign-in reads is missing.
+bool lacks_claims(const SsoSettings& sso, const JsonValue& claims);
+
+// Fills in the members of the command that come from claims.
+Result<SignInPerson> person_of_claims(const SsoSettings& sso, const JsonValue& claims);
+
+// Says of each claim that can admit a person whether it is missing, matches a rule or differs.
+// The text is for the log, which erasure doesn't reach, so it has no values.
+std::string describe_claims(const SsoSettings& sso, const JsonValue& claims);
+
+// The metadata of the workload's session, or the first claim that doesn't match.
+Result<std::string> match_workload(const WorkloadTrust& trust, const JsonValue& claims);
+
+}}  // namespace keyledger::http

@@ -1,0 +1,34 @@
+#pragma once
+// Turns the claims of a verified token into a session. `identity` is the state that the token was
+// verified against: if it has changed since, the ledger refuses with `stale_revision`.
+
+#include "http/api/identity/claims.hpp"
+#include "http/door/admin_door.hpp"
+
+#include <optional>
+#include <string>
+#include <variant>
+
+namespace keyledger { inline namespace http {
+
+// Answers like POST /v1/sessions, or with the refusal.
+boost::asio::awaitable<void> sign_in_person(AdminDoor& door, Exchange& exchange,
+                                            const IdentityState& identity, const JsonValue& claims);
+
+// Nothing unless `id` names a workload. Its `settings.trust` is always set.
+std::optional<KeyState> find_workload(const Tables& tables, std::string_view id);
+
+struct WorkloadSession {
+    std::string token;
+    Duration lasts{};
+};
+// A refusal is left to the caller to answer. With std::monostate, 503 has been answered.
+using WorkloadSignIn = std::variant<WorkloadSession, Rejection, std::monostate>;
+
+// The caller has verified the token's signature, times, issuer and audience. This matches the rest.
+boost::asio::awaitable<WorkloadSignIn> sign_in_workload(AdminDoor& door, Exchange& exchange,
+                                                        const IdentityState& identity,
+                                                        const KeyState& workload,
+                                                        const JsonValue& claims);
+
+}}  // namespace keyledger::http

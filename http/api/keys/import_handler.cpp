@@ -1,0 +1,89 @@
+#include "http/api/keys/import_handler.hpp"
+
+#include "http/api/keys/imported_keys.hpp"
+#include "http/hashes/hash_search.hpp"
+
+#include <boost/asio/use_awaitable.hpp>
+
+#include <future>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace keyledger { inline namespace http {
+
+namespace asio = boost::asio;
+
+namespace {
+
+// Notes the pepper in each HMAC's recipe, and refuses prefixes that don't tell keys apart.
+FaultList admit_old_hashes(const OldHashes& hashes, ImportKeys& import) {
+    FaultList faults;
+    std::map<std::string, std::size_t> added;
+    const ReadGuard reading = hashes.tables.read();
+    for (std::size_t i = 0; i < import.keys.size(); ++i) {
+        CreateKey& key = import.keys[i];
+        // A known hash is refused later, unless the request is a repeat.
+        if (key.old_hash.empty() || hashes.tables.find_digest(key.digest)) continue;
+        const std::string item = "/items/" + std::to_string(i);
+        HashRecipe recipe = *parse_recipe(key.old_hash);
+        const std::size_t known =
+            hashes.tables.old_hashes().keys_with_prefix(recipe.prefix, import.workspace);
+        if (!recipe.prefix.empty() && known + ++added[recipe.prefix] > keys_per_prefix_max)
+            faults.add(item + "/prefix", FieldProblem::prefix_too_common);
+        if (recipe.scheme != HashScheme::hmac_sha256) continue;
+        if (hashes.peppers.empty()) {
+            faults.add(item + "/hash", FieldProblem::hash_needs_pepper);
+            continue;
+        }
+        recipe.pepper = hashes.peppers.front().fingerprint;
+        key.old_hash = ledger::to_text(recipe);
+    }
+    return faults;
+}
+
+}  // namespace
+
+asio::awaitable<void> import_keys(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!door.workspace_in_path(exchange, caller)) co_return;
+    if (!door.has_type(exchange, BodyType::json)) co_return;
+    std::optional<Parsed<ImportBody>> body;
+    ImportKeys import{.workspace = exchange.captures.front(), .keys = {}};
+    std::vector<ImportedKey> made;
+    std::optional<Idempotency> idempotency;
+    const auto read = [&] {
+        // Hashing a long body takes about as long as parsing it, so both run at once.
+        const bool is_long = exchange.request.body.size() >= AdminDoor::long_body;
+        auto hashed =
+            std::async(is_long ? std::launch::async | std::launch::deferred : std::launch::deferred,
+                       [&] { return door.idempotency_of(exchange.request, caller); });
+        body = parse_import(exchange.request.body, door.now());
+        if (!*body) return;
+        import.keys = std::move((*body)->items);
+        if (FaultList faults = admit_old_hashes(door.old_hashes(), import); !faults.empty()) {
+            body = std::move(faults);
+            return;
+        }
+        made = name_keys(import, door.now(), door.random());
+        idempotency = hashed.get();
+    };
+    co_await door.work_on_body(exchange, read);
+    exchange.idempotency = idempotency;
+    if (answer_faults(exchange, *body)) co_return;
+    Command command = std::move(import);
+    const auto receipt =
+        co_await door.submit(exchange, caller, std::move(command), std::move((*body)->remarks));
+    if (!receipt) co_return;
+    const std::optional<WorkspaceState> workspace = door.workspace_now(exchange.captures.front());
+    std::string answer;
+    const auto write = [&] {
+        if (receipt->replayed) made = keys_created(door.history(), *receipt);
+        answer = document_of(made, workspace->document.empty_scopes);
+    };
+    co_await door.work_on_body(exchange, write);
+    answer_json(exchange, 201, std::move(answer));
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,55 @@
+#include "http/api/keys/imported_keys.hpp"
+
+#include "ledger/base/bytes.hpp"
+#include "ledger/base/json_writer.hpp"
+
+#include <algorithm>
+
+namespace keyledger { inline namespace http {
+
+std::vector<ImportedKey> name_keys(ImportKeys& import, Timestamp now, Random& random) {
+    std::vector<KeyId> ids;
+    ids.reserve(import.keys.size());
+    for (const Uuid& uuid : mint_uuid7s(now, random, import.keys.size())) ids.push_back({uuid});
+    std::ranges::sort(ids);
+    std::vector<ImportedKey> named;
+    named.reserve(ids.size());
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+        CreateKey& item = import.keys[i];
+        item.workspace = import.workspace;
+        item.key = ids[i];
+        named.push_back({item.key, item.digest, item.scopes.empty()});
+    }
+    return named;
+}
+
+std::vector<ImportedKey> keys_created(const History& history, const Receipt& receipt) {
+    std::vector<ImportedKey> keys;
+    for (std::uint64_t i = 0; i < receipt.events; ++i) {
+        const std::optional<PastEvent> event = history.event(receipt.first_seq + i);
+        const auto* created = event ? std::get_if<KeyCreated>(&event->event.body) : nullptr;
+        if (!created) continue;
+        keys.push_back({created->key, created->digest, created->scopes.empty()});
+    }
+    return keys;
+}
+
+std::string document_of(const std::vector<ImportedKey>& keys, EmptyScopes empty_scopes) {
+    constexpr std::size_t item_bytes = 128;
+    std::string document;
+    document.reserve(keys.size() * item_bytes);
+    JsonWriter writer(document);
+    writer.begin_object().key("items").begin_array();
+    for (const auto& [key, digest, is_without_scopes] : keys) {
+        writer.begin_object();
+        writer.field("id", std::string_view(to_text(key)));
+        writer.field("digest", std::string_view("sha256:" + to_hex(ledger::view_of(digest))));
+        const bool has_full_access = is_without_scopes && empty_scopes == EmptyScopes::all;
+        if (has_full_access) writer.field("fullAccess", true);
+        writer.end_object();
+    }
+    writer.end_array().end_object();
+    return document;
+}
+
+}}  // namespace keyledger::http

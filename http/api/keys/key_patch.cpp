@@ -1,0 +1,263 @@
+#include "http/api/keys/key_patch.hpp"
+
+#include "http/requests/key_settings.hpp"
+#include "http/requests/read_only.hpp"
+#include "http/responses/documents.hpp"
+#include "ledger/values/calendar.hpp"
+#include "projections/export/value_json.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace keyledger { inline namespace http {
+namespace {
+
+constexpr std::string_view by_patch = "PATCH /v1/keys/{id}";
+constexpr std::string_view by_scopes = "PUT /v1/keys/{id}/scopes";
+constexpr std::string_view by_rotation = "POST /v1/keys/{id}:rotate";
+constexpr std::string_view by_credit = "POST /v1/keys/{id}:credit";
+constexpr std::string_view by_status = "POST /v1/keys/{id}:suspend, :resume or :revoke";
+
+constexpr ReadOnlyMember scopes_member{"scopes", FieldProblem::changed_elsewhere, by_scopes};
+
+// Those that neither PATCH nor PUT changes.
+constexpr std::array<ReadOnlyMember, 14> fixed_members{{
+    {"id"},
+    {"origin"},
+    {"role", FieldProblem::changed_elsewhere, by_scopes},
+    {"workspace", FieldProblem::fixed_at_creation},
+    {"environment", FieldProblem::fixed_at_creation},
+    {"status", FieldProblem::changed_elsewhere, by_status},
+    {"suspendedAt", FieldProblem::changed_elsewhere, by_status},
+    {"revokedAt", FieldProblem::changed_elsewhere, by_status},
+    {"secrets", FieldProblem::changed_elsewhere, by_rotation},
+    {"hint", FieldProblem::changed_elsewhere, by_rotation},
+    {"rotatedAt", FieldProblem::changed_elsewhere, by_rotation},
+    {"createdAt"},
+    {"lastUsedAt"},
+    {"seq"},
+}};
+
+constexpr auto settings_members = [] {
+    std::array<ReadOnlyMember, settings_count> members{};
+    for (std::size_t i = 0; i < settings_count; ++i)
+        members[i] = {field_facts[i].name, FieldProblem::changed_elsewhere, by_patch};
+    return members;
+}();
+
+constexpr std::array<ReadOnlyMember, 3> quota_members{
+    {{"remaining"}, {"resetsAt"}, {"credits", FieldProblem::changed_elsewhere, by_credit}}};
+
+JsonValue* member_of(JsonValue& object, std::string_view name) {
+    const auto found = std::ranges::find(object.items, name, &JsonValue::name);
+    return found == object.items.end() ? nullptr : &*found;
+}
+
+JsonValue document_of(const PastKey& key, Timestamp now) {
+    std::string text;
+    append_key(text, key.state, key.use, now);
+    FaultList none;
+    return parse_json(text, none).value_or(JsonValue{});
+}
+
+// Uses and time move some members on without a new revision: where a body has read the key before
+// its last use, or in an earlier window, `current` is made to say what the body says of them.
+void accept_earlier_uses(const JsonValue& body, const PastKey& key, JsonValue& current) {
+    const std::optional<Timestamp>& used = key.use.last_used_at;
+    const JsonValue* const last_used = body.find("lastUsedAt");
+    const auto time = last_used ? parse_rfc3339(last_used->text) : std::nullopt;
+    const bool was_unused = last_used && last_used->kind == JsonKind::null;
+    const bool is_earlier = used && (was_unused || (time && *time < *used));
+    if (is_earlier) member_of(current, "lastUsedAt")->text = last_used->text;
+    if (is_earlier) member_of(current, "lastUsedAt")->kind = last_used->kind;
+    const JsonValue* const quota = body.find("quota");
+    JsonValue* const now = member_of(current, "quota");
+    const JsonValue* const resets = quota ? quota->find("resetsAt") : nullptr;
+    const JsonValue* const remaining = quota ? quota->find("remaining") : nullptr;
+    if (!resets || !remaining || now->kind != JsonKind::object) return;
+    // Charges, and the checks of an account's keys, take units without setting lastUsedAt.
+    const bool may_be_charged = key.state.is_account() || key.is_last_charged;
+    if (!is_earlier && !may_be_charged && says_the_same(*resets, *now->find("resetsAt"))) return;
+    std::erase_if(now->items, [](const JsonValue& item) { return item.name == "credits"; });
+    if (const JsonValue* credits = quota->find("credits")) now->items.push_back(*credits);
+    *member_of(*now, "resetsAt") = *resets;
+    *member_of(*now, "remaining") = *remaining;
+}
+
+// They move on with each use, and no change can set them.
+void forget_uses_of_secrets(JsonValue& document) {
+    JsonValue* const secrets = member_of(document, "secrets");
+    if (!secrets) return;
+    for (JsonValue& secret : secrets->items)
+        std::erase_if(secret.items,
+                      [](const JsonValue& item) { return item.name == "lastUsedAt"; });
+}
+
+// Most bodies name only what they change.
+bool names_any(const JsonValue& body, std::span<const ReadOnlyMember> members) {
+    return std::ranges::any_of(
+        members, [&](const ReadOnlyMember& member) { return body.find(member.name) != nullptr; });
+}
+
+// Leaves what can be changed in `body`. Returns the revision that it is for.
+std::optional<std::uint64_t> take_what_was_read(JsonValue& body, const PastKey& key, Timestamp now,
+                                                std::span<const ReadOnlyMember> more,
+                                                FaultNotes& notes) {
+    const Place root;
+    const auto revision = take_revision(body, root, notes);
+    // A record that is sent back has `limits`, which change with the plan and with each use.
+    if (revision || body.find("id"))
+        std::erase_if(body.items, [](const JsonValue& item) { return item.name == "limits"; });
+    const JsonValue* const limit = body.find("quota");
+    const bool was_read = names_any(body, fixed_members) || names_any(body, more) ||
+                          (limit && names_any(*limit, quota_members));
+    if (!was_read) return revision;
+    // These change without a new revision of the key.
+    std::erase_if(body.items, [](const JsonValue& item) {
+        return item.name == "accountSuspendedAt" || item.name == "health";
+    });
+    JsonValue current = document_of(key, now);
+    if (revision) accept_earlier_uses(body, key, current);
+    forget_uses_of_secrets(body);
+    forget_uses_of_secrets(current);
+    // Where the key has moved on, the answer is that, whatever else differs.
+    const bool is_stale = revision && *revision != key.state.revision;
+    FaultNotes dropped;
+    FaultNotes& faults = is_stale ? dropped : notes;
+    take_read_only(body, current, fixed_members, root, faults);
+    take_read_only(body, current, more, root, faults);
+    if (JsonValue* const quota = member_of(body, "quota"))
+        take_read_only(*quota, *current.find("quota"), quota_members, {root, "quota"}, faults);
+    return revision;
+}
+
+// What a patch names, merged with the current value as RFC 7396 says. `merged` becomes true where
+// the current one had a part in it.
+class KeyPatch {
+public:
+    KeyPatch(const JsonValue& patch, const KeyState& current) : patch_(patch), current_(current) {}
+
+    std::uint32_t changed() const {
+        return settings_where([&](const FieldFacts& field) { return patch_.find(field.name); });
+    }
+
+    JsonValue merged(bool& depends_on_current) const {
+        JsonValue result = patch_;
+        for (JsonValue& member : result.items) {
+            if (member.kind != JsonKind::object) continue;
+            const bool is_quota = member.name == "quota";
+            const JsonValue old =
+                is_quota ? current_quota() : object_in(current_.settings, member.name);
+            JsonValue target = old;
+            depends_on_current |= target.kind == JsonKind::object;
+            target.name = member.name;
+            merge_patch(target, member);
+            if (is_quota) drop_unused_calendar_parts(target, member, old);
+            member = std::move(target);
+        }
+        return result;
+    }
+
+private:
+    // An exception to a plan keeps the billing period. Otherwise, a patch of the limit alone would
+    // turn a monthly quota into one that never refills.
+    JsonValue current_quota() const {
+        const KeySettings& own = current_.settings;
+        if (own.quota || !keeps("plan", own.plan) || !keeps("billingAnchor", own.billing_anchor))
+            return object_in(own, "quota");
+        KeySettings planned;
+        planned.quota = current_.quota();
+        JsonValue period = object_in(planned, "quota");
+        std::erase_if(period.items, [](const JsonValue& item) {
+            return item.name == "limit" || item.name == "lease";
+        });
+        return period;
+    }
+
+    bool keeps(std::string_view name, std::string_view text) const {
+        const JsonValue* value = patch_.find(name);
+        return !value || (value->kind == JsonKind::null ? text.empty() : value->text == text);
+    }
+
+    // The field's value if that is an object, else null.
+    static JsonValue object_in(const KeySettings& from, std::string_view name) {
+        std::string text;
+        JsonWriter writer(text);
+        write_settings(writer.begin_object(), from,
+                       settings_where([&](const FieldFacts& field) { return field.name == name; }));
+        writer.end_object();
+        FaultList none;
+        const JsonValue settings = parse_json(text, none).value_or(JsonValue{});
+        const JsonValue* value = settings.find(name);
+        return value && value->kind == JsonKind::object ? *value : JsonValue{};
+    }
+
+    const JsonValue& patch_;
+    const KeyState& current_;
+};
+
+// A time zone may stay even if this node lacks it. True if it was replaced by UTC.
+bool hide_kept_zone(JsonValue& merged, const KeySettings& current) {
+    JsonValue* const quota = member_of(merged, "quota");
+    JsonValue* const zone = quota ? member_of(*quota, "timeZone") : nullptr;
+    const bool is_kept = zone && current.quota && current.quota->is_calendar() &&
+                         zone->text == current.quota->time_zone && !is_known_zone(zone->text);
+    if (is_kept) zone->text = utc_zone;
+    return is_kept;
+}
+
+void read_name_change(const JsonValue& patch, const KeySettings& current, FaultNotes& notes,
+                      KeySettings& settings) {
+    const JsonValue* name = patch.find("name");
+    const bool is_null = name && name->kind == JsonKind::null;
+    if (!name || (is_null && current.name.empty())) return;  // it was erased
+    const Place root;
+    const Place here(root, "name");
+    if (is_null)
+        notes.add(here, FieldProblem::cannot_be_null);
+    else
+        settings.name = read_text(*name, here, notes, name_characters_max).value_or("");
+}
+
+}  // namespace
+
+Parsed<ChangeKeyBody> parse_change_key(std::string_view body, const PastKey& current,
+                                       Timestamp now) {
+    return read_body<ChangeKeyBody>(
+        body, [&](const JsonValue& json, FaultNotes& notes, ChangeKeyBody& into) {
+            if (!notes.list.empty()) return;  // what names a member twice can't be merged
+            const Place root;
+            const KeySettings& settings = current.state.settings;
+            JsonValue asked = json;
+            into.revision = take_what_was_read(asked, current, now, {&scopes_member, 1}, notes);
+            const KeyPatch patch(asked, current.state);
+            JsonValue merged = patch.merged(into.merged);
+            const bool keeps_zone = hide_kept_zone(merged, settings);
+            const Members members(merged, root, notes, {"reason", "force"}, all_settings);
+            into.command.changed = patch.changed();
+            read_name_change(merged, settings, notes, into.command.settings);
+            read_settings(members, notes, now, into.command.settings);
+            auto& quota = into.command.settings.quota;
+            if (keeps_zone && quota) quota->time_zone = settings.quota->time_zone;
+            read_remarks(members, notes, into.remarks);
+        });
+}
+
+Parsed<ScopesBody> parse_scopes(std::string_view body, const PastKey& current, Timestamp now) {
+    return read_body<ScopesBody>(
+        body, [&](const JsonValue& json, FaultNotes& notes, ScopesBody& into) {
+            const Place root;
+            JsonValue asked = json;
+            into.revision = take_what_was_read(asked, current, now, settings_members, notes);
+            const Members members(asked, root, notes, {"scopes", "all", "reason", "force"});
+            if (const JsonValue* scopes = members.required("scopes")) {
+                into.scopes = read_scopes(*scopes, members.at("scopes"), notes);
+            }
+            if (const JsonValue* all = members.optional("all")) {
+                into.all = read_boolean(*all, members.at("all"), notes).value_or(false);
+            }
+            read_remarks(members, notes, into.remarks);
+        });
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,200 @@
+#include "http/api/portal/portal_handlers.hpp"
+
+#include "http/api/keys/owned_keys.hpp"
+#include "http/api/portal/portal_address.hpp"
+#include "http/api/portal/portal_meters.hpp"
+#include "ledger/base/json_writer.hpp"
+#include "ledger/policy/shared_limits.hpp"
+#include "ledger/values/scope.hpp"
+#include "projections/export/value_json.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+namespace keyledger { inline namespace http {
+
+namespace {
+
+// Proxies take headers of 8 kB, with some room for others.
+constexpr std::size_t link_bytes_max = 7 * 1024;
+
+// What can't be given in that workspace at all.
+std::optional<Rejection> impossible(const WorkspaceDocument& workspace, const OwnerBounds& bounds) {
+    for (std::size_t i = 0; i < bounds.environments.size(); ++i) {
+        if (find_environment(workspace, bounds.environments[i])) continue;
+        return Rejection{Refusal::unknown_environment,
+                         "/environments/" + std::to_string(i),
+                         {bounds.environments[i]}};
+    }
+    for (std::size_t i = 0; i < bounds.scopes.size(); ++i) {
+        if (in_catalogue(workspace, bounds.scopes[i])) continue;
+        return Rejection{
+            Refusal::scope_not_in_catalogue, "/scopes/" + std::to_string(i), {bounds.scopes[i]}};
+    }
+    return {};
+}
+
+bool is_companys_account(const AdminDoor& door, const KeyId& id, const std::string& workspace) {
+    const std::optional<PastKey> key = door.past().key_at(id, door.tables().applied());
+    return key && key->state.is_account() && key->state.workspace == workspace &&
+           !is_shared_account(key->state);
+}
+
+void write_environments(JsonWriter& writer, const WorkspaceDocument& workspace,
+                        const OwnerBounds& bounds) {
+    writer.key("environments").begin_array();
+    for (const Environment& environment : workspace.environments) {
+        const auto& allowed = bounds.environments;
+        if (allowed.empty() || std::ranges::find(allowed, environment.name) != allowed.end())
+            writer.value(environment.name);
+    }
+    writer.end_array();
+}
+
+// What the customer may give a key: of the workspace's scopes those that the session covers, or
+// where the workspace lists none, what the session names.
+void write_scopes(JsonWriter& writer, const WorkspaceDocument& workspace,
+                  const OwnerBounds& bounds) {
+    writer.key("scopes").begin_array();
+    for (const ScopeEntry& scope : workspace.scopes) {
+        if (!bounds.scopes.empty() && !covers(bounds.scopes, scope.name)) continue;
+        writer.begin_object().field("name", scope.name);
+        writer.field("description", scope.description).end_object();
+    }
+    if (workspace.scopes.empty()) {
+        for (const std::string& scope : bounds.scopes)
+            writer.begin_object().field("name", scope).field("description", "").end_object();
+    }
+    writer.end_array();
+    const bool grants_all = workspace.empty_scopes == EmptyScopes::all;
+    writer.field("fullAccess", grants_all && bounds.scopes.empty());
+}
+
+void write_resources(JsonWriter& writer, const PortalSession& session) {
+    const auto& resources = session.bounds.resources;
+    writer.key("resources");
+    if (resources.empty()) {
+        writer.value(nullptr);
+        return;
+    }
+    writer.begin_array();
+    for (std::size_t i = 0; i < resources.size(); ++i) {
+        if (!resources[i]) {
+            writer.value(nullptr);
+            continue;
+        }
+        writer.begin_object().field("kind", resources[i]->kind).field("id", resources[i]->id);
+        writer.field("label", session.labels[i]).end_object();
+    }
+    writer.end_array();
+}
+
+std::optional<std::string_view> unless_empty(std::string_view text) {
+    return text.empty() ? std::nullopt : std::optional(text);
+}
+
+// A session must not learn of other scopes from their translations, such as "es.leads:read".
+PortalSettings portal_within(const WorkspaceDocument& workspace, const OwnerBounds& bounds) {
+    PortalSettings portal = workspace.portal.value_or(PortalSettings{});
+    std::erase_if(portal.texts, [&](const auto& text) {
+        const auto name = std::string_view(text.first).substr(text.first.find('.') + 1);
+        return is_scope(name) && !bounds.scopes.empty() && !covers(bounds.scopes, name);
+    });
+    return portal;
+}
+
+std::string document_of(const PortalSession& session, const WorkspaceDocument& workspace,
+                        const PortalMeters& meters) {
+    const OwnerBounds& bounds = session.bounds;
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object().key("workspace").begin_object();
+    writer.field("slug", workspace.slug).field("name", workspace.name).end_object();
+    writer.field("owner", bounds.owner).field("person", unless_empty(session.person));
+    writer.key("rights").begin_array();
+    if (bounds.may_create) writer.value("create");
+    if (bounds.may_rotate) writer.value("rotate");
+    if (bounds.may_revoke) writer.value("revoke");
+    if (bounds.may_set_origins) writer.value("origins");
+    writer.end_array();
+    write_environments(writer, workspace, bounds);
+    write_scopes(writer, workspace, bounds);
+    write_resources(writer, session);
+    writer.field("keysMax", bounds.keys_max).field("locale", unless_empty(session.locale));
+    write_portal_page(writer, portal_within(workspace, bounds));
+    meters.write(writer);
+    writer.field("expiresAt", session.ends).end_object();
+    return body;
+}
+
+}  // namespace
+
+void PortalHandlers::open(Exchange& exchange, const Caller& caller) const {
+    if (!door_.workspace_in_path(exchange, caller)) return;
+    if (!door_.has_type(exchange, BodyType::json)) return;
+    Parsed<PortalSession> session = parse_portal_session(exchange.request.body, door_.now());
+    if (!session) {
+        answer_problem(exchange, session.faults());
+        return;
+    }
+    const std::string& slug = exchange.captures.front();
+    const std::optional<WorkspaceState> workspace = door_.workspace_now(slug);
+    if (!workspace) {
+        answer_problem(exchange, ApiError::internal);
+        return;
+    }
+    std::optional<Rejection> rejection = impossible(workspace->document, session->bounds);
+    if (const auto& account = session->bounds.account;
+        account && !is_companys_account(door_, *account, slug))
+        rejection = Rejection{Refusal::unknown_account, "/account"};
+    if (const auto& plan = session->bounds.plan; !plan.empty() && !workspace->plans.find_live(plan))
+        rejection = Rejection{Refusal::unknown_plan, "/plan", {plan}};
+    // Keys of administrators have no customers.
+    if (slug == system_slug) rejection = Rejection{Refusal::beyond_authority};
+    session->workspace = slug;
+    session->by = caller.authority.key;
+    session->revision = caller.authority.revision;
+    session->ends =
+        std::min(session->ends, caller.authority.restrictions.until.value_or(session->ends));
+    const std::optional<std::string> token = sessions_.token_for(*session);
+    if (token && token->size() > link_bytes_max) {
+        rejection =
+            Rejection{Refusal::document_too_large,
+                      "",
+                      {std::to_string(token->size()) + " > " + std::to_string(link_bytes_max)}};
+    }
+    if (rejection) {
+        answer_problem(exchange, *rejection);
+        return;
+    }
+    if (!token) {
+        answer_unavailable(exchange, ApiError::unavailable);
+        return;
+    }
+    const std::string base = url_.empty() ? address_asked(exchange.request) : url_;
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object();
+    writer.field("url", base + "/portal/" + slug + "/#session=" + *token).field("token", *token);
+    writer.field("expiresAt", session->ends).end_object();
+    append_header(exchange.response.headers, "Cache-Control", "no-store");
+    answer_json(exchange, 201, std::move(body));
+}
+
+boost::asio::awaitable<void> PortalHandlers::show(Exchange& exchange, const Caller& caller) const {
+    const auto workspace = door_.workspace_now(caller.portal->workspace);
+    if (!workspace) {
+        answer_problem(exchange, ApiError::internal);
+        co_return;
+    }
+    co_await index_owners(door_, caller.portal->workspace);
+    PortalMeters meters(door_, caller.authority, *workspace);
+    const auto read_more = [&] { return meters.read_more(); };
+    co_await door_.history_thread().run(read_more);
+    append_header(exchange.response.headers, "Cache-Control", "no-store");
+    answer_json(exchange, 200, document_of(*caller.portal, workspace->document, meters));
+}
+
+}}  // namespace keyledger::http

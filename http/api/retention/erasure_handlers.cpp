@@ -1,0 +1,389 @@
+#include "http/api/retention/erasure_handlers.hpp"
+
+#include "http/api/keys/owned_keys.hpp"
+#include "http/api/retention/erasure_body.hpp"
+#include "http/door/paging.hpp"
+#include "http/requests/query.hpp"
+#include "http/wire/idempotency_key.hpp"
+#include "ledger/base/json_writer.hpp"
+#include "ledger/rules/node_formats.hpp"
+#include "projections/history/erasure_search.hpp"
+#include "projections/history/past_erasures.hpp"
+#include "replication/cluster/cluster.hpp"
+#include "replication/retention/values_eraser.hpp"
+
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace keyledger { inline namespace http {
+
+namespace asio = boost::asio;
+
+namespace {
+
+// Keeps a command smaller than the revocation of as many keys as one can revoke.
+constexpr std::size_t values_per_erasure_max = 50'000;
+// Keys that change while they are looked at are looked at again.
+constexpr int looks_max = 8;
+constexpr std::chrono::milliseconds look_delay{100};
+// Nodes report to each other every second.
+constexpr std::chrono::seconds edge_absent_after{3};
+
+using AbsentEdges = std::set<std::uint64_t>;
+
+// The edges that are out of reach. Only the leader knows who is silent.
+AbsentEdges absent_edges(const Exchange& exchange) {
+    AbsentEdges absent;
+    if (!exchange.cluster) return absent;
+    for (const ClusterNode& node : exchange.cluster->status().nodes) {
+        if (node.edge && node.silent &&
+            node.since_contact.value_or(*node.silent) >= edge_absent_after)
+            absent.insert(static_cast<std::uint64_t>(node.node));
+    }
+    for (const auto& [edge, status] : exchange.cluster->edge_statuses())
+        if (status.state == EdgeState::silent) absent.insert(edge);
+    return absent;
+}
+
+std::vector<std::string> all_workspaces(const Tables& tables) {
+    const ReadGuard reading = tables.read();
+    std::vector<std::string> slugs;
+    slugs.reserve(tables.workspaces().size());
+    for (std::size_t i = 0; i < tables.workspaces().size(); ++i)
+        slugs.push_back(tables.workspaces()[i].slug);
+    return slugs;
+}
+
+// The owner comes first even if it is empty: an erasure without any mark would end all sessions.
+std::string marks_of_subject(const PortalSessions& portals, const ErasureSubject& subject,
+                             const std::set<std::string>& other_owners = {}) {
+    // Marks stay in memory, so an account with more owners than this ends all sessions instead.
+    constexpr std::size_t other_owners_max = 10;
+    if (other_owners.size() > other_owners_max) return {};
+    std::vector<std::string> names = subject.mentions;
+    names.insert(names.end(), other_owners.begin(), other_owners.end());
+    names.insert(names.begin(), subject.owner);
+    return portals.erasure_marks(names);
+}
+
+DeletionProgress deletion_progress(const AdminDoor& door) {
+    const EventLog& log = door.history().log();
+    const auto retention = door.tables().retention();
+    const auto is_behind = [&](Details details) {
+        return DetailsRemover::removed_until(log, details) < retention->removal(details).until;
+    };
+    return {ValuesEraser::erased_until(log), is_behind(Details::uses) || is_behind(Details::reads)};
+}
+
+// Returns nothing if it has answered with a problem.
+asio::awaitable<std::optional<ErasureFindings>> search_for(const AdminDoor& door,
+                                                           Exchange& exchange,
+                                                           const ErasureSubject& subject) {
+    ErasureSearch search(door.tables(), door.history(), subject, deletion_progress(door),
+                         door.now());
+    const auto step = [&] { return search.step(); };
+    co_await door.history_thread().run(step);
+    if (search.findings().is_unreadable)
+        answer_problem(exchange, ApiError::internal);
+    else if (subject.account && !search.findings().has_account)
+        answer_problem(exchange, Rejection{Refusal::unknown_account, "/account"});
+    else
+        co_return std::move(search.findings());
+    co_return std::nullopt;
+}
+
+// A busy admin key can have left more addresses than a command holds. They go first, in erasures of
+// their own, because nothing leads to them once the owner is erased. Returns false if it has
+// answered with a problem.
+asio::awaitable<bool> erase_surplus(AdminDoor& door, Exchange& exchange, const Caller& caller,
+                                    const PortalSessions& portals,
+                                    std::vector<ErasedValue>& values) {
+    if (values.size() <= values_per_erasure_max) co_return true;
+    // A key's setting must go in the same command as the value in its event.
+    const auto is_setting = [](const ErasedValue& value) {
+        return std::ranges::count(field_facts, personal_name(value.ordinal), &FieldFacts::name) > 0;
+    };
+    const auto others = std::stable_partition(values.begin(), values.end(), is_setting);
+    auto separable = static_cast<std::size_t>(values.end() - others);
+    while (separable > 0 && values.size() > values_per_erasure_max) {
+        const auto last = std::span(values).last(std::min(separable, values_per_erasure_max));
+        EraseValues part;
+        part.values.assign(last.begin(), last.end());
+        part.session_marks = marks_of_subject(portals, {});
+        separable -= last.size();
+        values.resize(values.size() - last.size());
+        auto submitting = door.submit_plain(exchange, caller, std::move(part));
+        const bool is_done = co_await std::move(submitting);
+        if (!is_done) co_return false;
+    }
+    co_return true;
+}
+
+void write_erased_counts(JsonWriter& writer, const Tables& tables,
+                         const std::vector<ErasedKey>& times, std::size_t values) {
+    std::set<KeyId> keys, accounts;
+    const ReadGuard reading = tables.read();
+    for (const ErasedKey& time : times) {
+        if (time.from == time.until) continue;
+        const KeyEntry* entry = tables.find_key(time.key);
+        (entry && entry->state().is_account() ? accounts : keys).insert(time.key);
+    }
+    writer.field("keys", keys.size()).field("accounts", accounts.size()).field("values", values);
+}
+
+// The ledger doesn't record `found`, which would show whom the erasure concerned.
+void write_what_is_left(JsonWriter& writer, const ErasureFindings* found) {
+    writer.key("notErased").begin_array();
+    for (const NotErased& kind : not_erased()) writer.value(kind.code);
+    writer.end_array();
+    if (!found) return;
+    writer.field("remainingCount", found->left_count).key("remaining").begin_array();
+    for (const LeftValue& left : found->left) {
+        writer.begin_object().field("why", to_text(left.why)).field("seq", left.seq);
+        if (!left.id.empty()) writer.field("id", left.id);
+        if (!left.field.empty()) writer.field("field", left.field);
+        writer.end_object();
+    }
+    writer.end_array();
+}
+
+// `since`: when the node should have begun to delete, if it has not finished.
+void write_erasing_node(JsonWriter& writer, std::uint64_t id, const std::string& api,
+                        std::optional<Timestamp> since) {
+    writer.begin_object()
+        .field("id", std::to_string(id))
+        .field("api", api)
+        .field("finished", !since)
+        .field("outstandingSince", since)
+        .end_object();
+}
+
+bool is_finished(const Tables& tables, const PastErasure& erasure,
+                 const std::vector<HoldingEdge>& light_edges) {
+    const auto state = tables.retention();
+    const auto has_erased = [&](std::uint64_t node) {
+        return state->has_erased(node, erasure.last + 1);
+    };
+    return light_edges.empty() &&
+           std::ranges::all_of(nodes_with_ledger(*tables.formats(), *tables.nodes()), has_erased);
+}
+
+// Nodes that were removed from the cluster can't say any more what they have deleted.
+void write_nodes(JsonWriter& writer, const Tables& tables, const PastErasure& erasure,
+                 const std::vector<HoldingEdge>& light_edges, const AbsentEdges& absent) {
+    const auto members = tables.nodes();
+    const auto state = tables.retention();
+    const auto has_erased = [&](std::uint64_t node) {
+        return state->has_erased(node, erasure.last + 1);
+    };
+    writer.key("nodes").begin_array();
+    for (const std::uint64_t node : nodes_with_ledger(*tables.formats(), *members)) {
+        const auto member = members->find(node);
+        write_erasing_node(writer, node,
+                           member == members->end() ? std::string() : member->second.api,
+                           has_erased(node) ? std::nullopt : std::optional(erasure.time));
+    }
+    for (const HoldingEdge& edge : light_edges)
+        write_erasing_node(writer, edge.run.edge, edge.name, erasure.time);
+    writer.end_array().key("absentEdges").begin_array();
+    for (const auto& [node, member] : *members)
+        if (absent.contains(node) && !member.removed && !has_erased(node))
+            write_erasing_node(writer, node, member.api, erasure.time);
+    for (const HoldingEdge& edge : light_edges)
+        if (edge.has_ended || absent.contains(edge.run.edge))
+            write_erasing_node(writer, edge.run.edge, edge.name, erasure.time);
+    writer.end_array().key("removedNodes").begin_array();
+    for (const auto& [node, member] : *members)
+        if (member.removed && !has_erased(node))
+            write_erasing_node(writer, node, member.api, erasure.time);
+    writer.end_array();
+}
+
+// Runs on the history thread, and returns whether the erasure is finished.
+bool write_erasure(JsonWriter& writer, const Tables& tables, const EdgeHoldings& holdings,
+                   const PastErasure& erasure, const AbsentEdges& absent,
+                   const ErasureFindings* found = nullptr) {
+    const std::vector<HoldingEdge> light_edges = holdings.holders_of(erasure);
+    const bool finished = !holdings.is_stuck() && is_finished(tables, erasure, light_edges);
+    writer.begin_object().field("seq", erasure.seq).field("time", erasure.time);
+    write_erased_counts(writer, tables, erasure.times, erasure.values.size());
+    writer.field("workingKeys", nullptr).field("revoked", erasure.revoked);
+    write_nodes(writer.field("finished", finished), tables, erasure, light_edges, absent);
+    write_what_is_left(writer, found);
+    writer.end_object();
+    return finished;
+}
+
+// Of an erasure that did not happen: it was only looked for, or there is nothing to erase.
+void answer_without_erasure(Exchange& exchange, const Tables& tables,
+                            const ErasureFindings& found) {
+    std::vector<ErasedKey> times;
+    for (const auto& [id, key] : found.keys)
+        times.insert(times.end(), key.times.begin(), key.times.end());
+    const bool must_repeat =
+        !found.left.empty() && found.left.begin()->why <= WhyLeft::upgrade_unfinished;
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object().field("seq", nullptr).field("time", nullptr);
+    write_erased_counts(writer, tables, times, found.values.size());
+    writer.field("workingKeys", found.working_keys).field("revoked", 0);
+    const bool is_empty = times.empty() && found.values.empty();
+    writer.field("finished", is_empty && !must_repeat);
+    const std::uint32_t format = found.values.empty() ? retention_format : erased_values_format;
+    const auto formats = tables.formats();
+    if (!is_empty && format > formats->agreed && format <= read_by_all(*formats, *tables.nodes()))
+        writer.field("movesToFormat", format);
+    for (const char* const nobody : {"nodes", "absentEdges", "removedNodes"})
+        writer.key(std::string_view(nobody)).begin_array().end_array();
+    write_what_is_left(writer, &found);
+    writer.end_object();
+    answer_json(exchange, 200, std::move(body));
+}
+
+void answer_text(Exchange& exchange, std::string body) {
+    exchange.response.status = 200;
+    exchange.response.content_type = "text/plain; charset=utf-8";
+    append_header(exchange.response.headers, "Cache-Control", "no-store");
+    exchange.response.body = std::move(body);
+}
+
+// 202 as long as some node has still to delete what was erased.
+asio::awaitable<void> answer_erasure(const AdminDoor& door, EdgeHoldings& holdings,
+                                     Exchange& exchange, std::uint64_t seq, int unfinished,
+                                     const ErasureFindings* found = nullptr) {
+    const AbsentEdges absent = absent_edges(exchange);
+    std::string body;
+    bool finished = false;
+    const auto read = [&] {
+        if (holdings.read_on()) return true;
+        JsonWriter writer(body);
+        if (const std::optional<PastErasure> erasure = erasure_at(door.history(), seq))
+            finished = write_erasure(writer, door.tables(), holdings, *erasure, absent, found);
+        return false;
+    };
+    co_await door.history_thread().run(read);
+    if (body.empty())
+        answer_problem(exchange, ApiError::not_found);
+    else
+        answer_json(exchange, finished ? 200 : unfinished, std::move(body));
+}
+
+// A preview erases nothing that could be repeated, but takes the same headers.
+bool has_right_idempotency_key(Exchange& exchange) {
+    const auto field = header(exchange.request, "Idempotency-Key");
+    if (!field || parse_idempotency_key(*field)) return true;
+    answer_bad_header(exchange, "Idempotency-Key", FieldProblem::malformed_header);
+    return false;
+}
+
+}  // namespace
+
+asio::awaitable<void> erase_owner(AdminDoor& door, EdgeHoldings& holdings,
+                                  const PortalSessions& portals, Exchange& exchange,
+                                  const Caller& caller) {
+    if (!door.has_type(exchange, BodyType::json)) co_return;
+    QueryReader query(exchange.request.query, {"preview"});
+    const bool is_preview = query.boolean("preview").value_or(false);
+    if (answer_faults(exchange, query)) co_return;
+    if (is_preview && !has_right_idempotency_key(exchange)) co_return;
+    const Parsed<ErasureBody> body = parse_erasure(exchange.request.body);
+    if (answer_faults(exchange, body)) co_return;
+    const ErasureSubject& subject = body->subject;
+    for (int looks = 1;; ++looks) {
+        std::optional<ErasureFindings> found = co_await search_for(door, exchange, subject);
+        if (!found) co_return;
+        if (is_preview) {
+            answer_without_erasure(exchange, door.tables(), *found);
+            co_return;
+        }
+        if (found->working_keys == 0 || body->living != ErasedKeys::refused) {
+            const bool fits =
+                co_await erase_surplus(door, exchange, caller, portals, found->values);
+            if (!fits) co_return;
+        }
+        EraseValues erase;
+        erase.owner = subject.owner;
+        if (!subject.owner.empty()) erase.workspaces = all_workspaces(door.tables());
+        for (const auto& key : found->keys) erase.keys.push_back(key.second);
+        erase.living = body->living;
+        erase.values = found->values;
+        erase.session_marks = marks_of_subject(portals, subject, found->owners);
+        for (const std::string& workspace : erase.workspaces)
+            co_await index_owners(door, workspace);
+        Command command = std::move(erase);
+        Remarks remarks = body->remarks;
+        remarks.reason = Mentions(subject.owner, subject.mentions).redacted(remarks.reason);
+        const auto outcome =
+            co_await door.try_submit(exchange, caller, std::move(command), std::move(remarks));
+        const auto* refused = std::get_if<Rejection>(&outcome);
+        if (refused && refused->refusal == Refusal::stale_revision && looks < looks_max) {
+            // Perhaps the owner was erased a moment ago, and this node's events still name them.
+            asio::steady_timer pause(co_await asio::this_coro::executor, looks * look_delay);
+            co_await pause.async_wait(asio::use_awaitable);
+            continue;
+        }
+        if (refused) answer_problem(exchange, *refused);
+        const auto* receipt = std::get_if<Receipt>(&outcome);
+        if (receipt && receipt->events > 0)
+            co_await answer_erasure(door, holdings, exchange, receipt->first_seq, 202, &*found);
+        else if (receipt)
+            answer_without_erasure(exchange, door.tables(), *found);
+        co_return;
+    }
+}
+
+asio::awaitable<void> show_erasure(AdminDoor& door, EdgeHoldings& holdings, Exchange& exchange) {
+    if (!has_no_query(exchange)) co_return;
+    const std::string& text = exchange.captures.front();
+    std::uint64_t seq = 0;
+    const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), seq);
+    if (error != std::errc() || stop != text.data() + text.size())
+        answer_problem(exchange, ApiError::not_found);
+    else
+        co_await answer_erasure(door, holdings, exchange, seq, 200);
+}
+
+asio::awaitable<void> list_erasures(AdminDoor& door, EdgeHoldings& holdings, Exchange& exchange) {
+    QueryReader query(exchange.request.query, {"limit", "cursor", "format"});
+    const Page page = read_page(query);
+    const bool is_list = query.word("format", {"list"}).has_value();
+    if (answer_faults(exchange, query)) co_return;
+    std::string body;
+    if (is_list) {
+        const auto list = [&] { body = erasure_list(door.history()); };
+        co_await door.history_thread().once(list);
+        answer_text(exchange, std::move(body));
+        co_return;
+    }
+    const AbsentEdges absent = absent_edges(exchange);
+    const auto read = [&] {
+        if (holdings.read_on()) return true;
+        JsonWriter writer(body);
+        const auto erasures = erasures_of(door.history(), page.position, page.limit);
+        writer.begin_object().key("items").begin_array();
+        for (const PastErasure& erasure : erasures)
+            write_erasure(writer, door.tables(), holdings, erasure, absent);
+        writer.end_array();
+        const bool may_have_more = erasures.size() == page.limit;
+        write_next_cursor(writer,
+                          may_have_more ? std::optional(erasures.back().last + 1) : std::nullopt);
+        writer.end_object();
+        return false;
+    };
+    co_await door.history_thread().run(read);
+    answer_json(exchange, 200, std::move(body));
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,171 @@
+#include "http/api/reviews/review_handlers.hpp"
+
+#include "http/api/reviews/review_bodies.hpp"
+#include "http/door/paging.hpp"
+#include "projections/export/review_json.hpp"
+#include "projections/history/review_search.hpp"
+#include "projections/indexes/review_rows.hpp"
+
+#include <utility>
+
+namespace keyledger { inline namespace http {
+
+namespace asio = boost::asio;
+
+namespace {
+
+// Counting an open review reads its keys, so this belongs on the history thread.
+void write_review(JsonWriter& writer, const StoredReview& review, Timestamp now) {
+    const Envelope& opening = review.opening();
+    const Envelope* closing = review.closing();
+    writer.begin_object().field("id", ledger::to_text(review.terms().review));
+    write_review_terms(writer.field("workspace", opening.workspace), review.terms());
+    writer.field("status", review.status());
+    writer.field("overdue", !closing && now >= review.terms().due_at);
+    write_review_counts(writer, review.counts());
+    write_acting_party(writer.field("openedAt", opening.time).key("openedBy"), &opening);
+    writer.field("closedAt", closing ? std::optional(closing->time) : std::nullopt);
+    write_acting_party(writer.key("closedBy"), closing);
+    writer.field("seq", opening.seq).end_object();
+}
+
+asio::awaitable<void> answer_review(const AdminDoor& door, Exchange& exchange, int status,
+                                    ReviewId id) {
+    std::string body;
+    const auto write = [&] {
+        JsonWriter writer(body);
+        if (const auto review = StoredReview::find(door.tables(), door.history(), id))
+            write_review(writer, *review, door.now());
+    };
+    co_await door.history_thread().once(write);
+    if (body.empty()) co_return answer_problem(exchange, ApiError::internal);
+    if (status == 201)
+        append_header(exchange.response.headers, "Location", "/v1/reviews/" + ledger::to_text(id));
+    answer_json(exchange, status, std::move(body));
+}
+
+asio::awaitable<void> close_review(AdminDoor& door, Exchange& exchange, const Caller& caller,
+                                   bool signs) {
+    const auto review = review_in_path(door, exchange, caller);
+    if (!review || !door.has_type(exchange, BodyType::json)) co_return;
+    const Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
+    if (answer_faults(exchange, remarks)) co_return;
+    const ReviewId id = review->terms().review;
+    Command command = CloseReview{id, review->opening().workspace, signs};
+    auto submitting = door.submit(exchange, caller, std::move(command), *remarks);
+    const auto receipt = co_await std::move(submitting);
+    if (receipt) co_await answer_review(door, exchange, 200, id);
+}
+
+// Returns false if it has answered a refusal.
+bool may_review_workspace(const AdminDoor& door, Exchange& exchange, const Caller& caller,
+                          const std::string& slug) {
+    if (is_bound_elsewhere(caller, slug))
+        answer_problem(exchange, Rejection{Refusal::beyond_authority});
+    else if (!door.workspace_now(slug))
+        answer_problem(exchange, Rejection{Refusal::workspace_not_found, "", {slug}});
+    else
+        return true;
+    return false;
+}
+
+}  // namespace
+
+std::unique_ptr<StoredReview> review_in_path(const AdminDoor& door, Exchange& exchange,
+                                             const Caller& caller) {
+    const std::optional<ReviewId> id = parse_review_id(exchange.captures.front());
+    auto review = id ? StoredReview::find(door.tables(), door.history(), *id) : nullptr;
+    if (review && !is_bound_elsewhere(caller, review->opening().workspace)) return review;
+    answer_problem(exchange, Rejection{Refusal::review_not_found});
+    return nullptr;
+}
+
+asio::awaitable<void> open_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    if (!door.has_type(exchange, BodyType::json)) co_return;
+    Parsed<NewReviewBody> body = parse_new_review(exchange.request.body, door.now());
+    if (answer_faults(exchange, body)) co_return;
+    if (!may_review_workspace(door, exchange, caller, body->command.workspace)) co_return;
+    ReviewSearch search(door.tables(), door.history(), body->command);
+    const auto search_on = [&] { return search.go_on(door.now()); };
+    co_await door.history_thread().run(search_on);
+    if (search.has_failed()) co_return answer_problem(exchange, ApiError::internal);
+    body->command.opened.review = {mint_uuid7(door.now(), door.random())};
+    auto submitting = door.submit(exchange, caller, std::move(body->command), body->remarks);
+    const auto receipt = co_await std::move(submitting);
+    if (!receipt) co_return;
+    // A repeated request gets the review that the first one opened.
+    const std::optional<PastEvent> first = door.history().event(receipt->first_seq);
+    const ReviewId* id = first ? review_of(first->event.body) : nullptr;
+    if (!id) co_return answer_problem(exchange, ApiError::internal);
+    co_await answer_review(door, exchange, receipt->replayed ? 200 : 201, *id);
+}
+
+asio::awaitable<void> list_reviews(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    QueryReader query(exchange.request.query, {"limit", "cursor", "workspace", "status"});
+    const Page page = read_page(query);
+    std::optional<std::string> workspace = query.text("workspace", query_word_bytes_max);
+    std::optional<std::string> status;
+    if (query.word("status", {"open", "signed", "cancelled"}))
+        status = query.text("status", query_word_bytes_max);
+    if (answer_faults(exchange, query)) co_return;
+    if (workspace && !may_review_workspace(door, exchange, caller, *workspace)) co_return;
+    if (!workspace) workspace = caller.authority.bound_workspace;
+
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object().key("items").begin_array();
+    std::uint64_t end = door.tables().applied() + 1;
+    if (page.position != 0) end = std::min(end, page.position);
+    std::size_t left = page.limit;
+    std::optional<std::uint64_t> next;
+    bool is_damaged = false;
+    const auto list_one = [&] {
+        const auto found = review_opened_before(door.history().log(), end);
+        if (!found) return false;
+        end = found->opened_seq;
+        if (workspace && found->workspace != *workspace) return true;
+        const auto review = StoredReview::find(door.tables(), door.history(), found->id);
+        is_damaged = !review;
+        if (!review || (status && review->status() != *status)) return !is_damaged;
+        if (left-- == 0)
+            next = end + 1;
+        else
+            write_review(writer, *review, door.now());
+        return !next;
+    };
+    co_await door.history_thread().run(list_one);
+    if (is_damaged) co_return answer_problem(exchange, ApiError::internal);
+    write_next_cursor(writer.end_array(), next);
+    writer.end_object();
+    answer_json(exchange, 200, std::move(body));
+}
+
+asio::awaitable<void> show_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const auto review = review_in_path(door, exchange, caller);
+    if (review && has_no_query(exchange))
+        co_await answer_review(door, exchange, 200, review->terms().review);
+}
+
+asio::awaitable<void> decide_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    const auto review = review_in_path(door, exchange, caller);
+    if (!review || !door.has_type(exchange, BodyType::json)) co_return;
+    std::optional<Parsed<DecisionsBody>> body;
+    const auto parse = [&] { body.emplace(parse_decisions(exchange.request.body)); };
+    co_await door.work_on_body(exchange, parse);
+    if (answer_faults(exchange, *body)) co_return;
+    const ReviewId id = review->terms().review;
+    Command command = DecideReview{id, review->opening().workspace, std::move((*body)->items)};
+    auto submitting = door.submit(exchange, caller, std::move(command), (*body)->remarks);
+    const auto receipt = co_await std::move(submitting);
+    if (receipt) co_await answer_review(door, exchange, 200, id);
+}
+
+asio::awaitable<void> sign_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    return close_review(door, exchange, caller, true);
+}
+
+asio::awaitable<void> cancel_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    return close_review(door, exchange, caller, false);
+}
+
+}}  // namespace keyledger::http

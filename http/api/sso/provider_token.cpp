@@ -1,0 +1,136 @@
+#include "http/api/sso/provider_token.hpp"
+
+#include "ledger/base/bytes.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+namespace {
+
+constexpr std::size_t provider_token_bytes_max = 64 * 1024;
+constexpr std::size_t es256_signature_bytes = 64;
+constexpr double clock_leeway_seconds = 60;
+
+std::optional<JsonValue> decode_token_part(std::string_view part) {
+    return parse_strict_object(from_base64url(part).value_or(""));
+}
+
+// Google documents both spellings.
+bool is_same_issuer(std::string_view claimed, std::string_view issuer) {
+    return claimed == issuer ||
+           (issuer == "https://accounts.google.com" && claimed == "accounts.google.com");
+}
+
+std::optional<double> seconds_claim(const JsonValue& claims, std::string_view name,
+                                    std::optional<double> if_missing) {
+    const JsonValue* const claim = claims.find(name);
+    if (!claim) return if_missing;
+    if (claim->kind != JsonKind::number) return {};
+    double seconds = 0;
+    const std::string& text = claim->text;
+    if (std::from_chars(text.data(), text.data() + text.size(), seconds).ec != std::errc())
+        return {};
+    return seconds;
+}
+
+std::optional<TokenCheck> failed_time_check(const JsonValue& claims, Timestamp time) {
+    const double now = std::chrono::duration<double>(time.time_since_epoch()).count();
+    const auto expires = seconds_claim(claims, "exp", std::nullopt);
+    const auto issued = seconds_claim(claims, "iat", now);
+    const auto begins = seconds_claim(claims, "nbf", now);
+    if (!expires || !issued || !begins) return TokenCheck::times;
+    if (now >= *expires + clock_leeway_seconds) return TokenCheck::expired;
+    if (std::max(*issued, *begins) > now + clock_leeway_seconds) return TokenCheck::not_yet_valid;
+    return {};
+}
+
+void add_missing_members(JsonValue& object, JsonValue& more) {
+    std::vector<JsonValue> added;
+    for (JsonValue& member : more.items) {
+        const auto own = std::ranges::find(object.items, member.name, &JsonValue::name);
+        if (own == object.items.end())
+            added.push_back(std::move(member));
+        else if (own->kind == JsonKind::null)
+            *own = std::move(member);
+        else if (own->kind == JsonKind::object && member.kind == JsonKind::object)
+            add_missing_members(*own, member);
+    }
+    std::ranges::move(added, std::back_inserter(object.items));
+}
+
+}  // namespace
+
+std::optional<JsonValue> parse_strict_object(std::string_view text) {
+    FaultList faults;
+    std::optional<JsonValue> json = parse_json(text, faults);
+    if (!json || !faults.empty() || json->kind != JsonKind::object) return {};
+    return json;
+}
+
+std::string_view string_claim(const JsonValue& object, std::string_view name) {
+    const JsonValue* const member = object.find(name);
+    if (!member || member->kind != JsonKind::string) return {};
+    return member->text;
+}
+
+bool claim_lists(const JsonValue& object, std::string_view name, std::string_view wanted) {
+    const auto is_wanted = [&](const JsonValue& value) {
+        return value.kind == JsonKind::string && value.text == wanted;
+    };
+    const JsonValue* const member = object.find(name);
+    if (!member) return false;
+    return member->kind == JsonKind::array ? std::ranges::any_of(member->items, is_wanted)
+                                           : is_wanted(*member);
+}
+
+std::variant<ProviderToken, TokenCheck> read_provider_token(std::string_view text,
+                                                            std::string_view issuer) {
+    if (text.size() > provider_token_bytes_max) return TokenCheck::size;
+    if (std::ranges::count(text, '.') != 2) return TokenCheck::format;
+    const std::size_t first = text.find('.'), last = text.rfind('.');
+    const auto head = decode_token_part(text.substr(0, first));
+    auto claims = decode_token_part(text.substr(first + 1, last - first - 1));
+    const auto signature = from_base64url(text.substr(last + 1));
+    if (!head || !claims || !signature || head->find("crit")) return TokenCheck::format;
+    const std::string_view algorithm = string_claim(*head, "alg");
+    if (algorithm != "RS256" && algorithm != "PS256" && algorithm != "ES256")
+        return TokenCheck::algorithm;
+    if (!is_same_issuer(string_claim(*claims, "iss"), issuer)) return TokenCheck::issuer;
+    // cjose halves a signature of any length, so it would accept one with a byte appended.
+    if (signature->empty() || (algorithm == "ES256" && signature->size() != es256_signature_bytes))
+        return TokenCheck::signature;
+    return ProviderToken{std::string(text), std::string(algorithm),
+                         std::string(string_claim(*head, "kid")), std::move(*claims)};
+}
+
+std::optional<TokenCheck> failed_claim_check(const JsonValue& claims,
+                                             const ExpectedClaims& expected, Timestamp now) {
+    if (!claim_lists(claims, "aud", expected.audience)) return TokenCheck::audience;
+    if (const auto failed = failed_time_check(claims, now)) return failed;
+    if (string_claim(claims, "sub").empty()) return TokenCheck::subject;
+    // In a workload's token, azp names the workload itself.
+    if (!expected.nonce) return {};
+    if (claims.find("azp") && string_claim(claims, "azp") != expected.audience)
+        return TokenCheck::authorized_party;
+    if (!claims.find("iat")) return TokenCheck::times;
+    if (string_claim(claims, "nonce") != *expected.nonce) return TokenCheck::nonce;
+    return {};
+}
+
+bool add_userinfo(JsonValue& claims, JsonValue userinfo) {
+    if (string_claim(userinfo, "sub") != string_claim(claims, "sub")) return false;
+    // email_verified vouches only for the address that came with it.
+    if (string_claim(claims, "email") != string_claim(userinfo, "email")) {
+        JsonValue& unused = string_claim(claims, "email").empty() ? claims : userinfo;
+        std::erase_if(unused.items, [](const JsonValue& member) {
+            return member.name == "email" || member.name == "email_verified";
+        });
+    }
+    add_missing_members(claims, userinfo);
+    return true;
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,104 @@
+#include "http/api/usage/usage_refusals.hpp"
+
+#include "ledger/base/json_writer.hpp"
+#include "ledger/base/unicode.hpp"
+#include "ledger/rules/quota.hpp"
+#include "projections/export/value_json.hpp"
+#include "projections/history/refusal_search.hpp"
+#include "projections/lists/key_health.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+namespace {
+
+RefusedSubject read_refused_subject(QueryReader& query) {
+    constexpr std::size_t characters_max = 256;
+    const auto read_id = [&](std::string_view name) {
+        const std::optional<std::string> text = query.text(name, characters_max);
+        const std::optional<KeyId> id = parse_key_id(text.value_or(""));
+        if (text && !id) query.add_fault(name, FieldProblem::not_a_key_id);
+        return id;
+    };
+    RefusedSubject subject{.key = read_id("key"), .account = read_id("account")};
+    if (const auto owner = query.text("owner", characters_max)) subject.owner = tidied(*owner);
+    if (subject.owner == "") query.add_fault("owner", FieldProblem::empty_text);
+    const auto named = std::ranges::count_if(std::array{"account", "owner", "key"},
+                                             [&](const char* name) { return query.has(name); });
+    if (named != 1) {
+        const auto problem = named == 0 ? FieldProblem::neither_field : FieldProblem::both_fields;
+        query.add_fault("account", problem, {"account, owner, key"});
+    }
+    return subject;
+}
+
+void write_refusing_quota(JsonWriter& writer, const RefusalCause& cause) {
+    const PastKey* payer = cause.now.of(cause.by);
+    if (cause.code != Outcome::quota_exceeded || !payer || payer->state.revoked_at) return;
+    const auto& quota = payer->state.quota();
+    const auto share = quota_share_of(payer->state, payer->use, cause.now.at);
+    if (!quota || !share) return;
+    writer.key("quota").begin_object().field("used", share->used).field("total", share->total);
+    writer.field("remaining", quota_remaining(*quota, payer->use, cause.now.at));
+    writer.field("resetsAt", quota_resets_at(*quota, payer->use.quota_window, cause.now.at));
+    writer.end_object();
+    if (!cause.heaviest) return;
+    writer.key("heaviest").begin_object().field("keyId", to_text(cause.heaviest->key));
+    write_text_or_null(writer.key("name"), cause.heaviest->name);
+    writer.field("used", cause.heaviest->units).end_object();
+}
+
+void write_refusal_cause(JsonWriter& writer, const RefusalCause& cause) {
+    constexpr std::array<std::string_view, 5> refusers{"unknown", "key", "account", "secret",
+                                                       "derived_token"};
+    writer.begin_object().field("code", to_text(cause.code));
+    writer.field("by", refusers.at(static_cast<std::size_t>(cause.by)));
+    writer.field("resolved", cause.is_resolved);
+    writer.field("firstAt", cause.first).field("lastAt", cause.last);
+    writer.field("count", cause.count).field("keys", cause.keys).field("total", cause.total);
+    writer.field("keyId", to_text(cause.now.key.state.id));
+    write_text_or_null(writer.key("keyName"), cause.now.key.state.settings.name);
+    if (const auto& account = cause.now.account) {
+        writer.field("account", to_text(account->state.id));
+        write_text_or_null(writer.key("accountName"), account->state.settings.name);
+    }
+    if (cause.effective_at) writer.field("effectiveAt", cause.effective_at);
+    writer.key("values").begin_array();
+    for (const std::string_view value : cause.values) writer.value(value);
+    writer.end_array();
+    if (cause.rate_limit) write_rate_limit(writer.key("rateLimit"), cause.rate_limit);
+    if (cause.account_rate_limit)
+        write_rate_limit(writer.key("accountRateLimit"), cause.account_rate_limit);
+    write_refusing_quota(writer, cause);
+    writer.end_object();
+}
+
+}  // namespace
+
+boost::asio::awaitable<void> list_refusals(AdminDoor& door, Exchange& exchange,
+                                           const Caller& caller) {
+    if (!door.workspace_in_path(exchange, caller)) co_return;
+    QueryReader query(exchange.request.query, {"account", "owner", "key", "since"});
+    const Timestamp now = door.now();
+    const Timestamp since =
+        query.time("since", now, TimeRole::past).value_or(now - std::chrono::days(1));
+    RefusedSubject subject = read_refused_subject(query);
+    if (answer_faults(exchange, query)) co_return;
+    RefusalSearch search(door.tables(), door.history(),
+                         door.tables().workspace(exchange.captures.front()), std::move(subject),
+                         {.since = since, .now = now});
+    const auto go_on = [&search] { return search.go_on(); };
+    co_await door.history_thread().run(go_on);
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object().field("since", since).field("complete", search.is_complete());
+    writer.key("causes").begin_array();
+    for (const RefusalCause& cause : search.causes()) write_refusal_cause(writer, cause);
+    writer.end_array().end_object();
+    answer_json(exchange, 200, std::move(body));
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,321 @@
+#include "http/api/webhooks/webhook_handlers.hpp"
+
+#include "http/api/webhooks/webhook_body.hpp"
+#include "http/api/webhooks/webhook_json.hpp"
+#include "http/notices/sealed_headers.hpp"
+#include "http/notices/signature.hpp"
+#include "http/notices/webhook_sender.hpp"
+#include "http/notices/webhook_url.hpp"
+#include "http/requests/if_match.hpp"
+
+#include <boost/asio/use_awaitable.hpp>
+
+#include <set>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+
+namespace asio = boost::asio;
+
+namespace {
+
+constexpr std::size_t tests_per_minute = 10;
+// Comparisons could be used to guess a receiver's password.
+constexpr std::size_t mismatches_per_minute = 30;
+
+// Answers 429 and returns false if `id` has used up its limit of the last minute.
+bool admit_this_minute(Exchange& exchange, auto& recent, const auto& id, std::size_t limit,
+                       bool counts) {
+    const auto now = std::chrono::steady_clock::now();
+    const auto counted_from = now - std::chrono::minutes(1);
+    std::erase_if(recent, [&](const auto& one) {
+        return one.second.empty() || one.second.back() <= counted_from;
+    });
+    auto& times = recent[id];
+    while (!times.empty() && times.front() <= counted_from) times.pop_front();
+    if (times.size() < limit) {
+        if (counts) times.push_back(now);
+        return true;
+    }
+    const auto wait = std::chrono::ceil<std::chrono::seconds>(times.front() - counted_from);
+    answer_problem(exchange, ApiError::too_many_requests);
+    append_header(exchange.response.headers, "Retry-After", std::to_string(wait.count()));
+    return false;
+}
+
+// The digest is keyed, so the time that a comparison takes reveals no part of a secret. It ignores
+// how the URL's origin is spelled, and the order of the headers.
+Digest receiver_digest(const SignerKey& key, std::string_view url,
+                       const std::vector<HttpHeader>& headers = {}) {
+    const WebhookUrl parts = parse_webhook_url(url).value_or(WebhookUrl{});
+    std::set<std::string> lines;
+    for (const HttpHeader& header : headers) lines.insert(header.name + ":" + header.value);
+    std::string text = std::string(parts.has_tls() ? "https " : "http ") + parts.server.host + " " +
+                       std::to_string(parts.port) + parts.target;
+    for (const std::string& line : lines) text += "\n" + line;
+    return key.derive("webhook receiver:" + text);
+}
+
+PlainHttp plain_http_for(const WebhookSender& sender) {
+    return sender.has_allowed_networks() ? PlainHttp::allowed : PlainHttp::refused;
+}
+
+// Of several revisions that If-Match names, the one that the webhook has.
+std::optional<std::uint64_t> matching_revision(const Request& request, const Webhook& webhook) {
+    const std::optional<IfMatch> condition = parse_if_match(request);
+    if (!condition || condition->any || !condition->allows(webhook.revision)) return {};
+    return webhook.revision;
+}
+
+std::uint64_t new_secret_id(Random& random) {
+    Digest bytes{};
+    random.fill(bytes);
+    return load_u64(ledger::view_of(bytes)) | 1U;  // 0 is the first secret's
+}
+
+}  // namespace
+
+bool WebhookHandlers::has_sender(Exchange& exchange) const {
+    if (!sender_) answer_unavailable(exchange, ApiError::unavailable);
+    return sender_ != nullptr;
+}
+
+std::shared_ptr<const HeldKeys> WebhookHandlers::signing_keys(Exchange& exchange) const {
+    auto keys = sender_->keys().load();
+    if (keys->signing) return keys;
+    answer_unavailable(exchange, ApiError::unavailable);
+    return nullptr;
+}
+
+std::optional<Webhook> WebhookHandlers::webhook_in_path(Exchange& exchange,
+                                                        const Caller& caller) const {
+    const std::optional<WebhookId> id = parse_webhook_id(exchange.captures.front());
+    const auto all = door_.tables().webhooks();
+    const auto found = id ? all->find(*id) : all->end();
+    if (found != all->end() && !is_bound_elsewhere(caller, found->second.workspace))
+        return found->second;
+    answer_problem(exchange, Rejection{Refusal::webhook_not_found});
+    return {};
+}
+
+void WebhookHandlers::write_members(JsonWriter& writer, const Webhook& webhook) const {
+    const auto statuses = sender_ ? sender_->statuses() : std::make_shared<const WebhookStatuses>();
+    const auto keys = sender_ ? sender_->keys().load() : std::make_shared<const HeldKeys>();
+    write_shown_webhook(writer, webhook,
+                        {door_.tables(), door_.history(), *statuses, *keys, door_.now()});
+}
+
+asio::awaitable<void> WebhookHandlers::answer_webhook(Exchange& exchange, int status, WebhookId id,
+                                                      const WebhookSet* issued) {
+    const auto all = door_.tables().webhooks();
+    const auto found = all->find(id);
+    if (found == all->end()) {
+        answer_problem(exchange, Rejection{Refusal::webhook_not_found});
+        co_return;
+    }
+    const Webhook& webhook = found->second;
+    std::string body;
+    JsonWriter writer(body);
+    const auto write = [&] { write_members(writer.begin_object(), webhook); };
+    co_await door_.history_thread().once(write);
+    if (issued) {
+        const auto derived = secret_of(webhook, *sender_->keys().load(), door_.now());
+        // A repeated request must not reveal a secret that has replaced its own.
+        const bool is_shown = derived && issued->secret_id == webhook.secret_id;
+        writer.field("secret", is_shown ? std::optional(to_text(*derived)) : std::nullopt);
+    }
+    if (status == 201)
+        append_header(exchange.response.headers, "Location", "/v1/webhooks/" + ledger::to_text(id));
+    writer.end_object();
+    append_header(exchange.response.headers, "ETag", etag_of(webhook.revision));
+    append_header(exchange.response.headers, "Cache-Control", "no-store");
+    answer_json(exchange, status, std::move(body));
+}
+
+asio::awaitable<void> WebhookHandlers::create(Exchange& exchange, const Caller& caller) {
+    if (!has_sender(exchange)) co_return;
+    if (!door_.has_type(exchange, BodyType::json)) co_return;
+    Parsed<WebhookBody> body = parse_new_webhook(exchange.request.body, plain_http_for(*sender_));
+    if (answer_faults(exchange, body)) co_return;
+    const auto keys = signing_keys(exchange);
+    if (!keys) co_return;
+    WebhookSet set;
+    set.webhook.uuid = mint_uuid7(door_.now(), door_.random());
+    set.of_workspace = body->workspace.value_or(caller.authority.bound_workspace.value_or(""));
+    set.url = url_with_headers(set.webhook, body->url.value_or(""),
+                               body->headers.value_or(std::vector<HttpHeader>()),
+                               keys->signing->current, door_.random());
+    set.name = body->name.value_or("");
+    set.types = body->types.value_or(key_notice_types);
+    set.log_key = keys->signing->current.verifier().key_id();
+    Command command = CreateWebhook{std::move(set)};
+    Remarks remarks = std::move(body->remarks);
+    const auto receipt =
+        co_await door_.submit(exchange, caller, std::move(command), std::move(remarks));
+    if (receipt) co_await answer_with_secret(exchange, 201, receipt->first_seq);
+}
+
+asio::awaitable<void> WebhookHandlers::answer_with_secret(Exchange& exchange, int status,
+                                                          std::uint64_t seq) {
+    // The event has the id, of a repeated request too.
+    const std::optional<PastEvent> made = door_.history().event(seq);
+    const auto* const stated = made ? std::get_if<WebhookSet>(&made->event.body) : nullptr;
+    if (stated)
+        co_await answer_webhook(exchange, status, stated->webhook, stated);
+    else
+        answer_problem(exchange, ApiError::internal);
+}
+
+asio::awaitable<void> WebhookHandlers::list(Exchange& exchange, const Caller& caller) {
+    if (!has_no_query(exchange)) co_return;
+    const auto all = door_.tables().webhooks();
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object().key("items").begin_array();
+    auto next = all->begin();
+    const auto write_next = [&] {
+        if (next == all->end()) return false;
+        const Webhook& webhook = next++->second;
+        if (is_bound_elsewhere(caller, webhook.workspace)) return true;
+        write_members(writer.begin_object(), webhook);
+        writer.end_object();
+        return true;
+    };
+    co_await door_.history_thread().run(write_next);
+    writer.end_array().end_object();
+    append_header(exchange.response.headers, "Cache-Control", "no-store");
+    answer_json(exchange, 200, std::move(body));
+}
+
+asio::awaitable<void> WebhookHandlers::show(Exchange& exchange, const Caller& caller) {
+    if (!has_no_query(exchange)) co_return;
+    const std::optional<Webhook> webhook = webhook_in_path(exchange, caller);
+    if (webhook) co_await answer_webhook(exchange, 200, webhook->id);
+}
+
+asio::awaitable<void> WebhookHandlers::change(Exchange& exchange, const Caller& caller) {
+    if (!has_sender(exchange)) co_return;
+    const std::optional<Webhook> webhook = webhook_in_path(exchange, caller);
+    if (!webhook || !door_.has_type(exchange, BodyType::merge_patch)) co_return;
+    Parsed<WebhookBody> body = parse_webhook_patch(
+        exchange.request.body, *webhook, door_.tables().applied(), plain_http_for(*sender_));
+    if (answer_faults(exchange, body)) co_return;
+    ChangeWebhook changes{webhook->id, body->url, body->types, body->after};
+    changes.name = body->name;
+    if (body->headers) {
+        const auto keys = signing_keys(exchange);
+        if (!keys) co_return;
+        const std::string url = body->url.value_or(std::string(without_headers(webhook->url)));
+        changes.url = url_with_headers(webhook->id, url, *body->headers, keys->signing->current,
+                                       door_.random());
+        if (!body->url) changes.url_before = webhook->url;
+    }
+    Command command = std::move(changes);
+    Remarks remarks = std::move(body->remarks);
+    const auto revision =
+        body->revision ? body->revision : matching_revision(exchange.request, *webhook);
+    const auto receipt =
+        co_await door_.submit(exchange, caller, std::move(command), std::move(remarks), revision);
+    if (receipt) co_await answer_webhook(exchange, 200, webhook->id);
+}
+
+asio::awaitable<void> WebhookHandlers::rotate(Exchange& exchange, const Caller& caller) {
+    if (!has_sender(exchange)) co_return;
+    const std::optional<Webhook> webhook = webhook_in_path(exchange, caller);
+    if (!webhook || !door_.has_type(exchange, BodyType::json)) co_return;
+    Parsed<RotateBody> body = parse_webhook_rotation(exchange.request.body);
+    if (answer_faults(exchange, body)) co_return;
+    const auto keys = signing_keys(exchange);
+    if (!keys) co_return;
+    const SignerKey& key = keys->signing->current;
+    ChangeWebhook changes;
+    changes.webhook = webhook->id;
+    changes.secret = {key.verifier().key_id(), new_secret_id(door_.random()), body->grace};
+    // The headers move to a new signing key together with the secret.
+    const auto headers = opened_headers(*webhook, *keys);
+    if (headers && webhook->log_key != key.verifier().key_id()) {
+        changes.url = url_with_headers(webhook->id, without_headers(webhook->url), *headers, key,
+                                       door_.random());
+        changes.url_before = webhook->url;
+    }
+    Command command = std::move(changes);
+    Remarks remarks = std::move(body->remarks);
+    const auto revision = matching_revision(exchange.request, *webhook);
+    const auto receipt =
+        co_await door_.submit(exchange, caller, std::move(command), std::move(remarks), revision);
+    if (receipt) co_await answer_with_secret(exchange, 200, receipt->first_seq);
+}
+
+// Whether it exists is left to the ledger: a repeated request is answered like the first.
+asio::awaitable<void> WebhookHandlers::remove(Exchange& exchange, const Caller& caller) {
+    if (!has_sender(exchange)) co_return;
+    if (!door_.has_type(exchange, BodyType::json)) co_return;
+    Parsed<Remarks> parsed = parse_remarks(exchange.request.body);
+    if (answer_faults(exchange, parsed)) co_return;
+    const WebhookId id = parse_webhook_id(exchange.captures.front()).value_or(WebhookId{});
+    const auto all = door_.tables().webhooks();
+    const auto revision =
+        all->contains(id) ? matching_revision(exchange.request, all->at(id)) : std::nullopt;
+    Command command = RemoveWebhook{id};
+    Remarks remarks = std::move(*parsed);
+    const auto receipt =
+        co_await door_.submit(exchange, caller, std::move(command), std::move(remarks), revision);
+    if (receipt) exchange.response.status = 204;
+}
+
+asio::awaitable<void> WebhookHandlers::test(Exchange& exchange, const Caller& caller) {
+    if (!has_sender(exchange)) co_return;
+    std::optional<Webhook> webhook = webhook_in_path(exchange, caller);
+    if (!webhook) co_return;
+    {
+        const std::scoped_lock lock(mutex_);
+        if (!admit_this_minute(exchange, tests_, caller.authority.admin_key(), tests_per_minute,
+                               true))
+            co_return;
+    }
+    Webhook tested = std::move(*webhook);
+    const std::optional<Attempt> attempt = co_await sender_->test(std::move(tested));
+    if (!attempt) {
+        answer_unavailable(exchange, ApiError::unavailable);
+        co_return;
+    }
+    std::string body;
+    JsonWriter writer(body);
+    write_attempt_members(writer.begin_object(), *attempt);
+    writer.end_object();
+    answer_json(exchange, 200, std::move(body));
+}
+
+void WebhookHandlers::compare(Exchange& exchange, const Caller& caller) {
+    if (!has_sender(exchange) || !door_.has_type(exchange, BodyType::json)) return;
+    const Parsed<WebhookBody> body =
+        parse_new_webhook(exchange.request.body, plain_http_for(*sender_));
+    if (answer_faults(exchange, body)) return;
+    const auto keys = signing_keys(exchange);
+    if (!keys) return;
+    const auto all = door_.tables().webhooks();
+    const Webhook* const webhook = webhook_named(*all, body->name.value_or(""));
+    bool is_same_url = false, is_same = false;
+    if (webhook) {
+        if (is_bound_elsewhere(caller, webhook->workspace))
+            return answer_problem(exchange,
+                                  Rejection{Refusal::webhook_name_taken, "/name", {webhook->name}});
+        const SignerKey& key = keys->signing->current;
+        const std::string_view url = without_headers(webhook->url);
+        const auto stored = opened_headers(*webhook, *keys);
+        is_same_url = receiver_digest(key, url) == receiver_digest(key, *body->url);
+        is_same = is_same_url;
+        if (body->headers)
+            is_same = stored && receiver_digest(key, url, *stored) ==
+                                    receiver_digest(key, *body->url, *body->headers);
+        const std::scoped_lock lock(mutex_);
+        if (!admit_this_minute(exchange, mismatches_, webhook->id, mismatches_per_minute, !is_same))
+            return;
+    }
+    std::string answer;
+    JsonWriter writer(answer);
+    writer.begin_object().field("sameUrl", is_same_url).field("same", is_same).end_object();
+    answer_json(exchange, 200, std::move(answer));
+}
+
+}}  // namespace keyledger::http
