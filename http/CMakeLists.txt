@@ -35,7 +35,9 @@ target_link_libraries(http_client PUBLIC project_options boost_net PRIVATE ledge
 add_library(http_documents STATIC
     api/backups/backup_bodies.cpp
     requests/bodies.cpp
-    responses/documents.cpp
+    api/keys/key_bodies.cpp
+    api/workspaces/workspace_document.cpp
+    verify/key_document.cpp
     responses/field_messages_en.cpp
     responses/field_messages_es.cpp
     api/edges/edge_signature.cpp
@@ -46,17 +48,17 @@ add_library(http_documents STATIC
     api/keys/key_patch.cpp
     api/accounts/limit_bodies.cpp
     api/plans/plan_body.cpp
-    requests/key_settings.cpp
+    api/keys/key_settings.cpp
     api/cluster/node_body.cpp
-    requests/own_names.cpp
+    api/keys/own_names.cpp
     api/portal/portal_brand.cpp
-    requests/portal_session.cpp
+    verify/portal_session.cpp
     api/portal/portal_settings.cpp
     responses/problem.cpp
     responses/problem_codes.cpp
     requests/read_only.cpp
     api/retention/retention_body.cpp
-    requests/trust_body.cpp
+    api/keys/trust_body.cpp
     api/keys/revocation_bodies.cpp
     api/keys/selection_bodies.cpp
     api/workspaces/workspace_body.cpp
@@ -73,7 +75,7 @@ add_library(http_documents STATIC
     json/loose_json.cpp
     json/merge_patch.cpp
     requests/query.cpp
-    responses/error_dialect.cpp
+    verify/error_dialect.cpp
     responses/messages.cpp
     responses/messages_en.cpp
     responses/messages_es.cpp

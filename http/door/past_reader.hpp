@@ -2,8 +2,8 @@
 // Keys as of an event, for the answers of administrative routes.
 
 #include "http/requests/query.hpp"
-#include "http/responses/documents.hpp"
 #include "http/verify/checker.hpp"
+#include "http/verify/key_document.hpp"
 #include "projections/history/history.hpp"
 #include "replication/sequencer/sequencer.hpp"
 

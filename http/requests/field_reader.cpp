@@ -361,4 +361,12 @@ void read_remarks(const Members& members, FaultNotes& notes, Remarks& remarks) {
     }
 }
 
+std::string read_billing_anchor(const JsonValue& value, const Place& place, FaultNotes& notes) {
+    const auto date = parse_anchor_date(value.kind == JsonKind::string ? value.text : "");
+    if (date && date->year() >= std::chrono::year(1))
+        return to_rfc3339(std::chrono::sys_days(*date)).substr(0, billing_anchor_bytes);
+    notes.add(place, FieldProblem::not_a_date);
+    return {};
+}
+
 }}  // namespace keyledger::http

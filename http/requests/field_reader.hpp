@@ -90,6 +90,9 @@ std::vector<std::string> read_scopes(const JsonValue& value, const Place& place,
 std::vector<AddressRange> read_ranges(const JsonValue& value, const Place& place,
                                       FaultNotes& notes);
 
+// Returns YYYY-MM-DD. A time stands for the date that it is written with.
+std::string read_billing_anchor(const JsonValue& value, const Place& place, FaultNotes& notes);
+
 // The members of an object. A value that is none is one fault, and then no member is there or
 // missed; a member whose name is not in `known` is a fault each, unless it is a key's field in
 // the set `settings`.

@@ -1,8 +1,8 @@
 #include "http/verify/answers.hpp"
 
-#include "http/responses/documents.hpp"
 #include "http/verify/authenticate.hpp"
 #include "http/verify/derived_lookup.hpp"
+#include "http/verify/key_document.hpp"
 #include "http/verify/limit_headers.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/text.hpp"

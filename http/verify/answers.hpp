@@ -1,9 +1,9 @@
 #pragma once
 // What the data plane's answers look like.
 
-#include "http/responses/error_dialect.hpp"
 #include "http/responses/exchange.hpp"
 #include "http/verify/check.hpp"
+#include "http/verify/error_dialect.hpp"
 
 #include <memory>
 #include <string>

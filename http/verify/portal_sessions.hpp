@@ -2,8 +2,8 @@
 // Sessions of the customer portal. Each is a statement signed with the log's key, and is stored
 // nowhere: every node can verify it, however many pages are open.
 
-#include "http/requests/portal_session.hpp"
 #include "http/verify/checker.hpp"
+#include "http/verify/portal_session.hpp"
 #include "ledger/proof/signed_note.hpp"
 #include "projections/tables/rate_cell.hpp"
 #include "replication/commit/log_keys.hpp"

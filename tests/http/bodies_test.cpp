@@ -1,5 +1,6 @@
 #include "http/requests/bodies.hpp"
 
+#include "http/api/keys/key_bodies.hpp"
 #include "http/api/keys/key_patch.hpp"
 #include "tests/http/faults.hpp"
 

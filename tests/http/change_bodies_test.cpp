@@ -1,6 +1,6 @@
+#include "http/api/keys/key_bodies.hpp"
 #include "http/api/keys/key_patch.hpp"
-#include "http/requests/bodies.hpp"
-#include "http/responses/documents.hpp"
+#include "http/verify/key_document.hpp"
 #include "ledger/values/secret.hpp"
 #include "tests/http/faults.hpp"
 

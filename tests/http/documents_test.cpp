@@ -1,6 +1,7 @@
-#include "http/responses/documents.hpp"
+#include "http/verify/key_document.hpp"
 
 #include "http/api/workspaces/workspace_body.hpp"
+#include "http/api/workspaces/workspace_document.hpp"
 #include "http/json/json_document.hpp"
 
 #include <catch2/catch.hpp>

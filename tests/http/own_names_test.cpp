@@ -1,7 +1,7 @@
-#include "http/requests/own_names.hpp"
+#include "http/api/keys/own_names.hpp"
 
+#include "http/api/keys/key_bodies.hpp"
 #include "http/api/workspaces/workspace_body.hpp"
-#include "http/requests/bodies.hpp"
 #include "tests/http/faults.hpp"
 
 namespace keyledger { namespace {

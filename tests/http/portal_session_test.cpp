@@ -1,6 +1,6 @@
 // Sessions of the customer portal: what a company may ask for, and what their tokens say.
 
-#include "http/requests/portal_session.hpp"
+#include "http/verify/portal_session.hpp"
 
 #include "http/api/portal/portal_settings.hpp"
 

@@ -1,5 +1,5 @@
 #include "http/api/workspaces/workspace_body.hpp"
-#include "http/responses/error_dialect.hpp"
+#include "http/verify/error_dialect.hpp"
 #include "tests/support/project_root.hpp"
 
 #include <catch2/catch.hpp>

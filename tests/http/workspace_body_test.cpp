@@ -1,7 +1,7 @@
 #include "http/api/workspaces/workspace_body.hpp"
 
-#include "http/responses/documents.hpp"
-#include "http/responses/error_dialect.hpp"
+#include "http/api/workspaces/workspace_document.hpp"
+#include "http/verify/error_dialect.hpp"
 #include "tests/http/faults.hpp"
 
 namespace keyledger::workspace_body_test {

@@ -1,7 +1,7 @@
 #include "http/api/accounts/limit_bodies.hpp"
 
+#include "http/api/keys/key_settings.hpp"
 #include "http/requests/field_reader.hpp"
-#include "http/requests/key_settings.hpp"
 
 namespace keyledger { inline namespace http {
 

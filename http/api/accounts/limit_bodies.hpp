@@ -1,7 +1,7 @@
 #pragma once
 // The bodies of requests that create an account, charge a key, or add credits.
 
-#include "http/requests/bodies.hpp"
+#include "http/api/keys/key_bodies.hpp"
 
 #include <cstdint>
 #include <string_view>

@@ -3,7 +3,7 @@
 #include "http/api/accounts/late_checks.hpp"
 #include "http/api/accounts/limit_bodies.hpp"
 #include "http/api/keys/key_handlers.hpp"
-#include "http/responses/documents.hpp"
+#include "http/verify/key_document.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/quota.hpp"
 

@@ -1,6 +1,5 @@
 #include "http/api/audit/entry_prover.hpp"
 
-#include "http/responses/documents.hpp"
 #include "ledger/proof/entry_base64.hpp"
 #include "ledger/stored/personal.hpp"
 
@@ -43,6 +42,12 @@ void write_disclosed(JsonWriter& writer, std::string_view personal, const LeafLi
         writer.field("salt", std::string_view(to_base64(value.salt)));
         writer.field("value", value.value).end_object();
     });
+    writer.end_array();
+}
+
+void write_hashes(JsonWriter& writer, const Proof& hashes) {
+    writer.key("hashes").begin_array();
+    for (const Digest& hash : hashes) writer.value(std::string_view(to_base64(view_of(hash))));
     writer.end_array();
 }
 

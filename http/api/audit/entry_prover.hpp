@@ -38,4 +38,7 @@ private:
 void write_disclosed(JsonWriter& writer, std::string_view personal, const LeafLinks& links = {},
                      const KeyId& key = {});
 
+// "hashes": each in base64, in the order of the proof.
+void write_hashes(JsonWriter& writer, const Proof& hashes);
+
 }}  // namespace keyledger::http

@@ -1,7 +1,7 @@
 #include "http/api/audit/ledger_handlers.hpp"
 
+#include "http/api/audit/entry_prover.hpp"
 #include "http/requests/query.hpp"
-#include "http/responses/documents.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/log/tree_reader.hpp"
 #include "ledger/proof/receipt.hpp"

@@ -1,6 +1,6 @@
 #include "http/api/audit/proof_page.hpp"
 
-#include "http/responses/documents.hpp"
+#include "http/api/audit/entry_prover.hpp"
 #include "ledger/base/sha256.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "ledger/stored/removed_event.hpp"

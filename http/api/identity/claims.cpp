@@ -1,7 +1,7 @@
 #include "http/api/identity/claims.hpp"
 
+#include "http/api/keys/trust_body.hpp"
 #include "http/requests/bodies.hpp"
-#include "http/requests/trust_body.hpp"
 #include "ledger/base/json_writer.hpp"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 #include "http/api/identity/identity_bodies.hpp"
 
+#include "http/api/keys/key_settings.hpp"
+#include "http/api/keys/trust_body.hpp"
 #include "http/client/server_url.hpp"
-#include "http/requests/key_settings.hpp"
 #include "http/requests/read_only.hpp"
-#include "http/requests/trust_body.hpp"
 #include "http/verify/session_cookie.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/rules/webhook.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // The bodies of PUT /v1/identity, POST /v1/people and POST /v1/workloads.
 
-#include "http/requests/bodies.hpp"
+#include "http/api/keys/key_bodies.hpp"
 #include "ledger/rules/identity.hpp"
 
 #include <cstdint>

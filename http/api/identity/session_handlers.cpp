@@ -1,7 +1,7 @@
 #include "http/api/identity/session_handlers.hpp"
 
 #include "http/requests/field_reader.hpp"
-#include "http/responses/documents.hpp"
+#include "http/verify/key_document.hpp"
 #include "http/verify/session_cookie.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/sign_in.hpp"

@@ -3,7 +3,7 @@
 #include "http/api/keys/masked_texts.hpp"
 #include "http/api/keys/shown_tokens.hpp"
 #include "http/api/usage/usage_json.hpp"
-#include "http/responses/documents.hpp"
+#include "http/verify/key_document.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "projections/history/account_suspensions.hpp"
 #include "projections/indexes/index_rows.hpp"

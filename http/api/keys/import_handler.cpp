@@ -1,6 +1,7 @@
 #include "http/api/keys/import_handler.hpp"
 
 #include "http/api/keys/imported_keys.hpp"
+#include "http/api/keys/key_bodies.hpp"
 #include "http/hashes/hash_search.hpp"
 
 #include <boost/asio/use_awaitable.hpp>

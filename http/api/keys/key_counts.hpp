@@ -2,7 +2,7 @@
 // How many keys a workspace has of each kind, for an overview.
 
 #include "http/door/admin_door.hpp"
-#include "http/responses/documents.hpp"
+#include "projections/tables/key_counts.hpp"
 
 #include <string>
 

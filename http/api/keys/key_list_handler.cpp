@@ -5,7 +5,7 @@
 #include "http/api/keys/list_request.hpp"
 #include "http/door/paging.hpp"
 #include "http/door/private_query.hpp"
-#include "http/responses/documents.hpp"
+#include "http/verify/key_document.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/thread_pace.hpp"
 #include "projections/history/account_suspensions.hpp"

@@ -1,8 +1,8 @@
 #include "http/api/keys/key_patch.hpp"
 
-#include "http/requests/key_settings.hpp"
+#include "http/api/keys/key_settings.hpp"
 #include "http/requests/read_only.hpp"
-#include "http/responses/documents.hpp"
+#include "http/verify/key_document.hpp"
 #include "ledger/values/calendar.hpp"
 #include "projections/export/value_json.hpp"
 

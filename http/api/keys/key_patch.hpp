@@ -4,6 +4,7 @@
 
 #include "http/json/field_fault.hpp"
 #include "http/requests/bodies.hpp"
+#include "ledger/rules/command.hpp"
 #include "projections/history/history.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // The bodies of an incident: which keys to revoke, or in which texts their tokens leaked.
 
+#include "http/api/keys/key_bodies.hpp"
 #include "http/json/loose_json.hpp"
-#include "http/requests/bodies.hpp"
 #include "http/requests/field_reader.hpp"
 #include "ledger/values/secret.hpp"
 #include "ledger/values/token_finder.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // The bodies of keys:find and keys:update.
 
-#include "http/requests/bodies.hpp"
+#include "http/api/keys/key_bodies.hpp"
 
 #include <cstddef>
 #include <optional>

@@ -1,6 +1,7 @@
 #pragma once
 // Finds the keys of the tokens in a request's body, including keys that still have an old hash.
 
+#include "http/api/keys/key_bodies.hpp"
 #include "http/door/admin_door.hpp"
 #include "ledger/base/json_writer.hpp"
 

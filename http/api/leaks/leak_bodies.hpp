@@ -1,8 +1,8 @@
 #pragma once
 // Reports of leaked tokens, as commands. Nothing of a token is kept but its digest. Pure.
 
+#include "http/api/keys/key_bodies.hpp"
 #include "http/json/field_fault.hpp"
-#include "http/requests/bodies.hpp"
 #include "ledger/values/token_finder.hpp"
 
 #include <cstddef>

@@ -2,6 +2,7 @@
 // The bodies of requests that create or change a plan.
 
 #include "http/requests/bodies.hpp"
+#include "ledger/rules/command.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -2,6 +2,7 @@
 // The JSON body of a request to erase personal data. Pure.
 
 #include "http/requests/bodies.hpp"
+#include "ledger/rules/command.hpp"
 #include "projections/history/erasure_search.hpp"
 
 #include <string>

@@ -2,6 +2,7 @@
 // The request bodies of access reviews.
 
 #include "http/requests/bodies.hpp"
+#include "ledger/rules/command.hpp"
 
 #include <string_view>
 #include <vector>

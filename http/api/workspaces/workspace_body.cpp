@@ -1,11 +1,11 @@
 #include "http/api/workspaces/workspace_body.hpp"
 
+#include "http/api/keys/own_names.hpp"
 #include "http/api/portal/portal_settings.hpp"
+#include "http/api/workspaces/workspace_document.hpp"
 #include "http/requests/field_reader.hpp"
-#include "http/requests/own_names.hpp"
 #include "http/requests/read_only.hpp"
-#include "http/responses/documents.hpp"
-#include "http/responses/error_dialect.hpp"
+#include "http/verify/error_dialect.hpp"
 #include "http/wire/message.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "ledger/values/outcome.hpp"
@@ -93,7 +93,7 @@ bool is_code_or_status(std::string_view text) {
     return status || (outcome && *outcome != Outcome::valid);
 }
 
-// Whether members of a key can have names there, too (http/requests/own_names.hpp).
+// Whether members of a key can have names there, too (http/api/keys/own_names.hpp).
 enum class MemberNames : std::uint8_t { refused, allowed };
 
 std::vector<std::pair<std::string, std::string>> read_dialect_texts(const JsonValue& value,

@@ -1,8 +1,8 @@
 #pragma once
 // Workspaces over HTTP.
 
+#include "http/api/workspaces/workspace_document.hpp"
 #include "http/door/admin_door.hpp"
-#include "http/responses/documents.hpp"
 
 #include <cstdint>
 #include <optional>

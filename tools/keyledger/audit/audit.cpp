@@ -1,7 +1,7 @@
 #include "tools/keyledger/audit/audit.hpp"
 
 #include "http/requests/query.hpp"
-#include "http/responses/documents.hpp"
+#include "http/verify/key_document.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/log/checkpoint_file.hpp"
 #include "ledger/log/export_cursor.hpp"

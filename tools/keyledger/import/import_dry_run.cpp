@@ -1,6 +1,6 @@
 #include "tools/keyledger/import/import_dry_run.hpp"
 
-#include "http/requests/bodies.hpp"
+#include "http/api/keys/key_bodies.hpp"
 #include "http/responses/messages.hpp"
 #include "ledger/base/clock.hpp"
 #include "tools/keyledger/import/import_cutter.hpp"

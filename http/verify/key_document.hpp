@@ -1,22 +1,15 @@
 #pragma once
-// Keys, workspaces and proofs as they stand in answers: null where there is nothing. Only the
-// members for accounts, credits, origins and lifetimes are left out when unset.
+// A key as it stands in answers: null where there is nothing. Only the members for accounts,
+// credits, origins and lifetimes are left out when unset.
 
 #include "ledger/base/json_writer.hpp"
-#include "ledger/proof/merkle_tree.hpp"
 #include "ledger/rules/key_state.hpp"
-#include "ledger/rules/workspace.hpp"
-#include "projections/tables/key_counts.hpp"
 #include "projections/tables/secret_uses.hpp"
 
 #include <cstdint>
 #include <string>
 
 namespace keyledger { inline namespace http {
-
-// Its document, and `revision`, `seq`, `createdAt` and `changedAt`; with counts, `keyCounts` too.
-void append_workspace(std::string& out, const WorkspaceState& workspace,
-                      const KeyCounts* counts = nullptr);
 
 // A customer does not see what the company keeps with the key: metadata, addresses, account.
 // Only an administrator gets the key's own limits in `rateLimit` and `quota`: a customer and the
@@ -40,8 +33,5 @@ void write_account_suspension(JsonWriter& writer, const std::optional<Timestamp>
 void write_quota_state(JsonWriter& writer, const KeyState& key, const KeyUse& use, Timestamp now);
 void write_quota_state(JsonWriter& writer, const QuotaLimit& quota, const QuotaBalance& balance,
                        const std::optional<Timestamp>& resets_at);
-
-// "hashes": each in base64, in the order of the proof.
-void write_hashes(JsonWriter& writer, const Proof& hashes);
 
 }}  // namespace keyledger::http

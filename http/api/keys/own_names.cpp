@@ -1,4 +1,4 @@
-#include "http/requests/own_names.hpp"
+#include "http/api/keys/own_names.hpp"
 
 #include "ledger/rules/key_fields.hpp"
 #include "ledger/values/identifiers.hpp"

@@ -1,4 +1,4 @@
-#include "http/requests/trust_body.hpp"
+#include "http/api/keys/trust_body.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,4 +1,4 @@
-#include "http/responses/documents.hpp"
+#include "http/verify/key_document.hpp"
 
 #include "ledger/rules/quota.hpp"
 #include "ledger/values/old_hash.hpp"
@@ -59,31 +59,7 @@ void write_limits(JsonWriter& writer, const KeyState& key, const KeyUse& use, Ti
     writer.field("planRevision", key.plan.revision).end_object();
 }
 
-void write_counts(JsonWriter& writer, const KeyCounts& counts) {
-    writer.begin_object()
-        .field("active", counts.active)
-        .field("suspended", counts.suspended)
-        .field("expired", counts.expired)
-        .field("revoked", counts.revoked)
-        .field("pending", counts.pending)
-        .field("expiringIn7d", counts.expiring)
-        .field("unusedFor90d", counts.unused)
-        .end_object();
-}
-
 }  // namespace
-
-void append_workspace(std::string& out, const WorkspaceState& workspace, const KeyCounts* counts) {
-    JsonWriter writer(out);
-    writer.begin_object();
-    write_workspace_members(writer, workspace.document);
-    writer.field("revision", workspace.revision)
-        .field("seq", workspace.seq)
-        .field("createdAt", workspace.created_at)
-        .field("changedAt", workspace.changed_at);
-    if (counts) write_counts(writer.key("keyCounts"), *counts);
-    writer.end_object();
-}
 
 void append_key(std::string& out, const KeyState& key, const KeyUse& use, Timestamp now,
                 const SecretTimes& secrets, KeyReader reader) {
@@ -152,12 +128,6 @@ void write_quota_state(JsonWriter& writer, const QuotaLimit& quota, const QuotaB
 
 void write_account_suspension(JsonWriter& writer, const std::optional<Timestamp>& since) {
     if (since) writer.field("accountSuspendedAt", *since);
-}
-
-void write_hashes(JsonWriter& writer, const Proof& hashes) {
-    writer.key("hashes").begin_array();
-    for (const Digest& hash : hashes) writer.value(std::string_view(to_base64(view_of(hash))));
-    writer.end_array();
 }
 
 }}  // namespace keyledger::http

@@ -1,7 +1,7 @@
-#include "http/requests/key_settings.hpp"
+#include "http/api/keys/key_settings.hpp"
 
+#include "http/api/keys/trust_body.hpp"
 #include "http/requests/bodies.hpp"
-#include "http/requests/trust_body.hpp"
 #include "ledger/values/web_origin.hpp"
 
 #include <algorithm>
@@ -79,14 +79,6 @@ struct SettingReader {
 };
 
 }  // namespace
-
-std::string read_billing_anchor(const JsonValue& value, const Place& place, FaultNotes& notes) {
-    const auto date = parse_anchor_date(value.kind == JsonKind::string ? value.text : "");
-    if (date && date->year() >= std::chrono::year(1))
-        return to_rfc3339(std::chrono::sys_days(*date)).substr(0, billing_anchor_bytes);
-    notes.add(place, FieldProblem::not_a_date);
-    return {};
-}
 
 void read_name_and_environment(const Members& members, FaultNotes& notes, CreateKey& command) {
     if (const JsonValue* name = members.required("name")) {

@@ -6,9 +6,6 @@
 
 namespace keyledger { inline namespace http {
 
-// Returns YYYY-MM-DD. A time stands for the date that it is written with.
-std::string read_billing_anchor(const JsonValue& value, const Place& place, FaultNotes& notes);
-
 void read_name_and_environment(const Members& members, FaultNotes& notes, CreateKey& command);
 
 // All settings but the name, which a patch can't clear. Relative times count from `now`.

@@ -1,8 +1,7 @@
-#include "http/requests/portal_session.hpp"
+#include "http/verify/portal_session.hpp"
 
 #include "http/requests/bodies.hpp"
 #include "http/requests/field_reader.hpp"
-#include "http/requests/key_settings.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/workspace.hpp"
 #include "ledger/values/identifiers.hpp"

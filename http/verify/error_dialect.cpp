@@ -1,4 +1,4 @@
-#include "http/responses/error_dialect.hpp"
+#include "http/verify/error_dialect.hpp"
 
 #include "http/json/json_document.hpp"
 #include "http/responses/messages.hpp"
