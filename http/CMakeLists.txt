@@ -85,6 +85,49 @@ target_link_libraries(http_documents
     PUBLIC projections http_messages
     PRIVATE Boost::json simdjson::simdjson)
 
+# Text that people read and write: tables, CSV, and files in any encoding.
+add_library(http_text STATIC
+    text/csv.cpp
+    text/input_file.cpp
+    text/json_build.cpp
+    text/json_problem.cpp
+    text/json_view.cpp
+    text/single_byte_text.cpp
+    text/table.cpp
+    text/text_width.cpp)
+target_link_libraries(http_text PUBLIC http_documents PRIVATE PkgConfig::utf8proc)
+
+# Imports and reports, for commands and routes alike. Fuzzers reach their parsers.
+add_library(http_import STATIC
+    import/import_cells.cpp
+    import/import_columns.cpp
+    import/import_credential.cpp
+    import/import_cutter.cpp
+    import/import_digest.cpp
+    import/import_first_reading.cpp
+    import/import_format.cpp
+    import/import_harmless.cpp
+    import/import_item.cpp
+    import/import_json.cpp
+    import/import_labels.cpp
+    import/import_limits.cpp
+    import/import_lists.cpp
+    import/import_plan.cpp
+    import/import_row.cpp
+    import/import_sources.cpp
+    import/import_time.cpp)
+target_link_libraries(http_import PUBLIC http_text)
+add_library(http_reports STATIC
+    reports/audit_bundle.cpp
+    reports/event_detail.cpp
+    reports/event_reports.cpp
+    reports/key_reports.cpp
+    reports/proved_events.cpp
+    reports/report_kinds.cpp
+    reports/report_writer.cpp
+    reports/review_report.cpp)
+target_link_libraries(http_reports PUBLIC http_text)
+
 # The hashes of other systems.
 add_library(http_hashes STATIC hashes/peppers.cpp hashes/token_hashing.cpp)
 target_link_libraries(http_hashes PUBLIC ledger PRIVATE OpenSSL::Crypto PkgConfig::password_hashes)

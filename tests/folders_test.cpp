@@ -66,6 +66,9 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"http/verify", {"hashes", "wire", "json", "requests", "responses", "forward"}},
     {"http/door", {"wire", "requests", "responses", "verify"}},
     {"http/notices", {"wire", "client", "json", "requests", "door"}},
+    {"http/text", {"json"}},
+    {"http/reports", {"json", "text"}},
+    {"http/import", {"json", "text"}},
     {"http/jobs", {"wire", "client", "json", "requests", "server", "door"}},
     {"http/edge", {"hashes", "client", "json", "requests", "verify", "api/edges"}},
 

@@ -1,7 +1,7 @@
 // Reads any bytes as a file of keys, twice, as `keys import` does. What it would send must be JSON.
 
+#include "http/import/import_cutter.hpp"
 #include "ledger/base/bytes.hpp"
-#include "tools/keyledger/import/import_cutter.hpp"
 
 #include <cstdlib>
 

@@ -1,11 +1,11 @@
 // Reads a saved report of an access review. Hardly any mutation would pass the signature, so this
 // plays a server that signs whatever events the report has.
 
+#include "http/reports/review_report.hpp"
 #include "ledger/proof/checkpoint.hpp"
 #include "ledger/proof/entry_base64.hpp"
 #include "tests/fuzz/require.hpp"
 #include "tools/keyledger/input/json_sequence.hpp"
-#include "tools/keyledger/report/review_report.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,10 +1,10 @@
 #include "tools/keyledger/import/import_batches.hpp"
 
+#include "http/import/import_cells.hpp"
+#include "http/import/import_item.hpp"
+#include "http/text/json_build.hpp"
 #include "ledger/base/sha256.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/keyledger/import/import_cells.hpp"
-#include "tools/keyledger/import/import_item.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <catch2/catch.hpp>
 #include <unistd.h>

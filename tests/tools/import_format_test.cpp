@@ -1,6 +1,6 @@
+#include "http/import/import_cutter.hpp"
+#include "http/import/import_digest.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/keyledger/import/import_cutter.hpp"
-#include "tools/keyledger/import/import_digest.hpp"
 #include "tools/keyledger/import/import_state.hpp"
 
 #include <catch2/catch.hpp>

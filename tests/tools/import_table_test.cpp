@@ -1,8 +1,8 @@
 // Tables as databases and spreadsheets save them, read as `keys import` does: twice.
 
+#include "http/import/import_cutter.hpp"
+#include "http/import/import_first_reading.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/keyledger/import/import_cutter.hpp"
-#include "tools/keyledger/import/import_first_reading.hpp"
 
 #include <catch2/catch.hpp>
 

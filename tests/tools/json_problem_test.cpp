@@ -1,4 +1,4 @@
-#include "tools/keyledger/input/json_problem.hpp"
+#include "http/text/json_problem.hpp"
 
 #include "http/json/json_document.hpp"
 

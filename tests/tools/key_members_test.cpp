@@ -1,10 +1,10 @@
-#include "tools/keyledger/api/key_members.hpp"
+#include "http/text/key_members.hpp"
 
+#include "http/import/import_columns.hpp"
+#include "http/reports/key_reports.hpp"
 #include "tools/keyledger/api/api_failure.hpp"
 #include "tools/keyledger/api/request_body.hpp"
-#include "tools/keyledger/import/import_columns.hpp"
 #include "tools/keyledger/program/commands_table.hpp"
-#include "tools/keyledger/report/key_reports.hpp"
 
 #include <catch2/catch.hpp>
 

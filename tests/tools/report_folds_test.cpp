@@ -1,8 +1,8 @@
 // What reports make of the API's answers.
 
-#include "tools/keyledger/report/event_reports.hpp"
-#include "tools/keyledger/report/key_reports.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
+#include "http/reports/event_reports.hpp"
+#include "http/reports/key_reports.hpp"
+#include "http/text/json_build.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,11 +1,11 @@
 // How a report goes out: its cells, its head, and its end.
 
+#include "http/reports/report_kinds.hpp"
+#include "http/reports/report_writer.hpp"
+#include "http/text/csv.hpp"
 #include "ledger/base/text_decoder.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/program/commands_table.hpp"
-#include "tools/keyledger/report/csv.hpp"
-#include "tools/keyledger/report/report_kinds.hpp"
-#include "tools/keyledger/report/report_writer.hpp"
 
 #include <catch2/catch.hpp>
 

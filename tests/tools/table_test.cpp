@@ -1,9 +1,9 @@
-#include "tools/keyledger/terminal/table.hpp"
+#include "http/text/table.hpp"
 
-#include "tools/keyledger/terminal/json_view.hpp"
+#include "http/text/json_view.hpp"
+#include "http/text/text_width.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
-#include "tools/keyledger/terminal/text_width.hpp"
 
 #include <catch2/catch.hpp>
 

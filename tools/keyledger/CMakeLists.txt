@@ -16,11 +16,8 @@ add_library(tools_base STATIC
     cli/man_page.cpp
     cli/token_inspect.cpp
     input/client_secret.cpp
-    input/input_file.cpp
-    input/json_problem.cpp
     input/json_sequence.cpp
     input/read_file.cpp
-    input/single_byte_text.cpp
     logging/log_line.cpp
     leaks/scanner_report.cpp
     logging/logging.cpp
@@ -34,39 +31,19 @@ add_library(tools_base STATIC
     settings/settings_toml.cpp
     settings/witness_setting.cpp
     terminal/item_stream.cpp
-    terminal/json_build.cpp
-    terminal/json_view.cpp
     terminal/nearest.cpp
     terminal/progress.cpp
     terminal/sign_in_prompt.cpp
-    terminal/table.cpp
-    terminal/terminal.cpp
-    terminal/text_width.cpp)
+    terminal/terminal.cpp)
 target_link_libraries(tools_base
-    PUBLIC ledger http_client http_documents http_notices
-    PRIVATE CLI11::CLI11 PkgConfig::utf8proc spdlog::spdlog tomlplusplus::tomlplusplus)
+    PUBLIC ledger http_client http_documents http_notices http_text
+    PRIVATE CLI11::CLI11 spdlog::spdlog tomlplusplus::tomlplusplus)
 
-# Reads the files of `apply` and `keys import`. Fuzzers reach it.
-add_library(tools_import STATIC
+# Reads the files of `apply`. A fuzzer reaches it.
+add_library(tools_yaml STATIC
     apply/read_documents.cpp
-    apply/yaml_text.cpp
-    import/import_cells.cpp
-    import/import_columns.cpp
-    import/import_credential.cpp
-    import/import_cutter.cpp
-    import/import_digest.cpp
-    import/import_format.cpp
-    import/import_harmless.cpp
-    import/import_item.cpp
-    import/import_json.cpp
-    import/import_labels.cpp
-    import/import_limits.cpp
-    import/import_lists.cpp
-    import/import_plan.cpp
-    import/import_row.cpp
-    import/import_sources.cpp
-    import/import_time.cpp)
-target_link_libraries(tools_import PUBLIC tools_base PRIVATE PkgConfig::yaml)
+    apply/yaml_text.cpp)
+target_link_libraries(tools_yaml PUBLIC tools_base PRIVATE PkgConfig::yaml)
 
 # The S3 client and age. A fuzzer reaches them.
 add_library(tools_store STATIC
@@ -82,7 +59,7 @@ target_link_libraries(tools_store
     PUBLIC tools_base PRIVATE OpenSSL::Crypto PkgConfig::sodium pugixml::pugixml)
 
 if(KEYLEDGER_FUZZERS)
-    instrument_for_fuzzers(tools_import tools_store)
+    instrument_for_fuzzers(tools_yaml tools_store)
 endif()
 
 # The data directory, which the benchmarks use too.
@@ -227,7 +204,6 @@ add_library(tools_commands STATIC
     commands/deletion.cpp
     commands/edges.cpp
     commands/erasures.cpp
-    commands/event_detail.cpp
     commands/event_delivery.cpp
     commands/events.cpp
     commands/follow_state.cpp
@@ -267,7 +243,6 @@ add_library(tools_commands STATIC
     import/import_batches.cpp
     import/import_dry_run.cpp
     import/import_existing.cpp
-    import/import_first_reading.cpp
     import/import_flags.cpp
     import/import_state.cpp
     import/keys_import.cpp
@@ -291,29 +266,21 @@ add_library(tools_commands STATIC
     program/retention_commands.cpp
     program/review_commands.cpp
     program/webhook_commands.cpp
-    report/audit_bundle.cpp
     report/consistency.cpp
-    report/csv.cpp
-    report/event_reports.cpp
-    report/key_reports.cpp
     report/proof_download.cpp
-    report/proved_events.cpp
     report/report_events.cpp
     report/report_integrity.cpp
     report/report_key_history.cpp
     report/report_keys.cpp
-    report/report_kinds.cpp
     report/report_output.cpp
     report/report_review.cpp
-    report/review_report.cpp
     report/report_source.cpp
     program/usage_commands.cpp
     usage/billing.cpp
     usage/exported_usage.cpp
-    report/report_writer.cpp
     doctor/doctor_clocks.cpp)
-target_link_libraries(tools_commands PUBLIC tools_import tools_server tools_store
-    PRIVATE http_transport PkgConfig::sodium spdlog::spdlog)
+target_link_libraries(tools_commands PUBLIC tools_yaml tools_server tools_store
+    PRIVATE http_import http_reports http_transport PkgConfig::sodium spdlog::spdlog)
 
 add_executable(keyledger main.cpp)
 target_link_libraries(keyledger PRIVATE tools_commands)

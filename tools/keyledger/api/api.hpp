@@ -3,6 +3,7 @@
 // what is said when there is none.
 
 #include "http/client/http_client.hpp"
+#include "http/text/json_view.hpp"
 #include "tools/keyledger/api/api_failure.hpp"
 #include "tools/keyledger/api/curl.hpp"
 #include "tools/keyledger/api/request_body.hpp"
@@ -10,7 +11,6 @@
 #include "tools/keyledger/credentials/credential.hpp"
 #include "tools/keyledger/terminal/exit_codes.hpp"
 #include "tools/keyledger/terminal/item_stream.hpp"
-#include "tools/keyledger/terminal/json_view.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -1,9 +1,9 @@
 #include "tools/keyledger/api/api_failure.hpp"
 
 #include "http/json/json_document.hpp"
+#include "http/text/json_build.hpp"
+#include "http/text/key_members.hpp"
 #include "ledger/base/log_value.hpp"
-#include "tools/keyledger/api/key_members.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 
 namespace keyledger { inline namespace tools {
 

@@ -2,7 +2,7 @@
 // Takes the place of the network and the terminal when the server runs a command as a job.
 
 #include "http/jobs/job.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
+#include "http/text/json_build.hpp"
 
 #include <string>
 #include <string_view>

@@ -1,10 +1,10 @@
 #include "tools/keyledger/api/request_body.hpp"
 
 #include "http/api/portal/portal_brand.hpp"
+#include "http/text/json_problem.hpp"
+#include "http/text/key_members.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/log_value.hpp"
-#include "tools/keyledger/api/key_members.hpp"
-#include "tools/keyledger/input/json_problem.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 
 #include <unistd.h>

@@ -3,8 +3,8 @@
 // nothing; one that is given empty adds null.
 
 #include "http/json/json_document.hpp"
+#include "http/text/json_build.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <optional>
 #include <string>

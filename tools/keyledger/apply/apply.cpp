@@ -1,12 +1,12 @@
 #include "tools/keyledger/apply/apply.hpp"
 
+#include "http/text/wording.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/random.hpp"
 #include "tools/keyledger/apply/planner.hpp"
 #include "tools/keyledger/apply/secret_file.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <algorithm>
 

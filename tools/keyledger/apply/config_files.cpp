@@ -1,9 +1,9 @@
 #include "tools/keyledger/apply/config_files.hpp"
 
+#include "http/text/wording.hpp"
 #include "http/wire/message.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "tools/keyledger/input/read_file.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <unistd.h>
 

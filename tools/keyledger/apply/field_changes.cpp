@@ -1,8 +1,8 @@
 #include "tools/keyledger/apply/field_changes.hpp"
 
+#include "http/text/json_build.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/sha256.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 // of its own, and a place in `config_kinds`.
 
 #include "http/json/json_document.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
+#include "http/text/json_build.hpp"
 
 #include <array>
 #include <cstddef>

@@ -1,9 +1,9 @@
 #include "http/api/plans/plan_body.hpp"
+#include "http/text/wording.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "projections/export/value_json.hpp"
 #include "tools/keyledger/apply/field_changes.hpp"
 #include "tools/keyledger/apply/planner.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 namespace keyledger { inline namespace tools {
 

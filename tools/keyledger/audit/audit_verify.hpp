@@ -1,12 +1,12 @@
 #pragma once
 // What `audit verify` of a directory and of files share.
 
+#include "http/text/input_file.hpp"
 #include "ledger/log/export_directory.hpp"
 #include "ledger/proof/signed_note.hpp"
 #include "projections/integrity/key_proof.hpp"
 #include "projections/integrity/verify.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
-#include "tools/keyledger/input/input_file.hpp"
 #include "tools/keyledger/input/json_sequence.hpp"
 #include "tools/keyledger/terminal/exit_codes.hpp"
 #include "tools/keyledger/terminal/progress.hpp"

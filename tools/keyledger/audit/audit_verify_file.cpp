@@ -1,3 +1,5 @@
+#include "http/reports/audit_bundle.hpp"
+#include "http/reports/review_report.hpp"
 #include "http/requests/field_reader.hpp"
 #include "ledger/log/format_row.hpp"
 #include "ledger/proof/receipt.hpp"
@@ -10,8 +12,6 @@
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/datadir/regular_files.hpp"
 #include "tools/keyledger/input/read_file.hpp"
-#include "tools/keyledger/report/audit_bundle.hpp"
-#include "tools/keyledger/report/review_report.hpp"
 #include "tools/keyledger/store/bucket_address.hpp"
 
 #include <algorithm>

@@ -1,5 +1,6 @@
 // `audit verify --file` of a proof of a key's history (declared in audit_verify.hpp).
 
+#include "http/reports/audit_bundle.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/moment.hpp"
 #include "ledger/log/descriptor.hpp"
@@ -7,7 +8,6 @@
 #include "projections/export/value_json.hpp"
 #include "tools/keyledger/audit/audit_verify.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
-#include "tools/keyledger/report/audit_bundle.hpp"
 #include "tools/keyledger/report/verdict_code.hpp"
 
 #include <optional>

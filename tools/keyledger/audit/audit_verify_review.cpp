@@ -1,12 +1,12 @@
 // `audit verify --file` of the report of an access review (declared in audit_verify.hpp).
 
+#include "http/reports/review_report.hpp"
+#include "http/text/json_view.hpp"
+#include "http/text/single_byte_text.hpp"
 #include "ledger/base/text.hpp"
 #include "tools/keyledger/audit/audit_verify.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
-#include "tools/keyledger/input/single_byte_text.hpp"
-#include "tools/keyledger/report/review_report.hpp"
 #include "tools/keyledger/report/verdict_code.hpp"
-#include "tools/keyledger/terminal/json_view.hpp"
 
 #include <utility>
 

@@ -1,10 +1,10 @@
 // `keyledger backup list`.
 
+#include "http/text/json_build.hpp"
 #include "tools/keyledger/backup/backup.hpp"
 #include "tools/keyledger/backup/bucket_catalog.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/terminal/item_stream.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <unistd.h>

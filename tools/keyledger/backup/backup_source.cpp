@@ -1,5 +1,6 @@
 #include "tools/keyledger/backup/backup_source.hpp"
 
+#include "http/text/json_build.hpp"
 #include "ledger/backup/backup_directory.hpp"
 #include "ledger/backup/backup_writer.hpp"
 #include "ledger/backup/bucket_manifest.hpp"
@@ -15,7 +16,6 @@
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/datadir/directory_in_use.hpp"
 #include "tools/keyledger/datadir/last_events.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 

@@ -1,6 +1,6 @@
 #include "tools/keyledger/backup/bucket_catalog.hpp"
 
-#include "tools/keyledger/terminal/json_build.hpp"
+#include "http/text/json_build.hpp"
 
 namespace keyledger { inline namespace tools {
 namespace {

@@ -1,5 +1,6 @@
 #include "tools/keyledger/backup/bucket_writer.hpp"
 
+#include "http/text/wording.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/lines.hpp"
 #include "projections/history/past_erasures.hpp"
@@ -7,7 +8,6 @@
 #include "tools/keyledger/store/age.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <algorithm>
 

@@ -1,5 +1,6 @@
 #include "tools/keyledger/backup/fetched_backup.hpp"
 
+#include "http/text/input_file.hpp"
 #include "ledger/log/checkpoint_file.hpp"
 #include "ledger/log/file_owner.hpp"
 #include "tools/keyledger/backup/backup_source.hpp"
@@ -7,7 +8,6 @@
 #include "tools/keyledger/backup/restore_target.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
-#include "tools/keyledger/input/input_file.hpp"
 #include "tools/keyledger/store/bucket.hpp"
 
 #include <unistd.h>

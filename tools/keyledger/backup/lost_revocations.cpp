@@ -1,9 +1,9 @@
 #include "tools/keyledger/backup/lost_revocations.hpp"
 
+#include "http/text/wording.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "tools/keyledger/compare/lost_changes.hpp"
 #include "tools/keyledger/compare/other_copy.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <set>
 

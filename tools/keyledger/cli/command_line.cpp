@@ -1,11 +1,11 @@
 #include "tools/keyledger/cli/command_line.hpp"
 
+#include "http/text/wording.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/proof/signed_note.hpp"
 #include "tools/keyledger/cli/token_inspect.hpp"
 #include "tools/keyledger/settings/settings_table.hpp"
 #include "tools/keyledger/terminal/nearest.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <CLI/CLI.hpp>
 

@@ -1,7 +1,7 @@
 #include "tools/keyledger/cli/command_settings.hpp"
 
+#include "http/text/wording.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <cassert>
 

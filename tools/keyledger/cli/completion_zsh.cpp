@@ -1,8 +1,8 @@
 // Completion for zsh (declared in command_line.hpp).
 
+#include "http/text/wording.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/cli/completion_parts.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 namespace keyledger { inline namespace tools {
 

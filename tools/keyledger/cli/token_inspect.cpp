@@ -1,11 +1,11 @@
 #include "tools/keyledger/cli/token_inspect.hpp"
 
+#include "http/text/json_build.hpp"
 #include "ledger/base/base62.hpp"
 #include "ledger/base/crc.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/values/derived_token.hpp"
 #include "ledger/values/secret.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <optional>
 

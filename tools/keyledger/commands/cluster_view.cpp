@@ -1,7 +1,7 @@
 #include "tools/keyledger/commands/cluster_view.hpp"
 
-#include "tools/keyledger/terminal/json_build.hpp"
-#include "tools/keyledger/terminal/json_view.hpp"
+#include "http/text/json_build.hpp"
+#include "http/text/json_view.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 

@@ -1,7 +1,7 @@
 // `keyledger console`: a link that signs in to the web console once.
 
+#include "http/text/json_build.hpp"
 #include "tools/keyledger/commands/commands.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <unistd.h>

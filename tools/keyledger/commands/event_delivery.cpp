@@ -1,6 +1,6 @@
 #include "tools/keyledger/commands/event_delivery.hpp"
 
-#include "tools/keyledger/terminal/json_build.hpp"
+#include "http/text/json_build.hpp"
 
 #include <algorithm>
 #include <limits>

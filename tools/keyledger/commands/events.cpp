@@ -1,13 +1,13 @@
 // `keyledger events` and `events forward`: pages of the past, or a stream that goes on.
 
+#include "http/reports/event_detail.hpp"
+#include "http/text/text_width.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/moment.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/commands/event_delivery.hpp"
-#include "tools/keyledger/commands/event_detail.hpp"
 #include "tools/keyledger/commands/otlp_sink.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
-#include "tools/keyledger/terminal/text_width.hpp"
 
 #include <unistd.h>
 

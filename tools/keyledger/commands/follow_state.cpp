@@ -1,9 +1,9 @@
 #include "tools/keyledger/commands/follow_state.hpp"
 
+#include "http/text/json_build.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/log/checkpoint_file.hpp"
 #include "tools/keyledger/input/read_file.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <fcntl.h>
 #include <sys/file.h>

@@ -1,5 +1,6 @@
 // `keyledger keys revoke`: what must be quick and right at night.
 
+#include "http/text/wording.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/unicode.hpp"
 #include "ledger/values/identifiers.hpp"
@@ -9,7 +10,6 @@
 #include "tools/keyledger/commands/revocation.hpp"
 #include "tools/keyledger/terminal/item_stream.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <algorithm>
 #include <set>

@@ -1,7 +1,7 @@
 // `keyledger keys ...`: one key at a time, and lists of them.
 
+#include "http/reports/event_detail.hpp"
 #include "tools/keyledger/commands/commands.hpp"
-#include "tools/keyledger/commands/event_detail.hpp"
 #include "tools/keyledger/commands/many_keys.hpp"
 #include "tools/keyledger/commands/new_keys.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"

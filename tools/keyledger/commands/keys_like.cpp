@@ -1,13 +1,13 @@
 // `keyledger keys create --like`: a revoked key never works again, and its owner needs one like it.
 
+#include "http/text/key_members.hpp"
+#include "http/text/wording.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/moment.hpp"
-#include "tools/keyledger/api/key_members.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/commands/new_keys.hpp"
 #include "tools/keyledger/commands/revocation.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <algorithm>
 #include <array>

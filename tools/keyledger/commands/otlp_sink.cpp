@@ -1,5 +1,6 @@
 #include "tools/keyledger/commands/otlp_sink.hpp"
 
+#include "http/text/json_build.hpp"
 #include "http/wire/allowed_characters.hpp"
 #include "http/wire/message.hpp"
 #include "ledger/base/json_writer.hpp"
@@ -7,7 +8,6 @@
 #include "ledger/rules/authority.hpp"
 #include "ledger/values/trace_context.hpp"
 #include "tools/keyledger/commands/webhook_headers.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,7 @@
 #include "tools/keyledger/commands/revocation.hpp"
 
+#include "http/text/json_build.hpp"
 #include "tools/keyledger/input/read_file.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <unistd.h>

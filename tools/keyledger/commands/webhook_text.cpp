@@ -1,7 +1,7 @@
 #include "tools/keyledger/commands/webhook_text.hpp"
 
-#include "tools/keyledger/commands/event_detail.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
+#include "http/reports/event_detail.hpp"
+#include "http/text/json_build.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 
 #include <algorithm>

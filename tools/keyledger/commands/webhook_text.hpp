@@ -1,7 +1,7 @@
 #pragma once
 // Webhooks and delivery attempts, as the API shows them, in words. Pure.
 
-#include "tools/keyledger/terminal/json_view.hpp"
+#include "http/text/json_view.hpp"
 
 #include <chrono>
 #include <span>

@@ -1,6 +1,6 @@
 // The part of differences.hpp that compares keys and accounts.
 
-#include "tools/keyledger/api/key_members.hpp"
+#include "http/text/key_members.hpp"
 #include "tools/keyledger/compare/differences.hpp"
 #include "tools/keyledger/compare/narrowing.hpp"
 

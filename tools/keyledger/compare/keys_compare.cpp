@@ -1,11 +1,11 @@
 #include "tools/keyledger/compare/keys_compare.hpp"
 
+#include "http/text/wording.hpp"
 #include "ledger/rules/event.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "tools/keyledger/api/own_key.hpp"
 #include "tools/keyledger/compare/lost_events.hpp"
 #include "tools/keyledger/compare/repairs.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <functional>
 #include <map>

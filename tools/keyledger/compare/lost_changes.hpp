@@ -2,7 +2,7 @@
 // What the events that only the other copy has add up to, for each key, workspace and webhook.
 // In `keys compare`, "here" is the server's ledger, and "there" is the other copy.
 
-#include "tools/keyledger/terminal/json_build.hpp"
+#include "http/text/json_build.hpp"
 
 #include <cstdint>
 #include <map>

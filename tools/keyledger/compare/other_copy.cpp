@@ -1,11 +1,11 @@
 #include "tools/keyledger/compare/other_copy.hpp"
 
+#include "http/text/input_file.hpp"
+#include "http/text/json_build.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "projections/export/event_json.hpp"
 #include "replication/raft/raft_tail.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
-#include "tools/keyledger/input/input_file.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 
 #include <filesystem>

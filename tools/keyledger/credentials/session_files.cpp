@@ -1,5 +1,6 @@
 #include "tools/keyledger/credentials/session_files.hpp"
 
+#include "http/text/json_build.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/random.hpp"
 #include "ledger/base/sha256.hpp"
@@ -7,7 +8,6 @@
 #include "ledger/log/descriptor.hpp"
 #include "ledger/values/secret.hpp"
 #include "ledger/values/trust.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <sodium.h>
 #include <sys/stat.h>

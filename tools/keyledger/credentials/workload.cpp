@@ -1,11 +1,11 @@
 #include "tools/keyledger/credentials/workload.hpp"
 
+#include "http/text/json_build.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/log/descriptor.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "ledger/values/trust.hpp"
 #include "tools/keyledger/input/read_file.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <fcntl.h>

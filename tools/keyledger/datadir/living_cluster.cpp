@@ -1,10 +1,10 @@
 #include "tools/keyledger/datadir/living_cluster.hpp"
 
 #include "http/client/http_client.hpp"
+#include "http/text/wording.hpp"
 #include "replication/net/peer_lookout.hpp"
 #include "tools/keyledger/settings/settings.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <chrono>
 #include <future>

@@ -1,8 +1,8 @@
 #include "tools/keyledger/doctor/doctor_clocks.hpp"
 
+#include "http/text/json_build.hpp"
 #include "replication/cluster/way_back.hpp"
 #include "tools/keyledger/commands/cluster_view.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 
 #include <string>

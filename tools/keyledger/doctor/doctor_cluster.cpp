@@ -1,9 +1,9 @@
 #include "tools/keyledger/doctor/doctor_cluster.hpp"
 
+#include "http/text/json_build.hpp"
 #include "tools/keyledger/api/api_failure.hpp"
 #include "tools/keyledger/commands/cluster_view.hpp"
 #include "tools/keyledger/commands/link_advice.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 
 #include <algorithm>

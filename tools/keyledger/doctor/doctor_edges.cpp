@@ -1,11 +1,11 @@
 #include "tools/keyledger/doctor/doctor_edges.hpp"
 
+#include "http/text/wording.hpp"
 #include "tools/keyledger/api/api.hpp"
 #include "tools/keyledger/doctor/doctor_cluster.hpp"
 #include "tools/keyledger/doctor/doctor_probe.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <algorithm>
 #include <map>

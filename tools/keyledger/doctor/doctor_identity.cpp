@@ -1,10 +1,10 @@
 #include "tools/keyledger/doctor/doctor_identity.hpp"
 
+#include "http/text/json_build.hpp"
+#include "http/text/json_view.hpp"
 #include "tools/keyledger/api/api_failure.hpp"
 #include "tools/keyledger/doctor/doctor_probe.hpp"
 #include "tools/keyledger/input/client_secret.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
-#include "tools/keyledger/terminal/json_view.hpp"
 
 namespace keyledger { inline namespace tools {
 

@@ -1,9 +1,9 @@
 #include "tools/keyledger/doctor/doctor_webhooks.hpp"
 
+#include "http/text/json_build.hpp"
+#include "http/text/wording.hpp"
 #include "tools/keyledger/commands/webhook_text.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 namespace keyledger { inline namespace tools {
 

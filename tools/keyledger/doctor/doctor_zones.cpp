@@ -1,7 +1,7 @@
 #include "tools/keyledger/doctor/doctor_zones.hpp"
 
+#include "http/text/json_build.hpp"
 #include "tools/keyledger/api/api.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <chrono>
 #include <map>

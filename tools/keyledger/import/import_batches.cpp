@@ -1,9 +1,9 @@
 #include "tools/keyledger/import/import_batches.hpp"
 
+#include "http/import/import_credential.hpp"
+#include "http/text/json_build.hpp"
 #include "ledger/base/sha256.hpp"
-#include "tools/keyledger/import/import_credential.hpp"
 #include "tools/keyledger/import/import_existing.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <numeric>
 #include <utility>

@@ -2,10 +2,10 @@
 // Prepares the next request of an import on another thread, while the current one is in flight.
 
 #include "http/client/http_call.hpp"
+#include "http/import/import_cutter.hpp"
+#include "http/text/input_file.hpp"
 #include "ledger/base/sha256.hpp"
-#include "tools/keyledger/import/import_cutter.hpp"
 #include "tools/keyledger/import/import_state.hpp"
-#include "tools/keyledger/input/input_file.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -3,7 +3,7 @@
 #include "http/api/keys/key_bodies.hpp"
 #include "http/responses/messages.hpp"
 #include "ledger/base/clock.hpp"
-#include "tools/keyledger/import/import_cutter.hpp"
+#include "http/import/import_cutter.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 namespace keyledger { inline namespace tools {

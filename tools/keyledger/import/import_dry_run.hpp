@@ -1,9 +1,9 @@
 #pragma once
 // `keys import --dry-run`: shows what a file would become, and changes nothing.
 
+#include "http/import/import_format.hpp"
+#include "http/text/input_file.hpp"
 #include "tools/keyledger/api/api.hpp"
-#include "tools/keyledger/import/import_format.hpp"
-#include "tools/keyledger/input/input_file.hpp"
 
 namespace keyledger { inline namespace tools {
 

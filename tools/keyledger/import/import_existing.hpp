@@ -1,8 +1,8 @@
 #pragma once
 // Which keys of an import are there already, so that it can go on without them.
 
+#include "http/import/import_plan.hpp"
 #include "tools/keyledger/api/api.hpp"
-#include "tools/keyledger/import/import_plan.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,8 +1,8 @@
 #pragma once
 // Reads the flags of `keys import` that describe its file.
 
+#include "http/import/import_plan.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
-#include "tools/keyledger/import/import_plan.hpp"
 
 #include <string>
 

@@ -1,10 +1,10 @@
 #include "tools/keyledger/import/import_state.hpp"
 
 #include "http/json/json_document.hpp"
+#include "http/text/json_build.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/sha256.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>

@@ -2,7 +2,9 @@
 
 #include "tools/keyledger/import/keys_import.hpp"
 
+#include "http/import/import_first_reading.hpp"
 #include "http/json/json_document.hpp"
+#include "http/text/input_file.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/log_value.hpp"
@@ -13,10 +15,8 @@
 #include "tools/keyledger/import/import_batches.hpp"
 #include "tools/keyledger/import/import_dry_run.hpp"
 #include "tools/keyledger/import/import_existing.hpp"
-#include "tools/keyledger/import/import_first_reading.hpp"
 #include "tools/keyledger/import/import_flags.hpp"
 #include "tools/keyledger/import/import_state.hpp"
-#include "tools/keyledger/input/input_file.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"

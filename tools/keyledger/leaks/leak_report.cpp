@@ -1,5 +1,6 @@
 // `keyledger leaks report`: sends the tokens in a text to POST /v1/leaks, each with its line.
 
+#include "http/text/wording.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/values/secret.hpp"
 #include "tools/keyledger/commands/revocation.hpp"
@@ -8,7 +9,6 @@
 #include "tools/keyledger/leaks/masked_tokens.hpp"
 #include "tools/keyledger/terminal/item_stream.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,9 +1,9 @@
 #pragma once
 // What stands in files in which tokens leaked: lists of tokens and digests, and any other text.
 
+#include "http/text/input_file.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/values/token_finder.hpp"
-#include "tools/keyledger/input/input_file.hpp"
 #include "tools/keyledger/leaks/scanner_report.hpp"
 
 #include <cstddef>

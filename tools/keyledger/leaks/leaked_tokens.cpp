@@ -1,6 +1,7 @@
 // `keyledger tokens find` and `tokens revoke`: the keys of tokens that leaked, wherever they stand
 // in a text.
 
+#include "http/text/wording.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/values/secret.hpp"
 #include "tools/keyledger/api/curl.hpp"
@@ -10,7 +11,6 @@
 #include "tools/keyledger/leaks/masked_tokens.hpp"
 #include "tools/keyledger/terminal/item_stream.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,7 @@
 #include "tools/keyledger/leaks/masked_tokens.hpp"
 
+#include "http/text/json_build.hpp"
 #include "ledger/base/clock.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <algorithm>
 

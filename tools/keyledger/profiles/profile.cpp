@@ -3,7 +3,7 @@
 #include "http/api/workspaces/workspace_body.hpp"
 #include "http/json/json_document.hpp"
 #include "http/responses/messages.hpp"
-#include "tools/keyledger/input/json_problem.hpp"
+#include "http/text/json_problem.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 
 #include <algorithm>

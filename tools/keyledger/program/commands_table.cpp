@@ -2,6 +2,8 @@
 
 #include "tools/keyledger/program/commands_table.hpp"
 
+#include "http/text/json_view.hpp"
+#include "http/text/wording.hpp"
 #include "ledger/base/random.hpp"
 #include "ledger/base/version.hpp"
 #include "ledger/values/ledger_format.hpp"
@@ -16,9 +18,7 @@
 #include "tools/keyledger/program/hosted_commands.hpp"
 #include "tools/keyledger/server/serve.hpp"
 #include "tools/keyledger/settings/settings_table.hpp"
-#include "tools/keyledger/terminal/json_view.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 #include <spdlog/spdlog.h>
 

@@ -1,10 +1,10 @@
 #include "tools/keyledger/program/hosted_commands.hpp"
 
+#include "http/text/wording.hpp"
 #include "tools/keyledger/api/api_host.hpp"
 #include "tools/keyledger/audit/audit.hpp"
 #include "tools/keyledger/import/keys_import.hpp"
 #include "tools/keyledger/program/commands_table.hpp"
-#include "tools/keyledger/terminal/wording.hpp"
 
 namespace keyledger { inline namespace tools {
 namespace {

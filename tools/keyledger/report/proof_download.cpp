@@ -1,10 +1,10 @@
 #include "tools/keyledger/report/proof_download.hpp"
 
+#include "http/reports/audit_bundle.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "tools/keyledger/api/page_fetcher.hpp"
-#include "tools/keyledger/report/audit_bundle.hpp"
 #include "tools/keyledger/report/consistency.hpp"
 #include "tools/keyledger/report/verdict_code.hpp"
 

@@ -1,6 +1,6 @@
 // Reports that walk over events (declared in report_runs.hpp).
 
-#include "tools/keyledger/report/event_reports.hpp"
+#include "http/reports/event_reports.hpp"
 #include "tools/keyledger/report/report_runs.hpp"
 
 #include <functional>

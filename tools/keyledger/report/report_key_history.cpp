@@ -1,10 +1,10 @@
 // A key's whole history, held to its proof (declared in report_runs.hpp).
 
+#include "http/reports/event_reports.hpp"
+#include "http/reports/proved_events.hpp"
 #include "projections/export/event_json.hpp"
 #include "projections/integrity/key_proof.hpp"
-#include "tools/keyledger/report/event_reports.hpp"
 #include "tools/keyledger/report/proof_download.hpp"
-#include "tools/keyledger/report/proved_events.hpp"
 #include "tools/keyledger/report/report_runs.hpp"
 #include "tools/keyledger/report/verdict_code.hpp"
 

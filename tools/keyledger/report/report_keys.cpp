@@ -1,8 +1,8 @@
 // Reports that walk over keys (declared in report_runs.hpp).
 
+#include "http/reports/event_reports.hpp"
+#include "http/reports/key_reports.hpp"
 #include "ledger/rules/workspace.hpp"
-#include "tools/keyledger/report/event_reports.hpp"
-#include "tools/keyledger/report/key_reports.hpp"
 #include "tools/keyledger/report/report_runs.hpp"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 // Fetches and writes the report of an access review (declared in report_runs.hpp).
 
+#include "http/reports/audit_bundle.hpp"
+#include "http/reports/review_report.hpp"
 #include "ledger/rules/review.hpp"
-#include "tools/keyledger/report/audit_bundle.hpp"
 #include "tools/keyledger/report/report_runs.hpp"
-#include "tools/keyledger/report/review_report.hpp"
 #include "tools/keyledger/report/verdict_code.hpp"
 
 #include <algorithm>

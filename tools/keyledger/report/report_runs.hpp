@@ -2,10 +2,10 @@
 // Each report, from its questions to its items. What goes wrong is said, and returned as what the
 // program ends with.
 
+#include "http/reports/report_writer.hpp"
 #include "tools/keyledger/api/api.hpp"
 #include "tools/keyledger/report/report_output.hpp"
 #include "tools/keyledger/report/report_source.hpp"
-#include "tools/keyledger/report/report_writer.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 
 #include <cstdint>

@@ -2,9 +2,9 @@
 // What a report is of: one ledger, signed up to one size, as of one event. All reports of one call
 // share it, so that they agree with each other.
 
+#include "http/reports/report_kinds.hpp"
 #include "ledger/proof/checkpoint.hpp"
 #include "tools/keyledger/api/api.hpp"
-#include "tools/keyledger/report/report_kinds.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -1,8 +1,8 @@
 #include "tools/keyledger/server/cluster_door.hpp"
 
+#include "http/text/json_build.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/server/join.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 
 #include <spdlog/spdlog.h>
 

@@ -1,7 +1,7 @@
 #pragma once
 // A list of any length on standard output, shown as it comes.
 
-#include "tools/keyledger/terminal/json_view.hpp"
+#include "http/text/json_view.hpp"
 
 #include <cstdint>
 #include <span>

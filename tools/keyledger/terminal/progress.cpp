@@ -15,15 +15,6 @@ constexpr std::chrono::milliseconds between_lines{100};
 
 }  // namespace
 
-std::string grouped(std::uint64_t number) {
-    std::string out = std::to_string(number);
-    for (std::size_t at = out.size(); at > 3;) {
-        at -= 3;
-        out.insert(at, ",");
-    }
-    return out;
-}
-
 std::string length_text(std::chrono::milliseconds length) {
     struct Unit {
         std::int64_t seconds;

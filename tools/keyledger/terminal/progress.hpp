@@ -1,6 +1,8 @@
 #pragma once
 // How far long work is: one line that is written over, on a terminal alone.
 
+#include "http/text/wording.hpp"
+
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -18,8 +20,6 @@ struct ProgressState {
 
 // "imported 12,000 keys, 40 %, 3,000/s".
 std::string progress_text(const ProgressState& state, std::chrono::milliseconds elapsed);
-// "1,234,567".
-std::string grouped(std::uint64_t number);
 // As people say it: "1 day 23 h", "3 min 5 s", "12 s", and below a second "230 ms".
 std::string length_text(std::chrono::milliseconds length);
 

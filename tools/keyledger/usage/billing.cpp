@@ -1,8 +1,8 @@
 #include "tools/keyledger/usage/billing.hpp"
 
+#include "http/text/json_build.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/moment.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 #include "tools/keyledger/usage/exported_usage.hpp"
 

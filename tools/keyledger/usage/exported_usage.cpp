@@ -1,8 +1,8 @@
 #include "tools/keyledger/usage/exported_usage.hpp"
 
+#include "http/text/csv.hpp"
+#include "http/text/json_build.hpp"
 #include "ledger/base/json_writer.hpp"
-#include "tools/keyledger/report/csv.hpp"
-#include "tools/keyledger/terminal/json_build.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <charconv>

@@ -1,0 +1,312 @@
+#include "http/import/import_columns.hpp"
+
+#include "http/import/import_harmless.hpp"
+#include "ledger/base/characters.hpp"
+#include "ledger/base/unicode.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+
+namespace {
+
+// The fields that aren't simply a member of a key.
+constexpr std::pair<std::string_view, ColumnKind> other_fields[] = {
+    {"digest", ColumnKind::digest},
+    {"token", ColumnKind::token},
+    {"prefix", ColumnKind::prefix},
+    {"hashSkipsPrefix", ColumnKind::skips_prefix},
+    {"ownerType", ColumnKind::owner_type},
+    {"fallbackOwner", ColumnKind::other_owner},
+    {"ttl", ColumnKind::ttl},
+    {"rateLimit", ColumnKind::rate},
+    {"rateLimit.window", ColumnKind::rate_window},
+    {"rateLimit.enabled", ColumnKind::rate_enabled},
+    {"quota", ColumnKind::quota},
+    {"quota.window", ColumnKind::quota_window},
+    {"quota.timeZone", ColumnKind::time_zone},
+    {"quota.anchor", ColumnKind::quota_anchor},
+    {"remaining", ColumnKind::remaining},
+    {"used", ColumnKind::used},
+    {"budget", ColumnKind::budget},
+    {"spend", ColumnKind::spend},
+    {"refillDay", ColumnKind::refill_day},
+    {"refilledAt", ColumnKind::refilled_at},
+    {"revoked", ColumnKind::ended},
+    {"expired", ColumnKind::expired},
+    {"revokedBy", ColumnKind::trace},
+    {"enabled", ColumnKind::working},
+    {"status", ColumnKind::standing},
+};
+
+constexpr WordList counter_columns =
+    " usagecount usecount requestcount totalrequests timesused callcount hitcount accesscount ";
+constexpr WordList secret_columns = " token key apikey apitoken accesstoken secret ";
+
+// The column names that are accepted besides a member's own, as `plain_word` makes them.
+constexpr std::pair<std::string_view, WordList> field_columns[] = {
+    {"digest",
+     " digest sha256 sha512 hash tokenhash tokendigest hashedtoken keyhash keydigest hashedkey "
+     "apikeyhash secrethash hashedsecret "},
+    {"prefix", " prefix keyprefix tokenprefix "},
+    {"hashSkipsPrefix", " hashskipsprefix "},
+    {"ownerType", " tokenabletype ownertype "},
+    {"fallbackOwner", " referenceid consumerid identityid "},
+    {"rateLimit", " ratelimit ratelimitlimit ratelimitmax "},
+    {"rateLimit/1m", " rpmlimit "},
+    {"rateLimit.window", " ratelimitwindow ratelimitduration ratelimittimewindow "},
+    {"rateLimit.enabled", " ratelimitenabled "},
+    {"quota", " quota quotalimit refillamount "},
+    {"quota.window", " quotawindow refillinterval budgetduration "},
+    {"quota.timeZone", " quotatimezone "},
+    {"quota.anchor", " quotaanchor "},
+    {"remaining", " remaining remainingrequests remaininguses quotaremaining "},
+    {"budget", " maxbudget "},
+    {"spend", " spend "},
+    {"used", " quotaused "},
+    {"enabled", " isvalid "},
+    {"name",
+     " title label keyname description bezeichnung beschreibung nombre descripcion nom nome "
+     "descrizione descricao naam omschrijving "},
+    {"owner",
+     " ownerid userid user email tokenableid besitzer inhaber eigentumer benutzer "
+     "propietario "
+     "usuario proprietaire utilisateur proprietario utente eigenaar gebruiker "},
+    {"environment", " environment env umgebung entorno environnement ambiente omgeving "},
+    {"scopes", " scopes scope abilities permissions "},
+    {"expiresAt",
+     " expirets expireat expireson expires expire expiry expiryat expirydate expirytime expiration "
+     "expirationat "
+     "expirationdate expirationtime expiredat expiredate validuntil validto validtill "
+     "notafter gultigbis ablauf ablaufdatum lauftab lauftabam ablaufam expira "
+     "expiraen expiracion fechadeexpiracion caduca caducidad fechadecaducidad vence vencimiento "
+     "fechadevencimiento validohasta expirele expirationle dateexpiration datedexpiration "
+     "valablejusquau valablejusqua scade scadenza datadiscadenza validofinoa datadeexpiracao "
+     "expiraem validade vencimento validoate verloopt verlooptop vervaldatum geldigtot "},
+    {"notBefore",
+     " validfrom gultigab gultigvon validodesde "
+     "valableapartirdu validodal geldigvanaf "},
+    {"allowedOrigins", " allowedorigin "},
+    {"allowedIps", " allowedip ipwhitelist ipallowlist "},
+};
+
+// Column names and values alike.
+constexpr WordList ended_words =
+    " revoked disabled inactive suspended blocked locked deleted removed deactivated cancelled "
+    "canceled terminated banned archived compromised withdrawn retired discarded "
+    "widerrufen gesperrt deaktiviert inaktiv geloscht geloescht entfernt ausgesetzt "
+    "gekundigt gekuendigt blockiert archiviert zuruckgezogen stillgelegt entzogen "
+    "revocado revocada suspendido suspendida bloqueado bloqueada deshabilitado deshabilitada "
+    "inhabilitado inhabilitada desactivado desactivada inactivo inactiva eliminado eliminada "
+    "borrado borrada cancelado cancelada "
+    "anulado anulada archivado archivada "
+    "revoque revoquee suspendu suspendue bloque bloquee desactive desactivee inactif "
+    "supprime supprimee annule annulee archive archivee "
+    "revocato revocata sospeso sospesa bloccato bloccata disattivato disattivata disabilitato "
+    "disabilitata inattivo inattiva eliminato eliminata cancellato cancellata "
+    "annullato annullata "
+    "revogado revogada suspenso suspensa desativado desativada desabilitado desabilitada inativo "
+    "inativa excluido excluida removido removida "
+    "ingetrokken geblokkeerd uitgeschakeld gedeactiveerd inactief verwijderd opgeschort "
+    "geannuleerd ";
+constexpr WordList expired_words =
+    " expired abgelaufen caducado caducada expirado expirada vencido vencida expire expiree "
+    "scaduto scaduta verlopen ";
+constexpr WordList working_words =
+    " active enabled activated "
+    "aktiv aktiviert freigegeben "
+    "activo activa activado activada habilitado habilitada "
+    "actif activee "
+    "attivo attiva attivato attivata abilitato abilitata "
+    "ativo ativa ativado ativada "
+    "actief geactiveerd ingeschakeld ";
+// Which are too general for the name of a column.
+constexpr WordList ended_values =
+    " invalid closed off notactive notvalid notenabled ungultig nichtaktiv invalido invalida "
+    "nonvalide nonvalido nonattivo noactivo naoativo ongeldig nietactief baja debaja ";
+constexpr WordList working_values =
+    " valid ok good normal inuse gultig valido valida vigente valide geldig inordnung ";
+
+// For the name of a column: "revocation date", "Sperrung".
+constexpr WordList end_nouns =
+    " revocation deactivation suspension deletion cancellation widerruf sperrung sperre "
+    "deaktivierung loschung revocacion bloqueo desactivacion eliminacion anulacion cancelacion "
+    "baja desactivation suppression blocage revoca sospensione blocco disattivazione revogacao "
+    "suspensao bloqueio desativacao exclusao intrekking blokkering deactivering ";
+
+constexpr WordList standing_columns =
+    " status state standing lifecycle lifecyclestate zustand estado estatus situacion situacao "
+    "statut etat stato toestand ";
+
+// As Excel writes truths in its languages, and as people do.
+constexpr WordList true_words =
+    " 1 t true y yes x on wahr ja j verdadero si s vrai oui o vero verdadeiro sim waar sant sand "
+    "sann tosi prawda tak pravda ano igaz igen dogru doğru evet истина да ✓ ✔ ";
+constexpr WordList false_words =
+    " 0 f false n no off falsch nein falso faux non nao onwaar nee falskt falsk usann nej nei "
+    "epatosi fałsz falsz nie nepravda ne hamis nem yanlıs yanlis hayır hayir ложь нет ✗ ✘ ";
+constexpr WordList nothing_words = " null nil none na never nie niemals nunca jamais mai nooit ";
+
+constexpr WordList words_before =
+    " is was has ist es esta est key apikey token apitoken date time datum fecha fechade data "
+    "datade datadi datedela datede ";
+constexpr WordList words_behind =
+    " at atm ts on date time timestamp flag since am seit datum el fecha desde le depuis il dal "
+    "data em "
+    "desde op sinds ";
+constexpr WordList words_of_traces =
+    " by reason von durch grund por motivo par raison da causa door reden ";
+
+std::optional<ColumnKind> kind_of(std::string_view word) {
+    if (is_one_of(ended_words, word) || is_one_of(end_nouns, word)) return ColumnKind::ended;
+    if (is_one_of(expired_words, word)) return ColumnKind::expired;
+    if (is_one_of(working_words, word)) return ColumnKind::working;
+    if (is_one_of(standing_columns, word)) return ColumnKind::standing;
+    return std::nullopt;
+}
+
+// "is_revoked", "revoked_at", "api key status".
+std::optional<ColumnKind> kind_within(std::string_view word) {
+    constexpr std::size_t name_max = 64;
+    if (word.size() > name_max) return std::nullopt;
+    for (std::size_t begin = 0; begin < word.size(); ++begin) {
+        if (begin > 0 && !is_one_of(words_before, word.substr(0, begin))) continue;
+        for (std::size_t end = word.size(); end > begin; --end) {
+            const std::string_view behind = word.substr(end);
+            const bool is_trace = is_one_of(words_of_traces, behind);
+            if (!behind.empty() && !is_trace && !is_one_of(words_behind, behind)) continue;
+            const auto kind = kind_of(word.substr(begin, end - begin));
+            if (is_trace && kind != ColumnKind::ended) continue;
+            if (kind == ColumnKind::standing && !behind.empty()) continue;  // "status date"
+            if (kind) return is_trace ? ColumnKind::trace : *kind;
+        }
+    }
+    return std::nullopt;
+}
+
+// A date, a time or a number of seconds since 1970.
+bool is_time(std::string_view cell) {
+    constexpr std::size_t digits_of_year = 4, digits_of_date = 6;
+    std::size_t digits = 0, together = 0, separators = 0;
+    for (const char c : cell) {
+        digits += is_digit(c) ? 1 : 0;
+        together = is_digit(c) ? together + 1 : 0;
+        separators += c == '/' || c == '.' || c == '-' ? 1 : 0;
+        if (together == digits_of_year || digits == digits_of_date) return true;
+    }
+    return separators == 2 && digits > 2;  // "1/2/26"
+}
+
+bool is_zero_date(std::string_view cell) {
+    return is_time(cell) && cell.find_first_of("123456789") == cell.npos;
+}
+
+RowStanding standing_in_word(std::string_view word) {
+    const auto is_in = [&](std::initializer_list<WordList> lists) {
+        return std::ranges::any_of(lists, [&](WordList words) { return is_one_of(words, word); });
+    };
+    if (is_in({ended_words, expired_words, ended_values})) return RowStanding::ended;
+    return is_in({working_words, working_values}) ? RowStanding::works : RowStanding::unclear;
+}
+
+std::optional<ColumnUse> member_named(std::string_view word) {
+    if (word == "scopes") return ColumnUse{ColumnKind::member, "scopes", MemberForm::list};
+    if (word == "environment") return ColumnUse{ColumnKind::member, "environment"};
+    for (const KeyMember& member : key_members) {
+        // Workloads aren't imported, so a column `trust` is the user's own.
+        if (member.setting != Setting::trust && plain_word(member.name) == word)
+            return ColumnUse{ColumnKind::member, member.name, member.form};
+    }
+    return std::nullopt;
+}
+
+}  // namespace
+
+std::string plain_word(std::string_view text) {
+    std::string word = folded_without_marks(text);
+    constexpr CharacterSet letters = letters_digits_and("");
+    std::erase_if(
+        word, [&](char c) { return static_cast<unsigned char>(c) < 0x80U && !is_in(letters, c); });
+    return word;
+}
+
+bool is_one_of(WordList words, std::string_view word) {
+    if (word.empty()) return false;
+    for (std::size_t at = 0; (at = words.find(word, at + 1)) != words.npos;) {
+        if (words[at - 1] == ' ' && words.substr(at + word.size()).starts_with(' ')) return true;
+    }
+    return false;
+}
+
+std::optional<ColumnUse> parse_import_field(std::string_view field) {
+    constexpr std::string_view metadata = "metadata.";
+    if (field.starts_with(metadata) && field != metadata) {
+        return ColumnUse{.kind = ColumnKind::metadata_member,
+                         .detail = std::string(field.substr(metadata.size()))};
+    }
+    const std::size_t slash = field.find('/');
+    const std::string word = plain_word(field.substr(0, slash));
+    std::optional<ColumnUse> use = member_named(word);
+    for (const auto& [name, kind] : other_fields) {
+        if (plain_word(name) == word) use = ColumnUse{kind};
+    }
+    if (slash == field.npos) return use;
+    if (!is_one_of(" ratelimit quota budget scopes ", word)) return std::nullopt;
+    use->detail = field.substr(slash + 1);
+    return use;
+}
+
+std::string field_text(const ColumnUse& use) {
+    if (use.kind == ColumnKind::metadata_member) return "metadata." + use.detail;
+    std::string text(use.member);
+    for (const auto& [name, kind] : other_fields) {
+        if (kind == use.kind) text = name;
+    }
+    return use.detail.empty() ? text : text + "/" + use.detail;
+}
+
+ColumnUse use_of_column(std::string_view name) {
+    const std::string word = plain_word(name);
+    if (is_one_of(secret_columns, word)) return {ColumnKind::secret};
+    if (is_one_of(counter_columns, word)) return {ColumnKind::counter};
+    for (const auto& [field, words] : field_columns) {
+        if (is_one_of(words, word)) return *parse_import_field(field);
+    }
+    if (const auto member = member_named(word)) return *member;
+    if (const auto kind = kind_within(word)) return {*kind};
+    return {is_harmless_column(name) ? ColumnKind::harmless : ColumnKind::unknown};
+}
+
+bool is_truth(std::string_view word) {
+    return is_one_of(true_words, word) || is_one_of(false_words, word);
+}
+
+// Other marks say something: Excel writes ##### for a date that doesn't fit its column.
+bool is_no_time(std::string_view cell) {
+    return cell.find_first_not_of("- ") == cell.npos || is_zero_date(cell) ||
+           is_one_of(nothing_words, plain_word(cell));
+}
+
+RowStanding standing_of(ColumnKind kind, std::string_view cell) {
+    if (without_blanks(cell).empty()) return RowStanding::works;
+    const std::string word = plain_word(cell);
+    if (kind == ColumnKind::trace)
+        return is_no_time(cell) ? RowStanding::works : RowStanding::unclear;
+    // Nobody knows which state a number is.
+    if (kind == ColumnKind::standing) return standing_in_word(word);
+    const bool is_true = is_one_of(true_words, word), is_false = is_one_of(false_words, word);
+    const bool is_of_working = kind == ColumnKind::working;
+    if (is_true || is_false)
+        return is_true == is_of_working ? RowStanding::works : RowStanding::ended;
+    const RowStanding said = standing_in_word(word);
+    if (said != RowStanding::unclear) return said;
+    if (is_of_working)
+        return is_time(cell) && !is_zero_date(cell) ? RowStanding::works : RowStanding::unclear;
+    if (is_no_time(cell)) return RowStanding::works;
+    return is_time(cell) && kind == ColumnKind::ended ? RowStanding::ended : RowStanding::unclear;
+}
+
+}}  // namespace keyledger::http

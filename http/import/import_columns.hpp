@@ -1,0 +1,97 @@
+#pragma once
+// What the columns of an exported table are, and what their cells say about a key's state.
+
+#include "http/text/key_members.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace keyledger { inline namespace http {
+
+enum class ColumnKind : std::uint8_t {
+    unknown,    // a value in it stops the import
+    feature,    // the same, but false is no value
+    label,      // ignored, unless a value looks like a state, a time, a limit or a permission
+    attribute,  // the same, but its name explains numbers, times and truths: "priority"
+    harmless,   // it can neither end nor restrict a key
+    ignored,    // the user has set it aside
+    group,      // the API or tenant of the keys, which must be the same for all
+    member,     // of a key, as the API's import has it
+    metadata_member,
+    // The kinds from here on are combined with each other. A row has one value of each.
+    digest,
+    token,
+    secret,  // its name doesn't say whether it holds digests or tokens
+    prefix,  // the first characters of the token
+    skips_prefix,
+    owner_type,
+    other_owner,  // the owner of keys that have none otherwise
+    ttl,
+    rate,
+    rate_window,
+    rate_enabled,
+    quota,
+    quota_window,
+    time_zone,
+    quota_anchor,
+    remaining,
+    used,
+    counter,  // of requests: harmless, unless it may be the use of a quota
+    budget,   // a quota in dollars
+    spend,
+    refill_day,
+    refilled_at,
+    // The kinds from here on say whether the key works.
+    ended,     // true, a time or a word, if the key was revoked or suspended: "revoked_at"
+    expired,   // the same, but a time there may be one that is to come
+    trace,     // has a text if the key ended, or once had: "revoked_by", "revocation_reason"
+    working,   // the opposite: "enabled"
+    standing,  // a word for the key's state: "status"
+};
+
+struct ColumnUse {
+    ColumnKind kind = ColumnKind::unknown;
+    std::string_view member = {};
+    MemberForm form = MemberForm::text;
+    // The window of a limit, the resource of scopes, or the name of a member of the metadata.
+    std::string detail = {};
+};
+
+inline bool holds_credential(const ColumnUse& use) {
+    return use.kind == ColumnKind::digest || use.kind == ColumnKind::token ||
+           use.kind == ColumnKind::secret;
+}
+
+// Reads the FIELD of --column FIELD=NAME, such as "owner" or "rateLimit/1m".
+std::optional<ColumnUse> parse_import_field(std::string_view field);
+std::string field_text(const ColumnUse& use);
+
+// A list of words, with a space on both sides of each.
+using WordList = std::string_view;
+bool is_one_of(WordList words, std::string_view word);
+
+// In lower case, without accents, blanks and punctuation.
+std::string plain_word(std::string_view text);
+
+// Letter case, accents, blanks and punctuation of the name make no difference.
+ColumnUse use_of_column(std::string_view name);
+
+enum class RowStanding : std::uint8_t { works, ended, unclear };
+
+// Whether the column is of a kind that `standing_of` reads.
+constexpr bool says_standing(ColumnKind kind) {
+    return kind >= ColumnKind::ended;
+}
+
+// What a cell of such a column says.
+RowStanding standing_of(ColumnKind kind, std::string_view cell);
+
+// Whether a plain word is true or false in some language.
+bool is_truth(std::string_view word);
+
+// "-", "n/a", "never", the zero date of MySQL: there is no such time.
+bool is_no_time(std::string_view cell);
+
+}}  // namespace keyledger::http

@@ -1,0 +1,245 @@
+#include "http/import/import_format.hpp"
+
+#include "http/import/import_cells.hpp"
+#include "http/import/import_digest.hpp"
+#include "http/import/import_item.hpp"
+#include "http/import/import_json.hpp"
+#include "http/text/json_build.hpp"
+#include "http/text/json_problem.hpp"
+#include "http/text/wording.hpp"
+#include "ledger/base/characters.hpp"
+#include "ledger/values/secret.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+
+namespace {
+
+// Behind the brace that closes the first object.
+std::size_t end_of_object(std::string_view text) {
+    std::size_t depth = 0;
+    bool is_quoted = false;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        const char c = text[i];
+        if (is_quoted && c == '\\') {
+            ++i;
+        } else if (c == '"') {
+            is_quoted = !is_quoted;
+        } else if (!is_quoted && c == '{') {
+            ++depth;
+        } else if (!is_quoted && c == '}' && (depth == 0 || --depth == 0)) {
+            return i + 1;
+        }
+    }
+    return text.npos;
+}
+
+// A line that says all as the API wants it goes on as it is.
+ImportRow api_row(JsonValue key, std::string_view record, const ImportChoices& choices) {
+    std::string& digest = std::ranges::find(key.items, "digest", &JsonValue::name)->text;
+    const ForeignDigest read = read_foreign_digest(digest);
+    // The server says what is wrong with what is written as it wants it.
+    const bool is_ours = read.digest == digest || !read.problem.empty();
+    if (digest.starts_with("sha256:") && is_ours && choices.defaults.items.empty())
+        return {.item = std::string(record), .values = values_in(key)};
+    if (!read.problem.empty()) return {.problem = read.problem};
+    digest = read.digest;
+    const bool says_scopes = key.find("scopes") != nullptr;
+    for (const JsonValue& member : choices.defaults.items) {
+        if (!key.find(member.name)) key.items.push_back(member);
+    }
+    const JsonValue* const scopes = key.find("scopes");
+    return {.item = to_json(key),
+            .lacks_scopes = !says_scopes && scopes && scopes->items.empty(),
+            .values = values_in(key)};
+}
+
+// The first line of a list of tokens could also be a heading, which must not become a token.
+bool looks_like_token(std::string_view text) {
+    constexpr std::size_t characters_min = 16;
+    return text.size() >= characters_min && text.find(' ') == text.npos &&
+           std::ranges::any_of(text, is_digit);
+}
+
+std::string too_many_columns(const ImportPlan& plan) {
+    return "has too many columns (more than " + grouped(plan.choices().bounds.columns) + ")";
+}
+
+}  // namespace
+
+bool ImportFormat::is_api_json(std::string_view beginning) const {
+    beginning.remove_prefix(std::min(beginning.find_first_not_of(" \t\r\n["), beginning.size()));
+    const auto first = parse_answer(beginning.substr(0, end_of_object(beginning)));
+    return first && is_api_key(*first) && !plan_.choices().changes_columns();
+}
+
+// An array, or an object whose first line does not end it: then newlines mean nothing.
+void ImportFormat::recognise_values(std::string_view text, bool is_all) {
+    text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
+    const std::size_t newline = text.find('\n');
+    const bool has_line = newline != text.npos || is_all;
+    const bool goes_on =
+        text.starts_with('{') && has_line && end_of_object(text.substr(0, newline)) == text.npos;
+    if (text.starts_with('[') || goes_on) kind_ = Kind::json_values;
+}
+
+std::size_t ImportFormat::end_of_record(std::string_view text, bool is_all) {
+    if (kind_ == Kind::unknown) recognise_values(text, is_all);
+    if (kind_ == Kind::json_values) return end_of_object(text);
+    return kind_ == Kind::table ? end_of_table_row(text, separator_) : text.find('\n');
+}
+
+std::size_t ImportFormat::begin_of_record(std::string_view record) const {
+    if (without_blanks(record).empty()) return record.size();
+    // A tab may stand behind an empty first cell.
+    const bool is_value = kind_ == Kind::json_values;
+    return std::min(record.find_first_not_of(is_value ? " \t\r\n,[]" : " \r\n"), record.size());
+}
+
+ImportRow ImportFormat::read(std::string_view record, std::uint64_t line) {
+    if (kind_ == Kind::unknown) {
+        if (is_empty_row(record) || line < header_) return {};
+        if (is_first_reading_ && is_title(record, line)) return {};
+        const std::string problem = recognise(record);
+        if (!problem.empty() || kind_ == Kind::table) return {.problem = problem};
+    }
+    if (kind_ == Kind::json_lines || kind_ == Kind::json_values) return read_json(record, line);
+    split_cells(record, kind_ == Kind::table ? separator_ : '\n', row_.texts);
+    return read_cells(line);
+}
+
+// The separator is what makes most cells. A first line without names of columns is a key already.
+std::string ImportFormat::recognise(std::string_view record) {
+    const std::string_view text = without_blanks(record);
+    if (text.starts_with('{') || text.starts_with('[')) {
+        kind_ = Kind::json_lines;
+        return {};
+    }
+    const char separator = separator_of(record);
+    const std::vector<std::string> names = cells_of(record, separator);
+    if (names.size() > plan_.choices().bounds.columns) return too_many_columns(plan_);
+    const bool has_tokens = plan_.choices().has_tokens;
+    const bool is_one_value = names.size() == 1 || !sanctum_secret(text).empty();
+    if (std::ranges::any_of(names, [&](const auto& name) { return plan_.is_credential(name); })) {
+        kind_ = Kind::table;
+        separator_ = names.size() == 1 ? '\n' : separator;
+        row_.columns = plan_.begin_table(names);
+    } else if (is_one_value && (!has_tokens || looks_like_token(text))) {
+        kind_ = Kind::digests;
+        row_.columns = plan_.begin_list();
+    } else if (has_tokens) {
+        return "names no column for the tokens: call it token, or use --column token=NAME";
+    } else {
+        return "names no column for the digests, such as digest or token_hash; use --column "
+               "digest=NAME";
+    }
+    return {};
+}
+
+// Whether the row may stand above the names of the columns, as titles do. Where no row has such
+// names, the first one is what is wrong.
+bool ImportFormat::is_title(std::string_view record, std::uint64_t line) {
+    if (has_no_header_) return true;
+    ImportFormat alone(plan_.choices());
+    std::string problem = alone.recognise(record);
+    if (alone.kind_ == Kind::json_lines) return false;
+    const std::vector<std::string> cells = cells_of(record, separator_of(record));
+    const bool is_token = alone.kind_ == Kind::digests &&
+                          (plan_.choices().has_tokens || !sanctum_secret(record).empty());
+    const bool has_digest = is_token || std::ranges::any_of(cells, [](const std::string& cell) {
+                                return !read_foreign_digest(cell).digest.empty() ||
+                                       is_other_hash(cell) || is_bare_sha512(cell);
+                            });
+    if (has_digest && alone.kind_ == Kind::digests && no_header_.empty()) return false;
+    const auto filled = static_cast<std::size_t>(
+        std::ranges::count_if(cells, [](const std::string& cell) { return !cell.empty(); }));
+    // A title has fewer cells than the table; a row of another table, say "3,key", has as many.
+    if (!has_digest && alone.kind_ == Kind::table && filled > title_cells_) {
+        header_ = line;
+        no_header_.clear();
+        return false;
+    }
+    // No names come after a key. Names are slow to analyze, so the search also has a limit.
+    searched_cells_ += filled;
+    has_no_header_ = has_digest || searched_cells_ > plan_.choices().bounds.columns;
+    title_cells_ = std::max(title_cells_, filled);
+    if (problem.empty()) problem = read_foreign_digest(cells.front()).problem;
+    if (no_header_.empty()) no_header_ = std::to_string(line) + ": " + problem;
+    return true;
+}
+
+ImportRow ImportFormat::read_json(std::string_view record, std::uint64_t line) {
+    FaultList faults;
+    std::optional<JsonValue> value = parse_json(record, faults);
+    if (!value || !faults.empty()) return {.problem = json_problem(record, faults, line)};
+    if (value->kind != JsonKind::object) return {.problem = "is not a JSON object"};
+    if (!plan_.has_begun() && !plan_.choices().changes_columns() && is_api_key(*value)) {
+        if (is_first_reading_) {
+            for (const JsonValue& member : value->items) plan_.column(member.name);
+        }
+        return api_row(std::move(*value), record, plan_.choices());
+    }
+    if (const JsonValue* keys = keys_of_page(*value)) return read_page(*value, *keys, line);
+    return read_object(*value, {line, 0, is_first_reading_});
+}
+
+ImportRow ImportFormat::read_page(const JsonValue& page, const JsonValue& keys,
+                                  std::uint64_t line) {
+    unfinished_page_ = text_at(page, "next").empty() ? 0 : line;
+    ImportRow row;
+    std::size_t bytes = 0;
+    for (const JsonValue& key : keys.items) {
+        const std::size_t number = row.page.size() + 1;
+        row.page.push_back(read_object(key, {line, number, is_first_reading_}));
+        if (!row.page.back().problem.empty())
+            return {.problem = "key " + std::to_string(number) + ": " + row.page.back().problem};
+        bytes += row.page.back().item.size();
+        if (bytes > plan_.choices().bounds.bytes)
+            return {.problem = "has too many keys for one page: write one key in each line"};
+    }
+    return row;
+}
+
+ImportRow ImportFormat::read_object(const JsonValue& key, const RowPlace& place) {
+    if (key.kind != JsonKind::object) return {.problem = "is not a JSON object"};
+    if (key.items.size() > plan_.choices().bounds.columns)
+        return {.problem = too_many_columns(plan_)};
+    const RowCells cells = cells_of_object(key, plan_);
+    if (plan_.is_too_wide())
+        return {.problem = too_many_columns(plan_) + ", or too long a name of one"};
+    return read_import_row(plan_, cells, place);
+}
+
+ImportRow ImportFormat::read_cells(std::uint64_t line) {
+    std::vector<std::string>& cells = row_.texts;
+    const std::size_t columns = row_.columns.size();
+    const auto is_empty = [](const std::string& cell) { return cell.empty(); };
+    if (std::ranges::all_of(cells, is_empty)) return {};  // as spreadsheets save empty rows
+    while (cells.size() > columns && cells.back().empty()) cells.pop_back();
+    if (cells.size() != columns) {
+        return {.problem = "has " + std::to_string(cells.size()) + " cells, but the first line " +
+                           std::to_string(columns)};
+    }
+    // Files that are joined repeat their header, and the word "token" must not become a token.
+    const auto is_name = [](const std::string& cell, const ImportColumn* column) {
+        return cell.empty() || cell == column->name;
+    };
+    if (std::ranges::equal(cells, row_.columns, is_name)) return {};
+    // Other tables may come from a spreadsheet, where a backslash is only a backslash.
+    if (separator_ == '\t' && !plan_.source().name.empty())
+        std::ranges::for_each(cells, unescape_cell);
+    return read_import_row(plan_, row_, {line, 0, is_first_reading_});
+}
+
+std::string ImportFormat::settle() {
+    is_first_reading_ = false;
+    kind_ = Kind::unknown;
+    if (!no_header_.empty()) return no_header_;
+    if (unfinished_page_ == 0) return plan_.problem();
+    return std::to_string(unfinished_page_) +
+           ": the list goes on at the address in \"next\": append the other pages to the file";
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,216 @@
+#include "http/import/import_plan.hpp"
+
+#include "http/import/import_labels.hpp"
+#include "ledger/base/log_value.hpp"
+
+#include <algorithm>
+
+namespace keyledger { inline namespace http {
+
+namespace {
+
+// Of two such columns, one can be dropped without giving a key more access.
+bool is_same_label(const ColumnUse& one, const ColumnUse& other) {
+    return one.kind == other.kind && one.member == other.member &&
+           (one.member == "name" || one.member == "owner" || one.kind == ColumnKind::prefix);
+}
+
+}  // namespace
+
+std::string shown_cell(const ImportColumn& column, std::string_view cell) {
+    const std::string value = log_value(cell);
+    const std::string quote = value.starts_with('"') ? "" : "\"";
+    return "column " + log_value(column.name) + ": " + quote + value + quote + " ";
+}
+
+std::string unsettled_date(const ImportColumn& column, std::string_view cell,
+                           const ForeignTime& time) {
+    return shown_cell(column, cell) + "could be " + time.text + " or " + time.or_else +
+           ", and no other row of the column shows which: write the date in one of these forms";
+}
+
+ImportColumn ImportPlan::named(std::string_view name) const {
+    const std::string word = plain_word(name);
+    ImportColumn column{std::string(name), source_->use_of(word).value_or(use_of_column(name))};
+    for (const auto& [chosen, use] : choices_.columns) {
+        if (plain_word(chosen) == word) {
+            column.use = use;
+            column.is_chosen = true;
+            break;
+        }
+        if (is_same_label(use, column.use) ||
+            (holds_credential(use) && holds_credential(column.use)))
+            column.use = {ColumnKind::harmless};
+    }
+    if (holds_credential(column.use) && (choices_.has_tokens || !choices_.hash.empty())) {
+        column.use.kind = choices_.has_tokens ? ColumnKind::token : ColumnKind::digest;
+        // Importing a hash as a token makes the hash a credential, so that requires --column.
+        column.is_chosen |= !choices_.has_tokens || use_of_column(name).kind != ColumnKind::digest;
+    }
+    return column;
+}
+
+bool ImportPlan::is_credential(std::string_view name) const {
+    return holds_credential(named(name).use);
+}
+
+const ColumnUse& ImportPlan::use_of(const std::string& name) {
+    const auto [use, is_new] = uses_.try_emplace(name);
+    if (is_new) use->second = named(name).use;
+    return use->second;
+}
+
+void ImportPlan::begin(const std::vector<std::string>& names) {
+    has_begun_ = true;
+    source_ = &source_of_columns(names);
+    if (!source_->notice.empty())
+        add_notice("is read as keys of " + std::string(source_->name) + "; " +
+                   std::string(source_->notice));
+}
+
+// Tables have columns of their own, and some are named like a field. In JSON an unknown member is
+// more likely a misspelled field, so it always stops the import.
+void ImportPlan::allow_labels(ImportColumn& column) {
+    if (column.is_chosen) return;
+    if (column.use.kind == ColumnKind::unknown && !source_->use_of(plain_word(column.name)))
+        column.use.kind = kind_of_foreign_column(column.name);
+    column.may_hold_labels = column.use.member == "account";
+    // A key that lost its account would escape the account's plan and limits.
+    column.needs_ids = column.may_hold_labels && !choices_.lacks_accounts();
+    const bool is_of_plan = column.use.member == "plan" || column.use.member == "billingAnchor";
+    if (!is_of_plan || !choices_.lacks_plans()) return;
+    column.use = {ColumnKind::harmless};
+    add_notice("column " + log_value(column.name) +
+               " sets no limits, because the workspace has no plans");
+}
+
+std::vector<ImportColumn*> ImportPlan::begin_table(const std::vector<std::string>& names) {
+    if (!has_begun_) begin(names);
+    std::vector<ImportColumn*> columns;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        const bool has_name = !plain_word(names[i]).empty();
+        if (i == columns_.size())
+            allow_labels(add(has_name ? names[i] : "#" + std::to_string(i + 1)));
+        // Spreadsheets and data frames number their rows in a first column without a name.
+        if (i == 0 && !has_name && !columns_[0].is_chosen) columns_[0].use = {ColumnKind::harmless};
+        columns.push_back(&columns_[i]);
+    }
+    return columns;
+}
+
+std::vector<ImportColumn*> ImportPlan::begin_list() {
+    if (!choices_.changes_columns())
+        add_notice("is read as a list of digests; tokens in the clear need --tokens");
+    return begin_table({choices_.has_tokens ? "token" : "digest"});
+}
+
+ImportColumn& ImportPlan::column(const std::string& name) {
+    const auto found = by_name_.find(name);
+    return found == by_name_.end() ? add(name) : *found->second;
+}
+
+bool ImportPlan::has_room_for(std::string_view name) {
+    constexpr std::size_t name_bytes_max = 1024;
+    is_too_wide_ |= name.size() > name_bytes_max ||
+                    std::max(columns_.size(), uses_.size()) > choices_.bounds.columns;
+    return !is_too_wide_;
+}
+
+ImportColumn& ImportPlan::add(const std::string& name) {
+    ImportColumn column = named(name);
+    const auto is_same = [&](const ImportColumn& other) {
+        return is_same_label(column.use, other.use);
+    };
+    if (!column.is_chosen && is_same(column) && std::ranges::any_of(columns_, is_same))
+        column.use = {ColumnKind::harmless};
+    return *(by_name_[name] = &columns_.emplace_back(std::move(column)));
+}
+
+void ImportPlan::add_working(std::string_view credential) {
+    working_.push_back(std::hash<std::string_view>{}(credential));
+}
+
+void ImportPlan::add_ended(std::string_view credential, const EndedRow& row) {
+    ended_.try_emplace(std::hash<std::string_view>{}(credential), row);
+}
+
+std::set<std::string> ImportPlan::notices() const {
+    std::set<std::string> all = notices_;
+    for (const ImportColumn& column : columns_) {
+        const std::string name = "column " + log_value(column.name);
+        if (column.label_at > 0 && column.stops_at == 0 && !column.needs_ids) {
+            all.insert(name + " is taken for a label, and ignored; if it restricts keys, map it " +
+                       "with --column");
+        }
+        if (column.use.kind == ColumnKind::standing && column.needs_value && column.empty_at > 0) {
+            all.insert(name + " is empty in line " + std::to_string(column.empty_at) +
+                       "; keys without a status count as active");
+        }
+    }
+    return all;
+}
+
+std::vector<std::string> ImportPlan::ignored() const {
+    std::vector<std::string> names;
+    for (const ImportColumn& column : columns_) {
+        const ColumnKind kind = column.use.kind;
+        if (kind == ColumnKind::harmless || kind == ColumnKind::counter ||
+            kind == ColumnKind::ignored || kind == ColumnKind::group || column.label_at > 0)
+            names.push_back(column.name);
+    }
+    return names;
+}
+
+// The values stay out of the message, since an unknown column may hold secrets.
+std::string ImportPlan::stopping_columns() const {
+    std::string text;
+    for (const ImportColumn& column : columns_) {
+        if (column.stops_at == 0) continue;
+        text += "column " + log_value(column.name);
+        if (column.use.kind == ColumnKind::group) {
+            text +=
+                " has several values, so one API would accept the keys of another (import "
+                "each into its own workspace); ";
+        } else if (const auto advice = advice_on_column(column.name); !advice.empty()) {
+            text += " can't be imported as it is (" + std::string(advice) + "); ";
+        } else {
+            text += " is not understood, and could end or restrict a key; ";
+        }
+    }
+    return text +
+           "map a column with --column FIELD=NAME, or set it aside with --ignore-column NAME";
+}
+
+std::string ImportPlan::problem() const {
+    for (const auto& [name, use] : choices_.columns) {
+        const auto word_of = [](const ImportColumn& column) { return plain_word(column.name); };
+        if (use.kind != ColumnKind::ignored &&
+            std::ranges::count(columns_, plain_word(name), word_of) == 0)
+            return "1: has no column " + log_value(name) + ", which --column names";
+    }
+    for (const ImportColumn& column : columns_) {
+        if (column.stops_at > 0) return std::to_string(column.stops_at) + ": " + stopping_columns();
+        if (const DayOrders::Unsettled date = column.dates.unsettled(); date.line > 0)
+            return std::to_string(date.line) + ": " + unsettled_date(column, date.text, date.time);
+        if (column.needs_ids && column.label_at > 0) {
+            return std::to_string(column.label_at) + ": column " + log_value(column.name) +
+                   " may name an account of the workspace: write the account's ID, or set the "
+                   "column aside with --ignore-column";
+        }
+        // An empty cell is how a spreadsheet, or NULL in a database, says "not enabled".
+        if (column.use.kind == ColumnKind::working && column.needs_value && column.empty_at > 0) {
+            return std::to_string(column.empty_at) + ": column " + log_value(column.name) +
+                   " is empty here but not in other rows, so the key may have ended: write active "
+                   "or revoked";
+        }
+    }
+    for (const std::size_t credential : working_) {
+        if (const auto row = ended_.find(credential); row != ended_.end()) {
+            return std::to_string(row->second.line) +
+                   ": marks a key as ended that works in another row: remove the row that is wrong";
+        }
+    }
+    return {};
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,423 @@
+#include "http/import/import_row.hpp"
+
+#include "http/import/import_credential.hpp"
+#include "http/import/import_labels.hpp"
+#include "http/import/import_limits.hpp"
+#include "http/import/import_lists.hpp"
+#include "ledger/base/characters.hpp"
+#include "ledger/base/log_value.hpp"
+#include "ledger/base/moment.hpp"
+
+#include <boost/container/static_vector.hpp>
+
+#include <algorithm>
+#include <charconv>
+
+namespace keyledger { inline namespace http {
+
+namespace {
+
+bool is_empty_value(std::string_view cell) {
+    return cell.empty() || cell == "{}" || cell == "[]" || cell == "null";
+}
+
+bool confirms_sha256(const RowCell& cell) {
+    return cell.text.ends_with("256") && plain_word(cell.text) == "sha256" &&
+           is_one_of(" alg algo algorithm hashalg hashalgo hashalgorithm hashmethod ",
+                     plain_word(cell.column->name));
+}
+
+bool is_amount_of_limit(ColumnKind kind) {
+    return kind == ColumnKind::rate || kind == ColumnKind::quota || kind == ColumnKind::remaining ||
+           kind == ColumnKind::budget;
+}
+
+// "0" and "none" are missing, because they can also mean that nothing is allowed.
+bool says_no_limit(std::string_view cell) {
+    constexpr WordList words =
+        " unlimited unrestricted nolimit infinite infinity inf ∞ any all na unbegrenzt ilimitado ";
+    if (cell.empty() || is_digit(cell.front())) return false;
+    return cell == "-" || cell == "*" || is_one_of(words, plain_word(cell));
+}
+
+std::string unclear_state(const ImportColumn& column, std::string_view cell) {
+    const ColumnKind kind = column.use.kind;
+    const std::string_view remedy =
+        kind == ColumnKind::trace      ? "map the column that shows the state, or leave the row out"
+        : kind == ColumnKind::standing ? "write active or revoked"
+                                       : "write true or false";
+    return shown_cell(column, cell) +
+           "is not understood, and a revoked key must not be imported as valid: " +
+           std::string(remedy) +
+           ", or use --ignore-column if it does not show whether the key is revoked";
+}
+
+// Analyzing a name is slow, and the rows of a table repeat theirs.
+ColumnUse use_of_nested_name(const std::string& name) {
+    constexpr std::size_t names_max = 1000, name_bytes_max = 64;
+    thread_local std::map<std::string, ColumnUse> known;
+    if (const auto found = known.find(name); found != known.end()) return found->second;
+    ColumnUse use = use_of_column(name);
+    if (known.size() < names_max && name.size() <= name_bytes_max) known.emplace(name, use);
+    return use;
+}
+
+// Whether a member of the value, at any depth, has the name of a state, an expiry or a limit.
+bool has_restricting_member(const JsonValue& value) {
+    return std::ranges::any_of(value.items, [](const JsonValue& member) {
+        if (member.name.empty()) return has_restricting_member(member);
+        const ColumnUse use = use_of_nested_name(member.name);
+        const std::string text = member.kind == JsonKind::string ? member.text : to_json(member);
+        if (is_empty_value(text)) return false;
+        if (says_standing(use.kind)) return standing_of(use.kind, text) != RowStanding::works;
+        return use.form == MemberForm::time || use.form == MemberForm::list ||
+               use.kind == ColumnKind::rate || use.kind == ColumnKind::quota ||
+               use.kind == ColumnKind::remaining || use.kind == ColumnKind::budget ||
+               has_restricting_member(member);
+    });
+}
+
+// A column such as `client` can hold a whole record of another table.
+bool hides_restriction(const RowCell& cell) {
+    if (!cell.text.starts_with('{') && !cell.text.starts_with('[')) return false;
+    if (cell.text.find(':') == cell.text.npos) return false;
+    FaultList faults;
+    const std::optional<JsonValue> value = parse_json(cell.text, faults);
+    return value && has_restricting_member(*value);
+}
+
+// A parsed list takes a hundred times the memory of its text, and the server reads uploaded tables.
+std::string excess_of_row(const RowCells& row) {
+    constexpr std::size_t row_bytes_max = std::size_t{256} * 1024;  // ten times the largest key
+    std::size_t bytes = 0;
+    for (std::size_t i = 0; i < row.texts.size(); ++i) {
+        const ColumnKind kind = row.columns[i]->use.kind;
+        if (kind != ColumnKind::ignored && kind != ColumnKind::harmless)
+            bytes += row.texts[i].size();
+        if (bytes > row_bytes_max)
+            return "column " + log_value(row.columns[i]->name) + ": is too long for one key";
+    }
+    return {};
+}
+
+class KeyRowReader {
+public:
+    KeyRowReader(ImportPlan& plan, const RowPlace& place)
+        : plan_(plan), place_(place), key_(place.is_first_reading) {}
+
+    ImportRow read(const RowCells& row) {
+        for (std::size_t i = 0; i < row.texts.size(); ++i) collect({row.columns[i], row.texts[i]});
+        const RowCell credential = credential_in(parts_);
+        if (!credential) return {.problem = "has no digest"};
+        if (place_.is_first_reading) plan_.add_working(credential.text);
+        // Members keep the order of their columns, so that a repeated import has the same requests.
+        for (std::size_t i = 0; i < row.texts.size(); ++i) {
+            const RowCell cell{row.columns[i], row.texts[i]};
+            if (cell.column == credential.column) add_credential(parts_, plan_, key_);
+            if (cell && cell.column->use.kind == ColumnKind::member) add_member_of(cell);
+        }
+        add_imported_limits(parts_, plan_, key_);
+        add_the_rest();
+        if (!parts_.problem.empty()) return {.problem = std::move(parts_.problem)};
+        return {.item = key_.finish(), .lacks_scopes = lacks_scopes_, .values = key_.values()};
+    }
+
+    // Nothing in the row of an ended key has to be valid.
+    void note_ended(const RowCells& row) {
+        for (std::size_t i = 0; i < row.texts.size(); ++i) {
+            const ColumnUse& use = row.columns[i]->use;
+            if (holds_credential(use) || use.kind == ColumnKind::prefix ||
+                use.kind == ColumnKind::skips_prefix)
+                collect_part({row.columns[i], row.texts[i]});
+        }
+        const RowCell credential = credential_in(parts_);
+        if (!credential) return;
+        ImportItem key(false);
+        add_credential(parts_, plan_, key);
+        FaultList faults;
+        const JsonValue item = parse_json(key.finish(), faults).value_or(json_object());
+        plan_.add_ended(credential.text, {place_.line, digest_of_item(item)});
+    }
+
+private:
+    void collect(const RowCell& cell) {
+        ImportColumn& column = *cell.column;
+        const ColumnKind kind = column.use.kind;
+        const bool is_known_source = !plan_.source().name.empty();
+        if (!cell && column.empty_at == 0) column.empty_at = place_.line;
+        if (kind == ColumnKind::unknown) {
+            // In an unknown column, false may be what ends the key.
+            if (confirms_sha256(cell))
+                ignore_label(ColumnKind::attribute, cell);
+            else if (!is_empty_value(cell.text))
+                stop_at(column);
+        } else if (kind == ColumnKind::label || kind == ColumnKind::attribute) {
+            ignore_label(kind, cell);
+        } else if (kind == ColumnKind::feature) {
+            if (cell && standing_of(ColumnKind::working, cell.text) != RowStanding::ended)
+                stop_at(column);
+        } else if (kind == ColumnKind::working) {
+            refuse_later_start(cell);
+        } else if (kind == ColumnKind::harmless) {
+            if (hides_restriction(cell)) stop_at(column);
+        } else if (kind == ColumnKind::group) {
+            if (column.group.empty()) column.group = cell.text;
+            if (cell && column.group != cell.text) stop_at(column);
+        } else if (kind == ColumnKind::metadata_member) {
+            if (cell)
+                add_member(more_metadata_, column.use.detail, json_text(std::string(cell.text)));
+        } else if (kind == ColumnKind::member) {
+            if (column.use.member == "scopes" && (cell || is_known_source)) may_lack_scopes_ = true;
+        } else if (kind >= ColumnKind::digest && !says_standing(kind)) {
+            collect_part(cell);
+        }
+    }
+
+    void ignore_label(ColumnKind kind, const RowCell& cell) {
+        if (is_empty_value(cell.text)) return;
+        if (cell.column->label_at == 0) cell.column->label_at = place_.line;
+        if (could_restrict(kind, cell.text) || hides_restriction(cell)) stop_at(*cell.column);
+    }
+
+    // A time in a column such as activated_at says that the key works, but only once it has come.
+    void refuse_later_start(const RowCell& cell) {
+        if (cell.text.size() <= 1 || std::ranges::none_of(cell.text, is_digit)) return;
+        const ForeignTime time = read_foreign_time(cell.text, DayOrder::unknown);
+        const auto start = parse_time(std::max(time.text, time.or_else), {}, TimeRole::future);
+        if (start && *start > plan_.choices().exported_at) {
+            parts_.refuse(cell, "may be in the future: use --column notBefore=" +
+                                    log_value(cell.column->name));
+        }
+    }
+
+    bool drops_limit(const RowCell& cell) {
+        if (!says_no_limit(cell.text)) return false;
+        // NA and INF can be the names of resources.
+        if (cell.column->use.member == "resource" && cell.text.find('/') == cell.text.npos &&
+            is_one_of(" na inf infinite infinity ", plain_word(cell.text)))
+            return false;
+        plan_.add_notice("column " + log_value(cell.column->name) +
+                         " sets no restriction where it has a value such as all or n/a");
+        return true;
+    }
+
+    void collect_part(RowCell cell) {
+        const ColumnKind kind = cell.column->use.kind;
+        if (is_empty_value(cell.text)) cell.text = {};
+        if (is_amount_of_limit(kind) && drops_limit(cell)) cell.text = {};
+        // Data frames write the integers of a column with empty cells like this.
+        if (kind >= ColumnKind::ttl && cell.text.size() > 2 && cell.text.ends_with(".0"))
+            cell.text.remove_suffix(2);
+        const bool may_differ = kind == ColumnKind::other_owner || kind == ColumnKind::secret ||
+                                kind == ColumnKind::counter;
+        if (!parts_[kind])
+            parts_[kind] = cell;
+        else if (cell && !may_differ)
+            require_same(parts_[kind], cell);
+    }
+
+    // A first reading goes on, so that its message can name all such columns at once.
+    void stop_at(ImportColumn& column) {
+        if (column.stops_at == 0) column.stops_at = place_.line;
+        if (!place_.is_first_reading) parts_.refuse(plan_.stopping_columns());
+    }
+
+    void require_same(const RowCell& first, const RowCell& second) {
+        if (first.text == second.text && first.column->use.detail == second.column->use.detail)
+            return;
+        parts_.refuse("columns " + log_value(first.column->name) + " and " +
+                      log_value(second.column->name) + " are both " +
+                      field_text(first.column->use) +
+                      ", and they differ: set one aside with --ignore-column");
+    }
+
+    const RowCell* added(std::string_view member) const {
+        for (const RowCell& cell : added_) {
+            if (cell.column->use.member == member) return &cell;
+        }
+        return nullptr;
+    }
+
+    // Elsewhere an empty list is only a column's default, and --scopes applies.
+    bool means_no_scopes(const RowCell& cell) const {
+        return plan_.source().empty_scopes_are_meant ||
+               (cell.column->name == "scopes" && cell.text == "[]");
+    }
+
+    void add_member_of(const RowCell& cell) {
+        const ColumnUse& use = cell.column->use;
+        if (cell.column->may_hold_labels) {
+            if (!cell.text.starts_with("key_")) return ignore_label(ColumnKind::attribute, cell);
+            cell.column->needs_ids = true;
+        }
+        if ((use.member == "allowedIps" || use.member == "resource") && drops_limit(cell)) return;
+        if (use.form == MemberForm::time && is_no_time(cell.text)) return;
+        if (use.form != MemberForm::text && cell.text == "null") return;
+        if (use.member == "scopes" && is_empty_value(cell.text) && !means_no_scopes(cell)) return;
+        if (const RowCell* first = added(use.member)) return require_same(*first, cell);
+        added_.push_back(cell);
+        if (use.member == "owner") return add_owner(cell.text);
+        if (use.form == MemberForm::time) return add_time(use.member, cell);
+        if (use.form == MemberForm::list) return add_list(cell);
+        if (use.form == MemberForm::json) return add_metadata(cell);
+        if (use.form == MemberForm::resource) return add_resource(cell);
+        key_.add_text(use.member, cell.text);
+    }
+
+    // User 7 and admin 7 are two owners. Laravel's users keep the ID that released imports gave
+    // them.
+    void add_owner(std::string_view id) {
+        const RowCell type = parts_[ColumnKind::owner_type];
+        if (!type || type.text == "App\\Models\\User") return key_.add_text("owner", id);
+        key_.add_text("owner", std::string(type.text) + ":" + std::string(id));
+    }
+
+    void add_time(std::string_view member, const RowCell& cell) {
+        DayOrders& dates = cell.column->dates;
+        const DayOrder order = place_.is_first_reading ? DayOrder::unknown : dates.order();
+        const ForeignTime time = read_foreign_time(cell.text, order);
+        if (!parse_time(time.text, {}, TimeRole::future))
+            return parts_.refuse(cell, "is not a date: write it like 2027-12-31");
+        if (place_.is_first_reading)
+            dates.add(time, cell.text, place_.line);
+        else if (!time.or_else.empty())
+            parts_.refuse(unsettled_date(*cell.column, cell.text, time));
+        key_.add_text(member, time.text);
+    }
+
+    // Kong's table has the time of expiry, and its Admin API the seconds that are left.
+    void add_ttl(const RowCell& cell) {
+        if (const RowCell* expiry = added("expiresAt")) return require_same(*expiry, cell);
+        constexpr std::size_t seconds_digits_max = 9;
+        std::int64_t seconds = 0;
+        const char* const end = cell.text.data() + cell.text.size();
+        if (cell.text.size() > seconds_digits_max ||
+            std::from_chars(cell.text.data(), end, seconds).ptr != end)
+            return add_time("expiresAt", cell);
+        const Timestamp exported = plan_.choices().exported_at;
+        plan_.add_notice("each ttl counts from " + to_rfc3339(exported) + " (--exported-at)");
+        key_.add_text("expiresAt", to_rfc3339(exported + std::chrono::seconds(seconds)));
+    }
+
+    void add_list(const RowCell& cell) {
+        const ColumnUse& use = cell.column->use;
+        std::optional<std::vector<std::string>> list = list_in_cell(cell.text);
+        if (!list) return parts_.refuse(cell, "is not a list of texts");
+        for (std::string& name : *list) {
+            if (use.detail.empty()) break;
+            std::optional<std::string> scope = scope_of_permission(name, use.detail);
+            if (!scope) {
+                return parts_.refuse(
+                    {cell.column, name},
+                    "has no scope with the same meaning: replace it, or use --column scopes=" +
+                        log_value(cell.column->name) + " if the column holds scopes");
+            }
+            name = std::move(*scope);
+        }
+        if (use.member == "scopes") lacks_scopes_ = list->empty();
+        key_.add_list(use.member, *list);
+    }
+
+    void add_metadata(const RowCell& cell) {
+        FaultList faults;
+        std::optional<JsonValue> value = parse_json(cell.text, faults);
+        // Some versions of better-auth encode it twice, and PHP writes an empty object as [].
+        if (value && value->kind == JsonKind::string) value = parse_json(value->text, faults);
+        if (value && (value->kind == JsonKind::null || cell.text == "[]")) value = json_object();
+        if (!value || !faults.empty() || value->kind != JsonKind::object)
+            return parts_.refuse("column " + log_value(cell.column->name) +
+                                 " is not a JSON object");
+        if (plan_.source().has_settings_in_metadata) {
+            std::erase_if(value->items, [&](const JsonValue& member) {
+                if (!is_setting_in_metadata(member.name)) return false;
+                const std::string name = cell.column->name + "." + member.name;
+                if (!plan_.has_room_for(name)) {
+                    parts_.refuse("has too many settings in its metadata, or too long a name");
+                    return true;
+                }
+                ImportColumn& column = plan_.column(name);
+                if (column.use.kind != ColumnKind::ignored && !is_empty_value(to_json(member)))
+                    stop_at(column);
+                return true;
+            });
+        }
+        merge_patch(*value, more_metadata_);
+        key_.add_value(cell.column->use.member, *value);
+    }
+
+    void add_resource(const RowCell& cell) {
+        FaultList faults;
+        if (cell.text.starts_with('{')) {
+            if (const auto object = parse_json(cell.text, faults))
+                return key_.add_value(cell.column->use.member, *object);
+        }
+        const std::size_t slash = cell.text.find('/');
+        if (slash == cell.text.npos) return parts_.refuse(cell, "is not KIND/ID, such as agent/a1");
+        JsonValue resource = json_object();
+        add_member(resource, "kind", json_text(std::string(cell.text.substr(0, slash))));
+        add_member(resource, "id", json_text(std::string(cell.text.substr(slash + 1))));
+        key_.add_value(cell.column->use.member, resource);
+    }
+
+    void add_the_rest() {
+        if (const RowCell ttl = parts_[ColumnKind::ttl]) add_ttl(ttl);
+        if (const RowCell owner = parts_[ColumnKind::other_owner]; owner && !added("owner"))
+            add_owner(owner.text);
+        if (!more_metadata_.items.empty() && !added("metadata"))
+            key_.add_value("metadata", more_metadata_);
+        if (!added("name")) {
+            const std::string number = place_.number > 0 ? "." + std::to_string(place_.number) : "";
+            key_.add_text("name", "imported " + std::to_string(place_.line) + number);
+        }
+        const JsonValue& defaults = plan_.choices().defaults;
+        for (const JsonValue& member : defaults.items) {
+            if (added(member.name)) continue;
+            key_.add_value(member.name, member);
+            if (member.name == "scopes") lacks_scopes_ = member.items.empty();
+        }
+        if (may_lack_scopes_ && !added("scopes") && !defaults.find("scopes")) {
+            key_.add_list("scopes", {});
+            lacks_scopes_ = true;
+        }
+    }
+
+    ImportPlan& plan_;
+    RowPlace place_;
+    ImportItem key_;
+    RowParts parts_;
+    // At most one for each setting, for the scopes and for the environment.
+    boost::container::static_vector<RowCell, settings_count + 2> added_;
+    JsonValue more_metadata_ = json_object();
+    bool may_lack_scopes_ = false;  // an empty list is what the row says, not an oversight
+    bool lacks_scopes_ = false;
+};
+
+}  // namespace
+
+ImportRow read_import_row(ImportPlan& plan, const RowCells& row, const RowPlace& place) {
+    bool is_ended = false;
+    std::string doubt;
+    for (std::size_t i = 0; i < row.texts.size(); ++i) {
+        const ColumnKind kind = row.columns[i]->use.kind;
+        if (!says_standing(kind)) continue;
+        const RowStanding standing = standing_of(kind, row.texts[i]);
+        if (standing == RowStanding::ended) is_ended = true;
+        // A spreadsheet may give a status only to the keys that have ended.
+        if (!row.texts[i].empty() &&
+            (kind == ColumnKind::working ||
+             (kind == ColumnKind::standing && standing == RowStanding::works)))
+            row.columns[i]->needs_value =
+                plan.source().name != "better-auth";  // it only rejects false
+        if (standing != RowStanding::unclear) continue;
+        doubt = unclear_state(*row.columns[i], row.texts[i]);
+        if (kind != ColumnKind::trace) return {.problem = doubt};
+    }
+    if (is_ended && place.is_first_reading) KeyRowReader(plan, place).note_ended(row);
+    if (is_ended) return {.is_ended = true};
+    if (!doubt.empty()) return {.problem = doubt};
+    if (std::string excess = excess_of_row(row); !excess.empty())
+        return {.problem = std::move(excess)};
+    return KeyRowReader(plan, place).read(row);
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,150 @@
+#include "http/import/import_time.hpp"
+
+#include "ledger/base/characters.hpp"
+#include "ledger/base/time.hpp"
+#include "ledger/base/unicode.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <optional>
+
+namespace keyledger { inline namespace http {
+
+namespace {
+
+constexpr unsigned months_in_year = 12, days_in_month = 31, year_digits = 4;
+
+// A number at the beginning of `text`, which is taken from it.
+struct WrittenNumber {
+    unsigned value = 0;
+    std::size_t digits = 0;
+};
+
+WrittenNumber take_number(std::string_view& text) {
+    WrittenNumber number;
+    while (number.digits < text.size() && is_digit(text[number.digits])) ++number.digits;
+    std::from_chars(text.data(), text.data() + number.digits, number.value);
+    text.remove_prefix(number.digits);
+    return number;
+}
+
+struct WrittenDate {
+    std::array<WrittenNumber, 3> numbers;
+    char separator = '-';
+    std::string_view rest;  // behind it
+};
+
+std::optional<WrittenDate> read_numbers(std::string_view text) {
+    WrittenDate date;
+    for (std::size_t i = 0; i < date.numbers.size(); ++i) {
+        date.numbers[i] = take_number(text);
+        if (date.numbers[i].digits == 0 || date.numbers[i].digits > year_digits) return {};
+        if (i == date.numbers.size() - 1) break;
+        const bool is_separator =
+            text.starts_with('.') || text.starts_with('/') || text.starts_with('-');
+        if (!is_separator || (i > 0 && text.front() != date.separator)) return {};
+        date.separator = text.front();
+        text.remove_prefix(1);
+        if (date.separator == '.' && text.starts_with(' ')) text.remove_prefix(1);
+    }
+    date.rest = text;
+    return date;
+}
+
+std::string with_two_digits(std::size_t number) {
+    return (number < 10 ? "0" : "") + std::to_string(number);
+}
+
+// " 1:30 PM" -> " 13:30"; nothing if it is no time of a day.
+std::optional<std::string> in_24_hours(std::string_view text) {
+    text = without_blanks(text.starts_with('T') || text.starts_with(',') ? text.substr(1) : text);
+    if (text.empty()) return std::string();
+    const WrittenNumber hours = take_number(text);
+    if (hours.digits == 0 || hours.digits > 2 || !text.starts_with(':')) return std::nullopt;
+    std::string rest(text);
+    std::erase_if(rest, [](char c) { return c == ' '; });
+    unsigned hour = hours.value;
+    const std::string folded = case_folded(rest);
+    for (const std::string_view mark : {"am", "a.m.", "pm", "p.m."}) {
+        if (!folded.ends_with(mark)) continue;
+        if (hour == 0 || hour > 12) return std::nullopt;
+        hour = hour % 12 + (mark.starts_with('p') ? 12 : 0);
+        rest.erase(rest.size() - mark.size());
+        break;
+    }
+    return " " + with_two_digits(hour) + rest;
+}
+
+// "2026-12-22 11:00:00.5+00" as RFC 3339 has it.
+std::string rfc3339_of(std::string time) {
+    constexpr std::size_t date = 10, minutes = 16;
+    if (time.size() < minutes || time[4] != '-' || (time[date] != ' ' && time[date] != 'T'))
+        return time;
+    time[date] = 'T';
+    if (time.size() == minutes) time += ":00";
+    const std::size_t zone = time.find_first_of("Zz+-", minutes);
+    if (zone == time.npos) return time + "Z";
+    while (zone > 0 && time[zone - 1] == ' ') return rfc3339_of(time.erase(zone - 1, 1));
+    constexpr std::size_t hours_alone = 3, without_colon = 5;
+    if (time.size() - zone == hours_alone) return time + ":00";
+    if (time.size() - zone == without_colon) time.insert(zone + hours_alone, ":");
+    return time;
+}
+
+std::string since_1970(std::string_view digits) {
+    constexpr std::size_t seconds = 10, milliseconds = 13;
+    std::int64_t count = 0;
+    std::from_chars(digits.data(), digits.data() + digits.size(), count);
+    const bool is_time = std::ranges::all_of(digits, is_digit) &&
+                         (digits.size() == seconds || digits.size() == milliseconds);
+    if (!is_time) return std::string(digits);
+    return to_rfc3339(Timestamp(Duration(digits.size() == seconds ? count * 1000 : count)));
+}
+
+}  // namespace
+
+ForeignTime read_foreign_time(std::string_view text, DayOrder order) {
+    text = without_blanks(text);
+    if (text.ends_with(" UTC")) text.remove_suffix(4);
+    const std::optional<WrittenDate> date = read_numbers(text);
+    const std::optional<std::string> time = date ? in_24_hours(date->rest) : std::nullopt;
+    if (!time) return {.text = date ? rfc3339_of(std::string(text)) : since_1970(text)};
+    const auto written = [&](unsigned year, unsigned month, unsigned day) {
+        return rfc3339_of(std::string(year < 1000 ? "0" : "") + std::to_string(year) + "-" +
+                          with_two_digits(month) + "-" + with_two_digits(day) + *time);
+    };
+    const auto& [first, second, third] = date->numbers;
+    if (first.digits == year_digits)
+        return {.text = written(first.value, second.value, third.value)};
+    // Of "27-12-31" nobody knows where its year is.
+    const bool has_year =
+        third.digits == year_digits || (third.digits == 2 && date->separator != '-');
+    const bool may_begin_with_day = first.value <= days_in_month && second.value <= months_in_year;
+    const bool may_begin_with_month =
+        date->separator != '.' && first.value <= months_in_year && second.value <= days_in_month;
+    if (!has_year || first.digits > 2 || second.digits > 2 ||
+        (!may_begin_with_day && !may_begin_with_month))
+        return {.text = std::string(text)};
+    const unsigned year = third.value + (third.digits == 2 ? 2000 : 0);
+    const std::string by_day = written(year, second.value, first.value);
+    const std::string by_month = written(year, first.value, second.value);
+    if (date->separator == '.' || by_day == by_month) return {.text = by_day};
+    if (!may_begin_with_month) return {.text = by_day, .shows = DayOrder::day_first};
+    if (!may_begin_with_day) return {.text = by_month, .shows = DayOrder::month_first};
+    if (order == DayOrder::unknown) return {.text = by_day, .or_else = by_month};
+    return {.text = order == DayOrder::day_first ? by_day : by_month};
+}
+
+void DayOrders::add(const ForeignTime& time, std::string_view text, std::uint64_t line) {
+    if (time.shows == DayOrder::day_first) has_day_first_ = true;
+    if (time.shows == DayOrder::month_first) has_month_first_ = true;
+    if (!time.or_else.empty() && first_.line == 0) first_ = {line, std::string(text), time};
+}
+
+DayOrder DayOrders::order() const {
+    if (has_day_first_ == has_month_first_) return DayOrder::unknown;
+    return has_day_first_ ? DayOrder::day_first : DayOrder::month_first;
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,113 @@
+#include "http/reports/key_reports.hpp"
+
+#include "http/text/json_build.hpp"
+#include "http/text/key_members.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+namespace keyledger { inline namespace http {
+
+namespace {
+
+bool may_work(const JsonValue& key) {
+    const std::string status = text_at(key, "status");
+    return status != "revoked" && status != "expired";
+}
+
+std::uint64_t days_between(Timestamp from, Timestamp to) {
+    if (to <= from) return 0;
+    return static_cast<std::uint64_t>(std::chrono::floor<std::chrono::days>(to - from).count());
+}
+
+// A secret without an end, or one whose grace was not over.
+std::uint64_t working_secrets(const JsonValue& key, Timestamp at) {
+    if (!may_work(key)) return 0;
+    const auto works = [at](const JsonValue& secret) {
+        const std::optional<Timestamp> until = time_at(secret, "validUntil");
+        return !until || *until > at;
+    };
+    const auto& secrets = items_at(key, "secrets");
+    return static_cast<std::uint64_t>(std::count_if(secrets.begin(), secrets.end(), works));
+}
+
+void add_age(JsonValue& item, std::string_view since_name, std::string_view days_name,
+             Timestamp since, Timestamp at) {
+    add_member(item, since_name, json_time(since));
+    add_member(item, days_name, json_number(days_between(since, at)));
+}
+
+// New fields come last, so that the columns of a CSV report keep their positions.
+std::vector<std::string_view> inventory_names() {
+    std::vector<std::string_view> names = with_other_fields(
+        {"id", "workspace", "name", "owner", "environment", "hint", "status", "scopes", "resource",
+         "createdAt", "notBefore", "lastUsedAt", "rotatedAt", "expiresAt", "suspendedAt",
+         "revokedAt", "rateLimit", "quota", "allowedIps", "allowedOrigins", "account", "secrets",
+         "revision", "seq"});
+    std::erase(names, "metadata");
+    return names;
+}
+
+}  // namespace
+
+InventoryView::InventoryView(const JsonValue& key, Timestamp at)
+    : secrets_(json_number(working_secrets(key, at))) {
+    static const std::vector<std::string_view> names = inventory_names();
+    static const JsonValue suspended = json_text("suspended");
+    members_.reserve(names.size());
+    const JsonValue* const in_force = key.find("limits");
+    for (const std::string_view name : names) {
+        const JsonValue* value = in_force ? in_force->find(name) : nullptr;
+        if (!value) value = name == "secrets" ? &secrets_ : key.find(name);
+        // Readers of a report take `active` for a key that worked.
+        if (name == "status" && key.find("accountSuspendedAt") && may_work(key)) value = &suspended;
+        members_.push_back({name, value ? value : &null_});
+    }
+}
+
+JsonValue inventory_item(const JsonValue& key, Timestamp at) {
+    return json_object(InventoryView(key, at).members());
+}
+
+std::optional<JsonValue> dormant_item(const JsonValue& key, Timestamp cutoff, Timestamp at) {
+    const std::optional<Timestamp> created = time_at(key, "createdAt");
+    const std::optional<Timestamp> used = time_at(key, "lastUsedAt");
+    if (!created || !may_work(key)) return {};
+    const Timestamp idle_since = std::max(*created, used.value_or(*created));
+    if (idle_since >= cutoff) return {};
+    JsonValue item = inventory_item(key, at);
+    add_age(item, "idleSince", "idleDays", idle_since, at);
+    return item;
+}
+
+std::optional<JsonValue> over_age_item(const JsonValue& key, Timestamp cutoff, Timestamp at) {
+    const std::optional<Timestamp> created = time_at(key, "createdAt");
+    const std::optional<Timestamp> rotated = time_at(key, "rotatedAt");
+    if (!created || !may_work(key)) return {};
+    const Timestamp since = rotated.value_or(*created);
+    if (since >= cutoff) return {};
+    JsonValue item = inventory_item(key, at);
+    add_age(item, "secretSince", "secretDays", since, at);
+    return item;
+}
+
+std::optional<JsonValue> unending_item(const JsonValue& key, Timestamp at) {
+    const JsonValue* const expires = key.find("expiresAt");
+    const bool ends = expires && expires->kind != JsonKind::null;
+    if (ends || !may_work(key)) return {};
+    return inventory_item(key, at);
+}
+
+std::optional<JsonValue> over_lifetime_item(const JsonValue& key, Duration lifetime, Timestamp at) {
+    const std::optional<Timestamp> created = time_at(key, "createdAt");
+    if (!created || !may_work(key)) return {};
+    const Timestamp latest = time_at(key, "rotatedAt").value_or(*created) + lifetime;
+    const std::optional<Timestamp> expires = time_at(key, "expiresAt");
+    if (expires && *expires <= latest) return {};
+    JsonValue item = inventory_item(key, at);
+    add_member(item, "maxKeyLifetime", json_text(ledger::to_text(lifetime)));
+    add_member(item, "latestExpiry", json_time(latest));
+    return item;
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,178 @@
+#include "http/reports/report_kinds.hpp"
+
+#include "http/reports/event_detail.hpp"
+
+#include <algorithm>
+
+namespace keyledger { inline namespace http {
+
+namespace {
+
+constexpr Column inventory_columns[] = {
+    {"KEY", "id"},
+    {"WORKSPACE", "workspace"},
+    {"STATUS", "status"},
+    {"OWNER", "owner"},
+    {"ENVIRONMENT", "environment"},
+    {"CREATED", "createdAt"},
+    {"LAST USED", "lastUsedAt"},
+    {"ROTATED", "rotatedAt"},
+    {"EXPIRES", "expiresAt"},
+    {"SUSPENDED", "suspendedAt"},
+    {"REVOKED", "revokedAt"},
+    {"SECRETS", "secrets"},
+    {"RESOURCE", "resource"},
+    {"SCOPES", "scopes"},
+    {"NAME", "name"},
+};
+constexpr Column dormant_columns[] = {
+    {"KEY", "id"},
+    {"WORKSPACE", "workspace"},
+    {"STATUS", "status"},
+    {"OWNER", "owner"},
+    {"CREATED", "createdAt"},
+    {"LAST USED", "lastUsedAt"},
+    {"IDLE SINCE", "idleSince"},
+    {"IDLE DAYS", "idleDays"},
+    {"SCOPES", "scopes"},
+    {"NAME", "name"},
+};
+constexpr Column over_age_columns[] = {
+    {"KEY", "id"},
+    {"WORKSPACE", "workspace"},
+    {"STATUS", "status"},
+    {"OWNER", "owner"},
+    {"CREATED", "createdAt"},
+    {"ROTATED", "rotatedAt"},
+    {"SECRET SINCE", "secretSince"},
+    {"SECRET DAYS", "secretDays"},
+    {"EXPIRES", "expiresAt"},
+    {"SCOPES", "scopes"},
+    {"NAME", "name"},
+};
+constexpr Column no_expiry_columns[] = {
+    {"KEY", "id"},          {"WORKSPACE", "workspace"},  {"STATUS", "status"},
+    {"OWNER", "owner"},     {"CREATED", "createdAt"},    {"LAST USED", "lastUsedAt"},
+    {"ROTATED", "rotatedAt"}, {"SCOPES", "scopes"},      {"NAME", "name"},
+};
+constexpr Column over_lifetime_columns[] = {
+    {"KEY", "id"},
+    {"WORKSPACE", "workspace"},
+    {"STATUS", "status"},
+    {"OWNER", "owner"},
+    {"CREATED", "createdAt"},
+    {"ROTATED", "rotatedAt"},
+    {"EXPIRES", "expiresAt"},
+    {"MAX LIFETIME", "maxKeyLifetime"},
+    {"LATEST EXPIRY", "latestExpiry"},
+    {"NAME", "name"},
+};
+constexpr Column privileged_columns[] = {
+    {"KEY", "keyId"},          {"WORKSPACE", "workspace"},  {"SCOPE", "scope"},
+    {"WHY", "why"},            {"SINCE SEQ", "sinceSeq"},   {"SINCE", "since"},
+    {"BY", "actor.id"},        {"ADDRESS", "actor.address"}, {"OWNER", "owner"},
+    {"IDENTITY", "actor.identity.id"},
+    {"WHO", "actor.identity.name"},
+};
+constexpr Column access_period_columns[] = {
+    {"KEY", "keyId"},
+    {"WORKSPACE", "workspace"},
+    {"OWNER", "owner"},
+    {"SCOPE", "scope"},
+    {"FROM", "from"},
+    {"TO", "to"},
+    {"GRANTED", "since"},
+    {"BY", "actor.id"},
+    {"WHO", "actor.identity.name"},
+    {"REASON", "reason"},
+    {"NAME", "name"},
+};
+constexpr Column revocations_columns[] = {
+    {"SEQ", "seq"},
+    {"TIME", "time"},
+    {"KEY", "keyId"},
+    {"WORKSPACE", "workspace"},
+    {"OWNER", "owner"},
+    {"BY", "actor.id"},
+    {"ADDRESS", "actor.address"},
+    {"LAST USED", "lastUsedAt"},
+    {"REFUSED AFTER", "refusedAfter"},
+    {"FIRST REFUSED", "firstRefusedAt"},
+    {"AFTER MS", "firstRefusalMs"},
+    {"ACCEPTED AFTER", "acceptedAfter"},
+    {"UNTIL MS", "acceptedAfterMs"},
+    {"REASON", "reason"},
+    {"NAME", "name"},
+    {"IDENTITY", "actor.identity.id"},
+    {"WHO", "actor.identity.name"},
+};
+constexpr Column access_log_columns[] = {
+    {"SEQ", "seq"},       {"TIME", "time"},           {"BY", "actor.id"},
+    {"ADDRESS", "actor.address"}, {"READS", "count"}, {"FIRST", "first"},
+    {"LAST", "last"},     {"EVENTS", "events"},       {"FROM", "from"},
+    {"UNTIL", "until"},   {"WORKSPACE", "workspace"}, {"KEY", "keyId"},
+    {"ROUTE", "route"},   {"FILTER", "filter"},
+    {"IDENTITY", "actor.identity.id"},
+    {"WHO", "actor.identity.name"},
+};
+constexpr Column integrity_columns[] = {
+    {"CHECK", "check"}, {"RESULT", "result"}, {"DETAIL", "detail"}};
+constexpr Column key_history_columns[] = {
+    {"SEQ", "seq"},
+    {"TIME", "time"},
+    {"TYPE", "type"},
+    {"PROVED", "proved"},
+    {"NOT PROVED", "notProved"},
+    {"BY", "actor.id"},
+    {"ADDRESS", "actor.address"},
+    {"REASON", "reason"},
+    {"DETAIL", "detail", event_detail},
+    {"IDENTITY", "actor.identity.id"},
+    {"WHO", "actor.identity.name"},
+};
+constexpr Column review_columns[] = {
+    {"KEY", "keyId"},
+    {"KIND", "kind"},
+    {"REVISION", "revision"},
+    {"DECISION", "decision"},
+    {"DECIDED", "decidedAt"},
+    {"BY", "decidedBy.id"},
+    {"PERSON", "decidedBy.name"},
+    {"OWNER", "owner"},
+    {"ENVIRONMENT", "environment"},
+    {"EXPIRES", "expiresAt"},
+    {"RESOURCE", "resource"},
+    {"SCOPES", "scopes"},
+    {"REASON", "reason"},
+    {"NAME", "name"},
+};
+
+constexpr ReportKind kinds[] = {
+    {Report::inventory, "inventory", "All keys", inventory_columns},
+    {Report::dormant, "dormant", "Usable keys that were not used", dormant_columns},
+    {Report::over_age, "over-age", "Usable keys that were not rotated", over_age_columns},
+    {Report::no_expiry, "no-expiry", "Usable keys that never expire", no_expiry_columns},
+    {Report::over_lifetime, "over-lifetime", "Usable keys that outlive the maximum key lifetime",
+     over_lifetime_columns},
+    {Report::privileged, "privileged", "Who held privileged scopes", privileged_columns},
+    {Report::revocations, "revocations", "Revocations, and later checks of the revoked keys",
+     revocations_columns},
+    {Report::access_log, "access-log", "Who read the history", access_log_columns},
+    {Report::integrity, "integrity", "Integrity checks of the ledger", integrity_columns},
+    {Report::access, "access", "Who had access during a period", access_period_columns},
+    {Report::key_history, "key", "Verified history of a key", key_history_columns, "key"},
+    {Report::review, "review", "Signed access review", review_columns, "review"},
+};
+
+}  // namespace
+
+std::span<const ReportKind> report_kinds() {
+    return kinds;
+}
+
+const ReportKind* find_report(std::string_view name) {
+    const auto found = std::ranges::find(kinds, name, &ReportKind::name);
+    return found == std::end(kinds) ? nullptr : &*found;
+}
+
+}}  // namespace keyledger::http
