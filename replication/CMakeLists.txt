@@ -98,6 +98,7 @@ add_library(replication STATIC
     cluster/passed_command.cpp
     cluster/peer_events.cpp
     sequencer/read_batcher.cpp
+    cluster/round_trips.cpp
     cluster/stale_reason.cpp
     cluster/stopped_node.cpp
     disk/ledger_disk.cpp
@@ -109,7 +110,6 @@ add_library(replication STATIC
     leases/lease_book.cpp
     leases/lease_keeper.cpp
     leases/quota_purses.cpp
-    leases/round_trips.cpp
     notices/due_notices.cpp
     notices/notice_finder.cpp
     notices/notice_raiser.cpp

@@ -33,15 +33,14 @@ Duration random_jitter(Duration most) {
 }
 
 Deliveries deliveries_in_ledger(const History& history, const Webhook& webhook) {
-    DeliveriesStated stated = stated_deliveries(history.log(), webhook);
-    const bool is_gone = std::erase(stated.aside, receiver_gone_mark) > 0;
+    const DeliveriesStated stated = stated_deliveries(history.log(), webhook);
     Deliveries::Messages aside;
     for (const std::uint64_t seq : stated.aside)
         if (const auto past = history.event(seq))
             aside[seq] = {.lane = notice_outline_of(past->event).lane,
                           .happened_at = past->event.envelope.time};
     Deliveries deliveries(stated.cursor, std::move(aside), steady_clock::now(), random_jitter);
-    if (is_gone) deliveries.set_gone(steady_clock::now());
+    if (stated.is_gone) deliveries.set_gone(steady_clock::now());
     return deliveries;
 }
 
@@ -198,7 +197,7 @@ void WebhookChannel::state_progress(Urgency urgency) {
     has_changed_ = false;
     stated_at_ = now;
     is_stated_gone_ = deliveries_.is_gone();
-    if (is_stated_gone_) stated.aside.push_back(receiver_gone_mark);
+    stated.is_gone = is_stated_gone_;
     parts_.state(std::move(stated));
 }
 

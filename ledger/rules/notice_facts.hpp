@@ -102,11 +102,6 @@ struct NoticeRaised {
     friend bool operator==(const NoticeRaised&, const NoticeRaised&) = default;
 };
 
-// The last entry of DeliveriesStated::aside if the receiver has answered 410. A field of its own
-// would need format 4, and a receiver must not be able to prevent a downgrade. Older programs skip
-// the entry, since no event has this number.
-inline constexpr std::uint64_t receiver_gone_mark = (std::uint64_t{1} << 53) - 1;
-
 // How far a webhook has come: the next leader continues from here.
 struct DeliveriesStated {
     static constexpr EventKind event_kind{
@@ -118,6 +113,7 @@ struct DeliveriesStated {
     std::uint64_t cursor = 0;
     std::vector<std::uint64_t> aside;     // failed, and still being retried
     std::vector<std::uint64_t> given_up;  // since the statement before
+    bool is_gone = false;                 // the receiver has accepted nothing since a 410
     friend bool operator==(const DeliveriesStated&, const DeliveriesStated&) = default;
 };
 

@@ -319,7 +319,7 @@ struct DeliveriesStated {
   idLow @1 :UInt64;
   startSeq @2 :UInt64;
   cursor @3 :UInt64;
-  aside @4 :List(EventSeq);  # may end with receiver_gone_mark, ledger/rules/notice_facts.hpp
+  aside @4 :List(EventSeq);  # may end with receiver_gone_mark, ledger/stored/aside_list.hpp
   givenUp @5 :List(EventSeq);
 }
 

@@ -19,6 +19,7 @@
 //   List             std::vector
 
 #include "ledger/rules/event.hpp"
+#include "ledger/stored/aside_list.hpp"
 #include "ledger/stored/wire.hpp"
 #include "ledger/values/anchor.hpp"
 
@@ -487,10 +488,14 @@ bool map(auto io, schema::NoticeRaised field, Of<NoticeRaised> auto& fact) {
            type >= NoticeType::expiring;
 }
 
-bool map(auto io, schema::DeliveriesStated field, Of<DeliveriesStated> auto& fact) {
-    auto& [webhook, start_seq, cursor, aside, given_up] = fact;
-    return io(field.id(webhook.uuid), field.start_seq(start_seq), field.cursor(cursor),
-              field.aside(aside), field.given_up(given_up));
+template <Of<DeliveriesStated> Fact>
+bool map(auto io, schema::DeliveriesStated field, Fact& fact) {
+    auto& [webhook, start_seq, cursor, aside, given_up, is_gone] = fact;
+    std::vector<std::uint64_t> list = encode_aside_list(fact);
+    const bool is_mapped = io(field.id(webhook.uuid), field.start_seq(start_seq),
+                              field.cursor(cursor), field.aside(list), field.given_up(given_up));
+    if constexpr (!std::is_const_v<Fact>) decode_aside_list(std::move(list), fact);
+    return is_mapped;
 }
 
 bool map(auto io, schema::EventSeq field, Of<std::uint64_t> auto& seq) {

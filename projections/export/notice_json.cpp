@@ -43,9 +43,8 @@ void write_notice_members(JsonWriter& writer, const NoticeRaised& raised) {
 
 void write_delivery_members(JsonWriter& writer, const DeliveriesStated& stated) {
     writer.field("webhookId", ledger::to_text(stated.webhook)).field("cursor", stated.cursor);
-    std::vector<std::uint64_t> aside = stated.aside;
-    if (std::erase(aside, receiver_gone_mark) > 0) writer.field("gone", true);
-    write_seq_list(writer.key("aside"), aside);
+    if (stated.is_gone) writer.field("gone", true);
+    write_seq_list(writer.key("aside"), stated.aside);
     write_seq_list(writer.key("givenUp"), stated.given_up);
 }
 

@@ -92,7 +92,7 @@ std::vector<std::uint64_t> possible_charges(const History& history, const EventI
         history.newest_key_events(account, no_end, refund_account_events_max, KeyEvents::with_uses);
     std::erase_if(seqs, [end](std::uint64_t seq) { return seq < end; });
     IndexCursor charges(index);
-    charges.add({.events = EventClass::account_charges, .actor = account});
+    charges.add({.events = EventClass::account_charges, .account = account});
     while (seqs.size() < refund_account_events_max) {
         const std::optional<std::uint64_t> seq = charges.last_in({0, end});
         if (!seq) break;

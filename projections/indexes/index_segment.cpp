@@ -76,8 +76,8 @@ std::optional<Details> details_of(EventClass events) {
 }
 
 std::size_t IndexSegment::TermHash::operator()(const IndexTerm& term) const noexcept {
-    return KeyIdHash{}(term.actor) + (std::size_t{term.workspace} << 8) +
-           static_cast<std::size_t>(term.events);
+    return KeyIdHash{}(term.actor) + KeyIdHash{}(term.account) +
+           (std::size_t{term.workspace} << 8) + static_cast<std::size_t>(term.events);
 }
 
 void IndexSegment::add(const IndexEntry& entry) {
@@ -184,7 +184,9 @@ std::string list_row_key(const IndexTerm& term, std::uint64_t seq) {
         kind = *details == Details::uses ? IndexRow::uses_list : IndexRow::reads_list;
     std::string key = index_key(kind);
     append_u32(key, term.workspace);
-    key.append(term.actor.uuid.begin(), term.actor.uuid.end());
+    // A row's key has room for one ID.
+    const KeyId& id = term.events == EventClass::account_charges ? term.account : term.actor;
+    key.append(id.uuid.begin(), id.uuid.end());
     key += static_cast<char>(term.events);
     append_u64(key, (seq / events_per_segment + 1) * events_per_segment);
     return key;

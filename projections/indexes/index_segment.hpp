@@ -28,7 +28,7 @@ enum class EventClass : std::uint8_t {
     leases,           // the stream `uses`, without KeysUsed
     denials,          // KeysUsed with a denied check
     forged_sign_ins,  // KeyChanged that makes a key look like a session
-    account_charges,  // charges and refunds to an account itself, which is the term's `actor`
+    account_charges,  // charges and refunds to an account itself
 };
 
 EventClass class_of(const EventBody& body);
@@ -42,6 +42,7 @@ struct IndexTerm {
     EventClass events = EventClass::lasting;
     std::uint32_t workspace = 0;  // from workspace_in_index(), or 0 for any
     KeyId actor{};                // all zeros for any
+    KeyId account{};              // only for account_charges, which aren't listed by actor
     friend bool operator==(const IndexTerm&, const IndexTerm&) = default;
 };
 

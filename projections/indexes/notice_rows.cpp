@@ -1,6 +1,7 @@
 #include "projections/indexes/notice_rows.hpp"
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/stored/aside_list.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -66,7 +67,7 @@ void append_notice_rows(std::vector<Row>& rows, const Event& event) {
         Row row{Family::meta, cursor_row(stated->webhook), {}};
         append_u64(row.value, stated->start_seq);
         append_u64(row.value, stated->cursor);
-        for (const std::uint64_t seq : stated->aside) append_u64(row.value, seq);
+        for (const std::uint64_t seq : encode_aside_list(*stated)) append_u64(row.value, seq);
         rows.push_back(std::move(row));
         for (const std::uint64_t seq : stated->given_up)
             rows.push_back(
@@ -102,7 +103,7 @@ DeliveriesStated stated_deliveries(const EventLog& log, const Webhook& webhook) 
     const std::vector<std::uint64_t> numbers = numbers_in_row(log, cursor_row(webhook.id));
     if (numbers.size() < 2 || numbers[0] != webhook.start_seq) return stated;
     stated.cursor = numbers[1];
-    stated.aside.assign(numbers.begin() + 2, numbers.end());
+    decode_aside_list({numbers.begin() + 2, numbers.end()}, stated);
     return stated;
 }
 

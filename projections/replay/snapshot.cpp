@@ -413,7 +413,7 @@ std::optional<std::vector<ChunkRecord>> records_in_chunk(std::string_view chunk)
 }
 
 SnapshotWriter::SnapshotWriter(const Tables& tables)
-    : tables_(&tables),
+    : tables_(tables),
       base_(tables.base()),
       workspaces_total_(tables.workspaces().size()),
       keys_total_(tables.keys().size()),
@@ -425,7 +425,7 @@ SnapshotWriter::SnapshotWriter(const Tables& tables)
 std::string SnapshotWriter::workspaces_chunk() {
     std::string chunk = "w";
     while (workspaces_done_ < workspaces_total_ && chunk.size() < snapshot_chunk_bytes) {
-        WorkspaceState workspace = *tables_->workspaces()[workspaces_done_].state.load();
+        WorkspaceState workspace = *tables_.workspaces()[workspaces_done_].state.load();
         workspace.plans = plans_[workspaces_done_++];
         append_workspace_record(chunk, workspace);
     }
@@ -434,30 +434,32 @@ std::string SnapshotWriter::workspaces_chunk() {
 
 std::string SnapshotWriter::keys_chunk() {
     std::string chunk = "k";
-    append_number(chunk, tables_->next_seq() - 1);  // no underflow: keys imply events
+    append_number(chunk, tables_.next_seq() - 1);  // no underflow: keys imply events
     // Those that came since the last chunk: these records may name them.
-    const Grants& grants = tables_->grants();
+    const Grants& grants = tables_.grants();
     append_number(chunk, grants.size() - grants_done_);
     while (grants_done_ < grants.size()) append_text(chunk, grants[++grants_done_]);
     while (keys_done_ < keys_total_ && chunk.size() < snapshot_chunk_bytes) {
-        const KeyEntry& entry = tables_->keys()[keys_done_++];
+        const KeyEntry& entry = tables_.keys()[keys_done_++];
         chunk.append(reinterpret_cast<const char*>(entry.id.uuid.data()), entry.id.uuid.size());
         append_number(chunk, entry.workspace.number);
         append_text(chunk, entry.record().bytes());
         append_use(chunk, entry.use());
         append_secret_uses(chunk,
-                           tables_->secret_uses().of(entry.id).value_or(SecretUses::OfKey()));
+                           tables_.secret_uses().of(entry.id).value_or(SecretUses::OfKey()));
         append_number(chunk, entry.rate.bits());
     }
     return chunk;
 }
 
+// A key's record from after the recount couldn't tell a replay whether its leases ended then.
+bool SnapshotWriter::is_outdated() const {
+    return keys_done_ < keys_total_ && tables_.has_recounted_leases(base_.next_seq);
+}
+
 std::optional<Row> SnapshotWriter::next() {
-    if (ended_) return {};
-    // A key's record from after the recount couldn't tell a replay whether its leases ended then.
-    if (keys_done_ < keys_total_ && tables_->has_recounted_leases(base_.next_seq))
-        *this = SnapshotWriter(*tables_);
-    const EndChunk end{base_.next_seq, chunks_, tables_->next_seq(), writing_};
+    if (ended_ || is_outdated()) return {};
+    const EndChunk end{base_.next_seq, chunks_, tables_.next_seq(), writing_};
     if (chunks_ == 0) return chunk_row(end, chunks_++, base_chunk(base_));
     if (workspaces_done_ < workspaces_total_) return chunk_row(end, chunks_++, workspaces_chunk());
     if (keys_done_ < keys_total_) return chunk_row(end, chunks_++, keys_chunk());

@@ -35,16 +35,19 @@ class SnapshotWriter {
 public:
     explicit SnapshotWriter(const Tables& tables);
 
-    // The next row to put; nothing after the end chunk. It may begin again with a newer snapshot.
+    // The next row to put; nothing after the end chunk, or once the snapshot is outdated.
     std::optional<Row> next();
+    // Whether the tables have changed in a way that the format can't express. Such a snapshot gets
+    // no end, so it is never loaded.
+    bool is_outdated() const;
     std::uint64_t snapshot() const { return base_.next_seq; }
 
 private:
     std::string workspaces_chunk();
     std::string keys_chunk();
 
-    const Tables* tables_;
-    Tables::Base base_;
+    const Tables& tables_;
+    const Tables::Base base_;
     // Of each workspace, as of `base_`: newer keys are replayed with the plans of their time.
     std::vector<Plans> plans_;
     std::size_t workspaces_total_, keys_total_;

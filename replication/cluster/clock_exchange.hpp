@@ -4,7 +4,7 @@
 
 #include "ledger/rules/member_node.hpp"
 #include "replication/cluster/clock_keeper.hpp"
-#include "replication/leases/round_trips.hpp"
+#include "replication/cluster/round_trips.hpp"
 #include "replication/net/peer_network.hpp"
 
 #include <spdlog/fwd.h>

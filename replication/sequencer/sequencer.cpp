@@ -337,8 +337,8 @@ asio::awaitable<void> Sequencer::scrub_snapshot_chunk() {
 asio::awaitable<void> Sequencer::write_snapshot_chunk() {
     // What was written of it goes with the next one.
     if (snapshot_ && disks_().own >= DiskLevel::critical) snapshot_.reset();
-    if (!snapshot_) {
-        if (!wants_snapshot()) co_return;
+    if (!snapshot_ && !wants_snapshot()) co_return;
+    if (!snapshot_ || snapshot_->is_outdated()) {
         last_snapshot_ = tables_.next_seq();
         last_snapshot_at_ = std::chrono::steady_clock::now();
         snapshot_.emplace(tables_);

@@ -197,9 +197,14 @@ TEST_CASE("a lease frees no units after its plan's quota was removed, in any bat
     for (int i = 0; i < written; ++i) REQUIRE_FALSE(history.log.put({*writer.next()}));
     history.commit(changes);
     while (const auto row = writer.next()) REQUIRE_FALSE(history.log.put({*row}));
+    REQUIRE(writer.is_outdated() == (written < 3));  // the third chunk has the keys
+    if (writer.is_outdated()) {
+        REQUIRE(newest_snapshot(history.log) == 0);
+        write_snapshot(history.log, history.tables);
+    }
     Tables restored;
     REQUIRE(restore(history.log, restored, Rebuild::if_needed).restored.snapshot ==
-            writer.snapshot());
+            (writer.is_outdated() ? history.tables.next_seq() : writer.snapshot()));
     for (const KeyId& key : {stays.key, leaves.key, joins.key})
         CHECK(restored.quota_leases(key) == history.tables.quota_leases(key));
     if (!is_one_batch) history.commit(returns);

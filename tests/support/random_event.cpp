@@ -327,6 +327,7 @@ public:
     void fill(DeliveriesStated& fact) {
         const auto any_seq = [&] { return seq(); };
         fact = {{bytes<16>()}, u64(), u64(), several(any_seq), several(any_seq)};
+        fact.is_gone = fact.cursor % 2 == 1;
     }
 
     void fill(EdgeGroupSet& fact) {

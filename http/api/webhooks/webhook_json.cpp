@@ -18,10 +18,10 @@ WebhookStatus known_status(const Webhook& webhook, const WebhookSources& sources
     const auto live = sources.statuses.find(webhook.id);
     if (live != sources.statuses.end() && live->second.start_seq == webhook.start_seq)
         return live->second;
-    DeliveriesStated stated = stated_deliveries(sources.history.log(), webhook);
+    const DeliveriesStated stated = stated_deliveries(sources.history.log(), webhook);
     WebhookStatus status;
     status.cursor = stated.cursor;
-    status.is_gone = std::erase(stated.aside, receiver_gone_mark) > 0;
+    status.is_gone = stated.is_gone;
     for (const std::uint64_t seq : stated.aside) status.failed.push_back({.seq = seq});
     if (stated.aside.empty()) return status;
     if (const auto oldest = sources.history.event(stated.aside.front()))

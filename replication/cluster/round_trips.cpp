@@ -1,4 +1,4 @@
-#include "replication/leases/round_trips.hpp"
+#include "replication/cluster/round_trips.hpp"
 
 #include <algorithm>
 
