@@ -30,7 +30,7 @@ bool is_edge_directory(const std::string& directory) {
     return ::access(run_number_path(directory).c_str(), F_OK) == 0;
 }
 
-std::variant<EdgeIdentity, LogFault> open_edge_identity(const std::string& directory) {
+Result<EdgeIdentity, LogFault> open_edge_identity(const std::string& directory) {
     const std::string key_path = directory + "/edge.key";
     const std::string run_path = run_number_path(directory);
     const bool has_key = ::access(key_path.c_str(), F_OK) == 0;

@@ -1,13 +1,13 @@
 #pragma once
 // Who a light edge is: the key pair in its data directory, and the number of its current run.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/proof/signed_note.hpp"
 
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <variant>
 
 namespace keyledger { inline namespace http {
 
@@ -24,7 +24,7 @@ struct EdgeIdentity {
 bool is_edge_directory(const std::string& directory);
 
 // Reads the key, or creates it in a directory that has none. The caller holds the directory's lock.
-std::variant<EdgeIdentity, LogFault> open_edge_identity(const std::string& directory);
+Result<EdgeIdentity, LogFault> open_edge_identity(const std::string& directory);
 
 // Takes the next run number and syncs it to disk, so that no two runs share one.
 std::optional<LogFault> begin_next_run(EdgeIdentity& identity);

@@ -42,7 +42,7 @@ BackupCopy::~BackupCopy() {
     remove_backup_copy(directory_);
 }
 
-std::variant<std::unique_ptr<BackupCopy>, LogFault> BackupCopy::make(const BackupRequest& request) {
+Result<std::unique_ptr<BackupCopy>, LogFault> BackupCopy::make(const BackupRequest& request) {
     remove_backup_copy(request.directory);
     std::unique_ptr<BackupCopy> copy(new BackupCopy(request.directory));
     if (auto fault = copy->fill(request)) return std::move(*fault);
@@ -100,9 +100,7 @@ std::optional<LogFault> BackupCopy::look_inside(const SignedCheckpoint& checkpoi
     OpenOptions options;
     options.directory = directory_;
     options.mode = OpenOptions::Mode::read_only;
-    auto opened = RocksdbLog::open(std::move(options));
-    if (auto* fault = std::get_if<LogFault>(&opened)) return std::move(*fault);
-    log_ = std::move(std::get<std::unique_ptr<RocksdbLog>>(opened));
+    log_ = TRY(RocksdbLog::open(std::move(options)));
     const RocksdbLog& log = *log_;
     signed_tree_ = checkpoint.checkpoint.tree;
     events_ = log.next_seq();

@@ -7,6 +7,7 @@
 // the backup.
 
 #include "ledger/backup/backup_base.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/proof/checkpoint.hpp"
 #include "ledger/proof/signed_note.hpp"
 #include "ledger/rocksdb/rocksdb_log.hpp"
@@ -17,7 +18,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace ledger {
@@ -48,7 +48,7 @@ public:
 
     // Any thread; waits for the disk, and holds up nobody who writes. The copy has been opened, and
     // holds what was signed. What an earlier one left in the directory goes first.
-    static std::variant<std::unique_ptr<BackupCopy>, LogFault> make(const BackupRequest& request);
+    static Result<std::unique_ptr<BackupCopy>, LogFault> make(const BackupRequest& request);
 
     ~BackupCopy();
     BackupCopy(const BackupCopy&) = delete;

@@ -44,8 +44,7 @@ BackupCopied damaged(std::string problem) {
 
 // Hands the bytes of an open file on as they are read, and hashes them.
 template <class Take>
-std::variant<Digest, LogFault> read_through(const Descriptor& in, const std::string& file,
-                                            Take take) {
+Result<Digest, LogFault> read_through(const Descriptor& in, const std::string& file, Take take) {
     Sha256 sha256;
     std::string buffer(read_bytes, '\0');
     for (;;) {
@@ -67,7 +66,7 @@ std::optional<LogFault> sync_directory(const std::string& directory) {
     return sync(opened, directory);
 }
 
-std::variant<std::unique_ptr<BackupDirectory>, LogFault> BackupDirectory::make(
+Result<std::unique_ptr<BackupDirectory>, LogFault> BackupDirectory::make(
     const std::string& directory) {
     if (auto fault = check_unused(directory)) return std::move(*fault);
     std::unique_ptr<BackupDirectory> made(new BackupDirectory(without_slash(directory)));
@@ -157,8 +156,8 @@ BackupCopied copy_backup_file(const std::string& directory, const BackupFile& fi
         return out ? write_all(*out, to, some) : std::nullopt;
     });
     std::optional<LogFault> fault;
-    if (const auto* failed = std::get_if<LogFault>(&read)) fault = *failed;
-    const bool is_same = !fault && std::get<Digest>(read) == file.digest;
+    if (!read) fault = read.error();
+    const bool is_same = !fault && *read == file.digest;
     if (is_same && out) fault = sync(*out, to);
     if (is_same && !fault) return {};
     if (!to.empty()) ::unlink(to.c_str());

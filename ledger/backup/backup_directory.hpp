@@ -4,13 +4,13 @@
 
 #include "ledger/backup/backup_manifest.hpp"
 #include "ledger/backup/backup_reader.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/log/descriptor.hpp"
 
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace ledger {
@@ -21,8 +21,7 @@ class BackupDirectory final : public BackupFiles {
 public:
     // Makes the unfinished directory, mode 0700. A fault if there is anything in `directory`, or
     // already an unfinished one: another run may be at it.
-    static std::variant<std::unique_ptr<BackupDirectory>, LogFault> make(
-        const std::string& directory);
+    static Result<std::unique_ptr<BackupDirectory>, LogFault> make(const std::string& directory);
 
     ~BackupDirectory() override;  // an unfinished one goes with all that is in it
     BackupDirectory(const BackupDirectory&) = delete;

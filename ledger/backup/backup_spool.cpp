@@ -50,8 +50,8 @@ const BackupSpool::File* BackupSpool::find(std::string_view name) const {
     return found == files_.end() ? nullptr : &found->second;
 }
 
-std::variant<std::string, LogFault> BackupSpool::read(const File& file, std::uint64_t from,
-                                                      std::size_t bytes_max) const {
+Result<std::string, LogFault> BackupSpool::read(const File& file, std::uint64_t from,
+                                                std::size_t bytes_max) const {
     std::string bytes(std::min<std::uint64_t>(file.bytes - from, bytes_max), '\0');
     for (std::size_t filled = 0; filled < bytes.size();) {
         const ssize_t got = uninterrupted([&] {

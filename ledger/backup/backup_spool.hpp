@@ -4,9 +4,9 @@
 // killed process leaves no plain text behind.
 
 #include "ledger/backup/backup_reader.hpp"
+#include "ledger/base/result.hpp"
 
 #include <map>
-#include <variant>
 
 namespace keyledger { inline namespace ledger {
 
@@ -31,8 +31,8 @@ public:
 
     // Returns null if the file wasn't sent.
     const File* find(std::string_view name) const;
-    std::variant<std::string, LogFault> read(const File& file, std::uint64_t from,
-                                             std::size_t bytes_max) const;
+    Result<std::string, LogFault> read(const File& file, std::uint64_t from,
+                                       std::size_t bytes_max) const;
 
 private:
     const std::string shown_name_ = "a temporary file in " + spool_directory() + " (TMPDIR)";

@@ -3,18 +3,32 @@
 
 #include <boost/system/result.hpp>
 
+#include <type_traits>
 #include <utility>
 
 namespace keyledger { inline namespace ledger {
 
 struct Rejection;
 
+template <class From, class To, class Other>
+concept ConvertsOnlyTo = std::is_convertible_v<From, To> && !std::is_convertible_v<From, Other>;
+
 // A value, or the reason there is none. Boost 1.81's own type is not nodiscard: a dropped one of
-// these is a warning, and warnings are errors.
+// these is a warning, and warnings are errors. It is true on success, and `error()` returns a copy.
 template <class T, class Error = Rejection>
 class [[nodiscard]] Result : public boost::system::result<T, Error> {
+    using Base = boost::system::result<T, Error>;
+
 public:
-    using boost::system::result<T, Error>::result;
+    using Base::Base;
+    Result() = default;
+
+    // These ask what `From` converts to. Boost 1.81 asks what can be constructed from it, which
+    // makes a text ambiguous between std::string and any struct that begins with one.
+    template <ConvertsOnlyTo<T, Error> From = T>
+    Result(From&& from) : Base(boost::system::in_place_value, std::forward<From>(from)) {}
+    template <ConvertsOnlyTo<Error, T> From, class = void>  // distinct even if T is Error
+    Result(From&& from) : Base(boost::system::in_place_error, std::forward<From>(from)) {}
 };
 
 }}  // namespace keyledger::ledger

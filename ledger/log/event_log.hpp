@@ -2,6 +2,7 @@
 // The append-only log of events, and the rows derived from it that are written with them.
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/base/time.hpp"
 #include "ledger/stored/event_codec.hpp"
 
@@ -12,7 +13,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace ledger {
@@ -157,8 +157,7 @@ public:
                                             const std::vector<Row>& rows) = 0;
     // Deletes what was there before from the files that hold the events `from` to `until`. Waits
     // for the disk; false if that has no room for it now. Any thread, one at a time.
-    virtual std::variant<bool, LogFault> compact_events(std::uint64_t from,
-                                                        std::uint64_t until) = 0;
+    virtual Result<bool, LogFault> compact_events(std::uint64_t from, std::uint64_t until) = 0;
 
     // The first event from `seq` on that has values which may be erased.
     virtual std::optional<std::uint64_t> next_personal(std::uint64_t seq) const = 0;
@@ -174,7 +173,7 @@ public:
     // Removes from all files the replaced and deleted versions of erasable values, snapshots and
     // Raft entries. Waits for the disk; false if that has no room for it now. Any thread, one at a
     // time.
-    virtual std::variant<bool, LogFault> purge() = 0;
+    virtual Result<bool, LogFault> purge() = 0;
     // Names of files that are no part of the log any more, and may hold what was deleted from it:
     // they go once nobody reads them. Any thread.
     virtual std::vector<std::string> outdated_files() const = 0;

@@ -80,8 +80,8 @@ std::optional<LogFault> why_not_earlier(const std::string& place, const TreeHead
     return {};
 }
 
-std::variant<ExportArchive, LogFault> open_archive(const std::string& directory,
-                                                   const EventLog& log, std::uint64_t signed_size) {
+Result<ExportArchive, LogFault> open_archive(const std::string& directory, const EventLog& log,
+                                             std::uint64_t signed_size) {
     const FileBytes manifest = read_export_file(directory, export_manifest_file);
     if (manifest.is_missing)
         return LogFault{directory + " is not a complete export: it has no manifest.json"};

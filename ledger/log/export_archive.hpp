@@ -4,13 +4,13 @@
 //
 // Exports share those files by hard link, so nothing may change a file of a finished export.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/export_directory.hpp"
 #include "ledger/proof/merkle_tree.hpp"
 
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <variant>
 
 namespace keyledger { inline namespace ledger {
 
@@ -28,8 +28,8 @@ std::optional<LogFault> why_not_earlier(const std::string& place, const TreeHead
 
 // Of a whole export whose tree is the beginning of the log's own; or why it is none. Who signed it
 // does not matter then.
-std::variant<ExportArchive, LogFault> open_archive(const std::string& directory,
-                                                   const EventLog& log, std::uint64_t signed_size);
+Result<ExportArchive, LogFault> open_archive(const std::string& directory, const EventLog& log,
+                                             std::uint64_t signed_size);
 
 // Links all its full tiles and bundles into the directory `to`, which has none of them, or copies
 // them where that fails. Changes nothing in the archive. Progress is in events.

@@ -14,7 +14,6 @@
 #include <memory>
 #include <system_error>
 #include <utility>
-#include <variant>
 
 namespace keyledger { inline namespace ledger {
 namespace {
@@ -107,15 +106,12 @@ std::optional<LogFault> write_export(const EventLog& log, const SignedCheckpoint
                                      const Progress& progress) {
     std::optional<ExportArchive> archive;
     if (to.archive) {
-        auto opened = open_archive(*to.archive, log, checkpoint.checkpoint.tree.size);
-        if (auto* fault = std::get_if<LogFault>(&opened)) return std::move(*fault);
-        archive = std::get<ExportArchive>(std::move(opened));
+        archive = TRY(open_archive(*to.archive, log, checkpoint.checkpoint.tree.size));
     }
     constexpr std::array names{export_key_file, export_checkpoint_file, export_manifest_file,
                                std::string_view("tile")};
-    auto made = UnfinishedDirectory::make(to.directory, names);
-    if (auto* fault = std::get_if<LogFault>(&made)) return std::move(*fault);
-    UnfinishedDirectory& unfinished = *std::get<std::unique_ptr<UnfinishedDirectory>>(made);
+    auto made = TRY(UnfinishedDirectory::make(to.directory, names));
+    UnfinishedDirectory& unfinished = *made;
     if (auto fault = write_files(log, checkpoint, keys, archive, unfinished.path(), progress))
         return fault;
     return unfinished.finish();

@@ -1,6 +1,7 @@
 #pragma once
 // The event log in memory: what tests run on, and the readable account of what a log is.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/log/expiry.hpp"
 
@@ -36,11 +37,9 @@ public:
     void set_details_from(Timestamp time, std::uint64_t seq) override;
     std::optional<LogFault> replace(const std::vector<ReplacedEvent>& events,
                                     const std::vector<Row>& rows) override;
-    std::variant<bool, LogFault> compact_events(std::uint64_t, std::uint64_t) override {
-        return true;
-    }
+    Result<bool, LogFault> compact_events(std::uint64_t, std::uint64_t) override { return true; }
     std::optional<std::uint64_t> next_personal(std::uint64_t seq) const override;
-    std::variant<bool, LogFault> purge() override { return true; }
+    Result<bool, LogFault> purge() override { return true; }
     std::vector<std::string> outdated_files() const override { return {}; }
 
     // Drops the family's expired rows now.

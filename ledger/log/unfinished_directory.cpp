@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 UnfinishedDirectory::UnfinishedDirectory(std::string directory)
     : directory_(std::move(directory)), path_(directory_ + ".partial") {}
 
-std::variant<std::unique_ptr<UnfinishedDirectory>, LogFault> UnfinishedDirectory::make(
+Result<std::unique_ptr<UnfinishedDirectory>, LogFault> UnfinishedDirectory::make(
     const std::string& directory, std::span<const std::string_view> names) {
     std::unique_ptr<UnfinishedDirectory> made(new UnfinishedDirectory(without_slash(directory)));
     std::error_code error;

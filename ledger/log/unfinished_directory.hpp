@@ -1,6 +1,7 @@
 #pragma once
 // A directory that shows under its name only when all of it is there.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/descriptor.hpp"
 
 #include <memory>
@@ -8,7 +9,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <variant>
 
 namespace keyledger { inline namespace ledger {
 
@@ -17,7 +17,7 @@ class UnfinishedDirectory {
 public:
     // `directory` is not there, and in it will be only `names`. What a process that was killed has
     // left of it is deleted first; a fault if another one is writing it.
-    static std::variant<std::unique_ptr<UnfinishedDirectory>, LogFault> make(
+    static Result<std::unique_ptr<UnfinishedDirectory>, LogFault> make(
         const std::string& directory, std::span<const std::string_view> names);
     ~UnfinishedDirectory();
     UnfinishedDirectory(const UnfinishedDirectory&) = delete;

@@ -23,7 +23,7 @@ public:
     Check(rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns)
         : database_(database), columns_(columns) {}
 
-    std::variant<std::uint64_t, LogFault> run() {
+    Result<std::uint64_t, LogFault> run() {
         const auto format = meta_row(log_format_row);
         if (!format) return missing("this is not a ledger: its format is missing");
         if (const auto unknown = unreadable_format(*format)) return fault(*unknown);
@@ -127,7 +127,7 @@ std::uint64_t seq_behind_last(rocksdb::DB& database, rocksdb::ColumnFamilyHandle
     return rows->Valid() ? seq_at(*rows) + 1 : 0;
 }
 
-std::variant<std::uint64_t, LogFault> check_events(
+Result<std::uint64_t, LogFault> check_events(
     rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns) {
     return Check(database, columns).run();
 }

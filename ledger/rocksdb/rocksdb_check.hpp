@@ -1,11 +1,11 @@
 #pragma once
 // What a RocksDB database is looked at for before it is taken for a ledger.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace rocksdb {
@@ -37,7 +37,7 @@ std::uint64_t seq_behind_last(rocksdb::DB& database, rocksdb::ColumnFamilyHandle
 // The seq after the last event, or a fault: an unknown format; events that do not begin with 0, do
 // not end where `meta` says, or whose newest 10,000 are not contiguous and of a leaf's outer shape.
 // `columns` are the handles in the order of Column.
-std::variant<std::uint64_t, LogFault> check_events(
+Result<std::uint64_t, LogFault> check_events(
     rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns);
 
 }}  // namespace keyledger::ledger

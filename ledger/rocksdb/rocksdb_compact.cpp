@@ -119,9 +119,9 @@ std::uint64_t number_of(std::string_view file) {
 
 }  // namespace
 
-std::variant<bool, LogFault> compact_columns(
-    rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
-    ScanRange range) {
+Result<bool, LogFault> compact_columns(rocksdb::DB& database,
+                                       const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
+                                       ScanRange range) {
     // All columns: a write-ahead log stays as long as any of them needs it, for weeks at a low
     // load.
     rocksdb::Status status = database.Flush(rocksdb::FlushOptions(), columns);
@@ -133,8 +133,8 @@ std::variant<bool, LogFault> compact_columns(
     return fault_of("compact", database.GetName(), status);
 }
 
-std::variant<bool, LogFault> purge_files(rocksdb::DB& database,
-                                         const std::vector<rocksdb::ColumnFamilyHandle*>& columns) {
+Result<bool, LogFault> purge_files(rocksdb::DB& database,
+                                   const std::vector<rocksdb::ColumnFamilyHandle*>& columns) {
     const rocksdb::SequenceNumber flushed = database.GetLatestSequenceNumber();
     rocksdb::Status status = database.Flush(rocksdb::FlushOptions(), columns);
     for (std::size_t i = 0; i < columns.size() && status.ok(); ++i) {

@@ -75,7 +75,7 @@ struct RocksdbLog::State {
     }
 };
 
-std::variant<std::unique_ptr<RocksdbLog>, LogFault> RocksdbLog::open(OpenOptions options) {
+Result<std::unique_ptr<RocksdbLog>, LogFault> RocksdbLog::open(OpenOptions options) {
     auto state = std::make_unique<State>();
     state->options = std::move(options);
     if (auto fault = state->open_database()) return *fault;
@@ -137,9 +137,7 @@ std::optional<LogFault> RocksdbLog::State::recover() {
         next_seq = seq_behind_last(*database, column(Column::events));
         return std::nullopt;
     }
-    const auto found = check_events(*database, columns);
-    if (const auto* fault = std::get_if<LogFault>(&found)) return *fault;
-    next_seq = std::get<std::uint64_t>(found);
+    next_seq = TRY(check_events(*database, columns));
     return std::nullopt;
 }
 
@@ -185,8 +183,8 @@ std::uint64_t RocksdbLog::next_seq() const {
 std::optional<StoredEvent> RocksdbLog::read(std::uint64_t seq) const {
     if (seq >= next_seq()) return std::nullopt;
     auto found = read_event(*state_->database, state_->columns, state_->known_keys, seq);
-    if (auto* event = std::get_if<StoredEvent>(&found)) return std::move(*event);
-    state_->report(std::get<LogFault>(found));
+    if (found) return std::move(*found);
+    state_->report(found.error());
     return std::nullopt;
 }
 
@@ -285,7 +283,7 @@ std::optional<LogFault> RocksdbLog::replace(const std::vector<ReplacedEvent>& ev
     return state_->write(writes, unsynced_write(), "replace events in");
 }
 
-std::variant<bool, LogFault> RocksdbLog::compact_events(std::uint64_t from, std::uint64_t until) {
+Result<bool, LogFault> RocksdbLog::compact_events(std::uint64_t from, std::uint64_t until) {
     return compact_columns(*state_->database, state_->columns, {.from = from, .until = until});
 }
 
@@ -309,7 +307,7 @@ bool RocksdbLog::each_personal(std::uint64_t from, const PersonalVisit& visit) c
     return found->status().ok();
 }
 
-std::variant<bool, LogFault> RocksdbLog::purge() {
+Result<bool, LogFault> RocksdbLog::purge() {
     return purge_files(*state_->database, state_->columns);
 }
 

@@ -7,6 +7,7 @@
 // that was deleted or cut at the end of a record, if no later part of it had reached another file.
 // Only what stands outside of it can tell (checkpoint_file.hpp).
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 
 #include <cstddef>
@@ -15,7 +16,6 @@
 #include <memory>
 #include <span>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace rocksdb {
@@ -67,7 +67,7 @@ class RocksdbLog final : public EventLog {
 public:
     // The log, or why it can't be opened; then nothing was changed, but for what RocksDB's own
     // recovery writes.
-    static std::variant<std::unique_ptr<RocksdbLog>, LogFault> open(OpenOptions options);
+    static Result<std::unique_ptr<RocksdbLog>, LogFault> open(OpenOptions options);
 
     ~RocksdbLog() override;
 
@@ -93,10 +93,10 @@ public:
     void set_reads_from(std::uint64_t seq) override;
     std::optional<LogFault> replace(const std::vector<ReplacedEvent>& events,
                                     const std::vector<Row>& rows) override;
-    std::variant<bool, LogFault> compact_events(std::uint64_t from, std::uint64_t until) override;
+    Result<bool, LogFault> compact_events(std::uint64_t from, std::uint64_t until) override;
     std::optional<std::uint64_t> next_personal(std::uint64_t seq) const override;
     bool each_personal(std::uint64_t from, const PersonalVisit& visit) const override;
-    std::variant<bool, LogFault> purge() override;
+    Result<bool, LogFault> purge() override;
     std::vector<std::string> outdated_files() const override;
 
     // To be called again and again, by one thread at a time, and not during `clear`.

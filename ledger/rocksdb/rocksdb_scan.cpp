@@ -108,9 +108,9 @@ private:
 
 }  // namespace
 
-std::variant<StoredEvent, LogFault> read_event(
-    rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
-    KnownKeys& known, std::uint64_t seq) {
+Result<StoredEvent, LogFault> read_event(rocksdb::DB& database,
+                                         const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
+                                         KnownKeys& known, std::uint64_t seq) {
     const std::string key = key_of_seq(seq);
     const auto get = [&](Column which, std::string& value) {
         return database.Get(rocksdb::ReadOptions(), columns[static_cast<std::size_t>(which)], key,

@@ -1,6 +1,7 @@
 #pragma once
 // Reads the events and rows that stand in RocksDB.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/log/known_keys.hpp"
 
@@ -8,7 +9,6 @@
 #include <functional>
 #include <memory>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace rocksdb {
@@ -20,9 +20,9 @@ class Status;
 namespace keyledger { inline namespace ledger {
 
 // An event that is there, or it is a fault. `columns` are the handles in the order of Column.
-std::variant<StoredEvent, LogFault> read_event(
-    rocksdb::DB& database, const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
-    KnownKeys& known, std::uint64_t seq);
+Result<StoredEvent, LogFault> read_event(rocksdb::DB& database,
+                                         const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
+                                         KnownKeys& known, std::uint64_t seq);
 
 // EventLog::rows and rows_backward.
 using VisitRow = std::function<bool(std::string_view key, std::string_view value)>;

@@ -143,13 +143,11 @@ public:
         assert(false && "nothing is replaced in a replay");
         return LogFault{"replace"};
     }
-    std::variant<bool, LogFault> compact_events(std::uint64_t, std::uint64_t) override {
-        return true;
-    }
+    Result<bool, LogFault> compact_events(std::uint64_t, std::uint64_t) override { return true; }
     std::optional<std::uint64_t> next_personal(std::uint64_t seq) const override {
         return log_.next_personal(seq);
     }
-    std::variant<bool, LogFault> purge() override { return true; }
+    Result<bool, LogFault> purge() override { return true; }
     std::vector<std::string> outdated_files() const override { return {}; }
 
 private:

@@ -51,26 +51,16 @@ CreateKey root_key(WantedRootKey wanted, std::string name) {
 }
 
 // All of it as one batch.
-std::optional<std::variant<LogFault, Rejection>> write_all(EventLog& log, Tables& tables,
-                                                           const Clock& clock, Random& random,
-                                                           const std::vector<Submission>& all) {
+Result<void, NotWritten> write_all(EventLog& log, Tables& tables, const Clock& clock,
+                                   Random& random, const std::vector<Submission>& all) {
     if (auto fault = found_if_none(log, tables, clock, random)) return std::move(*fault);
-    auto node = StoppedNode::open(log, tables, clock, random);
-    if (auto* fault = std::get_if<LogFault>(&node)) return std::move(*fault);
-    return std::get<std::unique_ptr<StoppedNode>>(node)->commit(all);
+    auto node = TRY(StoppedNode::open(log, tables, clock, random));
+    return node->commit(all);
 }
 
-std::optional<LogFault> fault_of(std::optional<std::variant<LogFault, Rejection>> failed,
-                                 const char* refused) {
-    if (!failed) return std::nullopt;
-    if (auto* fault = std::get_if<LogFault>(&*failed)) return std::move(*fault);
-    return LogFault{refused};
-}
-
-Bootstrapped outcome_of(std::optional<std::variant<LogFault, Rejection>> failed, RootKey root) {
-    if (!failed) return root;
-    if (auto* fault = std::get_if<LogFault>(&*failed)) return std::move(*fault);
-    return std::get<Rejection>(*failed);
+std::optional<LogFault> fault_of(const Result<void, NotWritten>& written, const char* refused) {
+    if (written) return std::nullopt;
+    return LogFault{reason_of(written.error(), refused)};
 }
 
 // An older program can open the ledger as long as none of these workspaces needs a newer format.
@@ -83,6 +73,11 @@ std::string version_for(const std::vector<WorkspaceDocument>& workspaces) {
 }
 
 }  // namespace
+
+std::string reason_of(const NotWritten& why, const char* refused) {
+    const auto* fault = std::get_if<LogFault>(&why);
+    return fault ? fault->what : refused;
+}
 
 Bootstrapped begin_ledger(EventLog& log, const Clock& clock, Random& random,
                           const std::vector<WorkspaceDocument>& workspaces,
@@ -102,8 +97,8 @@ Bootstrapped begin_ledger(EventLog& log, const Clock& clock, Random& random,
             log.change({.erased = {}, .written = {row_of_node_id(node)}}, Durability::deferred))
         return std::move(*fault);
     Tables tables;
-    auto failed = write_all(log, tables, clock, random, all);
-    return outcome_of(std::move(failed), std::move(made.root));
+    TRY(write_all(log, tables, clock, random, all));
+    return std::move(made.root);
 }
 
 CreateKey create_root_key(WantedRootKey wanted) {
@@ -131,8 +126,8 @@ Bootstrapped add_root_key(EventLog& log, Tables& tables, const Clock& clock, Ran
     std::vector<Submission> all;
     all.push_back(of_system(create_root_key(std::move(made.wanted)),
                             "recovered on the stopped node by init --recover"));
-    auto failed = write_all(log, tables, clock, random, all);
-    return outcome_of(std::move(failed), std::move(made.root));
+    TRY(write_all(log, tables, clock, random, all));
+    return std::move(made.root);
 }
 
 std::optional<LogFault> state_other_key(EventLog& log, Tables& tables, const Clock& clock,

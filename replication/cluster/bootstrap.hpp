@@ -27,7 +27,12 @@ struct RootKey {
     Token token;
     KeyId key;
 };
-using Bootstrapped = std::variant<RootKey, LogFault, Rejection>;
+// Why a stopped ledger didn't take a change.
+using NotWritten = std::variant<LogFault, Rejection>;
+// Returns the text of the fault, or `refused` for a rejection.
+std::string reason_of(const NotWritten& why, const char* refused);
+
+using Bootstrapped = Result<RootKey, NotWritten>;
 
 // What a ledger must be told of a root key that it is to have; not the token.
 struct WantedRootKey {

@@ -22,8 +22,8 @@ bool is_of(const KnownCluster& cluster, const PeerHello& hello) {
 
 }  // namespace
 
-std::variant<KnownCluster, std::string> known_cluster(EventLog& log, std::string origin,
-                                                      Including which) {
+Result<KnownCluster, std::string> known_cluster(EventLog& log, std::string origin,
+                                                Including which) {
     Tables tables;
     const RestoreResult read = must_rebuild(log) ? replay(log, tables, log.next_seq())
                                                  : restore(log, tables, Rebuild::never);

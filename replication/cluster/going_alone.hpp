@@ -2,13 +2,13 @@
 // Whether a stopped node may go on without the cluster that its ledger names. The caller looks for
 // the members and passes in what it saw; nothing here opens a socket.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/rules/member_node.hpp"
 #include "replication/net/peer_lookout.hpp"
 
 #include <cstdint>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace replication {
@@ -22,8 +22,7 @@ struct KnownCluster {
 
 enum class Including : bool { others, own_node };  // whose ledger this is
 // `log` may be open for reading alone; nothing is written. Else what is wrong with it.
-std::variant<KnownCluster, std::string> known_cluster(EventLog& log, std::string origin,
-                                                      Including which);
+Result<KnownCluster, std::string> known_cluster(EventLog& log, std::string origin, Including which);
 
 // What was seen at a member's API: nothing, another log, this log, or this log on a ready node.
 enum class ApiAnswer : std::uint8_t { none, of_others, of_cluster, ready };

@@ -67,7 +67,7 @@ public:
           batch_(log, tables),
           network_(settings.peers, deaf_, logger) {}
 
-    std::variant<JoinBase, std::string> run(const Progress& progress);
+    Result<JoinBase, std::string> run(const Progress& progress);
 
 private:
     std::future<PeerAnswer> ask(PeerSubject subject, const std::string& question);
@@ -151,7 +151,7 @@ bool Joining::fetch_until(std::uint64_t end, const Progress& progress) {
     return true;
 }
 
-std::variant<JoinBase, std::string> Joining::run(const Progress& progress) {
+Result<JoinBase, std::string> Joining::run(const Progress& progress) {
     if (std::string problem = network_.start(); !problem.empty()) return problem;
     network_.know(settings_.members);
     std::uint64_t missing_before = std::numeric_limits<std::uint64_t>::max();
@@ -214,7 +214,7 @@ std::optional<JoinBase> decode_join_base(std::string_view bytes) {
     return base;
 }
 
-std::variant<JoinBase, std::string> join(
+Result<JoinBase, std::string> join(
     EventLog& log, Tables& tables, const JoinSettings& settings, spdlog::logger& logger,
     const std::function<void(std::uint64_t, std::uint64_t)>& progress) {
     Joining joining(log, tables, settings, logger);

@@ -3,6 +3,7 @@
 // they come, and then the place in the Raft log where it goes on.
 
 #include "ledger/base/random.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/net/peer_network.hpp"
@@ -15,7 +16,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace replication {
@@ -42,7 +42,7 @@ struct JoinSettings {
 // Fills `log`, which is empty or was begun by an earlier try, and `tables` with it. Waits on this
 // thread until the log is that of a member which has not begun to run yet. Else says why it can't.
 // `progress` is told how many events there are, and will be.
-std::variant<JoinBase, std::string> join(
+Result<JoinBase, std::string> join(
     EventLog& log, Tables& tables, const JoinSettings& settings, spdlog::logger& logger,
     const std::function<void(std::uint64_t done, std::uint64_t total)>& progress);
 

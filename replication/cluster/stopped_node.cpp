@@ -48,13 +48,12 @@ std::optional<LogFault> found_if_none(EventLog& log, Tables& tables, const Clock
     if (auto fault = log.change(founded.changes, founded.durability)) return fault;
     const std::vector<Submission> removals = others_removed(tables, *node);
     if (!removals.empty()) {
-        auto alone = StoppedNode::open(log, tables, clock, random);
-        if (auto* fault = std::get_if<LogFault>(&alone)) return std::move(*fault);
+        auto alone = TRY(StoppedNode::open(log, tables, clock, random));
         // One that was named may stay where this node never was: nobody is left to vote then.
         for (const Submission& removal : removals) {
-            const auto failed = std::get<std::unique_ptr<StoppedNode>>(alone)->commit({removal});
-            if (const auto* fault = failed ? std::get_if<LogFault>(&*failed) : nullptr)
-                return *fault;
+            const auto written = alone->commit({removal});
+            if (!written && std::holds_alternative<LogFault>(written.error()))
+                return std::get<LogFault>(written.error());
         }
     }
     const Row id{Family::meta, std::string(cluster_id_row), draw_cluster_id(random)};
@@ -68,15 +67,13 @@ std::optional<LogFault> forget_cluster(EventLog& log) {
 }
 
 std::optional<LogFault> take_whole_raft_log(EventLog& log, Tables& tables) {
-    const auto disk = RaftDisk::open(log);
-    if (const auto* fault = std::get_if<LogFault>(&disk)) return *fault;
-    const std::uint64_t applied = std::get<RaftDisk>(disk).applied_index();
-    const auto stored = std::get<RaftDisk>(disk).load(applied);
-    if (const auto* fault = std::get_if<LogFault>(&stored)) return *fault;
+    const auto disk = TRY(RaftDisk::open(log));
+    const std::uint64_t applied = disk.applied_index();
+    const auto stored = TRY(disk.load(applied));
     AppliedSignal signal(tables);
     Applier applier(log, tables, signal);
     GrowingBatch batch(log, tables);
-    for (const RaftEntry& entry : std::get<RaftStored>(stored).entries) {
+    for (const RaftEntry& entry : stored.entries) {
         if (entry.index <= applied) continue;
         batch.clear();
         if (auto wrong = batch.append_received(events_at(log.next_seq(), entry, log)))
@@ -91,16 +88,14 @@ std::optional<LogFault> take_whole_raft_log(EventLog& log, Tables& tables) {
 StoppedNode::StoppedNode(EventLog& log, Tables& tables, const Clock& clock, Random& random)
     : signal_(tables), applier_(log, tables, signal_), builder_(log, tables, clock, random) {}
 
-std::variant<std::unique_ptr<StoppedNode>, LogFault> StoppedNode::open(EventLog& log,
-                                                                       Tables& tables,
-                                                                       const Clock& clock,
-                                                                       Random& random) {
+Result<std::unique_ptr<StoppedNode>, LogFault> StoppedNode::open(EventLog& log, Tables& tables,
+                                                                 const Clock& clock,
+                                                                 Random& random) {
     std::unique_ptr<StoppedNode> node(new StoppedNode(log, tables, clock, random));
     ReplicaSettings settings;
     settings.raft.node = NodeId{*node_id(log)};
-    auto opened = Replica::open(log, tables, node->applier_, random, settings, std::nullopt);
-    if (auto* fault = std::get_if<LogFault>(&opened)) return std::move(*fault);
-    node->replica_ = std::move(std::get<std::unique_ptr<Replica>>(opened));
+    node->replica_ =
+        TRY(Replica::open(log, tables, node->applier_, random, settings, std::nullopt));
     if (auto fault = node->replica_->run_alone()) return std::move(*fault);
     if (!node->replica_->may_decide())
         return LogFault{
@@ -109,33 +104,28 @@ std::variant<std::unique_ptr<StoppedNode>, LogFault> StoppedNode::open(EventLog&
     return node;
 }
 
-std::optional<std::variant<LogFault, Rejection>> StoppedNode::commit(
-    const std::vector<Submission>& all) {
+Result<void, NotWritten> StoppedNode::commit(const std::vector<Submission>& all) {
     builder_.clear();
-    for (const Submission& submission : all) {
-        const Result<Receipt> receipt = builder_.add(submission);
-        if (!receipt) return receipt.error();
-    }
+    for (const Submission& submission : all) TRY(builder_.add(submission));
     return write_batch();
 }
 
-std::optional<std::variant<LogFault, Rejection>> StoppedNode::commit_each(const Next& next) {
+Result<void, NotWritten> StoppedNode::commit_each(const Next& next) {
     const Submission* submission = nullptr;
     do {
         builder_.clear();
         while (builder_.bytes() < batch_bytes_max) {
             submission = next(builder_.growing().view());
             if (!submission) break;
-            const Result<Receipt> receipt = builder_.add(*submission);
-            if (!receipt) return receipt.error();
+            TRY(builder_.add(*submission));
         }
         if (builder_.events().empty()) continue;
-        if (auto failed = write_batch()) return failed;
+        TRY(write_batch());
     } while (submission);
     return {};
 }
 
-std::optional<std::variant<LogFault, Rejection>> StoppedNode::write_batch() {
+Result<void, NotWritten> StoppedNode::write_batch() {
     std::optional<CommitOutcome> outcome;
     replica_->propose(builder_.growing(), [&outcome](CommitOutcome ended) { outcome = ended; });
     if (auto fault = replica_->run_alone()) return std::move(*fault);

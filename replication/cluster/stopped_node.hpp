@@ -3,8 +3,10 @@
 
 #include "ledger/base/clock.hpp"
 #include "ledger/base/random.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "projections/tables/tables.hpp"
+#include "replication/cluster/bootstrap.hpp"
 #include "replication/commit/applied_signal.hpp"
 #include "replication/commit/applier.hpp"
 #include "replication/commit/batch_builder.hpp"
@@ -13,7 +15,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace replication {
@@ -37,22 +38,21 @@ class StoppedNode {
 public:
     // Of a ledger with a cluster. `tables` are restored from the log; they show what was committed
     // and not applied before the last stop, too.
-    static std::variant<std::unique_ptr<StoppedNode>, LogFault> open(EventLog& log, Tables& tables,
-                                                                     const Clock& clock,
-                                                                     Random& random);
+    static Result<std::unique_ptr<StoppedNode>, LogFault> open(EventLog& log, Tables& tables,
+                                                               const Clock& clock, Random& random);
 
     // One batch, on the disk when it returns. With a refusal nothing is written.
-    std::optional<std::variant<LogFault, Rejection>> commit(const std::vector<Submission>& all);
+    Result<void, NotWritten> commit(const std::vector<Submission>& all);
 
     // For a long history: `next` gets the state that all before has led to, and returns what comes
     // then, or null at the end. As many batches as that takes; those before a refusal stay.
     using Next = std::function<const Submission*(const LedgerView& state)>;
-    std::optional<std::variant<LogFault, Rejection>> commit_each(const Next& next);
+    Result<void, NotWritten> commit_each(const Next& next);
 
 private:
     StoppedNode(EventLog& log, Tables& tables, const Clock& clock, Random& random);
 
-    std::optional<std::variant<LogFault, Rejection>> write_batch();
+    Result<void, NotWritten> write_batch();
 
     AppliedSignal signal_;
     Applier applier_;

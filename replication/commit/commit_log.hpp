@@ -2,6 +2,7 @@
 // Where a batch becomes durable and agreed upon. What stands behind it is this machine's disk, or a
 // majority of a cluster.
 
+#include "ledger/base/result.hpp"
 #include "replication/commit/growing_batch.hpp"
 
 #include <boost/asio/awaitable.hpp>
@@ -9,7 +10,6 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <variant>
 
 namespace keyledger { inline namespace replication {
 
@@ -39,7 +39,7 @@ public:
     // ends. A batch without events changes nothing: it is committed if nobody else has decided
     // meanwhile. `batch` was decided after may_decide(), without a wait between; it outlives the
     // call, and may get rows besides.
-    using Committed = std::variant<CommitOutcome, LogFault>;
+    using Committed = Result<CommitOutcome, LogFault>;
     virtual boost::asio::awaitable<Committed> commit(GrowingBatch& batch) = 0;
 
     // Runs `work`, which writes to the log without events, while nothing else writes.

@@ -63,8 +63,7 @@ Row row_of_node_id(std::uint64_t node) {
     return number_row(node_id_row, node);
 }
 
-std::variant<std::uint64_t, LogFault> next_boot(EventLog& log, const Tables& tables,
-                                                std::uint64_t node) {
+Result<std::uint64_t, LogFault> next_boot(EventLog& log, const Tables& tables, std::uint64_t node) {
     const auto told = tables.runs().find(node);
     const std::uint64_t known = told == tables.runs().end() ? 0 : told->second.boot;
     const std::uint64_t boot = std::max(known, number(log, boot_row).value_or(0)) + 1;

@@ -8,6 +8,7 @@
 //   "copied"       u64            so many events it had when it was restored, or left its cluster
 
 #include "ledger/base/random.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "projections/tables/tables.hpp"
 
@@ -15,7 +16,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 
 namespace keyledger { inline namespace replication {
 
@@ -40,7 +40,6 @@ Row row_of_copied(std::uint64_t events);
 
 // The number of the start that begins now, larger than any before it. It is on the disk before it
 // is used: the ledger may not have told this node yet of a start that it said to another.
-std::variant<std::uint64_t, LogFault> next_boot(EventLog& log, const Tables& tables,
-                                                std::uint64_t node);
+Result<std::uint64_t, LogFault> next_boot(EventLog& log, const Tables& tables, std::uint64_t node);
 
 }}  // namespace keyledger::replication

@@ -135,8 +135,8 @@ void RaftCommitLog::forget_events(std::uint64_t seq, std::function<void(bool)> t
 void RaftCommitLog::forget() {
     const Forgetting asked = *std::exchange(forgetting_, std::nullopt);
     const auto forgotten = replica_.forget_events(asked.seq);
-    if (const auto* fault = std::get_if<LogFault>(&forgotten)) on_fault_(*fault);
-    asked.told(std::get<bool>(forgotten));
+    if (!forgotten) on_fault_(forgotten.error());
+    asked.told(*forgotten);
 }
 
 void RaftCommitLog::check(RaftAnswer answer) {

@@ -37,11 +37,10 @@ RaftWrite RaftDisk::create(const RaftSnapshot& first, std::uint64_t next_seq) {
     return write;
 }
 
-std::variant<RaftDisk, LogFault> RaftDisk::open(const EventLog& log) {
+Result<RaftDisk, LogFault> RaftDisk::open(const EventLog& log) {
     RaftDisk disk(log);
     if (auto fault = disk.read_rows()) return *fault;
-    auto entries = disk.read_entries();
-    if (const auto* fault = std::get_if<LogFault>(&entries)) return *fault;
+    TRY(disk.read_entries());
     return disk;
 }
 
@@ -78,7 +77,7 @@ std::optional<LogFault> RaftDisk::read_rows() {
     return std::nullopt;
 }
 
-std::variant<std::vector<RaftEntry>, LogFault> RaftDisk::read_entries() const {
+Result<std::vector<RaftEntry>, LogFault> RaftDisk::read_entries() const {
     std::vector<RaftEntry> entries;
     std::optional<LogFault> fault;
     std::uint64_t index = bounds_.base_index + 1;
@@ -109,9 +108,8 @@ std::variant<std::vector<RaftEntry>, LogFault> RaftDisk::read_entries() const {
     return entries;
 }
 
-std::variant<RaftStored, LogFault> RaftDisk::load(std::uint64_t applied) const {
-    auto entries = read_entries();
-    if (auto* fault = std::get_if<LogFault>(&entries)) return std::move(*fault);
+Result<RaftStored, LogFault> RaftDisk::load(std::uint64_t applied) const {
+    auto entries = TRY(read_entries());
     if (members_index_ > applied)
         return fault_of("members are those of " + std::to_string(members_index_) + ", and " +
                         std::to_string(applied) + " is applied");
@@ -119,7 +117,7 @@ std::variant<RaftStored, LogFault> RaftDisk::load(std::uint64_t applied) const {
                       .base_index = bounds_.base_index,
                       .base_term = bounds_.base_term,
                       .members = members_,
-                      .entries = std::get<std::vector<RaftEntry>>(std::move(entries)),
+                      .entries = std::move(entries),
                       .applied = applied};
 }
 
@@ -188,7 +186,7 @@ Row RaftDisk::store_applied(std::uint64_t index, std::uint64_t next_seq) {
     return numbers_row(applied_key, {index, next_seq});
 }
 
-std::variant<RaftWrite, LogFault> RaftDisk::compact(std::uint64_t through) {
+Result<RaftWrite, LogFault> RaftDisk::compact(std::uint64_t through) {
     assert(through > bounds_.base_index && through <= bounds_.last_index);
     const std::string key = entry_key(through);
     const auto value = log_->row(Family::raft, key);

@@ -13,12 +13,12 @@
 // damaged or missing is a fault that names it; nothing is cut off in silence. Only a write-ahead
 // log that lost its end is not noticed here: it shows an earlier state, whole in itself.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "replication/raft/raft_engine.hpp"
 
 #include <cstdint>
 #include <optional>
-#include <variant>
 
 namespace keyledger { inline namespace replication {
 
@@ -38,10 +38,10 @@ public:
     // `next_seq` is that of the events as of it.
     static RaftWrite create(const RaftSnapshot& first, std::uint64_t next_seq);
     // Reads and checks all of it.
-    static std::variant<RaftDisk, LogFault> open(const EventLog& log);
+    static Result<RaftDisk, LogFault> open(const EventLog& log);
 
     // For the engine's start, when the state is that of `applied`, which the log reaches to.
-    std::variant<RaftStored, LogFault> load(std::uint64_t applied) const;
+    Result<RaftStored, LogFault> load(std::uint64_t applied) const;
 
     // Step 2 of a ready (raft_engine.hpp).
     RaftWrite store(const RaftReady& ready);
@@ -54,7 +54,7 @@ public:
     Row store_applied(std::uint64_t index, std::uint64_t next_seq);
     // Takes the entries up to this one away, which the log holds. To be written after the state of
     // that index or a later one.
-    std::variant<RaftWrite, LogFault> compact(std::uint64_t through);
+    Result<RaftWrite, LogFault> compact(std::uint64_t through);
 
     std::uint64_t base_index() const { return bounds_.base_index; }
     std::uint64_t last_index() const { return bounds_.last_index; }
@@ -71,7 +71,7 @@ private:
 
     explicit RaftDisk(const EventLog& log) : log_(&log) {}
     std::optional<LogFault> read_rows();
-    std::variant<std::vector<RaftEntry>, LogFault> read_entries() const;
+    Result<std::vector<RaftEntry>, LogFault> read_entries() const;
     static Row row_of(const Bounds& bounds);
     void put_entries(const std::vector<RaftEntry>& entries, RowChanges& changes);
 

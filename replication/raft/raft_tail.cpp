@@ -15,10 +15,8 @@
 namespace keyledger { inline namespace replication {
 namespace {
 
-std::variant<RaftStored, LogFault> load_raft_log(const EventLog& log) {
-    auto disk = RaftDisk::open(log);
-    if (auto* fault = std::get_if<LogFault>(&disk)) return std::move(*fault);
-    const auto& opened = std::get<RaftDisk>(disk);
+Result<RaftStored, LogFault> load_raft_log(const EventLog& log) {
+    const auto opened = TRY(RaftDisk::open(log));
     return opened.load(opened.applied_index());
 }
 
@@ -74,8 +72,7 @@ std::variant<std::uint64_t, std::string> committed_by(const TreeHead& checkpoint
 std::vector<StoredEvent> events_behind(const EventLog& log) {
     std::vector<StoredEvent> behind;
     if (!cluster_id(log)) return behind;
-    const auto loaded = load_raft_log(log);
-    const auto* stored = std::get_if<RaftStored>(&loaded);
+    const auto stored = load_raft_log(log);
     if (!stored) return behind;  // who begins to use it says why
     for (const RaftEntry& entry : stored->entries) {
         if (entry.index <= stored->applied) continue;
@@ -90,8 +87,8 @@ std::optional<std::string> contradiction_with_tail(const EventLog& log,
     if (checkpoint.size <= log.next_seq() || !cluster_id(log))
         return contradiction(log, checkpoint);
     const auto stored = load_raft_log(log);
-    if (const auto* fault = std::get_if<LogFault>(&stored)) return fault->what;
-    const auto committed = committed_by(checkpoint, log, std::get<RaftStored>(stored));
+    if (!stored) return stored.error().what;
+    const auto committed = committed_by(checkpoint, log, *stored);
     if (std::holds_alternative<std::uint64_t>(committed)) return {};
     return contradiction(log, checkpoint);
 }

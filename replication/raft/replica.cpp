@@ -47,20 +47,16 @@ RaftWrite Replica::found_cluster(NodeId node, std::uint64_t next_seq) {
                             next_seq);
 }
 
-std::variant<std::unique_ptr<Replica>, LogFault> Replica::open(
+Result<std::unique_ptr<Replica>, LogFault> Replica::open(
     EventLog& log, Tables& tables, Applier& applier, Random& random,
     const ReplicaSettings& settings, const std::optional<TreeHead>& signed_before) {
     assert(tables.next_seq() == log.next_seq());
-    auto opened = RaftDisk::open(log);
-    if (auto* fault = std::get_if<LogFault>(&opened)) return std::move(*fault);
-    auto& disk = std::get<RaftDisk>(opened);
+    auto disk = TRY(RaftDisk::open(log));
     if (disk.applied_next_seq() != log.next_seq())
         return LogFault{"the Raft log was applied up to " +
                         std::to_string(disk.applied_next_seq()) + " events, but the ledger has " +
                         std::to_string(log.next_seq())};
-    auto loaded = disk.load(disk.applied_index());
-    if (auto* fault = std::get_if<LogFault>(&loaded)) return std::move(*fault);
-    auto& stored = std::get<RaftStored>(loaded);
+    auto stored = TRY(disk.load(disk.applied_index()));
     if (signed_before) {
         auto committed = committed_by(*signed_before, log, stored);
         if (auto* problem = std::get_if<std::string>(&committed))
@@ -436,13 +432,11 @@ std::optional<LogFault> Replica::compact(std::uint64_t old_base) {
     if (engine_.compact(through) != RaftAnswer::done)
         return LogFault{"the Raft engine: " + engine_.failure()};
     if (through <= disk_.base_index()) return {};
-    auto compacted = disk_.compact(through);
-    if (auto* fault = std::get_if<LogFault>(&compacted)) return std::move(*fault);
-    const auto& write = std::get<RaftWrite>(compacted);
+    const auto write = TRY(disk_.compact(through));
     return log_.change(write.changes, write.durability);
 }
 
-std::variant<bool, LogFault> Replica::forget_events(std::uint64_t seq) {
+Result<bool, LogFault> Replica::forget_events(std::uint64_t seq) {
     assert(!ready_);
     const auto last = std::ranges::find_if(
         kept_, [seq](const Kept& kept) { return kept.next_seq.value_or(0) >= seq; });

@@ -21,6 +21,7 @@
 // Between 2 and 3 anything may be put in; nobody else writes to the log.
 
 #include "ledger/base/random.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/proof/merkle_tree.hpp"
 #include "projections/tables/tables.hpp"
@@ -40,7 +41,6 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace replication {
@@ -78,7 +78,7 @@ public:
     // The tables are those of all events in the log. `signed_before` is the newest checkpoint that
     // this node has signed or seen: where events and Raft log together do not extend it, that is
     // said, and nothing is begun.
-    static std::variant<std::unique_ptr<Replica>, LogFault> open(
+    static Result<std::unique_ptr<Replica>, LogFault> open(
         EventLog& log, Tables& tables, Applier& applier, Random& random,
         const ReplicaSettings& settings, const std::optional<TreeHead>& signed_before);
 
@@ -119,7 +119,7 @@ public:
 
     // Between steps: takes the entries away that may hold events before `seq`, whoever lacks them:
     // he is sent the events instead. False as long as such entries may still come.
-    std::variant<bool, LogFault> forget_events(std::uint64_t seq);
+    Result<bool, LogFault> forget_events(std::uint64_t seq);
 
     // Where a node may go on from that has all events up to next_seq(): what is applied here.
     RaftSnapshot place() const;

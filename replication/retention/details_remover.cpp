@@ -9,7 +9,6 @@
 #include <memory>
 #include <string>
 #include <utility>
-#include <variant>
 
 namespace keyledger { inline namespace replication {
 namespace {
@@ -98,8 +97,8 @@ bool DetailsRemover::compact_some(Details details, SeqRange events) {
     if (now < next_compaction_) return false;
     const std::uint64_t end = std::min(events.until, events.from + events_per_compaction);
     const auto compacted = log_.compact_events(events.from, end);
-    if (const auto* fault = std::get_if<LogFault>(&compacted)) fault_ = *fault;
-    if (fault_ || !std::get<bool>(compacted)) {
+    if (!compacted) fault_ = compacted.error();
+    if (fault_ || !*compacted) {
         next_compaction_ = now + compaction_tried_every;
         return false;
     }

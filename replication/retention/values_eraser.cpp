@@ -171,9 +171,9 @@ bool ValuesEraser::snapshots_are_scrubbed() {
 bool ValuesEraser::delete_files(Moment now) {
     if (now < next_purge_) return false;
     const auto purged = log_.purge();
-    if (const auto* fault = std::get_if<LogFault>(&purged)) fault_ = *fault;
+    if (!purged) fault_ = purged.error();
     next_purge_ = now + purge_tried_every;
-    if (fault_ || !std::get<bool>(purged)) return false;
+    if (fault_ || !*purged) return false;
     next_purge_ = {};
     outdated_ = log_.outdated_files();
     backup_ = help_.running_backup();

@@ -94,8 +94,8 @@ asio::awaitable<void> Sequencer::run_turn() {
 
     const auto began = std::chrono::steady_clock::now();
     const CommitLog::Committed committed = co_await commit_log_.commit(builder_.growing());
-    if (const auto* fault = std::get_if<LogFault>(&committed)) on_fault_(*fault);
-    const CommitOutcome outcome = std::get<CommitOutcome>(committed);
+    if (!committed) on_fault_(committed.error());
+    const CommitOutcome outcome = *committed;
     if (outcome != CommitOutcome::committed) {
         builder_.drop();
         give_up(std::move(turn), std::move(answers), outcome);
@@ -269,8 +269,8 @@ void Sequencer::start(std::function<void()> started, std::vector<Submission> uns
     for (Submission& said : unsaid) say(std::move(said), [](const Submitted&) {});
     const std::uint64_t node = settings_.node;
     const auto boot = next_boot(log_, tables_, node);
-    if (const auto* fault = std::get_if<LogFault>(&boot)) on_fault_(*fault);
-    boot_ = std::get<std::uint64_t>(boot);
+    if (!boot) on_fault_(boot.error());
+    boot_ = *boot;
     tables_.set_own_run({node, boot_});
     const LedgerStarted start{.node = node,
                               .boot = boot_,

@@ -21,24 +21,24 @@ void read_as_s3(std::string_view text) {
     const Failure failure = s3_failure(answer, "us-east-1");
     require(is_utf8(failure.what) && failure.exit_code != ExitCode::not_found);
     const auto credentials = parse_s3_credentials(text);
-    if (const auto* read = std::get_if<S3Credentials>(&credentials))
-        require((read->key_id + read->session_token).find_first_of(" \r\n") == text.npos);
+    if (credentials)
+        require((credentials->key_id + credentials->session_token).find_first_of(" \r\n") ==
+                text.npos);
     const auto address = bucket_address(text, [](std::string_view name) {
         return name == "AWS_ENDPOINT_URL" ? "http://127.0.0.1" : "";
     });
-    if (const auto* read = std::get_if<BucketAddress>(&address))
-        require(read->path_of("a").find_first_of(" ?#\r\n") == text.npos);
+    if (address) require(address->path_of("a").find_first_of(" ?#\r\n") == text.npos);
     if (const auto words = split_command(text)) require(words->size() <= text.size());
 }
 
 void read_as_age(std::string_view text) {
-    parse_age_identities(text);
-    parse_age_recipient(text);
+    (void)parse_age_identities(text);
+    (void)parse_age_recipient(text);
     // The first input `age-file` is encrypted to this identity. No change may give another text.
     AgeIdentity identity;
     identity.secret.fill(0x42);
     const auto plain = age_decrypt(text, {&identity, 1});
-    if (const auto* read = std::get_if<std::string>(&plain)) require(*read == "plain");
+    if (plain) require(*plain == "plain");
 }
 
 }}  // namespace keyledger

@@ -22,11 +22,11 @@ int main(int count, char** arguments) {
                                                               : OpenOptions::Mode::existing;
     options.write_buffer_bytes = 1;  // so that files are written all the while
     auto opened = RocksdbLog::open(options);
-    if (const auto* fault = std::get_if<LogFault>(&opened)) {
-        std::fprintf(stderr, "%s\n", fault->what.c_str());
+    if (!opened) {
+        std::fprintf(stderr, "%s\n", opened.error().what.c_str());
         return 1;
     }
-    RocksdbLog& log = *std::get<std::unique_ptr<RocksdbLog>>(opened);
+    RocksdbLog& log = **opened;
     std::mt19937_64 engine(std::strtoull(arguments[3], nullptr, 10));
     while (true) {
         const std::size_t events = draw<std::size_t>(engine, 1, 40);

@@ -1,6 +1,7 @@
 #pragma once
 // An event log in front of another one: what a test wants to be different is overridden.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 
 #include <memory>
@@ -48,13 +49,13 @@ public:
                                     const std::vector<Row>& rows) override {
         return log_.replace(events, rows);
     }
-    std::variant<bool, LogFault> compact_events(std::uint64_t from, std::uint64_t until) override {
+    Result<bool, LogFault> compact_events(std::uint64_t from, std::uint64_t until) override {
         return log_.compact_events(from, until);
     }
     std::optional<std::uint64_t> next_personal(std::uint64_t seq) const override {
         return log_.next_personal(seq);
     }
-    std::variant<bool, LogFault> purge() override { return log_.purge(); }
+    Result<bool, LogFault> purge() override { return log_.purge(); }
     std::vector<std::string> outdated_files() const override { return log_.outdated_files(); }
 
 private:

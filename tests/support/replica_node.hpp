@@ -28,9 +28,8 @@ public:
         const RestoreResult restored = restore(log_, tables, Rebuild::if_needed);
         if (const auto problem = problem_of(restored)) throw std::runtime_error(*problem);
         auto opened = Replica::open(log_, tables, applier_, random_, settings, signed_before);
-        if (const auto* fault = std::get_if<LogFault>(&opened))
-            throw std::runtime_error(fault->what);
-        replica = std::move(std::get<std::unique_ptr<Replica>>(opened));
+        if (!opened) throw std::runtime_error(opened.error().what);
+        replica = std::move(*opened);
         builder.emplace(log_, tables, clock, random_);
     }
 

@@ -13,7 +13,6 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace keyledger {
@@ -23,8 +22,8 @@ using Mode = OpenOptions::Mode;
 // The log in `directory`; the test ends if it can't be opened.
 inline std::unique_ptr<RocksdbLog> open_log(OpenOptions options) {
     auto opened = RocksdbLog::open(std::move(options));
-    if (const auto* fault = std::get_if<LogFault>(&opened)) FAIL(fault->what);
-    return std::get<std::unique_ptr<RocksdbLog>>(std::move(opened));
+    if (!opened) FAIL(opened.error().what);
+    return std::move(*opened);
 }
 
 inline std::unique_ptr<RocksdbLog> open_log(const std::string& directory,
@@ -41,8 +40,7 @@ inline std::string why_not_opened(const std::string& directory, Mode mode = Mode
     options.directory = directory;
     options.mode = mode;
     const auto opened = RocksdbLog::open(std::move(options));
-    const auto* fault = std::get_if<LogFault>(&opened);
-    return fault ? fault->what : "";
+    return opened ? "" : opened.error().what;
 }
 
 // The files whose names end so, by name.

@@ -19,15 +19,14 @@ using Catch::Contains;
 using Words = std::vector<std::string>;
 
 template <class Value>
-std::string problem(const std::variant<Value, Failure>& result) {
-    const auto* failure = std::get_if<Failure>(&result);
-    return failure ? failure->what : "";
+std::string problem(const Result<Value, Failure>& result) {
+    return result ? "" : result.error().what;
 }
 
 template <class Value>
-Value value(const std::variant<Value, Failure>& result) {
+Value value(const Result<Value, Failure>& result) {
     REQUIRE(problem(result) == "");
-    return std::get<Value>(result);
+    return *result;
 }
 
 std::string output_of(Words words) {
@@ -104,8 +103,7 @@ TEST_CASE("identities are read however they were saved and no message repeats on
 
 std::string located(std::string_view url, std::map<std::string, std::string> variables) {
     const auto found = bucket_address(url, [&](const char* name) { return variables[name]; });
-    const auto* address = std::get_if<BucketAddress>(&found);
-    return address ? base_url(address->server) + address->path_of("x") : problem(found);
+    return found ? base_url(found->server) + found->path_of("x") : problem(found);
 }
 
 TEST_CASE("a bucket's name goes into the host or into the path") {

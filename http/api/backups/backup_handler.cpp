@@ -5,7 +5,6 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include <utility>
-#include <variant>
 
 namespace keyledger { inline namespace http {
 
@@ -46,11 +45,11 @@ bool RunningBackup::make_copy(BackupBody asked, bool verifies, Timestamp now,
                           .keys = sources_.keys.load()->verifiers,
                           .signing_key = {},
                           .base = std::move(asked.base)});
-    if (const auto* fault = std::get_if<LogFault>(&made)) {
-        sources_.on_fault(*fault);
+    if (!made) {
+        sources_.on_fault(made.error());
         return false;
     }
-    auto& copy = std::get<std::unique_ptr<BackupCopy>>(made);
+    auto& copy = *made;
     BackupCheck check;
     if (!verifies) {
         why_unverified_ = verification_is_off;

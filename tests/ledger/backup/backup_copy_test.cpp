@@ -58,21 +58,20 @@ struct SignedLog {
 
     std::unique_ptr<BackupCopy> copy() const {
         auto copied = BackupCopy::make(request());
-        if (const auto* fault = std::get_if<LogFault>(&copied)) FAIL(fault->what);
-        return std::get<std::unique_ptr<BackupCopy>>(std::move(copied));
+        if (!copied) FAIL(copied.error().what);
+        return std::move(*copied);
     }
 
     std::string fault_of(const BackupRequest& request) const {
         const auto copied = BackupCopy::make(request);
-        const auto* fault = std::get_if<LogFault>(&copied);
-        return fault ? fault->what : "";
+        return copied ? "" : copied.error().what;
     }
 };
 
 std::unique_ptr<BackupDirectory> directory_at(const std::string& path) {
     auto opened = BackupDirectory::make(path);
-    if (const auto* fault = std::get_if<LogFault>(&opened)) FAIL(fault->what);
-    return std::get<std::unique_ptr<BackupDirectory>>(std::move(opened));
+    if (!opened) FAIL(opened.error().what);
+    return std::move(*opened);
 }
 
 BackupManifest back_up(BackupWriter& writer, const std::string& to) {
@@ -200,7 +199,7 @@ TEST_CASE("the key that signs is in a backup if it was asked for, and else not")
     BackupRequest with_key = source.request();
     with_key.signing_key = secret;
     auto copied = BackupCopy::make(with_key);
-    BackupWriter writer(std::move(std::get<std::unique_ptr<BackupCopy>>(copied)), made_at);
+    BackupWriter writer(std::move(*copied), made_at);
     back_up(writer, source.directory.file("with"));
     CHECK(contents_of(source.directory.file("with") + "/log.key") == "a secret\n");
     BackupWriter without(source.copy(), made_at);
@@ -217,15 +216,15 @@ TEST_CASE("a backup that does not become whole leaves nothing, and takes no othe
         const auto directory = directory_at(to);
         CHECK(fs::exists(to + ".partial"));
         const auto second = BackupDirectory::make(to);
-        REQUIRE(std::holds_alternative<LogFault>(second));
-        CHECK(std::get<LogFault>(second).what.find("already exists") != std::string::npos);
+        REQUIRE(second.has_error());
+        CHECK(second.error().what.find("already exists") != std::string::npos);
         CHECK(fs::exists(to + ".partial"));
     }
     CHECK_FALSE(fs::exists(to + ".partial"));
     CHECK_FALSE(fs::exists(to));
     fs::create_directory(to);
     std::ofstream(to + "/file") << "a";
-    CHECK(std::holds_alternative<LogFault>(BackupDirectory::make(to)));
+    CHECK(BackupDirectory::make(to).has_error());
     CHECK_FALSE(fs::exists(to + ".partial"));
 }
 
@@ -294,8 +293,8 @@ TEST_CASE("copies that are made while the log grows hold what was signed before"
     std::thread copier([&] {
         while (!stop) {
             const auto copied = BackupCopy::make(request);
-            if (!std::holds_alternative<std::unique_ptr<BackupCopy>>(copied)) break;
-            if (std::get<std::unique_ptr<BackupCopy>>(copied)->events() < 10) break;
+            if (!copied) break;
+            if ((*copied)->events() < 10) break;
             ++copies;
         }
         stop = true;

@@ -183,11 +183,11 @@ TEST_CASE("a flipped byte in a file of the database is reported, or makes no dif
             std::vector<std::string> faults;
             options.on_read_fault = [&](const LogFault& fault) { faults.push_back(fault.what); };
             auto opened = RocksdbLog::open(options);
-            if (std::holds_alternative<LogFault>(opened)) {
-                CHECK(std::get<LogFault>(opened).what.find(path) != std::string::npos);
+            if (!opened) {
+                CHECK(opened.error().what.find(path) != std::string::npos);
                 continue;
             }
-            const auto& log = std::get<std::unique_ptr<RocksdbLog>>(opened);
+            const auto& log = *opened;
             std::uint64_t read = 0, scanned = 0, rows = 0;
             for (std::uint64_t seq = 0; seq < events; ++seq)
                 if (const auto event = log->read(seq)) read += is_same(*event, stored_event(seq));

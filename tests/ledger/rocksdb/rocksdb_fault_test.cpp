@@ -223,8 +223,8 @@ TEST_CASE("a log that can't be made is a fault") {
     options.mode = Mode::create;
     options.env = failing_env(fixture.disk);
     const auto opened = RocksdbLog::open(options);
-    REQUIRE(std::holds_alternative<LogFault>(opened));
-    CHECK(says(std::get<LogFault>(opened), "does not sync"));
+    REQUIRE(opened.has_error());
+    CHECK(says(opened.error(), "does not sync"));
     // What it left is neither a ledger nor made into one.
     CHECK_FALSE(why_not_opened(options.directory).empty());
     CHECK_FALSE(why_not_opened(options.directory, Mode::create).empty());

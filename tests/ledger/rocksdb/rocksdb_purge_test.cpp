@@ -9,7 +9,6 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace keyledger { namespace {
@@ -50,7 +49,7 @@ TEST_CASE("what is purged is in no file any more") {
     if (GENERATE(false, true)) REQUIRE_FALSE(log->write_out());
     delete_address(*log);
     CHECK(files_with_address(path) > 0);
-    REQUIRE(std::get<bool>(log->purge()));
+    REQUIRE(*log->purge());
     CHECK(log->outdated_files().empty());
     CHECK(files_with_address(path) == 0);
     const auto left = log->read(1);
@@ -67,7 +66,7 @@ TEST_CASE("a file that somebody reads stays until then, and is named") {
     std::unique_ptr<EventCursor> reader = log->scan(0);
     REQUIRE(reader->next());
     delete_address(*log);
-    REQUIRE(std::get<bool>(log->purge()));
+    REQUIRE(*log->purge());
     CHECK_FALSE(log->outdated_files().empty());
     CHECK(files_with_address(path) > 0);
     reader.reset();
@@ -82,7 +81,7 @@ TEST_CASE("an empty write-ahead log of an earlier run goes too") {
     REQUIRE_FALSE(log_with_address(path)->write_out());
     const auto log = open_log(path, Mode::existing);
     delete_address(*log);
-    REQUIRE(std::get<bool>(log->purge()));
+    REQUIRE(*log->purge());
     CHECK(log->outdated_files().empty());
     CHECK(files_with_address(path) == 0);
 }

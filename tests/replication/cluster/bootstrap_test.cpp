@@ -26,7 +26,7 @@ struct Begun {
     MemoryLog log;
     TestClock clock{noon};
     SeededRandom random{1};
-    RootKey root = std::get<RootKey>(begin_ledger(log, clock, random));
+    RootKey root = *begin_ledger(log, clock, random);
 };
 
 void check_opens(const Tables& tables, const RootKey& root) {
@@ -80,8 +80,8 @@ TEST_CASE("one more root key leaves the others as they are") {
     restore(begun.log, tables, Rebuild::if_needed);
     const std::uint64_t node = *node_id(begun.log);
     const Bootstrapped added = add_root_key(begun.log, tables, begun.clock, begun.random);
-    REQUIRE(std::holds_alternative<RootKey>(added));
-    const RootKey& second = std::get<RootKey>(added);
+    REQUIRE(added.has_value());
+    const RootKey& second = *added;
     CHECK(second.key != begun.root.key);
     check_opens(tables, begun.root);
     check_opens(tables, second);
@@ -108,8 +108,8 @@ TEST_CASE("no two ledgers have one id or one root key") {
     MemoryLog one, other;
     const TestClock clock(noon);
     SeededRandom random(1);
-    const auto first = std::get<RootKey>(begin_ledger(one, clock, random));
-    const auto second = std::get<RootKey>(begin_ledger(other, clock, random));
+    const auto first = *begin_ledger(one, clock, random);
+    const auto second = *begin_ledger(other, clock, random);
     CHECK(node_id(one) != node_id(other));
     CHECK(first.token.text() != second.token.text());
     CHECK(first.key != second.key);
@@ -131,7 +131,7 @@ TEST_CASE("a ledger may begin with workspaces, and one that is refused keeps it 
     document.prefix = "ac";
     document.environments.push_back({.name = "live", .tag = "live", .rate_limit = {}});
     MemoryLog log;
-    const auto root = std::get<RootKey>(begin_ledger(log, clock, random, {document}));
+    const auto root = *begin_ledger(log, clock, random, {document});
     Tables tables;
     REQUIRE_FALSE(restore(log, tables, Rebuild::if_needed).damage);
     check_opens(tables, root);
@@ -139,7 +139,7 @@ TEST_CASE("a ledger may begin with workspaces, and one that is refused keeps it 
     CHECK(tables.find_workspace("acme")->state.load()->document == document);
     MemoryLog other;
     const Bootstrapped refused = begin_ledger(other, clock, random, {document, document});
-    REQUIRE(std::holds_alternative<Rejection>(refused));
+    REQUIRE(std::holds_alternative<Rejection>(refused.error()));
     CHECK(other.next_seq() == 0);
 }
 
@@ -149,8 +149,8 @@ TEST_CASE("a fault of the log is told, and no key is given out") {
     const TestClock clock(noon);
     SeededRandom random(1);
     const Bootstrapped begun = begin_ledger(log, clock, random);
-    REQUIRE(std::holds_alternative<LogFault>(begun));
-    CHECK(std::get<LogFault>(begun).what == "full");
+    REQUIRE(std::holds_alternative<LogFault>(begun.error()));
+    CHECK(std::get<LogFault>(begun.error()).what == "full");
     CHECK(behind.next_seq() == 0);
 }
 

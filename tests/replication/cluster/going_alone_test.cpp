@@ -51,7 +51,7 @@ TEST_CASE("a stopped ledger knows members that only its Raft log names") {
     REQUIRE_FALSE(left.change(entries, Durability::synced));
 
     const auto known = [](MemoryLog& of, Including which) {
-        return std::get<KnownCluster>(known_cluster(of, "log", which));
+        return *known_cluster(of, "log", which);
     };
     const KnownCluster applied = known(log, Including::others);
     CHECK(applied.cluster_id == "c");

@@ -28,8 +28,8 @@ std::unique_ptr<Replica> open_replica(EventLog& log, Tables& tables, Applier& ap
     ReplicaSettings settings;
     settings.raft.node = node;
     auto opened = Replica::open(log, tables, applier, random, settings, std::nullopt);
-    REQUIRE(std::holds_alternative<std::unique_ptr<Replica>>(opened));
-    return std::move(std::get<std::unique_ptr<Replica>>(opened));
+    REQUIRE(opened.has_value());
+    return std::move(*opened);
 }
 
 void rethrow(std::exception_ptr thrown) {

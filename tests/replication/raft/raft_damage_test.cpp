@@ -41,7 +41,7 @@ void fill(EventLog& log) {
     const Members members{.voters = {one, two}, .learners = {}};
     write(log, RaftDisk::create({.index = 1, .term = 1, .members = members}, 0));
     auto opened = RaftDisk::open(log);
-    auto& disk = std::get<RaftDisk>(opened);
+    auto& disk = *opened;
     for (std::uint64_t index = 2; index <= tried; ++index)
         write(log, disk.store(ready_with({entry(index, 2)})));
     for (std::uint64_t index = kept + 1; index <= last; ++index)
@@ -50,8 +50,7 @@ void fill(EventLog& log) {
 
 std::string why_not_opened(const EventLog& log) {
     const auto opened = RaftDisk::open(log);
-    const auto* fault = std::get_if<LogFault>(&opened);
-    return fault ? fault->what : "";
+    return opened ? "" : opened.error().what;
 }
 
 void put(EventLog& log, std::string key, std::string value) {
@@ -64,10 +63,10 @@ std::optional<std::uint64_t> shown(const std::string& directory) {
     if (!keyledger::why_not_opened(directory).empty()) return std::nullopt;
     const auto log = open_log(directory);
     const auto opened = RaftDisk::open(*log);
-    if (std::holds_alternative<LogFault>(opened)) return std::nullopt;
-    const auto loaded = std::get<RaftDisk>(opened).load(1);
-    REQUIRE(std::holds_alternative<RaftStored>(loaded));
-    const auto& entries = std::get<RaftStored>(loaded).entries;
+    if (!opened) return std::nullopt;
+    const auto loaded = opened->load(1);
+    REQUIRE(loaded.has_value());
+    const auto& entries = loaded->entries;
     const bool replaced = !entries.empty() && entries.back().term == 3;
     for (const RaftEntry& found : entries)
         CHECK(found == entry(found.index, replaced && found.index > kept ? 3 : 2));
@@ -194,7 +193,7 @@ TEST_CASE("a write that fails is a fault, and nothing of it is there afterwards"
         const auto log = open_log(options);
         fill(*log);
         auto opened = RaftDisk::open(*log);
-        auto& disk = std::get<RaftDisk>(opened);
+        auto& disk = *opened;
         const RaftWrite write = disk.store(ready_with({entry(last + 1, 4)}));
         failing->writes = true;
         CHECK(log->change(write.changes, write.durability));

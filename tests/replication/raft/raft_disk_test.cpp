@@ -34,20 +34,19 @@ void write(EventLog& log, const RaftWrite& write) {
 
 RaftDisk open(const EventLog& log) {
     auto opened = RaftDisk::open(log);
-    if (const auto* fault = std::get_if<LogFault>(&opened)) FAIL(fault->what);
-    return std::get<RaftDisk>(std::move(opened));
+    if (!opened) FAIL(opened.error().what);
+    return std::move(*opened);
 }
 
 std::string why_not_opened(const EventLog& log) {
     const auto opened = RaftDisk::open(log);
-    const auto* fault = std::get_if<LogFault>(&opened);
-    return fault ? fault->what : "";
+    return opened ? "" : opened.error().what;
 }
 
 RaftStored load(const RaftDisk& disk, std::uint64_t applied) {
     auto loaded = disk.load(applied);
-    if (const auto* fault = std::get_if<LogFault>(&loaded)) FAIL(fault->what);
-    return std::get<RaftStored>(std::move(loaded));
+    if (!loaded) FAIL(loaded.error().what);
+    return std::move(*loaded);
 }
 
 // A log of the first voters, with entries 2 to 6 behind where all begin.
@@ -62,8 +61,8 @@ void fill(EventLog& log) {
 void compact(EventLog& log, std::uint64_t through) {
     RaftDisk disk = open(log);
     auto compacted = disk.compact(through);
-    REQUIRE(std::holds_alternative<RaftWrite>(compacted));
-    write(log, std::get<RaftWrite>(compacted));
+    REQUIRE(compacted.has_value());
+    write(log, *compacted);
 }
 
 }  // namespace
@@ -150,9 +149,8 @@ TEST_CASE("members are known as of an index, which must have been applied") {
         log.change({.erased = {}, .written = {disk.store_members(more, 3)}}, Durability::deferred));
     CHECK(load(open(log), 3).members == more);
     const auto early = open(log).load(2);
-    REQUIRE(std::holds_alternative<LogFault>(early));
-    CHECK(std::get<LogFault>(early).what ==
-          "read the Raft log: members are those of 3, and 2 is applied");
+    REQUIRE(early.has_error());
+    CHECK(early.error().what == "read the Raft log: members are those of 3, and 2 is applied");
 }
 
 TEST_CASE("only what a ready wants synced is") {
@@ -204,8 +202,8 @@ TEST_CASE("any history of writes reads as a plain list does") {
             model.erase(model.begin(), model.begin() + static_cast<std::ptrdiff_t>(gone));
             base += gone;
             auto compacted = disk.compact(base);
-            REQUIRE(std::holds_alternative<RaftWrite>(compacted));
-            write(*log, std::get<RaftWrite>(compacted));
+            REQUIRE(compacted.has_value());
+            write(*log, *compacted);
         }
         if (draw(engine, 0, 20) == 0) {
             log.reset();

@@ -72,8 +72,8 @@ TEST_CASE("a start goes on where events and Raft log together extend the newest 
 
 TEST_CASE("a checkpoint says how far the Raft log is committed") {
     PowerCut given;
-    const auto disk = std::get<RaftDisk>(RaftDisk::open(*given.log));
-    const auto stored = std::get<RaftStored>(disk.load(disk.applied_index()));
+    const auto disk = *RaftDisk::open(*given.log);
+    const auto stored = *disk.load(disk.applied_index());
     // Entry 1 is where the log begins, entry 2 the leader's mark.
     const auto committed = committed_by(given.heads[4], *given.log, stored);
     CHECK(std::get<std::uint64_t>(committed) == 6);

@@ -20,8 +20,8 @@ void found_alone(EventLog& log) {
 
 // Opening the Raft log checks all of its rows.
 std::vector<RaftEntry> stored_entries(const EventLog& log) {
-    const auto disk = std::get<RaftDisk>(RaftDisk::open(log));
-    return std::get<RaftStored>(disk.load(disk.applied_index())).entries;
+    const auto disk = *RaftDisk::open(log);
+    return disk.load(disk.applied_index())->entries;
 }
 
 }  // namespace
@@ -50,7 +50,7 @@ TEST_CASE("an only member erases the entries that an older program stored") {
     ready.hard_state = HardState{.term = 2, .vote = only_node, .commit = last};
     for (std::uint64_t index = 2; index <= last; ++index)
         ready.entries.push_back({.index = index, .term = 2, .data = ""});
-    const RaftWrite write = std::get<RaftDisk>(RaftDisk::open(log)).store(ready);
+    const RaftWrite write = RaftDisk::open(log)->store(ready);
     REQUIRE_FALSE(log.change(write.changes, Durability::synced));
     ReplicaNode node(log);
     node.run();

@@ -22,7 +22,7 @@ void found(EventLog& log) {
 
 // Entries that are in the log of a node that has stopped, of its term 2.
 void store_entries(EventLog& log, const std::vector<std::string>& entries) {
-    auto disk = std::get<RaftDisk>(RaftDisk::open(log));
+    auto disk = *RaftDisk::open(log);
     RaftReady ready;
     ready.must_sync = true;
     ready.hard_state = HardState{.term = 2, .vote = only_node, .commit = disk.last_index()};

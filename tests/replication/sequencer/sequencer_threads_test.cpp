@@ -78,8 +78,8 @@ private:
         ReplicaSettings settings;
         settings.raft.node = node;
         auto opened = Replica::open(log, tables, applier_, random_, settings, std::nullopt);
-        REQUIRE(std::holds_alternative<std::unique_ptr<Replica>>(opened));
-        auto& replica = std::get<std::unique_ptr<Replica>>(opened);
+        REQUIRE(opened.has_value());
+        auto& replica = *opened;
         REQUIRE_FALSE(replica->run_alone());
         return std::move(replica);
     }

@@ -41,7 +41,7 @@ void Cluster::add(NodeId node, const RaftSnapshot& first, const std::vector<Raft
     ready.must_sync = true;
     ready.hard_state = hard_state;
     ready.entries = entries;
-    auto log = std::get<RaftDisk>(RaftDisk::open(*made.disk));
+    auto log = *RaftDisk::open(*made.disk);
     RaftWrite write = log.store(ready);
     write.changes.written.push_back(applied_row(first.index, Digest{}));
     (void)made.disk->change(write.changes, Durability::synced);
@@ -67,16 +67,14 @@ void Cluster::start(NodeId id) {
     Node& node = at(id);
     assert(!node.engine);
     auto opened = RaftDisk::open(*node.disk);
-    if (const auto* fault = std::get_if<LogFault>(&opened))
-        return invariants_.violated(fault->what);
-    node.log = std::get<RaftDisk>(std::move(opened));
+    if (!opened) return invariants_.violated(opened.error().what);
+    node.log = std::move(*opened);
     const std::string applied = *node.disk->row(Family::meta, state_key);
     node.applied = load_u64(applied);
     node.state = *digest_from_bytes(std::string_view(applied).substr(8));
     auto loaded = node.log->load(node.applied);
-    if (const auto* fault = std::get_if<LogFault>(&loaded))
-        return invariants_.violated(fault->what);
-    auto& stored = std::get<RaftStored>(loaded);
+    if (!loaded) return invariants_.violated(loaded.error().what);
+    auto& stored = *loaded;
     if (settings_.mutation == Mutation::hard_state_not_kept)
         stored.hard_state = {
             .term = stored.entries.empty() ? stored.base_term : stored.entries.back().term,

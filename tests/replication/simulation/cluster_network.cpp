@@ -101,9 +101,8 @@ void Cluster::compact(NodeId id) {
     if (!node.engine || node.writing || node.applied <= node.log->base_index()) return;
     check(node, node.engine->compact(node.applied));
     auto compacted = node.log->compact(node.applied);
-    if (const auto* fault = std::get_if<LogFault>(&compacted))
-        return invariants_.violated(fault->what);
-    const auto& write = std::get<RaftWrite>(compacted);
+    if (!compacted) return invariants_.violated(compacted.error().what);
+    const auto& write = *compacted;
     (void)node.disk->change(write.changes, write.durability);
 }
 

@@ -93,9 +93,8 @@ void LedgerCluster::start(NodeId id) {
     settings.entries_kept_max = settings_.entries_kept_max;
     auto opened = Replica::open(*node.log, running->tables, running->applier, running->random,
                                 settings, std::nullopt);
-    if (const auto* fault = std::get_if<LogFault>(&opened))
-        return history_.violated(name_of(id) + " can't start: " + fault->what);
-    running->replica = std::move(std::get<std::unique_ptr<Replica>>(opened));
+    if (!opened) return history_.violated(name_of(id) + " can't start: " + opened.error().what);
+    running->replica = std::move(*opened);
     running->commits.emplace(*running->replica, settings_.mutation);
     // The machine goes on while the process is down.
     running->boot.advance(std::chrono::hours(static_cast<std::uint64_t>(id)) + time_.now());

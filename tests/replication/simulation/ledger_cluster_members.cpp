@@ -114,11 +114,11 @@ MemberSighting LedgerCluster::look_for(NodeId from, const MemberNode& member) {
 
 GoingAlone LedgerCluster::ask_others(Node& node) {
     const auto known = known_cluster(*node.log, "", Including::others);
-    if (const auto* problem = std::get_if<std::string>(&known)) {
-        history_.violated("a stopped ledger can't be read: " + *problem);
+    if (!known) {
+        history_.violated("a stopped ledger can't be read: " + known.error());
         return GoingAlone::refused;
     }
-    const auto& cluster = std::get<KnownCluster>(known);
+    const auto& cluster = *known;
     std::vector<Liveness> states;
     for (const auto& [id, member] : cluster.others)
         states.push_back(liveness_of(cluster, look_for(node.id, member)));

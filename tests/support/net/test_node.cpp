@@ -80,7 +80,7 @@ TestNode::Begun TestNode::begin() {
     const auto log = open_log(begun.directory->file(log_directory), Mode::create);
     const Bootstrapped made =
         begin_ledger(*log, system_clock(), system_random(), {document("acme")});
-    begun.root = std::get<RootKey>(made).token.text();
+    begun.root = made->token.text();
     return begun;
 }
 

@@ -43,8 +43,8 @@ std::unique_ptr<Replica> open_lone_replica(EventLog& log, Tables& tables, Applie
     ReplicaSettings settings;
     settings.raft.node = NodeId{node_id(log).value_or(0)};
     auto opened = Replica::open(log, tables, applier, system_random(), settings, {});
-    if (const auto* fault = std::get_if<LogFault>(&opened)) abandon(fault->what);
-    auto replica = std::move(std::get<std::unique_ptr<Replica>>(opened));
+    if (!opened) abandon(opened.error().what);
+    auto replica = std::move(*opened);
     abandon_on(replica->run_alone());
     return replica;
 }

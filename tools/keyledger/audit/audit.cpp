@@ -298,9 +298,8 @@ ExitCode export_archive(const CommandLine& line, const std::string& archive, Exp
     if (line.has("data"))
         return tell(ExitCode::usage, "--archive with --data needs --format tiles");
     const auto opened = open_export_source(archive, line);
-    if (const auto* failure = std::get_if<Failure>(&opened))
-        return tell(failure->exit_code, failure->what);
-    const ExportSource& source = std::get<ExportSource>(opened);
+    if (!opened) return tell(opened.error().exit_code, opened.error().what);
+    const ExportSource& source = *opened;
     const std::optional<std::uint64_t> size = export_size(source.files);
     if (!size) return tell(ExitCode::error, archive + " is not a complete export");
     const auto from = [&](std::uint64_t seq) {

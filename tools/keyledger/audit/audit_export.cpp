@@ -50,23 +50,22 @@ ExitCode confirm_upload(Api& api, const TreeHead& archived, std::string label) {
 }
 
 ExitCode export_to_bucket(const CommandLine& line, ArchiveInput input, ProgressLine& progress) {
-    const auto refuse = [&](const Failure* why) { return say(line, why->what, why->exit_code); };
     if (line.has("from") || line.has("until"))
         return say(line, "an archive has all events: omit --from and --until", ExitCode::usage);
     const ApiAccess access = line.has("confirm") ? api_access(line) : ApiAccess();
     if (!access.problem.empty()) return say(line, access.problem, access.exit_code);
     const auto opened = Bucket::open(*line.value("to"), line);
-    if (const auto* failure = std::get_if<Failure>(&opened)) return refuse(failure);
-    Bucket& bucket = *std::get<std::unique_ptr<Bucket>>(opened);
+    if (!opened) return say(line, opened.error());
+    Bucket& bucket = **opened;
     if (const auto archive = line.value("archive")) {
         const auto source = open_export_source(*archive, line);
-        if (const auto* failure = std::get_if<Failure>(&source)) return refuse(failure);
-        input.earlier = std::get<ExportSource>(source).files;
+        if (!source) return say(line, source.error());
+        input.earlier = source->files;
     }
     const auto result = upload_archive(bucket, input);
     progress.clear();
-    if (const auto* failure = std::get_if<Failure>(&result)) return refuse(failure);
-    const ArchiveUpload& uploaded = std::get<ArchiveUpload>(result);
+    if (!result) return say(line, result.error());
+    const ArchiveUpload& uploaded = *result;
     if (uploaded.repaired > 0) {
         say(line, "warning: missing or damaged tiles replaced: " + grouped(uploaded.repaired),
             ExitCode::success);

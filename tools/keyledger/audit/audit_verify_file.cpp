@@ -37,9 +37,8 @@ std::string signed_by(const std::vector<VerifierKey>& signers, bool are_given) {
 ExitCode verify_export_at(const CommandLine& line, const std::string& place,
                           const std::vector<VerifierKey>& keys) {
     const auto opened = open_export_source(place, line);
-    if (const auto* failure = std::get_if<Failure>(&opened))
-        return say(line, failure->what, failure->exit_code);
-    const ExportSource& source = std::get<ExportSource>(opened);
+    if (!opened) return say(line, opened.error());
+    const ExportSource& source = *opened;
     ExportTrust trust{.keys = keys, .kept = {}};
     if (const auto kept = line.value("checkpoint")) {
         FileBytes read = read_regular_file(*kept, note_bytes_max);

@@ -27,7 +27,7 @@ class ArchiveUploader {
 public:
     ArchiveUploader(Bucket& bucket, const ArchiveInput& input) : bucket_(bucket), input_(input) {}
 
-    std::variant<ArchiveUpload, Failure> run() {
+    Result<ArchiveUpload, Failure> run() {
         std::string checked;
         if (!list_tiles() || !check_history() || !read(checked_file, checked)) return *failure_;
         const bool is_unchanged = checked == digest_of_tiles(archived_);
@@ -48,9 +48,9 @@ private:
     }
 
     template <class Value>
-    bool take(std::variant<Value, Failure> result, Value& value) {
-        if (const auto* failure = std::get_if<Failure>(&result)) return fail(*failure);
-        value = std::get<Value>(std::move(result));
+    bool take(Result<Value, Failure> result, Value& value) {
+        if (!result) return fail(result.error());
+        value = std::move(*result);
         return true;
     }
 
@@ -59,8 +59,7 @@ private:
     // Leaves `bytes` empty if the object is missing.
     bool read(std::string_view name, std::string& bytes) {
         auto result = bucket_.get(name, export_bundle_bytes_max);
-        const auto* failure = std::get_if<Failure>(&result);
-        return (failure && failure->exit_code == ExitCode::not_found) ||
+        return (!result && result.error().exit_code == ExitCode::not_found) ||
                take(std::move(result), bytes);
     }
 
@@ -193,7 +192,7 @@ private:
 
 }  // namespace
 
-std::variant<ArchiveUpload, Failure> upload_archive(Bucket& bucket, const ArchiveInput& input) {
+Result<ArchiveUpload, Failure> upload_archive(Bucket& bucket, const ArchiveInput& input) {
     return ArchiveUploader(bucket, input).run();
 }
 

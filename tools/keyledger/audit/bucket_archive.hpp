@@ -3,6 +3,7 @@
 //
 //   checked    a digest of the names, sizes and ETags of the full tiles that the last run checked
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/export_directory.hpp"
 #include "tools/keyledger/store/bucket.hpp"
 
@@ -23,6 +24,6 @@ struct ArchiveUpload {
 
 // Succeeds only if the bucket then has every event of the checkpoint. It writes the checkpoint
 // last and deletes nothing, so the earlier export stays valid wherever this stops.
-std::variant<ArchiveUpload, Failure> upload_archive(Bucket& bucket, const ArchiveInput& input);
+Result<ArchiveUpload, Failure> upload_archive(Bucket& bucket, const ArchiveInput& input);
 
 }}  // namespace keyledger::tools

@@ -249,8 +249,8 @@ ExitCode EventWatch::read_archive(const Tile& tile, const std::string& whole_fro
     }
     if (!archive_) {
         const auto opened = open_export_source(*archive, line_);
-        if (const auto* failure = std::get_if<Failure>(&opened)) return unavailable(failure->what);
-        archive_ = std::get<ExportSource>(opened).files;
+        if (!opened) return unavailable(opened.error().what);
+        archive_ = opened->files;
     }
     FileBytes file = read_export_tile(*archive_, tile);
     if (file.fault) return unavailable(file.fault->what);

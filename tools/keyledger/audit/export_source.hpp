@@ -1,12 +1,12 @@
 #pragma once
 // An export that a command reads, from a directory or from a bucket.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/export_directory.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
 #include <memory>
-#include <variant>
 
 namespace keyledger { inline namespace tools {
 
@@ -16,7 +16,6 @@ struct ExportSource {
     std::shared_ptr<std::optional<Failure>> outage = std::make_shared<std::optional<Failure>>();
 };
 
-std::variant<ExportSource, Failure> open_export_source(const std::string& place,
-                                                       const CommandLine& line);
+Result<ExportSource, Failure> open_export_source(const std::string& place, const CommandLine& line);
 
 }}  // namespace keyledger::tools

@@ -41,7 +41,7 @@ std::string backup_flags_problem(const CommandLine& line) {
     return {};
 }
 
-std::variant<BucketPolicy, std::string> bucket_policy(const CommandLine& line) {
+Result<BucketPolicy, std::string> bucket_policy(const CommandLine& line) {
     BucketPolicy policy;
     if (const auto text = line.value("every")) {
         policy.every = parse_duration(*text);
@@ -56,9 +56,8 @@ std::variant<BucketPolicy, std::string> bucket_policy(const CommandLine& line) {
     std::set<AgeRecipient> recipients;
     for (const std::string& text : line.flags.at("encrypt-to")) {
         const auto recipient = parse_age_recipient(text);
-        if (const auto* failure = std::get_if<Failure>(&recipient))
-            return "--encrypt-to: " + failure->what;
-        recipients.insert(std::get<AgeRecipient>(recipient));
+        if (!recipient) return "--encrypt-to: " + recipient.error().what;
+        recipients.insert(*recipient);
     }
     if (recipients.size() > age_recipients_max) return "--encrypt-to: too many recipients";
     policy.recipients.assign(recipients.begin(), recipients.end());
@@ -85,13 +84,11 @@ ExitCode back_up_repeatedly(BucketWriter& writer, BackupSource& source, HttpClie
 
 ExitCode back_up_to_bucket(const CommandLine& line, BackupSource& source, HttpClient* server) {
     const auto read = bucket_policy(line);
-    if (const auto* problem = std::get_if<std::string>(&read))
-        return say(line, *problem, ExitCode::usage);
-    const auto& policy = std::get<BucketPolicy>(read);
+    if (!read) return say(line, read.error(), ExitCode::usage);
+    const auto& policy = *read;
     const auto opened = Bucket::open(backup_target(line), line);
-    if (const auto* failure = std::get_if<Failure>(&opened))
-        return say(line, failure->what, failure->exit_code);
-    Bucket& bucket = *std::get<std::unique_ptr<Bucket>>(opened);
+    if (!opened) return say(line, opened.error());
+    Bucket& bucket = **opened;
     bucket.stop_on_interrupt();
     BucketWriter writer(line, bucket, policy);
     if (policy.every && server) return back_up_repeatedly(writer, source, *server, *policy.every);
@@ -126,9 +123,7 @@ ExitCode back_up_to_output(const CommandLine& line, BackupSource& source) {
         const ExitCode sent = source.send(pass_on, nullptr);
         return is_written ? sent : say(line, "the archive could not be written", ExitCode::error);
     };
-    const auto received = receive_backup(line, send, files);
-    if (const auto* failed = std::get_if<ExitCode>(&received)) return *failed;
-    const auto& manifest = std::get<BackupManifest>(received);
+    const auto manifest = TRY(receive_backup(line, send, files));
     if (!manifest.flaw.empty()) return report_unrestorable(line, manifest, "standard output");
     print_error(backup_summary(manifest, "standard output"));
     return ExitCode::success;
@@ -140,9 +135,7 @@ ExitCode back_up_from(const CommandLine& line, BackupSource& source, HttpClient*
     if (server) server->stop_on_interrupt();  // so that an unfinished directory is deleted
     if (is_bucket_url(to)) return back_up_to_bucket(line, source, server);
     const auto send = [&](const TakeArchive& take) { return source.send(take, nullptr); };
-    const auto received = receive_backup(line, send, to);
-    if (const auto* failed = std::get_if<ExitCode>(&received)) return *failed;
-    const auto& manifest = std::get<BackupManifest>(received);
+    const auto manifest = TRY(receive_backup(line, send, to));
     if (!manifest.flaw.empty()) return report_unrestorable(line, manifest, to);
     return show(backup_summary(manifest, to) + '\n');
 }

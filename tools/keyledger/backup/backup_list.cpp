@@ -49,9 +49,8 @@ ExitCode run_backup_list(const CommandLine& line) {
     const std::uint64_t limit = given ? decimal_number(*given).value_or(0) : UINT64_MAX;
     if (limit == 0) return say(line, "--limit: must be a number above zero", ExitCode::usage);
     const auto opened = Bucket::open(line.value("from").value_or(""), line);
-    if (const auto* failure = std::get_if<Failure>(&opened))
-        return say(line, failure->what, failure->exit_code);
-    BucketCatalog catalog(*std::get<std::unique_ptr<Bucket>>(opened));
+    if (!opened) return say(line, opened.error());
+    BucketCatalog catalog(**opened);
     if (const auto failure = catalog.find_some())
         return say(line, failure->what, failure->exit_code);
 
@@ -60,12 +59,13 @@ ExitCode run_backup_list(const CommandLine& line) {
     for (auto name = catalog.names().end();
          name != catalog.names().begin() && items.size() < limit;) {
         const auto manifest = catalog.read(*--name);
-        if (const auto* failure = std::get_if<Failure>(&manifest)) {
-            if (failure->exit_code == ExitCode::not_found) continue;  // it was pruned meanwhile
-            result = say(line, failure->what, failure->exit_code);
+        if (!manifest) {
+            if (manifest.error().exit_code == ExitCode::not_found)
+                continue;  // it was pruned meanwhile
+            result = say(line, manifest.error());
             if (result != ExitCode::integrity) return result;
         } else {
-            items.push_back(listed_backup(catalog, std::get<BucketManifest>(manifest)));
+            items.push_back(listed_backup(catalog, *manifest));
         }
     }
     std::ranges::reverse(items);

@@ -123,8 +123,7 @@ struct StoppedLedger {
 // A start would put the last events in their place, as a restoration does.
 std::optional<std::string> put_last_events_in_place(const std::string& data, OpenedLedger& ledger) {
     ledger.log.reset();
-    const auto left = leave_cluster(ledger_path(data));
-    if (const auto* problem = std::get_if<std::string>(&left)) return *problem;
+    TRY(leave_cluster(ledger_path(data)));
     ledger = open_ledger(data, {});
     return ledger.log ? std::nullopt : std::optional(ledger.problem);
 }
@@ -150,9 +149,8 @@ StoppedLedger open_source(const CommandLine& line, const std::string& data,
         if (const auto irregular = irregular_in(data))
             return refuse(*irregular, ExitCode::integrity);
         auto made = CopiedLedger::make(data, scratch);
-        if (const auto* fault = std::get_if<LogFault>(&made))
-            return refuse(fault->what, ExitCode::error);
-        source.copied = std::move(std::get<std::unique_ptr<CopiedLedger>>(made));
+        if (!made) return refuse(made.error().what, ExitCode::error);
+        source.copied = std::move(*made);
         opened = source.copied->data();
     }
     source.copy_directory = backup_copy_path(opened);
@@ -195,9 +193,8 @@ public:
                                       .keys = source.keys,
                                       .signing_key = source.signing_key,
                                       .base = increment ? increment->base : BackupBase{}});
-        if (const auto* fault = std::get_if<LogFault>(&made))
-            return say(line_, fault->what, ExitCode::integrity);
-        auto& copy = std::get<std::unique_ptr<BackupCopy>>(made);
+        if (!made) return say(line_, made.error().what, ExitCode::integrity);
+        auto& copy = *made;
         const auto warn = [this](std::string_view reason) { warn_unverified(line_, reason); };
         BackupCheck check;
         if (line_.has("no-verify"))
@@ -237,9 +234,9 @@ std::unique_ptr<BackupSource> directory_source(const CommandLine& line, std::str
     return std::make_unique<StoppedSource>(line, std::move(scratch));
 }
 
-std::variant<BackupManifest, ExitCode> receive_backup(const CommandLine& line,
-                                                      const SendArchive& send, BackupFiles& files,
-                                                      std::span<const HeldFile> have) {
+Result<BackupManifest, ExitCode> receive_backup(const CommandLine& line, const SendArchive& send,
+                                                BackupFiles& files,
+                                                std::span<const HeldFile> have) {
     BackupReader reader(files, have);
     ProgressLine progress;
     const ExitCode sent = send([&](std::string_view piece) {
@@ -261,19 +258,17 @@ std::variant<BackupManifest, ExitCode> receive_backup(const CommandLine& line,
     return reader.manifest();
 }
 
-std::variant<BackupManifest, ExitCode> receive_backup(const CommandLine& line,
-                                                      const SendArchive& send,
-                                                      const std::string& directory) {
+Result<BackupManifest, ExitCode> receive_backup(const CommandLine& line, const SendArchive& send,
+                                                const std::string& directory) {
     if (const auto used = check_unused(directory)) return say(line, used->what, ExitCode::conflict);
     const auto made = BackupDirectory::make(directory);
-    if (const auto* fault = std::get_if<LogFault>(&made)) {
+    if (!made) {
         std::error_code error;
         const bool is_taken = std::filesystem::exists(without_slash(directory) + ".partial", error);
-        return say(line, fault->what, is_taken ? ExitCode::conflict : ExitCode::error);
+        return say(line, made.error().what, is_taken ? ExitCode::conflict : ExitCode::error);
     }
-    BackupDirectory& files = *std::get<std::unique_ptr<BackupDirectory>>(made);
-    auto received = receive_backup(line, send, files);
-    if (std::holds_alternative<ExitCode>(received)) return received;
+    BackupDirectory& files = **made;
+    BackupManifest received = TRY(receive_backup(line, send, files));
     if (const auto fault = files.finish()) return say(line, fault->what, ExitCode::error);
     return received;
 }

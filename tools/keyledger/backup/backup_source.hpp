@@ -3,10 +3,10 @@
 // every destination. A function that returns an exit code has printed the reason.
 
 #include "ledger/backup/backup_reader.hpp"
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/api/api.hpp"
 
 #include <memory>
-#include <variant>
 
 namespace keyledger { inline namespace tools {
 
@@ -40,13 +40,12 @@ std::unique_ptr<BackupSource> server_source(Api& api);
 std::unique_ptr<BackupSource> directory_source(const CommandLine& line, std::string scratch);
 
 // Returns the manifest if the archive was complete, apart from files in `have`.
-std::variant<BackupManifest, ExitCode> receive_backup(const CommandLine& line,
-                                                      const SendArchive& send, BackupFiles& files,
-                                                      std::span<const HeldFile> have = {});
+Result<BackupManifest, ExitCode> receive_backup(const CommandLine& line, const SendArchive& send,
+                                                BackupFiles& files,
+                                                std::span<const HeldFile> have = {});
 // The directory appears only if the archive was complete.
-std::variant<BackupManifest, ExitCode> receive_backup(const CommandLine& line,
-                                                      const SendArchive& send,
-                                                      const std::string& directory);
+Result<BackupManifest, ExitCode> receive_backup(const CommandLine& line, const SendArchive& send,
+                                                const std::string& directory);
 
 // Reports the flaw that the manifest states. The backup stays: it may be the only copy of events.
 ExitCode report_unrestorable(const CommandLine& line, const BackupManifest& manifest,

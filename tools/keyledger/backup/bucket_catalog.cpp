@@ -48,26 +48,24 @@ std::optional<Failure> BucketCatalog::look_for(const BackupName& name,
                                                std::set<BackupName>& found) {
     if (found.contains(name)) return {};
     const auto text = bucket_.get(manifest_object(name), backup_manifest_bytes_max);
-    const auto* failure = std::get_if<Failure>(&text);
-    if (failure && failure->exit_code != ExitCode::not_found) return *failure;
-    if (!failure) found.insert(name);
+    if (!text && text.error().exit_code != ExitCode::not_found) return text.error();
+    if (text) found.insert(name);
     return {};
 }
 
 std::optional<Failure> BucketCatalog::refresh() {
-    const auto listed = bucket_.list("backups/");
-    if (const auto* failure = std::get_if<Failure>(&listed)) return *failure;
+    const auto listed = TRY(bucket_.list("backups/"));
     std::set<BackupName> found;
-    for (const ListedObject& object : std::get<std::vector<ListedObject>>(listed)) {
+    for (const ListedObject& object : listed) {
         const auto name = parse_backup_name(second_segment(object.name));
         if (name && manifest_object(*name) == object.name) found.insert(*name);
         if (name && unrestorable_object(*name) == object.name) unrestorable_.insert(*name);
     }
     const auto newest = bucket_.get(newest_object, backup_text_bytes_max);
-    if (const auto* failure = std::get_if<Failure>(&newest)) {
-        const ExitCode code = failure->exit_code;
-        if (code != ExitCode::not_found && code != ExitCode::integrity) return *failure;
-    } else if (const auto name = parse_backup_name(std::get<std::string>(newest))) {
+    if (!newest) {
+        const ExitCode code = newest.error().exit_code;
+        if (code != ExitCode::not_found && code != ExitCode::integrity) return newest.error();
+    } else if (const auto name = parse_backup_name(*newest)) {
         names_.insert(*name);
     }
     for (const BackupName& name : names_)
@@ -82,11 +80,10 @@ std::optional<Failure> BucketCatalog::find_some() {
     return {};
 }
 
-std::variant<BucketManifest, Failure> BucketCatalog::read(const BackupName& name) {
+Result<BucketManifest, Failure> BucketCatalog::read(const BackupName& name) {
     const std::string object = manifest_object(name);
-    const auto text = bucket_.get(object, backup_manifest_bytes_max);
-    if (const auto* failure = std::get_if<Failure>(&text)) return *failure;
-    auto manifest = parse_bucket_manifest(std::get<std::string>(text));
+    const auto text = TRY(bucket_.get(object, backup_manifest_bytes_max));
+    auto manifest = parse_bucket_manifest(text);
     if (!manifest || manifest->name != name)
         return Failure{
             bucket_.url_of(object) + " is damaged, or needs a newer version of keyledger",

@@ -2,10 +2,10 @@
 // The backups under a prefix, and the names of their objects.
 
 #include "ledger/backup/bucket_manifest.hpp"
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/store/bucket.hpp"
 
 #include <set>
-#include <variant>
 
 namespace keyledger { inline namespace tools {
 
@@ -29,7 +29,7 @@ public:
     const std::set<BackupName>& names() const { return names_; }
 
     // May add the previous backup to names(). A damaged manifest fails with `integrity`.
-    std::variant<BucketManifest, Failure> read(const BackupName& name);
+    Result<BucketManifest, Failure> read(const BackupName& name);
     // Whether the backup failed verification when it was made, as of the last refresh.
     bool is_unrestorable(const BackupName& name) const { return unrestorable_.contains(name); }
     std::optional<Failure> mark_unrestorable(const BackupName& name, const std::string& flaw);

@@ -34,8 +34,8 @@ public:
     BucketReader(const CommandLine& line, Bucket& bucket, std::vector<AgeIdentity> identities)
         : line_(line), bucket_(bucket), catalog_(bucket), identities_(std::move(identities)) {}
 
-    std::variant<FetchedBackup, Failure> fetch(const std::optional<Moment>& until,
-                                               const std::string& room) {
+    Result<FetchedBackup, Failure> fetch(const std::optional<Moment>& until,
+                                         const std::string& room) {
         if (auto failure = catalog_.find_some()) return *failure;
         if (auto failure = choose(until)) return *failure;
         if (chosen_.is_encrypted && identities_.empty())
@@ -71,9 +71,7 @@ private:
     }
 
     std::optional<Failure> read(const BackupName& name, BucketManifest& into) {
-        auto manifest = catalog_.read(name);
-        if (const auto* failure = std::get_if<Failure>(&manifest)) return *failure;
-        into = std::get<BucketManifest>(std::move(manifest));
+        into = TRY(catalog_.read(name));
         return {};
     }
 
@@ -159,18 +157,18 @@ private:
         for (std::uint64_t piece = 0; piece < piece_count(file); ++piece) {
             const std::string object = piece_object(file.digest, piece);
             auto bytes = bucket_.get(object, bucket_piece_bytes + age_overhead_max);
-            if (auto* failure = std::get_if<Failure>(&bytes)) {
-                if (failure->exit_code == ExitCode::not_found)
-                    failure->exit_code = ExitCode::integrity;
-                return *failure;
+            if (!bytes) {
+                Failure failure = bytes.error();
+                if (failure.exit_code == ExitCode::not_found)
+                    failure.exit_code = ExitCode::integrity;
+                return failure;
             }
-            if (chosen_.is_encrypted)
-                bytes = age_decrypt(std::get<std::string>(bytes), identities_);
+            if (chosen_.is_encrypted) bytes = age_decrypt(*bytes, identities_);
             // All pieces have the same recipients, so only the first can show a wrong identity.
-            if (const auto* failure = std::get_if<Failure>(&bytes))
-                return Failure{bucket_.url_of(object) + ' ' + failure->what,
-                               downloaded_ == 0 ? failure->exit_code : ExitCode::integrity};
-            const auto& plain = std::get<std::string>(bytes);
+            if (!bytes)
+                return Failure{bucket_.url_of(object) + ' ' + bytes.error().what,
+                               downloaded_ == 0 ? bytes.error().exit_code : ExitCode::integrity};
+            const auto& plain = *bytes;
             hash.add(plain);
             downloaded_ += plain.size();
             if (const auto fault = take(plain)) return Failure{fault->what};
@@ -184,8 +182,8 @@ private:
     // Files that an earlier call has downloaded are linked.
     std::optional<Failure> download(const BucketManifest& manifest, const std::string& directory) {
         const auto made = BackupDirectory::make(directory);
-        if (const auto* fault = std::get_if<LogFault>(&made)) return Failure{fault->what};
-        BackupDirectory& files = *std::get<std::unique_ptr<BackupDirectory>>(made);
+        if (!made) return Failure{made.error().what};
+        BackupDirectory& files = **made;
         const auto write = [&files](std::string_view piece) { return files.write(piece); };
         ProgressLine progress;
         for (const BucketFile& file : manifest.files) {
@@ -223,24 +221,22 @@ private:
 
 }  // namespace
 
-std::variant<FetchedBackup, Failure> fetch_from_bucket(const CommandLine& line,
-                                                       const std::optional<Moment>& until,
-                                                       const std::string& room) {
+Result<FetchedBackup, Failure> fetch_from_bucket(const CommandLine& line,
+                                                 const std::optional<Moment>& until,
+                                                 const std::string& room) {
     std::vector<AgeIdentity> identities;
     if (const auto file = line.value("identity")) {
         auto read = read_age_identities(*file);
-        if (const auto* failure = std::get_if<Failure>(&read))
-            return Failure{"--identity: " + failure->what, failure->exit_code};
-        identities = std::get<std::vector<AgeIdentity>>(std::move(read));
+        if (!read) return Failure{"--identity: " + read.error().what, read.error().exit_code};
+        identities = std::move(*read);
     }
-    const auto opened = Bucket::open(line.value("from").value_or(""), line);
-    if (const auto* failure = std::get_if<Failure>(&opened)) return *failure;
-    BucketReader reader(line, *std::get<std::unique_ptr<Bucket>>(opened), std::move(identities));
+    const auto opened = TRY(Bucket::open(line.value("from").value_or(""), line));
+    BucketReader reader(line, *opened, std::move(identities));
     auto fetched = reader.fetch(until, room);
-    auto* const failure = std::get_if<Failure>(&fetched);
-    if (failure && failure->exit_code == ExitCode::integrity)
-        failure->what += "; --backup chooses another one from `keyledger backup list`";
-    return fetched;
+    if (fetched || fetched.error().exit_code != ExitCode::integrity) return fetched;
+    return Failure{
+        fetched.error().what + "; --backup chooses another one from `keyledger backup list`",
+        ExitCode::integrity};
 }
 
 }}  // namespace keyledger::tools

@@ -27,10 +27,10 @@ std::string first_line_in(std::string_view text) {
 std::optional<Failure> replace_lost_piece(Bucket& bucket, const std::string& object,
                                           const std::string& bytes) {
     const auto stored = bucket.get(object, bytes.size());
-    if (const auto* failure = std::get_if<Failure>(&stored)) {
-        const ExitCode code = failure->exit_code;
-        if (code != ExitCode::not_found && code != ExitCode::integrity) return *failure;
-    } else if (std::get<std::string>(stored).size() == bytes.size()) {
+    if (!stored) {
+        const ExitCode code = stored.error().exit_code;
+        if (code != ExitCode::not_found && code != ExitCode::integrity) return stored.error();
+    } else if (stored->size() == bytes.size()) {
         return {};
     }
     return put_new_object(bucket, object, bytes);
@@ -46,9 +46,7 @@ ExitCode BucketWriter::back_up(BackupSource& source) {
     increment.base = base();
     BackupSpool spool;
     const auto send = [&](const TakeArchive& take) { return source.send(take, &increment); };
-    const auto received = receive_backup(line_, send, spool, increment.base.have);
-    if (const auto* failed = std::get_if<ExitCode>(&received)) return *failed;
-    const auto& sent = std::get<BackupManifest>(received);
+    const auto sent = TRY(receive_backup(line_, send, spool, increment.base.have));
     if (const auto failure = store(spool, sent, increment))
         return say(line_, failure->what, failure->exit_code);
     if (increment.base.after && !increment.lineage.continues)
@@ -75,11 +73,9 @@ std::optional<Failure> BucketWriter::survey() {
 }
 
 std::optional<Failure> BucketWriter::list_pieces() {
-    const auto listed = bucket_.list("files/");
-    if (const auto* failure = std::get_if<Failure>(&listed)) return *failure;
+    const auto listed = TRY(bucket_.list("files/"));
     pieces_.clear();
-    for (const ListedObject& object : std::get<std::vector<ListedObject>>(listed))
-        pieces_.emplace(object.name, object.bytes);
+    for (const ListedObject& object : listed) pieces_.emplace(object.name, object.bytes);
     return {};
 }
 
@@ -91,11 +87,11 @@ std::optional<Failure> BucketWriter::read_manifests(std::size_t newest) {
     for (auto name = names.end(); name != names.begin() && newest > 0; --newest) {
         if (read_.contains(*--name)) continue;
         const auto manifest = catalog_.read(*name);
-        if (const auto* failure = std::get_if<Failure>(&manifest)) {
-            if (failure->exit_code != ExitCode::integrity) return *failure;
-            damage_ = *failure;
+        if (!manifest) {
+            if (manifest.error().exit_code != ExitCode::integrity) return manifest.error();
+            damage_ = manifest.error();
         } else {
-            remember(std::get<BucketManifest>(manifest));
+            remember(*manifest);
         }
     }
     return {};
@@ -139,19 +135,19 @@ BackupBase BucketWriter::base() const {
 std::optional<Failure> BucketWriter::claim_prefix(const BackupSpool& spool,
                                                   const std::string& erasures) {
     const auto checkpoint = spool.read(*spool.find(backup_checkpoint), 0, backup_text_bytes_max);
-    if (const auto* fault = std::get_if<LogFault>(&checkpoint)) return Failure{fault->what};
-    const std::string identity = first_line_in(std::get<std::string>(checkpoint)) + '\n' +
+    if (!checkpoint) return Failure{checkpoint.error().what};
+    const std::string identity = first_line_in(*checkpoint) + '\n' +
                                  first_line_in(erasures).substr(erasure_list_head.size()) + '\n';
     std::string claim = identity;
     for (const AgeRecipient& recipient : policy_.recipients) claim += recipient.text() + '\n';
 
     const auto stored = bucket_.get(owner_object, backup_text_bytes_max);
     std::string reason = "is missing, although there are backups";
-    if (const auto* failure = std::get_if<Failure>(&stored)) {
-        if (failure->exit_code != ExitCode::not_found) return *failure;
+    if (!stored) {
+        if (stored.error().exit_code != ExitCode::not_found) return stored.error();
         if (catalog_.names().empty()) return put_new_object(bucket_, owner_object, claim);
     } else {
-        const auto& owner = std::get<std::string>(stored);
+        const auto& owner = *stored;
         if (owner == claim) return {};
         reason = owner.starts_with(identity)
                      ? "names other recipients, and backups with other encryption can't share files"
@@ -229,8 +225,8 @@ std::optional<Failure> BucketWriter::store_file(const BackupSpool& spool, const 
     file = {{sent.name, spooled->bytes, spooled->crc32c, sent.digest}, 0};
     for (std::uint64_t piece = 0; piece < piece_count(file); ++piece) {
         auto read = spool.read(*spooled, piece * bucket_piece_bytes, bucket_piece_bytes);
-        if (const auto* fault = std::get_if<LogFault>(&read)) return Failure{fault->what};
-        auto& bytes = std::get<std::string>(read);
+        if (!read) return Failure{read.error().what};
+        auto& bytes = *read;
         if (!policy_.recipients.empty()) bytes = age_encrypt(bytes, policy_.recipients);
         const std::string object = piece_object(file.digest, piece);
         auto failure = known == known_.end() ? bucket_.put(object, bytes)

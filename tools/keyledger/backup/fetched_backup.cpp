@@ -27,7 +27,7 @@ BackupFetcher::~BackupFetcher() {
     if (has_made_data_) ::rmdir(data_.c_str());  // succeeds only if nothing was restored
 }
 
-std::variant<FetchedBackup, ExitCode> BackupFetcher::fetch(const std::optional<Moment>& until) {
+Result<FetchedBackup, ExitCode> BackupFetcher::fetch(const std::optional<Moment>& until) {
     const std::string from = line_.value("from").value_or("");
     const bool is_bucket = is_bucket_url(from);
     for (const std::string flag : {"identity", "backup", "credentials-command"})
@@ -40,9 +40,8 @@ std::variant<FetchedBackup, ExitCode> BackupFetcher::fetch(const std::optional<M
     if (const auto failure = make_room()) return say(line_, failure->what, failure->exit_code);
     if (!is_bucket) return unpack(from);
     auto fetched = fetch_from_bucket(line_, until, room_);
-    if (const auto* failure = std::get_if<Failure>(&fetched))
-        return say(line_, failure->what, failure->exit_code);
-    return std::get<FetchedBackup>(std::move(fetched));
+    if (!fetched) return say(line_, fetched.error());
+    return std::move(*fetched);
 }
 
 std::optional<Failure> BackupFetcher::make_room() {
@@ -60,7 +59,7 @@ std::optional<Failure> BackupFetcher::make_room() {
     return {};
 }
 
-std::variant<FetchedBackup, ExitCode> BackupFetcher::unpack(const std::string& archive) {
+Result<FetchedBackup, ExitCode> BackupFetcher::unpack(const std::string& archive) {
     constexpr std::size_t bytes_at_once = std::size_t{256} * 1024;
     InputFile file(archive);
     for (const std::string_view magic :
@@ -79,8 +78,8 @@ std::variant<FetchedBackup, ExitCode> BackupFetcher::unpack(const std::string& a
     FetchedBackup fetched{room_ + "/archive"};
     const auto received = receive_backup(line_, send, fetched.directory);
     // Unlike a broken connection, a file that is cut off is not worth another attempt.
-    if (const auto* failed = std::get_if<ExitCode>(&received))
-        return *failed == ExitCode::unavailable ? ExitCode::integrity : *failed;
+    if (!received)
+        return received.error() == ExitCode::unavailable ? ExitCode::integrity : received.error();
     return fetched;
 }
 

@@ -3,11 +3,10 @@
 // directories, archives and buckets.
 
 #include "http/requests/query.hpp"
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/datadir/directory_in_use.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
-
-#include <variant>
 
 namespace keyledger { inline namespace tools {
 
@@ -28,11 +27,11 @@ public:
     BackupFetcher& operator=(const BackupFetcher&) = delete;
 
     // If it returns an exit code, it has printed the reason.
-    std::variant<FetchedBackup, ExitCode> fetch(const std::optional<Moment>& until);
+    Result<FetchedBackup, ExitCode> fetch(const std::optional<Moment>& until);
 
 private:
     std::optional<Failure> make_room();
-    std::variant<FetchedBackup, ExitCode> unpack(const std::string& archive);
+    Result<FetchedBackup, ExitCode> unpack(const std::string& archive);
 
     const CommandLine& line_;
     const std::string data_, room_;

@@ -25,7 +25,7 @@ ExitCode exit_code_for(BackupFault kind) {
 
 }  // namespace
 
-std::variant<KeptBackup, Failure> KeptBackup::read(const std::string& directory) {
+Result<KeptBackup, Failure> KeptBackup::read(const std::string& directory) {
     KeptBackup backup(directory);
     if (auto failure = backup.read_all()) return std::move(*failure);
     return backup;

@@ -2,6 +2,7 @@
 // A backup as `restore` finds it: what its small files say, and its files one by one.
 
 #include "ledger/backup/backup_directory.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/proof/checkpoint.hpp"
 #include "ledger/proof/signed_note.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
@@ -9,7 +10,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -18,7 +18,7 @@ class KeptBackup {
 public:
     // With its manifest, its verifier keys, and a checkpoint that one of them signed; all of them
     // compared with the manifest.
-    static std::variant<KeptBackup, Failure> read(const std::string& directory);
+    static Result<KeptBackup, Failure> read(const std::string& directory);
 
     const std::string& directory() const { return directory_; }
     const BackupManifest& manifest() const { return manifest_; }

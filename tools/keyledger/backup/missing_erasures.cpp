@@ -220,9 +220,8 @@ std::optional<Failure> erase_again(const std::string& directory, std::uint64_t e
     options.directory = directory;
     options.mode = OpenOptions::Mode::existing;
     const auto opened = RocksdbLog::open(std::move(options));
-    if (const auto* fault = std::get_if<LogFault>(&opened))
-        return Failure{fault->what, ExitCode::integrity};
-    return erase_in(*std::get<std::unique_ptr<RocksdbLog>>(opened), events, file, lists, told);
+    if (!opened) return Failure{opened.error().what, ExitCode::integrity};
+    return erase_in(**opened, events, file, lists, told);
 }
 
 }}  // namespace keyledger::tools

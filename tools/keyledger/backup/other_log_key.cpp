@@ -7,8 +7,8 @@ namespace keyledger { inline namespace tools {
 
 // What follows on a part of what was signed is another history than what followed there before, and
 // no log signs two.
-std::variant<SigningKeys, Failure> keys_of_other_log(const CommandLine& line,
-                                                     const std::string& current) {
+Result<SigningKeys, Failure> keys_of_other_log(const CommandLine& line,
+                                               const std::string& current) {
     const std::string origin = line.value("origin").value_or(made_up_origin());
     const auto refuse = [](const char* why) { return Failure{why, ExitCode::usage}; };
     if (line.has("log-key") && !line.has("trial"))

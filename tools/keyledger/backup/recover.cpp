@@ -20,7 +20,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -67,8 +66,8 @@ std::string text_of(const std::vector<Event>& lost) {
 }
 
 // What is wrong with the ledger as it is, in words; a failure if nothing is, or nobody can tell.
-std::variant<std::string, Failure> damage_of(const std::string& data, const LogBefore& before,
-                                             const TreeHead* newest) {
+Result<std::string, Failure> damage_of(const std::string& data, const LogBefore& before,
+                                       const TreeHead* newest) {
     const OpenedLedger as_it_is = open_ledger_to_read(data, {});
     if (!as_it_is.log && as_it_is.exit_code == ExitCode::integrity) return as_it_is.problem;
     if (!as_it_is.log) return Failure{as_it_is.problem, as_it_is.exit_code};
@@ -110,12 +109,10 @@ ExitCode recover_before_damage(const CommandLine& line, const std::string& data,
     const std::vector<TreeHead> trees = signed_trees(line, data, before);
     const TreeHead* const newest = newest_of(trees);
     const auto damage = damage_of(data, before, newest);
-    if (const auto* failure = std::get_if<Failure>(&damage))
-        return say(line, failure->what, failure->exit_code);
+    if (!damage) return say(line, damage.error());
     auto made = SalvagedLedger::make(data);
-    if (const auto* failure = std::get_if<Failure>(&made))
-        return say(line, failure->what, failure->exit_code);
-    SalvagedLedger& left = *std::get<std::unique_ptr<SalvagedLedger>>(made);
+    if (!made) return say(line, made.error());
+    SalvagedLedger& left = **made;
     if (is_one_of_several(left.log()) && !line.has("force-new-cluster"))
         return say(line,
                    "the other nodes have everything that this one lost: move " + data +
@@ -123,14 +120,12 @@ ExitCode recover_before_damage(const CommandLine& line, const std::string& data,
                        "permanently lost, add --force-new-cluster",
                    ExitCode::conflict);
     const auto others = ask_before_leaving(line, left.log(), before.name);
-    if (const auto* failure = std::get_if<Failure>(&others))
-        return say(line, failure->what, failure->exit_code);
+    if (!others) return say(line, others.error());
     if (const auto wrong = wrong_with_rest(left.log(), trees))
         return say(line,
                    "the events before the damage do not match the signed checkpoint: " + *wrong,
                    ExitCode::integrity);
-    std::string told =
-        std::get<std::string>(others) + told_of_damage(left, std::get<std::string>(damage), newest);
+    std::string told = *others + told_of_damage(left, *damage, newest);
     // What was signed and is lost will have others in its place: no log signs both.
     const bool is_other_log = !newest || newest->size > events_in(left.log()) ||
                               before.has_lost_key || line.has("force-new-cluster");
@@ -142,9 +137,8 @@ ExitCode recover_before_damage(const CommandLine& line, const std::string& data,
         const auto recovered =
             recover_ledger(left.log(), before.text(), key.key->verifier(),
                            "continued with the events before damage to its files");
-        if (const auto* problem = std::get_if<std::string>(&recovered))
-            return say(line, *problem, ExitCode::error);
-        first = sign_checkpoint(std::get<RecoveredLedger>(recovered).tree, *key.key);
+        if (!recovered) return say(line, recovered.error(), ExitCode::error);
+        first = sign_checkpoint(recovered->tree, *key.key);
         told += "this is now a separate ledger; its signing key is in " + signing_key_path(data) +
                 ", and its verifier key is:\n" + to_text(key.key->verifier()) + "\n";
         other = key.key->verifier();
@@ -156,8 +150,8 @@ ExitCode recover_before_damage(const CommandLine& line, const std::string& data,
 }
 
 // Before the ledger is opened for writing, which changes files.
-std::variant<std::string, Failure> ask_others(const CommandLine& line, const std::string& data,
-                                              const std::string& origin) {
+Result<std::string, Failure> ask_others(const CommandLine& line, const std::string& data,
+                                        const std::string& origin) {
     if (const auto process = process_using(ledger_path(data)))
         return Failure{data + " is in use by process " + std::to_string(*process),
                        ExitCode::unavailable};
@@ -170,8 +164,7 @@ std::variant<std::string, Failure> ask_others(const CommandLine& line, const std
 ExitCode recover_alone(const CommandLine& line, const std::string& data, const std::string& origin,
                        const LogBefore& before) {
     const auto others = ask_others(line, data, before.name);
-    if (const auto* failure = std::get_if<Failure>(&others))
-        return say(line, failure->what, failure->exit_code);
+    if (!others) return say(line, others.error());
     const OpenedLedger ledger = open_ledger(data, {});
     if (!ledger.log) return say(line, ledger.problem, ledger.exit_code);
     EventLog& log = *ledger.log;
@@ -187,13 +180,12 @@ ExitCode recover_alone(const CommandLine& line, const std::string& data, const s
     const VerifierKey& verifier = key.key->verifier();
     const auto made = recover_ledger(log, before.text(), verifier,
                                      "recovered from one node after the other nodes were lost");
-    if (const auto* problem = std::get_if<std::string>(&made))
-        return say(line, *problem, ExitCode::error);
-    const auto& recovered = std::get<RecoveredLedger>(made);
+    if (!made) return say(line, made.error(), ExitCode::error);
+    const auto& recovered = *made;
     const SignedNote first = sign_checkpoint(recovered.tree, *key.key);
     if (const auto fault = take_key_of_recovery(data, first, verifier))
         return say(line, fault->what + "; fix this, then run the command again", ExitCode::error);
-    return show(lost + std::get<std::string>(others) + summary(recovered, verifier));
+    return show(lost + *others + summary(recovered, verifier));
 }
 
 }  // namespace
@@ -215,9 +207,8 @@ ExitCode run_recover(const CommandLine& line) {
     if (const auto failure = why_no_ledger(data, Access::write))
         return say(line, failure->what, failure->exit_code);
     const auto known = log_before(data, line.value("signing-key"));
-    if (const auto* failure = std::get_if<Failure>(&known))
-        return say(line, failure->what, failure->exit_code);
-    const auto& before = std::get<LogBefore>(known);
+    if (!known) return say(line, known.error());
+    const auto& before = *known;
     // What was cut short may have named it already.
     if (before.name == origin && !is_half_recovered(data))
         return say(line, "--origin must differ from the current name of the ledger",

@@ -20,7 +20,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -55,17 +54,15 @@ struct OtherLog {
     VerifierKey key;
 };
 
-std::variant<OtherLog, Failure> go_on_as_other_log(const std::string& data, EventLog& log,
-                                                   const std::string& origin,
-                                                   const LogBefore& before,
-                                                   const std::string& reason) {
+Result<OtherLog, Failure> go_on_as_other_log(const std::string& data, EventLog& log,
+                                             const std::string& origin, const LogBefore& before,
+                                             const std::string& reason) {
     const SigningKeyFile key = key_of_recovery(data, origin);
     if (!key.key) return Failure{key.fault->what, ExitCode::error};
     const VerifierKey& verifier = key.key->verifier();
     const auto made = recover_ledger(log, before.text(), verifier, reason);
-    if (const auto* problem = std::get_if<std::string>(&made))
-        return Failure{*problem, ExitCode::error};
-    const auto& recovered = std::get<RecoveredLedger>(made);
+    if (!made) return Failure{made.error(), ExitCode::error};
+    const auto& recovered = *made;
     const SignedNote first = sign_checkpoint(recovered.tree, *key.key);
     if (const auto fault = take_key_of_recovery(data, first, verifier))
         return Failure{fault->what + "; fix this, then run the command again", ExitCode::error};
@@ -166,9 +163,8 @@ ExitCode recover_lost_key(const CommandLine& line, const std::string& data,
                                      : std::string();
     const auto made = go_on_as_other_log(
         data, log, origin, before, "the signing key was lost; continued as a separate ledger");
-    if (const auto* failure = std::get_if<Failure>(&made))
-        return say(line, failure->what, failure->exit_code);
-    const auto& other = std::get<OtherLog>(made);
+    if (!made) return say(line, made.error());
+    const auto& other = *made;
     return show("recovered " + grouped(other.events) + " events\n" + unproved +
                 told_of(other, data) + told_to_auditors(data, before, newest_of(trees), other.key));
 }
@@ -204,9 +200,8 @@ ExitCode recover_lost_checkpoint(const CommandLine& line, const std::string& dat
         const auto made =
             go_on_as_other_log(data, log, origin, before,
                                "the last checkpoint was lost; continued as a separate ledger");
-        if (const auto* failure = std::get_if<Failure>(&made))
-            return say(line, failure->what, failure->exit_code);
-        told += told_of(std::get<OtherLog>(made), data);
+        if (!made) return say(line, made.error());
+        told += told_of(*made, data);
     } else if (const auto problem = sign_anew(line, data, log)) {
         return say(line, *problem, ExitCode::error);
     } else {

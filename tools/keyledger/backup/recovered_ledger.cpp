@@ -47,9 +47,9 @@ std::optional<LogFault> go_on_alone(EventLog& log, Tables& tables, RecoveredLedg
 
 }  // namespace
 
-std::variant<RecoveredLedger, std::string> recover_ledger(EventLog& log, const std::string& before,
-                                                          const VerifierKey& after,
-                                                          const std::string& reason) {
+Result<RecoveredLedger, std::string> recover_ledger(EventLog& log, const std::string& before,
+                                                    const VerifierKey& after,
+                                                    const std::string& reason) {
     Tables tables;
     if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed))) return *problem;
     RecoveredLedger recovered;
@@ -67,13 +67,13 @@ std::variant<RecoveredLedger, std::string> recover_ledger(EventLog& log, const s
     return recovered;
 }
 
-std::variant<std::uint64_t, std::string> leave_cluster(const std::string& ledger_directory) {
+Result<std::uint64_t, std::string> leave_cluster(const std::string& ledger_directory) {
     OpenOptions options;
     options.directory = ledger_directory;
     options.mode = OpenOptions::Mode::existing;
     const auto opened = RocksdbLog::open(std::move(options));
-    if (const auto* fault = std::get_if<LogFault>(&opened)) return fault->what;
-    EventLog& log = *std::get<std::unique_ptr<RocksdbLog>>(opened);
+    if (!opened) return opened.error().what;
+    EventLog& log = **opened;
     if (auto problem = take_events_behind(log)) return std::move(*problem);
     if (const auto fault = forget_cluster(log)) return fault->what;
     return log.next_seq();

@@ -22,8 +22,8 @@ std::string LogBefore::text() const {
     return keys.empty() ? name : to_text(keys.front());
 }
 
-std::variant<LogBefore, Failure> log_before(const std::string& data,
-                                            const std::optional<std::string>& signing_key) {
+Result<LogBefore, Failure> log_before(const std::string& data,
+                                      const std::optional<std::string>& signing_key) {
     std::error_code error;
     const std::string file = signing_key.value_or(signing_key_path(data));
     LogBefore before;

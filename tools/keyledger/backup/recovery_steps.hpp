@@ -2,6 +2,7 @@
 // What the ways to recover a ledger share: the log that it was, what that has signed, and the key
 // of the one that goes on.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/checkpoint_file.hpp"
 #include "ledger/proof/merkle_tree.hpp"
 #include "ledger/proof/signed_note.hpp"
@@ -11,7 +12,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace ledger {
@@ -28,8 +28,8 @@ struct LogBefore {
     std::string text() const;
 };
 // A failure where the key that signs is there, and can't be used.
-std::variant<LogBefore, Failure> log_before(const std::string& data,
-                                            const std::optional<std::string>& signing_key);
+Result<LogBefore, Failure> log_before(const std::string& data,
+                                      const std::optional<std::string>& signing_key);
 
 // As read_checkpoint_file. If no key of the log is known it is taken for what it says.
 CheckpointFile read_checkpoint_of(const LogBefore& before, const std::string& file);

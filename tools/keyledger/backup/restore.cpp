@@ -30,7 +30,6 @@
 #include <functional>
 #include <memory>
 #include <utility>
-#include <variant>
 
 namespace keyledger { inline namespace tools {
 namespace {
@@ -161,16 +160,15 @@ MayFail Restoration::look_into_it(const std::function<MayFail(EventLog&)>& look)
     options.directory = unfinished_;
     options.mode = OpenOptions::Mode::read_only;
     const auto opened = RocksdbLog::open(std::move(options));
-    if (const auto* fault = std::get_if<LogFault>(&opened))
-        return failed(fault->what, ExitCode::integrity);
-    return look(*std::get<std::unique_ptr<RocksdbLog>>(opened));
+    if (!opened) return failed(opened.error().what, ExitCode::integrity);
+    return look(**opened);
 }
 
 // Before what is restored leaves it. For a warning alone, so that nothing depends on it.
 void Restoration::know_cluster(EventLog& log) {
     if (!is_one_of_several(log)) return;
     auto known = known_cluster(log, backup_.keys().front().name, Including::own_node);
-    if (auto* cluster = std::get_if<KnownCluster>(&known)) cluster_ = std::move(*cluster);
+    if (known) cluster_ = std::move(*known);
 }
 
 MayFail Restoration::choose_end(const EventLog& log) {
@@ -191,9 +189,8 @@ MayFail Restoration::choose_end(const EventLog& log) {
 }
 
 MayFail Restoration::choose_other_key() {
-    auto made = keys_of_other_log(line_, backup_.checkpoint().checkpoint.origin);
-    if (auto* failure = std::get_if<Failure>(&made)) return std::move(*failure);
-    signing_.emplace(std::move(std::get<SigningKeys>(made)));
+    auto made = TRY(keys_of_other_log(line_, backup_.checkpoint().checkpoint.origin));
+    signing_.emplace(std::move(made));
     return {};
 }
 
@@ -276,9 +273,8 @@ MayFail Restoration::bring_all() {
     };
     if (auto failure = look_into_it(look)) return failure;
     const auto alone = leave_cluster(unfinished_);
-    if (const auto* problem = std::get_if<std::string>(&alone))
-        return failed(*problem, ExitCode::error);
-    events_ = std::get<std::uint64_t>(alone);
+    if (!alone) return failed(alone.error(), ExitCode::error);
+    events_ = *alone;
     return std::nullopt;
 }
 
@@ -315,9 +311,8 @@ MayFail Restoration::bring_checkpoint() {
     if (is_other_log_) {
         const SignerKey& key = signing_->current;
         const auto made = make_other_log(unfinished_, backup_.keys().front(), key.verifier());
-        if (const auto* problem = std::get_if<std::string>(&made))
-            return failed(*problem, ExitCode::integrity);
-        note = sign_checkpoint(std::get<TreeHead>(made), key);
+        if (!made) return failed(made.error(), ExitCode::integrity);
+        note = sign_checkpoint(*made, key);
     }
     return unless_good(write_checkpoint_file(checkpoint_path(data_), note));
 }
@@ -366,13 +361,10 @@ ExitCode run_restore(const CommandLine& line) {
                        ExitCode::usage);
     }
     BackupFetcher fetcher(line);
-    const auto found = fetcher.fetch(until);
-    if (const auto* exit_code = std::get_if<ExitCode>(&found)) return *exit_code;
-    const auto& fetched = std::get<FetchedBackup>(found);
+    const auto fetched = TRY(fetcher.fetch(until));
     const auto read = KeptBackup::read(fetched.directory);
-    if (const auto* failure = std::get_if<Failure>(&read))
-        return say(line, failure->what, failure->exit_code);
-    Restoration restoration(line, fetched, std::get<KeptBackup>(read), until);
+    if (!read) return say(line, read.error());
+    Restoration restoration(line, fetched, *read, until);
     if (const MayFail failure = restoration.run()) {
         const bool is_flawed = failure->exit_code == ExitCode::integrity;
         return say(line, failure->what + (is_flawed ? fetched.advice : ""), failure->exit_code);

@@ -74,8 +74,8 @@ std::optional<std::string> make_shorter_ledger(const EventLog& from, std::uint64
                                                const std::string& directory,
                                                const EventProgress& progress) {
     auto made = open_in(directory, OpenOptions::Mode::create);
-    if (const auto* fault = std::get_if<LogFault>(&made)) return fault->what;
-    RocksdbLog& log = *std::get<std::unique_ptr<RocksdbLog>>(made);
+    if (!made) return made.error().what;
+    RocksdbLog& log = **made;
     if (const auto fault = copy_events(from, end, log, progress)) return fault->what;
     // All rows beside the events, the tree too, come from the events alone.
     Tables tables;
@@ -90,12 +90,11 @@ std::optional<std::string> make_shorter_ledger(const EventLog& from, std::uint64
     return std::nullopt;
 }
 
-std::variant<TreeHead, std::string> make_other_log(const std::string& directory,
-                                                   const VerifierKey& before,
-                                                   const VerifierKey& after) {
+Result<TreeHead, std::string> make_other_log(const std::string& directory,
+                                             const VerifierKey& before, const VerifierKey& after) {
     auto opened = open_in(directory, OpenOptions::Mode::existing);
-    if (const auto* fault = std::get_if<LogFault>(&opened)) return fault->what;
-    RocksdbLog& log = *std::get<std::unique_ptr<RocksdbLog>>(opened);
+    if (!opened) return opened.error().what;
+    RocksdbLog& log = **opened;
     Tables tables;
     if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed))) return *problem;
     if (!TreeWriter::open(log)) return "the stored tree does not match the events";

@@ -5,6 +5,7 @@
 // signed, it continues under a new key, because no key may sign two histories.
 
 #include "http/requests/query.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/proof/merkle_tree.hpp"
 #include "ledger/proof/signed_note.hpp"
@@ -14,7 +15,6 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -38,9 +38,8 @@ std::optional<std::string> make_shorter_ledger(const EventLog& from, std::uint64
 
 // Says in the ledger of `directory` that `after` signs from here on, and not `before`. The tree
 // over all that it holds then, or what is wrong.
-std::variant<TreeHead, std::string> make_other_log(const std::string& directory,
-                                                   const VerifierKey& before,
-                                                   const VerifierKey& after);
+Result<TreeHead, std::string> make_other_log(const std::string& directory,
+                                             const VerifierKey& before, const VerifierKey& after);
 
 // A warning if the ledger in `data` has webhooks; else empty.
 std::string told_of_webhooks(const std::string& data);

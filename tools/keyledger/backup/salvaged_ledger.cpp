@@ -30,9 +30,9 @@ std::string name_of_now() {
     return "damaged-" + time;
 }
 
-std::variant<std::unique_ptr<RocksdbLog>, LogFault> open(const std::string& directory,
-                                                         OpenOptions::Mode mode,
-                                                         OpenOptions::Damage damage) {
+Result<std::unique_ptr<RocksdbLog>, LogFault> open(const std::string& directory,
+                                                   OpenOptions::Mode mode,
+                                                   OpenOptions::Damage damage) {
     OpenOptions options;
     options.directory = directory;
     options.mode = mode;
@@ -64,18 +64,17 @@ SalvagedLedger::~SalvagedLedger() {
     if (!has_taken_place_) fs::remove_all(aside_, ignored);
 }
 
-std::variant<std::unique_ptr<SalvagedLedger>, Failure> SalvagedLedger::make(
-    const std::string& data) {
+Result<std::unique_ptr<SalvagedLedger>, Failure> SalvagedLedger::make(const std::string& data) {
     std::unique_ptr<SalvagedLedger> made(new SalvagedLedger(data));
     if (const auto fault = copy_ledger(data, made->aside_))
         return Failure{fault->what, ExitCode::error};
     auto opened = open(ledger_path(made->aside_), OpenOptions::Mode::existing,
                        OpenOptions::Damage::stop_before);
-    if (const auto* fault = std::get_if<LogFault>(&opened))
-        return Failure{
-            "more than the end of the write-ahead log is damaged; restore a backup: " + fault->what,
-            exit_code_of(*fault)};
-    made->log_ = std::move(std::get<std::unique_ptr<RocksdbLog>>(opened));
+    if (!opened)
+        return Failure{"more than the end of the write-ahead log is damaged; restore a backup: " +
+                           opened.error().what,
+                       exit_code_of(opened.error())};
+    made->log_ = std::move(*opened);
     return made;
 }
 
@@ -83,8 +82,8 @@ std::vector<Event> SalvagedLedger::lost_events() const {
     std::vector<Event> lost;
     const auto opened =
         open(ledger_path(data_), OpenOptions::Mode::read_only, OpenOptions::Damage::leave_out);
-    if (std::holds_alternative<LogFault>(opened)) return lost;
-    const RocksdbLog& damaged = *std::get<std::unique_ptr<RocksdbLog>>(opened);
+    if (!opened) return lost;
+    const RocksdbLog& damaged = **opened;
     for (std::uint64_t seq = log_->next_seq(); seq < damaged.next_seq(); ++seq) {
         const auto stored = damaged.read(seq);
         auto event = stored ? decode(stored->leaf, stored->personal) : std::nullopt;

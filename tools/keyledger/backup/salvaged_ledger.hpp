@@ -5,6 +5,7 @@
 // A cluster node must not be salvaged: it may have forgotten a vote, and the other nodes still
 // have what it lost.
 
+#include "ledger/base/result.hpp"
 #include "ledger/proof/signed_note.hpp"
 #include "ledger/rocksdb/rocksdb_log.hpp"
 #include "ledger/rules/event.hpp"
@@ -15,7 +16,6 @@
 #include <optional>
 #include <span>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -25,7 +25,7 @@ public:
     // Copies the ledger of `data`, which no process uses, into DIR/damaged-TIME, and opens the copy
     // with all that was written before the damage. A failure if more than the write-ahead log is
     // damaged.
-    static std::variant<std::unique_ptr<SalvagedLedger>, Failure> make(const std::string& data);
+    static Result<std::unique_ptr<SalvagedLedger>, Failure> make(const std::string& data);
     // Without `take_place` nothing is left of it.
     ~SalvagedLedger();
     SalvagedLedger(const SalvagedLedger&) = delete;

@@ -12,6 +12,10 @@ ExitCode say(const CommandLine& line, std::string_view what, ExitCode exit_code)
     return exit_code;
 }
 
+ExitCode say(const CommandLine& line, const Failure& failure) {
+    return say(line, failure.what, failure.exit_code);
+}
+
 ExitCode show(std::string_view text) {
     return print_all(text) ? ExitCode::success : ExitCode::error;
 }

@@ -3,7 +3,7 @@
 
 #include "ledger/proof/signed_note.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
-#include "tools/keyledger/terminal/exit_codes.hpp"
+#include "tools/keyledger/terminal/failure.hpp"
 
 #include <optional>
 #include <string>
@@ -14,6 +14,7 @@ namespace keyledger { inline namespace tools {
 
 // "keyledger audit verify: WHAT" on standard error; gives the code back.
 ExitCode say(const CommandLine& line, std::string_view what, ExitCode exit_code);
+ExitCode say(const CommandLine& line, const Failure& failure);
 
 // Standard output; an answer that does not arrive is an error.
 ExitCode show(std::string_view text);

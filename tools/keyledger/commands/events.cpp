@@ -274,9 +274,8 @@ ExitCode show_events(Api& api) {
 
 ExitCode forward_events(Api& api) {
     auto endpoint = read_otlp_endpoint(api.line());
-    if (const auto* failure = std::get_if<Failure>(&endpoint))
-        return api.fail(failure->what, failure->exit_code);
-    OtlpSink collector(api, std::get<OtlpEndpoint>(std::move(endpoint)));
+    if (!endpoint) return api.fail(endpoint.error().what, endpoint.error().exit_code);
+    OtlpSink collector(api, std::move(*endpoint));
     Parameters parameters = event_parameters(api.line(), "ocsf", api.line().has("personal"));
     if (!api.line().has("checks")) parameters.emplace_back("checks", "denied");
     return Follower(api, std::move(parameters), collector, "ocsf").run();

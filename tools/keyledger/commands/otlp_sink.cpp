@@ -83,7 +83,7 @@ const JsonValue* protobuf_member(const JsonValue& object, std::string_view camel
 
 }  // namespace
 
-std::variant<OtlpEndpoint, Failure> read_otlp_endpoint(const CommandLine& line) {
+Result<OtlpEndpoint, Failure> read_otlp_endpoint(const CommandLine& line) {
     std::optional<ServerUrl> server = parse_prefixed_url(line.value("otlp").value_or(""));
     if (!server || server->scheme == UrlScheme::unix_socket) {
         return Failure{

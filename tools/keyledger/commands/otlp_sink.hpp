@@ -1,10 +1,9 @@
 #pragma once
 // Posts OCSF documents to an OpenTelemetry collector, as log records in OTLP's JSON encoding.
 
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/commands/event_delivery.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
-
-#include <variant>
 
 namespace keyledger { inline namespace tools {
 
@@ -14,7 +13,7 @@ struct OtlpEndpoint {
 };
 
 // Reads --otlp and --header-file. A failure never repeats their values, which may be secret.
-std::variant<OtlpEndpoint, Failure> read_otlp_endpoint(const CommandLine& line);
+Result<OtlpEndpoint, Failure> read_otlp_endpoint(const CommandLine& line);
 
 class OtlpSink final : public EventSink {
 public:

@@ -365,9 +365,8 @@ private:
 }  // namespace
 
 ExitCode compare_keys(Api& api) {
-    auto lost = find_lost_changes(api, *api.line().value("with"));
-    if (const auto* failed = std::get_if<ExitCode>(&lost)) return *failed;
-    return Comparison(api, std::get<LostChanges>(std::move(lost))).run();
+    auto lost = TRY(find_lost_changes(api, *api.line().value("with")));
+    return Comparison(api, std::move(lost)).run();
 }
 
 }}  // namespace keyledger::tools

@@ -27,7 +27,7 @@ public:
         return !failed_;
     }
 
-    std::variant<LostChanges, ExitCode> finish() {
+    Result<LostChanges, ExitCode> finish() {
         sift(changes_);
         sift(uses_);
         for (const auto& [seq, event] : lost_changes_) add_lost_event(lost_, document_of(event));
@@ -105,7 +105,7 @@ private:
 
 }  // namespace
 
-std::variant<LostChanges, ExitCode> find_lost_changes(Api& api, const std::string& from) {
+Result<LostChanges, ExitCode> find_lost_changes(Api& api, const std::string& from) {
     const HttpAnswer first = api.ask_patiently(api.call("GET", "/v1/workspaces?limit=1"));
     if (first.status != 200) return api.fail(first);
     LossSifter sifter(api, decimal_number(first.header("X-Ledger-Seq")).value_or(0));

@@ -32,8 +32,8 @@ std::optional<LogFault> copy_ledger(const std::string& data, const std::string& 
     return LogFault{"copy " + ledger_path(data) + " to " + copy + ": " + error.message()};
 }
 
-std::variant<std::unique_ptr<CopiedLedger>, LogFault> CopiedLedger::make(const std::string& data,
-                                                                         const std::string& to) {
+Result<std::unique_ptr<CopiedLedger>, LogFault> CopiedLedger::make(const std::string& data,
+                                                                   const std::string& to) {
     if (auto fault = check_unused(to)) return std::move(*fault);
     std::unique_ptr<CopiedLedger> copied(new CopiedLedger(to));
     if (auto fault = copy_ledger(data, to)) return std::move(*fault);

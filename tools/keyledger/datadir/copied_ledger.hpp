@@ -3,12 +3,12 @@
 //
 // RocksDB writes beside a ledger to take a backup of it, so a read-only disk is copied first.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 
 #include <memory>
 #include <optional>
 #include <string>
-#include <variant>
 
 namespace keyledger { inline namespace tools {
 
@@ -20,8 +20,8 @@ std::optional<LogFault> copy_ledger(const std::string& data, const std::string& 
 class CopiedLedger {
 public:
     // A fault if there is anything in `to`: another run may be at it.
-    static std::variant<std::unique_ptr<CopiedLedger>, LogFault> make(const std::string& data,
-                                                                      const std::string& to);
+    static Result<std::unique_ptr<CopiedLedger>, LogFault> make(const std::string& data,
+                                                                const std::string& to);
     ~CopiedLedger();
     CopiedLedger(const CopiedLedger&) = delete;
     CopiedLedger& operator=(const CopiedLedger&) = delete;

@@ -27,16 +27,14 @@
 #include <memory>
 #include <system_error>
 #include <utility>
-#include <variant>
 
 namespace keyledger { inline namespace tools {
 namespace {
 
 OpenedLedger opened(OpenOptions options) {
     auto result = RocksdbLog::open(std::move(options));
-    if (auto* log = std::get_if<std::unique_ptr<RocksdbLog>>(&result))
-        return {std::move(*log), {}, ExitCode::success};
-    const LogFault& fault = std::get<LogFault>(result);
+    if (result) return {std::move(*result), {}, ExitCode::success};
+    const LogFault fault = result.error();
     return {nullptr, fault.what, exit_code_of(fault)};
 }
 
@@ -251,9 +249,9 @@ MadeLedger make_ledger(const std::string& data, const std::string& origin,
         return {{}, fault->what, ExitCode::error};
     Bootstrapped made =
         begin_ledger(*ledger.log, clock, system_random(), workspaces, std::move(root));
-    if (const auto* fault = std::get_if<LogFault>(&made)) return {{}, fault->what, ExitCode::error};
-    if (std::holds_alternative<Rejection>(made))
-        return {{}, "the ledger refused its first events", ExitCode::error};
+    if (!made)
+        return {
+            {}, reason_of(made.error(), "the ledger refused its first events"), ExitCode::error};
     const auto range = stored_range(*ledger.log, ledger.log->next_seq());
     if (!range) return {{}, "the first events can't be read back", ExitCode::error};
     const SignedNote note = sign_checkpoint(range->head(), key);
@@ -263,7 +261,7 @@ MadeLedger make_ledger(const std::string& data, const std::string& origin,
     ledger.log.reset();
     fs::rename(unfinished, ledger_path(data), error);
     if (error) return {{}, ledger_path(data) + ": " + error.message(), ExitCode::error};
-    return {std::move(std::get<RootKey>(made)), {}, ExitCode::success};
+    return {std::move(*made), {}, ExitCode::success};
 }
 
 void hold_to_checkpoints(const ServingFiles& files, ServedLedger& served) {
@@ -347,8 +345,8 @@ bool is_stated(const EventLog& log, const VerifierKey& key) {
     return log.row(Family::meta, log_key_row) == to_text(key);
 }
 
-std::variant<std::unique_ptr<RocksdbLog>, LogFault> open_in(const std::string& directory,
-                                                            OpenOptions::Mode mode) {
+Result<std::unique_ptr<RocksdbLog>, LogFault> open_in(const std::string& directory,
+                                                      OpenOptions::Mode mode) {
     OpenOptions options;
     options.directory = directory;
     options.mode = mode;

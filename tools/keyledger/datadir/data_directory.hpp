@@ -1,6 +1,7 @@
 #pragma once
 // What stands where in the directory of --data, and opening it.
 
+#include "ledger/base/result.hpp"
 #include "ledger/proof/signed_note.hpp"
 #include "ledger/rocksdb/rocksdb_log.hpp"
 #include "projections/replay/replay.hpp"
@@ -17,7 +18,6 @@
 #include <optional>
 #include <span>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -122,7 +122,7 @@ void hold_to_checkpoints(const ServingFiles& files, ServedLedger& served);
 bool is_stated(const EventLog& log, const VerifierKey& key);
 
 // Opens only the database, with none of the checks of a data directory.
-std::variant<std::unique_ptr<RocksdbLog>, LogFault> open_in(const std::string& directory,
-                                                            OpenOptions::Mode mode);
+Result<std::unique_ptr<RocksdbLog>, LogFault> open_in(const std::string& directory,
+                                                      OpenOptions::Mode mode);
 
 }}  // namespace keyledger::tools

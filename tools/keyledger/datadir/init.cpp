@@ -22,7 +22,6 @@
 #include <string>
 #include <thread>
 #include <utility>
-#include <variant>
 
 namespace keyledger { inline namespace tools {
 namespace {
@@ -139,9 +138,8 @@ ExitCode recover(const std::string& data, RootKeyPlace& place) {
     if (const auto problem = problem_of(restored)) return say(*problem, ExitCode::integrity);
     if (const auto fault = place.make()) return say(fault->what, ExitCode::error);
     const Bootstrapped made = add_root_key(*ledger.log, tables, system_clock(), system_random());
-    if (const auto* root = std::get_if<RootKey>(&made)) return place.take(*root);
-    const auto* fault = std::get_if<LogFault>(&made);
-    return say(fault ? fault->what : "the ledger refused a new root key", ExitCode::error);
+    if (made) return place.take(*made);
+    return say(reason_of(made.error(), "the ledger refused a new root key"), ExitCode::error);
 }
 
 void print_next_steps(const Settings& settings) {

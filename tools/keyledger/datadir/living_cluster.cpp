@@ -8,7 +8,6 @@
 
 #include <chrono>
 #include <future>
-#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -95,7 +94,7 @@ Liveness note(const KnownCluster& cluster, std::uint64_t id, const MemberSightin
 }
 
 // From flags of the command, and from the environment, as `serve` has them.
-std::variant<PeerIdentity, Failure> peer_identity(const CommandLine& line) {
+Result<PeerIdentity, Failure> peer_identity(const CommandLine& line) {
     SettingsSources sources{.flags = {}, .environment = keyledger_environment()};
     for (const char* flag : {"config", "peer-cert", "peer-key"})
         if (const auto value = line.value(flag)) sources.flags.push_back({flag, {*value}});
@@ -110,12 +109,9 @@ std::variant<PeerIdentity, Failure> peer_identity(const CommandLine& line) {
 
 }  // namespace
 
-std::variant<LivingCluster, Failure> ask_cluster(const CommandLine& line,
-                                                 const KnownCluster& cluster) {
+Result<LivingCluster, Failure> ask_cluster(const CommandLine& line, const KnownCluster& cluster) {
     if (cluster.others.empty()) return LivingCluster{};
-    const auto own = peer_identity(line);
-    if (const auto* failure = std::get_if<Failure>(&own)) return *failure;
-    const auto& identity = std::get<PeerIdentity>(own);
+    const auto identity = TRY(peer_identity(line));
     std::vector<std::string> peers;
     std::vector<std::future<ApiAnswer>> answers;
     for (const auto& [id, node] : cluster.others) {
@@ -136,15 +132,12 @@ std::variant<LivingCluster, Failure> ask_cluster(const CommandLine& line,
     return found;
 }
 
-std::variant<std::string, Failure> ask_before_leaving(const CommandLine& line, EventLog& log,
-                                                      std::string origin) {
+Result<std::string, Failure> ask_before_leaving(const CommandLine& line, EventLog& log,
+                                                std::string origin) {
     if (line.has("beside-live-cluster")) return "";
     const auto known = known_cluster(log, std::move(origin), Including::others);
-    if (const auto* problem = std::get_if<std::string>(&known))
-        return Failure{*problem, ExitCode::integrity};
-    const auto asked = ask_cluster(line, std::get<KnownCluster>(known));
-    if (const auto* failure = std::get_if<Failure>(&asked)) return *failure;
-    const auto& found = std::get<LivingCluster>(asked);
+    if (!known) return Failure{known.error(), ExitCode::integrity};
+    const auto found = TRY(ask_cluster(line, *known));
     if (found.going_alone == GoingAlone::refused)
         return Failure{
             "other nodes are still running; nothing was changed: " + joined(found.running, "; ") +
@@ -163,8 +156,7 @@ std::variant<std::string, Failure> ask_before_leaving(const CommandLine& line, E
 }
 
 void warn_of_living_cluster(const CommandLine& line, const KnownCluster& cluster) {
-    const auto asked = ask_cluster(line, cluster);
-    const auto* found = std::get_if<LivingCluster>(&asked);
+    const auto found = ask_cluster(line, cluster);
     if (!found || found->running.empty()) return;
     print_error("keyledger " + std::string(line.command->words) +
                 ": the original cluster is still running: " + joined(found->running, "; ") +

@@ -2,6 +2,7 @@
 // Whether nodes of a ledger's cluster still run: asked before a command makes another ledger beside
 // theirs.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "replication/cluster/going_alone.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
@@ -9,7 +10,6 @@
 
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -24,13 +24,12 @@ struct LivingCluster {
 // Takes about two seconds where somebody does not answer. The node's certificate, which others want
 // to see, is that of --config, --peer-cert and --peer-key, or of the environment; a failure if it
 // can't be used.
-std::variant<LivingCluster, Failure> ask_cluster(const CommandLine& line,
-                                                 const KnownCluster& cluster);
+Result<LivingCluster, Failure> ask_cluster(const CommandLine& line, const KnownCluster& cluster);
 
 // For a command that goes on without the cluster: refused while nodes of it run, unless there is
 // --beside-live-cluster. Else who could not be asked, in lines for the command's answer.
-std::variant<std::string, Failure> ask_before_leaving(const CommandLine& line, EventLog& log,
-                                                      std::string origin);
+Result<std::string, Failure> ask_before_leaving(const CommandLine& line, EventLog& log,
+                                                std::string origin);
 
 // For a command that has made a copy of a ledger.
 void warn_of_living_cluster(const CommandLine& line, const KnownCluster& cluster);

@@ -15,7 +15,6 @@
 #include <functional>
 #include <map>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -168,19 +167,17 @@ std::string write_story(EventLog& log, Tables& tables, const KeyId& root, Timest
                         Timestamp now, const WebhookSet& webhook) {
     const std::uint64_t node = *node_id(log);
     const auto boot = next_boot(log, tables, node);
-    if (const auto* fault = std::get_if<LogFault>(&boot)) return fault->what;
-    const OwnRun run{node, std::get<std::uint64_t>(boot)};
+    if (!boot) return boot.error().what;
+    const OwnRun run{node, *boot};
     tables.set_own_run(run);
     SetClock clock;
     const auto opened = StoppedNode::open(log, tables, clock, system_random());
-    if (const auto* fault = std::get_if<LogFault>(&opened)) return fault->what;
+    if (!opened) return opened.error().what;
     Dice dice(seed);
     Story story(plan(root, begin, now, run, webhook, dice), begin, now, run, clock, dice);
-    const auto failed = std::get<std::unique_ptr<StoppedNode>>(opened)->commit_each(
-        [&story](const LedgerView& state) { return story.next(state); });
-    if (!failed) return {};
-    if (const auto* fault = std::get_if<LogFault>(&*failed)) return fault->what;
-    return "the ledger refused its sample data";
+    const auto written =
+        (*opened)->commit_each([&story](const LedgerView& state) { return story.next(state); });
+    return written ? "" : reason_of(written.error(), "the ledger refused its sample data");
 }
 
 }  // namespace

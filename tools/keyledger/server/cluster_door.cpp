@@ -49,7 +49,7 @@ HttpCall ClusterDoor::call(std::string method, std::string target, std::string b
     return call;
 }
 
-std::variant<ClusterDoor, std::string> find_door(const Settings& settings) {
+Result<ClusterDoor, std::string> find_door(const Settings& settings) {
     const ClusterSettings& cluster = settings.cluster;
     const auto url = parse_api_url(cluster.join);
     if (!url) return "--join: " + cluster.join + " is not a valid server URL";
@@ -64,8 +64,8 @@ std::variant<ClusterDoor, std::string> find_door(const Settings& settings) {
     return ClusterDoor{std::move(client), "Bearer " + token.text};
 }
 
-std::variant<JsonValue, std::string> enter(const Settings& settings, const ClusterDoor& door,
-                                           std::uint64_t node, spdlog::logger& logger) {
+Result<JsonValue, std::string> enter(const Settings& settings, const ClusterDoor& door,
+                                     std::uint64_t node, spdlog::logger& logger) {
     const ClusterSettings& cluster = settings.cluster;
     JsonValue body = json_object();
     add_member(body, "id", json_text(std::to_string(node)));
@@ -95,7 +95,7 @@ std::variant<JsonValue, std::string> enter(const Settings& settings, const Clust
     return std::move(*document);
 }
 
-std::variant<Membership, std::string> membership_of(const JsonValue& document, std::uint64_t self) {
+Result<Membership, std::string> membership_of(const JsonValue& document, std::uint64_t self) {
     Membership found;
     found.cluster_id = text_at(document, "clusterId");
     for (const JsonValue& node : items_at(document, "nodes")) {

@@ -3,6 +3,7 @@
 
 #include "http/client/http_client.hpp"
 #include "http/json/json_document.hpp"
+#include "ledger/base/result.hpp"
 #include "replication/net/peer_network.hpp"
 #include "tools/keyledger/settings/settings.hpp"
 
@@ -11,7 +12,6 @@
 #include <cstdint>
 #include <memory>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -24,19 +24,19 @@ struct ClusterDoor {
     HttpCall call(std::string method, std::string target, std::string body) const;
 };
 // Or what is wrong with the settings.
-std::variant<ClusterDoor, std::string> find_door(const Settings& settings);
+Result<ClusterDoor, std::string> find_door(const Settings& settings);
 
 // Makes the node a member, so that the ledger says who let it in. The document of the cluster, or
 // why it did not.
-std::variant<JsonValue, std::string> enter(const Settings& settings, const ClusterDoor& door,
-                                           std::uint64_t node, spdlog::logger& logger);
+Result<JsonValue, std::string> enter(const Settings& settings, const ClusterDoor& door,
+                                     std::uint64_t node, spdlog::logger& logger);
 
 struct Membership {
     std::string cluster_id;
     std::vector<PeerAddress> members;
 };
 // Of the node `self`, by that document; or that nobody there can be reached.
-std::variant<Membership, std::string> membership_of(const JsonValue& document, std::uint64_t self);
+Result<Membership, std::string> membership_of(const JsonValue& document, std::uint64_t self);
 
 // Ends the membership of a node that could not join after all: it would count among those that are
 // missing. False, and a line in the log, where the cluster did not do it.

@@ -19,7 +19,6 @@
 #include <filesystem>
 #include <optional>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -39,10 +38,9 @@ std::optional<LogFault> begin_unfinished(const std::string& directory) {
     std::filesystem::remove_all(begun, error);
     if (error) return LogFault{begun + ": " + error.message()};
     {
-        auto opened = open_in(begun, OpenOptions::Mode::create);
-        if (auto* fault = std::get_if<LogFault>(&opened)) return std::move(*fault);
+        auto opened = TRY(open_in(begun, OpenOptions::Mode::create));
         const Row id = row_of_node_id(draw_node_id(system_random()));
-        auto& log = *std::get<std::unique_ptr<RocksdbLog>>(opened);
+        auto& log = *opened;
         if (auto fault = log.change({.erased = {}, .written = {id}}, Durability::synced))
             return fault;
     }
@@ -52,7 +50,7 @@ std::optional<LogFault> begin_unfinished(const std::string& directory) {
 }
 
 // The ledger in the making.
-std::variant<std::unique_ptr<RocksdbLog>, LogFault> open_unfinished(const std::string& directory) {
+Result<std::unique_ptr<RocksdbLog>, LogFault> open_unfinished(const std::string& directory) {
     std::error_code error;
     if (!std::filesystem::exists(directory, error))
         if (auto fault = begin_unfinished(directory)) return std::move(*fault);
@@ -101,13 +99,13 @@ std::optional<NotJoined> fill(const Settings& settings, const ClusterDoor& door,
             return NotJoined{*problem};
     const std::uint64_t node = *node_id(log);
     const auto entered = enter(settings, door, node, logger);
-    if (const auto* problem = std::get_if<std::string>(&entered)) return NotJoined{*problem};
+    if (!entered) return NotJoined{entered.error()};
     const auto refused = [&](const std::string& why) {
         return NotJoined{why, leave(door, node, logger)};
     };
-    const auto membership = membership_of(std::get<JsonValue>(entered), node);
-    if (const auto* problem = std::get_if<std::string>(&membership)) return refused(*problem);
-    const auto& [cluster, members] = std::get<Membership>(membership);
+    const auto membership = membership_of(*entered, node);
+    if (!membership) return refused(membership.error());
+    const auto& [cluster, members] = *membership;
     logger.info("joining cluster={} node={} seq={}", cluster, node, log.next_seq());
     const auto progress = [&](std::uint64_t done, std::uint64_t total) {
         logger.info("fetched events={} of={}", done, total);
@@ -118,10 +116,8 @@ std::optional<NotJoined> fill(const Settings& settings, const ClusterDoor& door,
                               .members = members},
                              logger, progress);
     // With a part of the events it goes on at its next start.
-    if (const auto* problem = std::get_if<std::string>(&joined))
-        return log.next_seq() == 0 ? refused(*problem) : NotJoined{*problem};
-    if (auto problem = keep_keys(settings, std::get<JoinBase>(joined), log))
-        return NotJoined{std::move(*problem)};
+    if (!joined) return log.next_seq() == 0 ? refused(joined.error()) : NotJoined{joined.error()};
+    if (auto problem = keep_keys(settings, *joined, log)) return NotJoined{std::move(*problem)};
     return {};
 }
 
@@ -172,7 +168,7 @@ ExitCode join_cluster(const Settings& settings, spdlog::logger& logger) {
     if (const auto problem = why_inside_ledger(settings.data)) return fail(*problem);
     if (holds_ledger(settings.data)) return ExitCode::success;
     const auto door = find_door(settings);
-    if (const auto* problem = std::get_if<std::string>(&door)) return fail(*problem);
+    if (!door) return fail(door.error());
     std::error_code error;
     if (!settings.signing_key.empty() && !std::filesystem::exists(settings.signing_key, error))
         return fail(settings.signing_key +
@@ -187,9 +183,9 @@ ExitCode join_cluster(const Settings& settings, spdlog::logger& logger) {
     std::optional<NotJoined> failed;
     {
         auto opened = open_unfinished(unfinished.string());
-        if (const auto* fault = std::get_if<LogFault>(&opened)) return fail(fault->what);
-        RocksdbLog& log = *std::get<std::unique_ptr<RocksdbLog>>(opened);
-        failed = fill(settings, std::get<ClusterDoor>(door), log, logger);
+        if (!opened) return fail(opened.error().what);
+        RocksdbLog& log = **opened;
+        failed = fill(settings, *door, log, logger);
         if (!failed)
             if (const auto fault = log.write_out()) return fail(fault->what);
     }

@@ -110,9 +110,8 @@ std::optional<Failure> RunningEdge::begin() {
 std::optional<Failure> RunningEdge::load_next_run() {
     next_load_ = std::chrono::steady_clock::now() + std::chrono::seconds(1);
     auto opened = open_edge_identity(settings_.data);
-    if (const auto* fault = std::get_if<LogFault>(&opened))
-        return Failure{fault->what + "; an empty directory starts a new edge"};
-    auto& identity = std::get<EdgeIdentity>(opened);
+    if (!opened) return Failure{opened.error().what + "; an empty directory starts a new edge"};
+    auto& identity = *opened;
     if (const auto fault = begin_next_run(identity)) return Failure{fault->what};
     if (!settings_.upstream.edge_name.empty()) identity.name = settings_.upstream.edge_name;
     logger_.info("edge_loading edge={} run={}", identity.edge, identity.boot);

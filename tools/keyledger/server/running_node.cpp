@@ -272,8 +272,8 @@ std::string RunningNode::open_cosigner() {
     const EventLog& log = *ledger_.opened.log;
     if (settings_.cluster.peer_listen.empty() || is_edge(log)) return {};
     auto key = own_cosigner(settings_.data, node_id(log).value_or(0));
-    if (auto* fault = std::get_if<LogFault>(&key)) return std::move(fault->what);
-    cosigner_.emplace(std::move(std::get<SignerKey>(key)));
+    if (!key) return key.error().what;
+    cosigner_.emplace(std::move(*key));
     signer_.set_cosigner(*cosigner_);
     return {};
 }

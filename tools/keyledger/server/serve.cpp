@@ -64,11 +64,11 @@ std::unique_ptr<Replica> open_replica(const Settings& settings, ServedLedger& le
     replica.raft.election_ticks =
         static_cast<std::uint32_t>(settings.cluster.election_timeout / RaftCommitLog::tick);
     auto opened = Replica::open(log, tables, applier, system_random(), replica, ledger.before.head);
-    if (const auto* fault = std::get_if<LogFault>(&opened)) {
-        logger.critical("ledger_damaged what=\"{}\"", fault->what);
+    if (!opened) {
+        logger.critical("ledger_damaged what=\"{}\"", opened.error().what);
         return nullptr;
     }
-    auto& made = std::get<std::unique_ptr<Replica>>(opened);
+    auto& made = *opened;
     if (const auto fault = made->run_alone()) end_for(*fault, logger);
     if (ledger.before.tree.size() != ledger.before.head.size) {
         const auto tree = TreeWriter::read(log, ledger.before.head.size);

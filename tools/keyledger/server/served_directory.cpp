@@ -71,7 +71,7 @@ void forget_older_key(const Settings& settings, const EventLog& log, CheckpointS
     });
 }
 
-std::variant<SignerKey, LogFault> own_cosigner(const std::string& data, std::uint64_t node) {
+Result<SignerKey, LogFault> own_cosigner(const std::string& data, std::uint64_t node) {
     const std::string file = cosigner_key_path(data);
     const std::string name = cosigner_name(node);
     std::error_code error;

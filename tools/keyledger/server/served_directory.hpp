@@ -3,6 +3,7 @@
 // are made.
 
 #include "http/api/backups/backup_handler.hpp"
+#include "ledger/base/result.hpp"
 #include "replication/sequencer/sequencer.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/settings/settings.hpp"
@@ -14,7 +15,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <variant>
 
 namespace keyledger { inline namespace tools {
 
@@ -42,7 +42,7 @@ void take_log_keys(const Settings& settings, const EventLog& log, std::string_vi
                    CheckpointSigner& signer, LogKeys& keys, spdlog::logger& logger);
 
 // The key that this node cosigns checkpoints with, made where it has none; or why it can't be had.
-std::variant<SignerKey, LogFault> own_cosigner(const std::string& data, std::uint64_t node);
+Result<SignerKey, LogFault> own_cosigner(const std::string& data, std::uint64_t node);
 
 // `ledger`, `keys`, `signer`, `thread` and `logger` outlive what is made of it.
 BackupSources backup_sources(const Settings& settings, const ServedLedger& ledger,

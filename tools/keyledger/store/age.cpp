@@ -161,8 +161,7 @@ Failure damaged(const std::string& how) {
     return {"is damaged: " + how, ExitCode::integrity};
 }
 
-std::variant<std::string, Failure> open_payload(const AgeHeader& header,
-                                                std::string_view file_key) {
+Result<std::string, Failure> open_payload(const AgeHeader& header, std::string_view file_key) {
     const Digest mac = header_mac(file_key, header.authenticated);
     if (crypto_verify_32(mac.data(), header.mac.data()) != 0)
         return damaged("its age header was changed");
@@ -200,8 +199,8 @@ std::string age_encrypt(std::string_view plain, std::span<const AgeRecipient> re
     return file;
 }
 
-std::variant<std::string, Failure> age_decrypt(std::string_view file,
-                                               std::span<const AgeIdentity> identities) {
+Result<std::string, Failure> age_decrypt(std::string_view file,
+                                         std::span<const AgeIdentity> identities) {
     if (!file.starts_with(age_version_line)) return damaged("it is not a binary age file");
     const auto header = parse_age_header(file);
     if (!header) return damaged("its age header is invalid");

@@ -1,13 +1,13 @@
 #pragma once
 // Files in the format age-encryption.org/v1, for X25519 recipients.
 
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/store/age_keys.hpp"
 
 #include <cstddef>
 #include <span>
 #include <string>
 #include <string_view>
-#include <variant>
 
 namespace keyledger { inline namespace tools {
 
@@ -21,7 +21,7 @@ std::string age_encrypt(std::string_view plain, std::span<const AgeRecipient> re
 
 // Fails with `usage` if the file is for none of the identities, and with `integrity` if it is
 // damaged. The message has no subject, so that the file's name can go before it.
-std::variant<std::string, Failure> age_decrypt(std::string_view file,
-                                               std::span<const AgeIdentity> identities);
+Result<std::string, Failure> age_decrypt(std::string_view file,
+                                         std::span<const AgeIdentity> identities);
 
 }}  // namespace keyledger::tools

@@ -92,7 +92,7 @@ AgeRecipient AgeIdentity::recipient() const {
     return recipient;
 }
 
-std::variant<AgeRecipient, Failure> parse_age_recipient(std::string_view text) {
+Result<AgeRecipient, Failure> parse_age_recipient(std::string_view text) {
     const std::string lower = trimmed_lower_case(text);
     if (lower.find(identity_label) != lower.npos) {
         return Failure{"this is a secret key: give its public key, which `age-keygen -y` prints",
@@ -111,7 +111,7 @@ std::variant<AgeRecipient, Failure> parse_age_recipient(std::string_view text) {
         ExitCode::usage};
 }
 
-std::variant<std::vector<AgeIdentity>, Failure> parse_age_identities(std::string_view text) {
+Result<std::vector<AgeIdentity>, Failure> parse_age_identities(std::string_view text) {
     std::vector<AgeIdentity> identities;
     for (std::size_t number = 1; !text.empty(); ++number) {
         const std::string_view whole = text.substr(0, text.find_first_of("\r\n"));
@@ -132,7 +132,7 @@ std::variant<std::vector<AgeIdentity>, Failure> parse_age_identities(std::string
     return identities;
 }
 
-std::variant<std::vector<AgeIdentity>, Failure> read_age_identities(const std::string& path) {
+Result<std::vector<AgeIdentity>, Failure> read_age_identities(const std::string& path) {
     if (trimmed_lower_case(path).find("age-secret-key-1") != path.npos)
         return Failure{"give the name of the identity's file, not the key", ExitCode::usage};
     const FileText file = path == "-" ? read_descriptor(STDIN_FILENO, identity_file_bytes_max)
@@ -141,8 +141,8 @@ std::variant<std::vector<AgeIdentity>, Failure> read_age_identities(const std::s
     if (!file.problem.empty())
         return Failure{name + " can't be read: " + file.problem, ExitCode::usage};
     auto identities = parse_age_identities(file.text);
-    if (auto* failure = std::get_if<Failure>(&identities)) failure->what.insert(0, name + ": ");
-    return identities;
+    if (identities) return identities;
+    return Failure{name + ": " + identities.error().what, ExitCode::usage};
 }
 
 }}  // namespace keyledger::tools

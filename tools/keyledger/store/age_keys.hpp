@@ -1,13 +1,13 @@
 #pragma once
 // The X25519 keys of age, and the text in which people keep them.
 
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
 #include <array>
 #include <compare>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -26,12 +26,12 @@ struct AgeIdentity {
 };
 
 // No failure repeats the text, which may be a secret.
-std::variant<AgeRecipient, Failure> parse_age_recipient(std::string_view text);
+Result<AgeRecipient, Failure> parse_age_recipient(std::string_view text);
 
 // Reads what age-keygen writes: one or more keys, with comments and empty lines.
-std::variant<std::vector<AgeIdentity>, Failure> parse_age_identities(std::string_view text);
+Result<std::vector<AgeIdentity>, Failure> parse_age_identities(std::string_view text);
 
 // The path "-" is standard input.
-std::variant<std::vector<AgeIdentity>, Failure> read_age_identities(const std::string& path);
+Result<std::vector<AgeIdentity>, Failure> read_age_identities(const std::string& path);
 
 }}  // namespace keyledger::tools

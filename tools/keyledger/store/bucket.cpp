@@ -52,19 +52,15 @@ bool is_missing(const std::optional<Failure>& failure) {
 
 }  // namespace
 
-std::variant<std::unique_ptr<Bucket>, Failure> Bucket::open(std::string_view url,
-                                                            const CommandLine& line) {
-    const auto address = bucket_address(url, store_variable);
-    if (const auto* failure = std::get_if<Failure>(&address)) return *failure;
-    const auto credentials = S3CredentialSource::open(line.value("credentials-command"));
-    if (const auto* failure = std::get_if<Failure>(&credentials)) return *failure;
+Result<std::unique_ptr<Bucket>, Failure> Bucket::open(std::string_view url,
+                                                      const CommandLine& line) {
+    const auto address = TRY(bucket_address(url, store_variable));
+    const auto credentials = TRY(S3CredentialSource::open(line.value("credentials-command")));
     const std::string given = store_variable("AWS_MAX_ATTEMPTS");
     const auto attempts = given.empty() ? attempts_default : parse_whole_number(given).value_or(0);
     if (attempts < 1 || attempts > attempts_max)
         return Failure{"AWS_MAX_ATTEMPTS must be a number from 1 to 100", ExitCode::configuration};
-    return std::make_unique<Bucket>(std::get<BucketAddress>(address),
-                                    std::get<S3CredentialSource>(credentials),
-                                    static_cast<unsigned>(attempts));
+    return std::make_unique<Bucket>(address, credentials, static_cast<unsigned>(attempts));
 }
 
 Bucket::Bucket(BucketAddress address, S3CredentialSource credentials, unsigned attempts)
@@ -104,10 +100,8 @@ Bucket::Outcome Bucket::retry(const char* verb, std::string_view name,
 }
 
 Bucket::Outcome Bucket::send(HttpCall call, HttpAnswer& answer, const HttpClient::Take& take) {
-    const auto credentials = credentials_.current(system_clock().now());
-    if (const auto* failure = std::get_if<Failure>(&credentials)) return *failure;
-    call.headers = s3_signed_headers(call, address_, std::get<S3Credentials>(credentials),
-                                     system_clock().now());
+    const auto credentials = TRY(credentials_.current(system_clock().now()));
+    call.headers = s3_signed_headers(call, address_, credentials, system_clock().now());
     answer = client_.stream(call, take, {xml_bytes_max, request_time_max});
     if (answer.status / 100 == 2) return {};
     return s3_failure(answer, address_.region);
@@ -165,7 +159,7 @@ std::optional<Failure> Bucket::put(std::string_view name, std::string_view bytes
     });
 }
 
-std::variant<std::string, Failure> Bucket::get(std::string_view name, std::size_t bytes_max) {
+Result<std::string, Failure> Bucket::get(std::string_view name, std::size_t bytes_max) {
     std::string bytes;
     const Outcome failure = retry("read", name, [&]() -> Outcome {
         bytes.clear();
@@ -179,7 +173,7 @@ std::variant<std::string, Failure> Bucket::get(std::string_view name, std::size_
     return bytes;
 }
 
-std::variant<bool, Failure> Bucket::holds(const ListedObject& object, std::string_view bytes) {
+Result<bool, Failure> Bucket::holds(const ListedObject& object, std::string_view bytes) {
     bool is_same = object.bytes == bytes.size();
     if (!is_same || is_etag_of(object.etag, md5_of(bytes))) return is_same;
     const Outcome failure =
@@ -199,7 +193,7 @@ std::optional<Failure> Bucket::remove(std::string_view name) {
     });
 }
 
-std::variant<std::vector<ListedObject>, Failure> Bucket::list(std::string_view under) {
+Result<std::vector<ListedObject>, Failure> Bucket::list(std::string_view under) {
     const std::string prefix = address_.prefix + std::string(under);
     const auto by_name = [](const ListedObject& a, const ListedObject& b) {
         return a.name < b.name;

@@ -2,6 +2,7 @@
 // The objects below one prefix of an S3 bucket.
 
 #include "http/client/http_client.hpp"
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/store/bucket_address.hpp"
 #include "tools/keyledger/store/s3_answers.hpp"
@@ -20,21 +21,21 @@ inline constexpr CommandFlag credentials_command_flag{
 class Bucket {
 public:
     // Reads the variables AWS_* and --credentials-command. Sends nothing.
-    static std::variant<std::unique_ptr<Bucket>, Failure> open(std::string_view url,
-                                                               const CommandLine& line);
+    static Result<std::unique_ptr<Bucket>, Failure> open(std::string_view url,
+                                                         const CommandLine& line);
     Bucket(BucketAddress address, S3CredentialSource credentials, unsigned attempts);
 
     // Succeeds only once a second request has shown that the store has these bytes.
     std::optional<Failure> put(std::string_view name, std::string_view bytes);
     // Fails with `not_found` if the object is missing, and with `integrity` if it is too long.
     // The caller must verify the content.
-    std::variant<std::string, Failure> get(std::string_view name, std::size_t bytes_max);
+    Result<std::string, Failure> get(std::string_view name, std::size_t bytes_max);
     // Succeeds only once a second request has shown that the object is gone.
     std::optional<Failure> remove(std::string_view name);
     // Returns all objects whose names begin with `under`, sorted by name.
-    std::variant<std::vector<ListedObject>, Failure> list(std::string_view under);
+    Result<std::vector<ListedObject>, Failure> list(std::string_view under);
     // Whether a listed object has these bytes. Downloads it if size and ETag don't tell.
-    std::variant<bool, Failure> holds(const ListedObject& object, std::string_view bytes);
+    Result<bool, Failure> holds(const ListedObject& object, std::string_view bytes);
 
     std::string url_of(std::string_view name = {}) const;
     void stop_on_interrupt() { client_.stop_on_interrupt(); }

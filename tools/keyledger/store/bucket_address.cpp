@@ -103,8 +103,8 @@ bool is_object_name(std::string_view name) {
            std::ranges::none_of(name, [](unsigned char c) { return c < ' ' || c == 0x7f; });
 }
 
-std::variant<BucketAddress, Failure> bucket_address(std::string_view url,
-                                                    const StoreVariables& variable) {
+Result<BucketAddress, Failure> bucket_address(std::string_view url,
+                                              const StoreVariables& variable) {
     BucketAddress address;
     if (auto failure = read_bucket_url(url, address)) return *failure;
     if (auto failure = find_server(variable, address)) return *failure;

@@ -2,12 +2,12 @@
 // Where the objects of s3://BUCKET/PREFIX are, according to the variables AWS_*.
 
 #include "http/client/server_url.hpp"
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
 #include <functional>
 #include <string>
 #include <string_view>
-#include <variant>
 
 namespace keyledger { inline namespace tools {
 
@@ -33,7 +33,6 @@ bool is_bucket_url(std::string_view text);
 // False for names that a server or proxy might read as another name, such as "a/../b".
 bool is_object_name(std::string_view name);
 
-std::variant<BucketAddress, Failure> bucket_address(std::string_view url,
-                                                    const StoreVariables& variable);
+Result<BucketAddress, Failure> bucket_address(std::string_view url, const StoreVariables& variable);
 
 }}  // namespace keyledger::tools

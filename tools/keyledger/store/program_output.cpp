@@ -33,8 +33,8 @@ int spawn_into(int output, std::vector<std::string>& words, pid_t& child) {
 }
 
 // Waits for the child rather than for the pipe's end, which an agent that it starts may keep open.
-std::variant<std::string, Failure> collect_output(pid_t child, int pipe, std::size_t bytes_max,
-                                                  std::chrono::seconds time) {
+Result<std::string, Failure> collect_output(pid_t child, int pipe, std::size_t bytes_max,
+                                            std::chrono::seconds time) {
     const auto deadline = std::chrono::steady_clock::now() + time;
     pollfd waited{pipe, POLLIN, 0};
     std::string output;
@@ -88,9 +88,8 @@ std::optional<std::vector<std::string>> split_command(std::string_view command) 
     return words;
 }
 
-std::variant<std::string, Failure> program_output(std::vector<std::string> words,
-                                                  std::size_t bytes_max,
-                                                  std::chrono::seconds time) {
+Result<std::string, Failure> program_output(std::vector<std::string> words, std::size_t bytes_max,
+                                            std::chrono::seconds time) {
     const auto not_started = [&](int error) {
         return Failure{"can't run " + words.front() + ": " + std::strerror(error)};
     };

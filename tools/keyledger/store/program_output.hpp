@@ -1,6 +1,7 @@
 #pragma once
 // Runs another program without a shell, because the container image has none.
 
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
 #include <chrono>
@@ -8,7 +9,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -18,7 +18,7 @@ std::optional<std::vector<std::string>> split_command(std::string_view command);
 
 // Returns the standard output of a program that succeeds within both limits. The program shares
 // our standard error, and gets no input and none of the variables KEYLEDGER_*.
-std::variant<std::string, Failure> program_output(std::vector<std::string> words,
-                                                  std::size_t bytes_max, std::chrono::seconds time);
+Result<std::string, Failure> program_output(std::vector<std::string> words, std::size_t bytes_max,
+                                            std::chrono::seconds time);
 
 }}  // namespace keyledger::tools

@@ -28,20 +28,18 @@ bool fit_in_headers(const S3Credentials& credentials) {
                                [](char c) { return c > ' ' && c <= '~'; });
 }
 
-std::variant<S3Credentials, Failure> credentials_from(const std::vector<std::string>& command,
-                                                      Timestamp now) {
-    const auto output = program_output(command, credentials_bytes_max, credentials_time_max);
-    if (const auto* failure = std::get_if<Failure>(&output)) return *failure;
-    auto parsed = parse_s3_credentials(std::get<std::string>(output));
-    const auto* credentials = std::get_if<S3Credentials>(&parsed);
-    if (credentials && credentials->expires && *credentials->expires <= now)
-        return Failure{"its credentials expired at " + to_rfc3339(*credentials->expires)};
-    return parsed;
+Result<S3Credentials, Failure> credentials_from(const std::vector<std::string>& command,
+                                                Timestamp now) {
+    const auto output = TRY(program_output(command, credentials_bytes_max, credentials_time_max));
+    S3Credentials credentials = TRY(parse_s3_credentials(output));
+    if (credentials.expires && *credentials.expires <= now)
+        return Failure{"its credentials expired at " + to_rfc3339(*credentials.expires)};
+    return credentials;
 }
 
 }  // namespace
 
-std::variant<S3Credentials, Failure> parse_s3_credentials(std::string_view output) {
+Result<S3Credentials, Failure> parse_s3_credentials(std::string_view output) {
     const std::optional<JsonValue> json = parse_answer(decoded_text(output));
     const JsonValue* const version = json ? json->find("Version") : nullptr;
     if (!version || version->text != "1")
@@ -69,7 +67,7 @@ std::variant<S3Credentials, Failure> parse_s3_credentials(std::string_view outpu
     return credentials;
 }
 
-std::variant<S3CredentialSource, Failure> S3CredentialSource::open(
+Result<S3CredentialSource, Failure> S3CredentialSource::open(
     const std::optional<std::string>& command) {
     S3CredentialSource source;
     if (command) {
@@ -90,14 +88,13 @@ std::variant<S3CredentialSource, Failure> S3CredentialSource::open(
                    ExitCode::configuration};
 }
 
-std::variant<S3Credentials, Failure> S3CredentialSource::current(Timestamp now) {
+Result<S3Credentials, Failure> S3CredentialSource::current(Timestamp now) {
     if (kept_ && (!kept_->expires || now < renew_at_)) return *kept_;
     auto renewed = credentials_from(command_, now);
-    if (auto* credentials = std::get_if<S3Credentials>(&renewed)) {
-        kept_ = std::move(*credentials);
+    if (renewed) {
+        kept_ = std::move(*renewed);
     } else if (!kept_ || *kept_->expires <= now) {
-        return Failure{"--credentials-command: " + std::get<Failure>(renewed).what,
-                       ExitCode::not_authorised};
+        return Failure{"--credentials-command: " + renewed.error().what, ExitCode::not_authorised};
     }
     // Halving keeps a failing command, or one with short-lived answers, from running every time.
     if (kept_->expires)

@@ -1,13 +1,13 @@
 #pragma once
 // The credentials for a store: from the environment, or from a command that renews them.
 
+#include "ledger/base/result.hpp"
 #include "ledger/base/time.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace tools {
@@ -19,15 +19,14 @@ struct S3Credentials {
 };
 
 // Reads the JSON of AWS's `credential_process`. No failure repeats any of it.
-std::variant<S3Credentials, Failure> parse_s3_credentials(std::string_view output);
+Result<S3Credentials, Failure> parse_s3_credentials(std::string_view output);
 
 class S3CredentialSource {
 public:
     // Reads the environment if there is no command. Doesn't run the command yet.
-    static std::variant<S3CredentialSource, Failure> open(
-        const std::optional<std::string>& command);
+    static Result<S3CredentialSource, Failure> open(const std::optional<std::string>& command);
 
-    std::variant<S3Credentials, Failure> current(Timestamp now);
+    Result<S3Credentials, Failure> current(Timestamp now);
 
     // Drops credentials that the store has refused. Returns false if there can be no others.
     bool discard();
