@@ -27,9 +27,22 @@ target_link_libraries(http_transport
 
 # For commands that ask a server, and for nodes that tell others.
 add_library(http_client STATIC
+    client/address_rules.cpp
     client/client_messages.cpp
-    client/client_tls.cpp client/http_client.cpp client/link.cpp client/server_url.cpp)
-target_link_libraries(http_client PUBLIC project_options boost_net PRIVATE ledger net_base)
+    client/client_tls.cpp
+    client/connection.cpp
+    client/connection_pool.cpp
+    client/connector.cpp
+    client/guarded_client.cpp
+    client/http_client.cpp
+    client/own_address.cpp
+    client/proxy_rules.cpp
+    client/reply_reader.cpp
+    client/resolver.cpp
+    client/server_url.cpp
+    client/webhook_url.cpp)
+target_link_libraries(http_client PUBLIC ledger net_base PRIVATE http_messages)
+target_compile_options(http_client PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 
 # What goes in and out as JSON and text: pure functions, without routes or sockets.
 add_library(http_documents STATIC
@@ -142,16 +155,11 @@ target_link_libraries(http_leaks PUBLIC http_documents PRIVATE OpenSSL::Crypto)
 
 # What is sent to webhooks, where to and when; without the network.
 add_library(http_notices STATIC
-    notices/address_rules.cpp
     notices/courier.cpp
     notices/deliveries.cpp
-    notices/own_address.cpp
-    notices/proxy_rules.cpp
-    notices/reply_reader.cpp
     notices/sealed_headers.cpp
     notices/signature.cpp
-    api/webhooks/webhook_body.cpp
-    notices/webhook_url.cpp)
+    api/webhooks/webhook_body.cpp)
 target_link_libraries(http_notices PUBLIC http_client http_documents PRIVATE PkgConfig::sodium)
 target_compile_options(http_notices PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 
@@ -162,7 +170,9 @@ add_library(http_oidc STATIC
     api/sso/provider_token.cpp
     api/sso/sign_on_limit.cpp
     api/sso/token_check.cpp)
-target_link_libraries(http_oidc PUBLIC http_notices PRIVATE OpenSSL::Crypto PkgConfig::cjose)
+target_link_libraries(http_oidc
+    PUBLIC http_client http_documents
+    PRIVATE OpenSSL::Crypto PkgConfig::cjose)
 
 # What nodes ask each other for their clients.
 set(CAPNPC_OUTPUT_DIR ${PROJECT_BINARY_DIR}/generated/http)
@@ -273,7 +283,6 @@ add_library(http STATIC
     edge/passed_charge.cpp
     edge/report_spool.cpp
     edge/upstream_client.cpp
-    edge/upstream_link.cpp
     edge/usage_reporter.cpp
     api/workspaces/workspace_handlers.cpp
     application.cpp
@@ -302,9 +311,6 @@ add_library(http STATIC
     jobs/job_orders.cpp
     jobs/job_stream.cpp
     api/leaks/leak_handlers.cpp
-    notices/receiver_link.cpp
-    notices/system_connector.cpp
-    notices/system_resolver.cpp
     notices/webhook_channel.cpp
     api/webhooks/webhook_handlers.cpp
     api/webhooks/webhook_json.cpp

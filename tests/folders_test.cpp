@@ -55,7 +55,7 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"replication/retention", {"commit", "raft", "sequencer"}},
 
     {"http/wire", {}},
-    {"http/client", {}},
+    {"http/client", {"wire"}},
     {"http/json", {}},
     {"http/requests", {"wire", "json"}},
     {"http/responses", {"wire", "json"}},
@@ -79,7 +79,7 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"http/api/workspaces", {"api/keys", "api/portal"}},
     {"http/api/retention", {"api/keys"}},
     {"http/api/identity", {"client", "api/keys"}},
-    {"http/api/sso", {"client", "notices", "api/identity", "api/oauth"}},
+    {"http/api/sso", {"client", "api/identity", "api/oauth"}},
     {"http/api/leaks", {"server", "api/keys", "api/oauth"}},
     {"http/api/reviews", {"api/audit"}},
     {"http/api/edges", {"api/audit"}},

@@ -1,16 +1,33 @@
 #include "http/client/http_client.hpp"
 
 #include "http/client/client_messages.hpp"
+#include "http/client/client_tls.hpp"
+#include "http/client/connection.hpp"
+#include "http/client/resolver.hpp"
+#include "replication/async/ledger_coroutines.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/signal_set.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <openssl/ssl.h>
 
 #include <algorithm>
-#include <array>
 #include <cctype>
+#include <csignal>
 #include <ctime>
 #include <utility>
 
 namespace keyledger { inline namespace http {
 
+namespace asio = boost::asio;
+
 namespace {
+
+constexpr std::chrono::seconds connect_timeout{10};
+// The server answers or refuses within 15 s by default, and a stream says something every 10 s.
+constexpr std::chrono::seconds quiet_timeout{60};
 
 bool same_name(std::string_view left, std::string_view right) {
     return std::equal(left.begin(), left.end(), right.begin(), right.end(), [](char a, char b) {
@@ -43,42 +60,160 @@ std::optional<std::chrono::sys_seconds> HttpAnswer::date() const {
     return std::chrono::sys_seconds(std::chrono::seconds(::timegm(&broken)));
 }
 
+// Runs one operation at a time on the caller's thread, and waits for Ctrl-C along with it. Nothing
+// runs between two operations, so the receiver of a stream may take as long as it likes.
+struct HttpClient::Waits {
+    using Time = ClientConnection::Time;
+
+    asio::io_context context;
+    asio::signal_set signals{context};
+    HostResolver resolver;
+    bool interrupted = false;
+    Time deadline = Time::max();   // of the whole call
+    std::function<void()> cancel;  // ends what is waited for now
+
+    void interrupt() {
+        interrupted = true;
+        resolver.cancel();
+        if (cancel) cancel();
+    }
+
+    Time after(std::chrono::seconds length) const {
+        return std::min(Time::clock::now() + length, deadline);
+    }
+
+    void run_until(const bool& has_ended, std::function<void()> cancel_it) {
+        cancel = std::move(cancel_it);
+        if (interrupted) interrupt();
+        context.restart();
+        while (!has_ended) context.run_one();
+        cancel = nullptr;
+    }
+
+    template <class T>
+    T finish(asio::awaitable<T> operation, std::function<void()> cancel_it = {}) {
+        T result;
+        bool has_ended = false;
+        asio::co_spawn(context, store(std::move(operation), result), Ended{has_ended});
+        run_until(has_ended, std::move(cancel_it));
+        return result;
+    }
+
+    template <class T>
+    T finish(ClientConnection& link, Time end, asio::awaitable<T> operation) {
+        link.close_at(end);
+        return finish(std::move(operation), [&link] { link.close(); });
+    }
+
+private:
+    // With these two, all operations share one instance of co_spawn, which is slow to compile.
+    template <class T>
+    static asio::awaitable<void> store(asio::awaitable<T> operation, T& result) {
+        result = co_await std::move(operation);
+    }
+
+    struct Ended {
+        bool& has_ended;
+        void operator()(const std::exception_ptr& thrown) const {
+            has_ended = true;
+            rethrow(thrown);
+        }
+    };
+};
+
 HttpClient::HttpClient(ServerUrl url, std::string authority)
-    : url_(std::move(url)), links_(std::move(authority)) {}
+    : url_(std::move(url)), authority_(std::move(authority)), waits_(std::make_unique<Waits>()) {}
+
+HttpClient::~HttpClient() = default;
+
+void HttpClient::stop_on_interrupt() {
+    boost::system::error_code error;
+    waits_->signals.add(SIGINT, error);
+    waits_->signals.add(SIGTERM, error);
+    waits_->signals.async_wait([waits = waits_.get()](const boost::system::error_code& ended, int) {
+        if (!ended) waits->interrupt();
+    });
+}
+
+void HttpClient::interrupt() {
+    asio::post(waits_->context, [waits = waits_.get()] { waits->interrupt(); });
+}
+
+bool HttpClient::interrupted() const {
+    return waits_->interrupted;
+}
+
+void HttpClient::pause(std::chrono::milliseconds length) {
+    if (link_) link_->close_at(Waits::Time::max());
+    asio::steady_timer timer(waits_->context, length);
+    bool has_ended = false;
+    timer.async_wait([&has_ended](const boost::system::error_code&) { has_ended = true; });
+    waits_->run_until(has_ended, [&timer] { timer.cancel(); });
+}
 
 std::string HttpClient::connect() {
-    std::string problem;
-    link_ = links_.make(url_, problem);
-    if (link_) problem = link_->connect();
-    if (!problem.empty()) link_.reset();
-    return problem;
+    TlsLoaded tls;
+    if (url_.scheme == UrlScheme::https) {
+        tls = client_tls(authority_, trusts_system_);
+        if (!tls.context) return tls.error;
+        if (trusts_anybody_) SSL_CTX_set_verify(tls.context.get(), SSL_VERIFY_NONE, nullptr);
+    }
+    const std::string where =
+        "can't reach " + base_url(url_) + (url_.path.empty() ? "" : " on unix:" + url_.path) + ": ";
+    const Waits::Time end = waits_->after(connect_timeout);
+    // The look-up has no deadline, because the system's own error says more than a timeout.
+    HostAddresses found;
+    if (url_.scheme != UrlScheme::unix_socket)
+        found = waits_->finish(waits_->resolver.resolve(url_.host));
+    if (found.error) return where + found.error.message();
+    const std::vector<SendPath> paths = paths_without_rules(url_, found);
+    auto link = std::make_unique<ClientConnection>(waits_->context.get_executor());
+    ClientConnection::Error error = waits_->finish(*link, end, link->connect(paths));
+    if (!error && tls.context) error = waits_->finish(*link, end, link->shake_hands(tls.context));
+    if (error) {
+        const std::string why = link->why_distrusted(authority_option_);
+        return where + (why.empty() ? link->text_of(error) : why);
+    }
+    link_ = std::move(link);
+    return {};
+}
+
+// The timeout applies to each piece, because a large body may take minutes on a slow line.
+std::string HttpClient::write(std::string_view bytes) {
+    constexpr std::size_t piece_bytes = 256 * 1024;
+    for (std::size_t at = 0; at < bytes.size(); at += piece_bytes) {
+        const auto error = waits_->finish(*link_, waits_->after(quiet_timeout),
+                                          link_->write(bytes.substr(at, piece_bytes)));
+        if (error) return link_->text_of(error);
+    }
+    return {};
 }
 
 HttpAnswer HttpClient::attempt(const std::string& request, const Take& take,
                                std::size_t body_bytes_max, bool& nothing_came) {
     AnswerReader reader(take, body_bytes_max);
     HttpAnswer failed;
-    failed.problem = link_->write(request);
+    failed.problem = write(request);
     // A server that refuses a body may answer before it has all of it.
     bool may_read = true;
     while (may_read && !reader.done()) {
-        std::array<char, 64 * 1024> buffer;
-        const LinkRead read = link_->read(buffer.data(), buffer.size());
-        if (read.bytes > 0) {
+        const auto read =
+            waits_->finish(*link_, waits_->after(quiet_timeout), link_->read(64 * 1024));
+        if (read) {
             nothing_came = false;
-            if (reader.put({buffer.data(), read.bytes})) continue;
+            if (reader.put(*read)) continue;
             failed.problem = "the server's response is not HTTP, or too long";
-        } else if (read.ended) {
-            reader.put_end();
-            if (failed.problem.empty()) failed.problem = "the server closed the connection";
-            // So does one that wants TLS, at the first word.
-            if (!has_answered_ && url_.scheme == UrlScheme::http) failed.problem += " (try https)";
         } else if (failed.problem.empty()) {
-            failed.problem = read.problem;
+            failed.problem = link_->text_of(read.error());
+        }
+        if (read.error() == asio::error::eof) {
+            reader.put_end();
+            // A server that wants TLS closes the connection at the first word.
+            if (!has_answered_ && url_.scheme == UrlScheme::http) failed.problem += " (try https)";
         }
         may_read = false;
     }
-    failed.interrupted = links_.interrupted();
+    failed.interrupted = interrupted();
     if (!reader.keeps_connection()) link_.reset();
     if (!reader.done()) return failed;
     has_answered_ = true;
@@ -90,8 +225,7 @@ HttpAnswer HttpClient::call(const HttpCall& call, const CallLimits& limits) {
 }
 
 HttpAnswer HttpClient::stream(const HttpCall& call, const Take& take, const CallLimits& limits) {
-    links_.set_deadline(limits.time ? std::optional(std::chrono::steady_clock::now() + *limits.time)
-                                    : std::nullopt);
+    waits_->deadline = limits.time ? Waits::Time::clock::now() + *limits.time : Waits::Time::max();
     HttpAnswer refused;
     const std::string request = request_text(url_, call, refused.problem);
     if (!refused.problem.empty()) return refused;
@@ -104,6 +238,7 @@ HttpAnswer HttpClient::stream(const HttpCall& call, const Take& take, const Call
     HttpAnswer answer = attempt(request, take, limits.body_bytes, nothing_came);
     const bool closed_meanwhile = answer.status == 0 && kept && nothing_came;
     if (!closed_meanwhile || interrupted() || !twice_is_as_once(call)) return answer;
+    if (Waits::Time::clock::now() >= waits_->deadline) return answer;
     refused.problem = connect();
     return link_ ? attempt(request, take, limits.body_bytes, nothing_came) : refused;
 }

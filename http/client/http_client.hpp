@@ -1,8 +1,8 @@
 #pragma once
-// A client of HTTP/1.1 that keeps its connection: one call after the other, on one thread.
+// A blocking client of HTTP/1.1 that keeps its connection: one call after the other, on one thread.
 
 #include "http/client/http_call.hpp"
-#include "http/client/link.hpp"
+#include "http/client/server_url.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -13,6 +13,8 @@
 #include <string_view>
 
 namespace keyledger { inline namespace http {
+
+class ClientConnection;
 
 inline constexpr std::size_t answer_bytes_max = 256u * 1024 * 1024;
 
@@ -25,7 +27,12 @@ struct CallLimits {
 
 class HttpClient {
 public:
+    // `url` is the operator's choice, so no address rules apply, and no proxy is used.
+    // `authority` is a PEM file of certificates to trust in place of the system's; may be empty.
     HttpClient(ServerUrl url, std::string authority);
+    ~HttpClient();
+    HttpClient(const HttpClient&) = delete;
+    HttpClient& operator=(const HttpClient&) = delete;
 
     // Opens a connection if there is none, or if the server closed the idle one. Repeats a call
     // only if it is idempotent: a GET or PUT, one with an Idempotency-Key, or one that says so.
@@ -36,24 +43,36 @@ public:
     using Take = std::function<bool(std::string_view)>;
     HttpAnswer stream(const HttpCall& call, const Take& take, const CallLimits& limits = {});
 
-    void trust_system_too() { links_.trust_system_too(); }
-    void trust_anybody() { links_.trust_anybody(); }
-    void name_authority_option(std::string_view name) { links_.name_authority_option(name); }
-    void stop_on_interrupt() { links_.stop_on_interrupt(); }
+    // Trusts the system's certificates beside those of the authority's file.
+    void trust_system_too() { trusts_system_ = true; }
+    // Whatever certificate the server has: for who tells it nothing, and judges its answers.
+    void trust_anybody() { trusts_anybody_ = true; }
+    // The option that a message recommends if a certificate is not trusted.
+    void name_authority_option(std::string_view name) { authority_option_ = name; }
+    // From here on Ctrl-C (and SIGTERM) ends the waits instead of the program.
+    void stop_on_interrupt();
     // Ends the call that runs, and all later ones. Any thread.
-    void interrupt() { links_.interrupt(); }
-    bool interrupted() const { return links_.interrupted(); }
-    void pause(std::chrono::milliseconds length) { links_.pause(length); }
+    void interrupt();
+    bool interrupted() const;
+    // Returns at once when interrupted.
+    void pause(std::chrono::milliseconds length);
     const ServerUrl& url() const { return url_; }
 
 private:
+    struct Waits;
+
     HttpAnswer attempt(const std::string& request, const Take& take, std::size_t body_bytes_max,
                        bool& nothing_came);
     std::string connect();
+    std::string write(std::string_view bytes);
 
     ServerUrl url_;
-    LinkMaker links_;
-    std::unique_ptr<Link> link_;
+    std::string authority_;
+    std::string authority_option_ = "--ca or KEYLEDGER_CA";
+    bool trusts_system_ = authority_.empty();
+    bool trusts_anybody_ = false;
+    std::unique_ptr<Waits> waits_;
+    std::unique_ptr<ClientConnection> link_;
     bool has_answered_ = false;  // the server, and be it once
 };
 

@@ -1,7 +1,9 @@
 #include "http/edge/upstream_client.hpp"
 
 #include "http/api/edges/edge_access.hpp"
-#include "http/edge/upstream_link.hpp"
+#include "http/client/client_messages.hpp"
+#include "http/client/connection_pool.hpp"
+#include "http/client/resolver.hpp"
 #include "http/json/json_document.hpp"
 #include "ledger/base/sha256.hpp"
 #include "replication/async/ledger_coroutines.hpp"
@@ -22,30 +24,60 @@ constexpr std::chrono::seconds upstream_idle_max{45};
 constexpr std::size_t upstream_idle_links_max = 32;
 constexpr std::size_t upstream_answer_bytes_max = std::size_t{8} * 1024 * 1024;
 
+// Returns the problem, or an empty text. With `silence_max`, each piece of the response moves the
+// deadline that far ahead.
+asio::awaitable<std::string> ask_upstream(ClientConnection& link, const std::string& request,
+                                          AnswerReader& reader,
+                                          std::optional<Duration> silence_max) {
+    co_await link.write(request);
+    const std::size_t piece_bytes = std::size_t{silence_max ? 64U : 4U} * 1024;
+    while (!reader.done()) {
+        const ClientConnection::Received read = co_await link.read(piece_bytes);
+        if (read.error() == asio::error::eof && link.is_open()) reader.put_end();
+        if (reader.done()) break;
+        if (!read || !link.is_open()) co_return link.text_of(read.error());
+        if (!reader.put(*read)) co_return "the response is not HTTP, or too long";
+        if (silence_max) link.close_at(steady_clock::now() + *silence_max);
+    }
+    co_return std::string();
+}
+
 }  // namespace
 
-// The idle connections to one server.
-struct UpstreamClient::Pool {
+// One server, and the idle connections to it.
+struct UpstreamClient::Target {
+    explicit Target(ServerUrl server) : url(std::move(server)) {}
+
+    // Returns the problem, or an empty text. The link keeps `end` as its deadline.
+    asio::awaitable<std::string> open(const SharedConnection& link, const TlsContext& tls,
+                                      steady_clock::time_point end, UpstreamCancel& cancel) {
+        const std::size_t first = failures;
+        const HostAddresses found = co_await resolver.resolve(url.host, end, &cancel.on_cancel);
+        if (cancel.is_cancelled || found.error == asio::error::operation_aborted)
+            co_return "timed out";
+        cancel.on_cancel = [link] { link->close(); };
+        link->close_at(end);
+        const std::vector<SendPath> paths = paths_without_rules(url, found, first);
+        ClientConnection::Error error = co_await link->connect(paths);
+        if (error) co_return link->text_of(error);
+        if (url.scheme == UrlScheme::https) error = co_await link->shake_hands(tls);
+        if (!error) co_return std::string();
+        if (error == asio::error::invalid_argument) co_return link->cause_of_tls_failure(error);
+        std::string why = link->why_distrusted("--upstream-ca");
+        if (why.empty()) why = "the TLS handshake failed: " + link->text_of(error);
+        co_return why;
+    }
+
+    void keep(const SharedConnection& link) {
+        if (idle.count() < upstream_idle_links_max)
+            idle.keep(link, steady_clock::now() + upstream_idle_max);
+    }
+
     ServerUrl url;
-    std::vector<std::shared_ptr<UpstreamLink>> idle{};
+    HostResolver resolver;
+    ConnectionPool idle;
     std::size_t failures = 0;  // chooses the address to try first
     bool is_opening_spare = false;
-
-    std::shared_ptr<UpstreamLink> take() {
-        std::erase_if(idle, [](const auto& link) { return !link->is_open(); });
-        while (!idle.empty()) {
-            std::shared_ptr<UpstreamLink> link = std::move(idle.back());
-            idle.pop_back();
-            if (link->is_quiet()) return link;
-        }
-        return nullptr;
-    }
-
-    void keep(const std::shared_ptr<UpstreamLink>& link) {
-        if (idle.size() >= upstream_idle_links_max) return;
-        link->close_at(steady_clock::now() + upstream_idle_max);
-        idle.push_back(link);
-    }
 };
 
 struct UpstreamClient::Call {
@@ -66,7 +98,7 @@ UpstreamClient::UpstreamClient(asio::any_io_executor executor, const std::vector
       credentials_(credentials),
       identity_(identity),
       current_(current) {
-    for (const ServerUrl& url : urls) servers_.push_back(std::make_shared<Pool>(Pool{url}));
+    for (const ServerUrl& url : urls) servers_.push_back(std::make_shared<Target>(url));
 }
 
 // Calls that fail together must not skip the next server.
@@ -97,7 +129,7 @@ asio::awaitable<HttpAnswer> UpstreamClient::stream(HttpCall request, Take take, 
          tried < servers_.size() + (call.has_reused_link ? 1 : 0) && !call.cancel.is_cancelled;
          ++tried) {
         call.cancel.server = current_;
-        const std::shared_ptr<Pool>& server = servers_[current_];
+        const std::shared_ptr<Target>& server = servers_[current_];
         answer = co_await attempt(server, call);
         call.cancel.on_cancel = nullptr;
         if (call.cancel.is_cancelled || (answer.status != 0 && answer.status < 500)) break;
@@ -112,29 +144,29 @@ asio::awaitable<HttpAnswer> UpstreamClient::stream(HttpCall request, Take take, 
     co_return answer;
 }
 
-asio::awaitable<HttpAnswer> UpstreamClient::attempt(const std::shared_ptr<Pool>& server,
+asio::awaitable<HttpAnswer> UpstreamClient::attempt(const std::shared_ptr<Target>& server,
                                                     Call& call) {
     HttpAnswer failed;
     const std::string text = request_text(server->url, call.request, failed.problem);
     if (!failed.problem.empty()) co_return failed;
     const TlsContext tls = credentials_.load()->tls;
-    std::shared_ptr<UpstreamLink> link = server->take();
+    SharedConnection link = server->idle.take();
     const bool is_new = !link;
     call.has_reused_link |= !is_new;
-    if (is_new) link = std::make_shared<UpstreamLink>(executor_, server->url);
-    call.cancel.on_cancel = [link] { link->close(); };
     if (is_new) {
-        link->close_at(std::min(call.end, steady_clock::now() + upstream_connect_max));
-        failed.problem = co_await link->open(tls, server->failures);
+        link = std::make_shared<ClientConnection>(executor_);
+        const auto end = std::min(call.end, steady_clock::now() + upstream_connect_max);
+        failed.problem = co_await server->open(link, tls, end, call.cancel);
         if (!failed.problem.empty()) co_return failed;
     }
-    if (server->idle.empty() && !std::exchange(server->is_opening_spare, true))
+    call.cancel.on_cancel = [link] { link->close(); };
+    if (server->idle.count() == 0 && !std::exchange(server->is_opening_spare, true))
         asio::co_spawn(executor_, open_spare(server, tls), rethrow);
 
     link->close_at(call.end);
     AnswerReader reader(call.take, upstream_answer_bytes_max);
     const auto silence_max = call.take ? std::optional(call.deadline) : std::nullopt;
-    failed.problem = co_await link->ask(text, reader, silence_max);
+    failed.problem = co_await ask_upstream(*link, text, reader, silence_max);
     if (failed.problem.empty()) {
         // Behind one name or load balancer, only another connection can reach another server.
         if (reader.keeps_connection() && reader.answer().status < 500) server->keep(link);
@@ -148,16 +180,17 @@ asio::awaitable<HttpAnswer> UpstreamClient::attempt(const std::shared_ptr<Pool>&
 }
 
 // The request also reads TLS session tickets, which would make the connection look disturbed.
-asio::awaitable<void> UpstreamClient::open_spare(std::shared_ptr<Pool> server, TlsContext tls) {
+asio::awaitable<void> UpstreamClient::open_spare(std::shared_ptr<Target> server, TlsContext tls) {
     const auto executor = co_await asio::this_coro::executor;
-    const auto link = std::make_shared<UpstreamLink>(executor, server->url);
-    link->close_at(steady_clock::now() + 2 * upstream_connect_max);
-    std::string problem = co_await link->open(tls, server->failures);
+    const auto link = std::make_shared<ClientConnection>(executor);
+    const auto end = steady_clock::now() + 2 * upstream_connect_max;
+    UpstreamCancel never;
+    std::string problem = co_await server->open(link, tls, end, never);
     HttpCall probe;
     probe.target = "/livez";
     const std::string text = request_text(server->url, probe, problem);
     AnswerReader reader({}, upstream_answer_bytes_max);
-    if (problem.empty()) problem = co_await link->ask(text, reader, std::nullopt);
+    if (problem.empty()) problem = co_await ask_upstream(*link, text, reader, std::nullopt);
     if (problem.empty() && reader.keeps_connection()) server->keep(link);
     server->is_opening_spare = false;
 }

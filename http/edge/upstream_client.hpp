@@ -13,8 +13,6 @@
 
 namespace keyledger { inline namespace http {
 
-class UpstreamLink;
-
 // What the edge reads from files, and may read again while it runs.
 struct UpstreamCredentials {
     std::string token;
@@ -34,18 +32,18 @@ public:
     void leave_server_of(const UpstreamCancel& call) override { leave(call.server); }
 
 private:
-    struct Pool;
+    struct Target;
     struct Call;
 
     void leave(std::size_t server);
     void add_credentials(HttpCall& request) const;
-    boost::asio::awaitable<HttpAnswer> attempt(const std::shared_ptr<Pool>& server, Call& call);
-    static boost::asio::awaitable<void> open_spare(std::shared_ptr<Pool> server, TlsContext tls);
+    boost::asio::awaitable<HttpAnswer> attempt(const std::shared_ptr<Target>& server, Call& call);
+    static boost::asio::awaitable<void> open_spare(std::shared_ptr<Target> server, TlsContext tls);
 
     boost::asio::any_io_executor executor_;
     const SharedValue<UpstreamCredentials>& credentials_;
     const EdgeIdentity& identity_;
-    std::vector<std::shared_ptr<Pool>> servers_;
+    std::vector<std::shared_ptr<Target>> servers_;
     std::size_t& current_;
 };
 

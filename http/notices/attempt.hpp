@@ -1,27 +1,18 @@
 #pragma once
 // What came of one attempt to deliver a message.
 
+#include "http/client/send_error.hpp"
 #include "ledger/base/time.hpp"
 
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
 namespace keyledger { inline namespace http {
 
-enum class SendError : std::uint8_t {
-    none,        // the endpoint answered 2xx
-    bad_status,  // it answered something else; redirects aren't followed
-    address_not_allowed,
-    name_not_resolved,
-    connection_failed,
-    tls_failed,
-    timeout,
-    invalid_response,
-    secret_missing,
-    proxy_failed,
-};
+// The command line recognizes a trial copy by this cause.
+inline constexpr std::string_view trial_copy_cause =
+    "this is a trial copy, which calls no webhooks";
 
 // As the API, the log and the command line say it; empty for `none`.
 constexpr std::string_view to_text(SendError error) {

@@ -39,11 +39,11 @@ WebhookSender::WebhookSender(const Tables& tables, const History& history, Seque
       settings_(std::move(settings)) {}
 
 std::string WebhookSender::prepare() {
-    std::string problem;
-    connector_ = make_system_connector({"notices.ca", settings_.authority}, problem);
-    if (!connector_) return problem;
-    resolver_ = make_system_resolver(context_);
-    courier_ = std::make_unique<Courier>(*resolver_, *connector_, clock_, settings_.rules);
+    auto connector = make_system_connector({"notices.ca", settings_.authority});
+    if (!connector) return connector.error();
+    connector_ = std::move(*connector);
+    courier_ =
+        std::make_unique<Courier>(*connector_, clock_, settings_.rules, settings_.is_trial_copy);
     feed_ = std::make_unique<NoticeFeed>(tables_, history_);
     parts_ = std::make_unique<ChannelParts>(
         ChannelParts{.context = context_,

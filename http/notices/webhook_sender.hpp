@@ -22,7 +22,8 @@
 namespace keyledger { inline namespace http {
 
 struct SenderSettings {
-    CourierRules rules;
+    CallRules rules;
+    bool is_trial_copy = false;
     std::string authority;  // a PEM file, trusted beside the system's certificates; may be empty
     // Both are asked on the sender's thread. A leader whose lease has lapsed pauses.
     std::function<bool()> leads, is_current;
@@ -74,7 +75,6 @@ private:
     // The thread's own, once it runs.
     boost::asio::io_context context_{1};
     boost::asio::steady_timer pause_{context_};
-    std::unique_ptr<Resolver> resolver_;
     std::unique_ptr<Connector> connector_;
     std::unique_ptr<Courier> courier_;
     std::unique_ptr<NoticeFeed> feed_;

@@ -3,7 +3,7 @@
 
 #include "http/api/sso/oidc_messages.hpp"
 #include "http/api/sso/provider_keys.hpp"
-#include "http/notices/reply_reader.hpp"
+#include "http/client/reply_reader.hpp"
 #include "ledger/base/bytes.hpp"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
-// Nothing here opens a socket or looks up a name: the resolver and the connector are fakes.
+// Nothing here opens a socket or looks up a name: the connector is a fake.
 
 #include "http/notices/courier.hpp"
 
-#include "http/notices/address_rules.hpp"
-#include "http/notices/own_address.hpp"
+#include "http/client/address_rules.hpp"
+#include "http/client/own_address.hpp"
 #include "http/notices/signature.hpp"
 #include "tests/support/test_clock.hpp"
 
@@ -18,8 +18,8 @@ using AddressTexts = std::vector<std::string>;
 
 const std::string public_v4 = "93.184.215.14", public_v6 = "2606:2800:21f:cb07::1";
 
-struct FakeNetwork final : Resolver, Connector {
-    boost::asio::awaitable<std::vector<Address>> resolve(std::string host) override {
+struct FakeNetwork final : Connector {
+    boost::asio::awaitable<std::vector<Address>> resolve(const std::string& host) override {
         looked_up.push_back(host);
         std::vector<Address> addresses;
         for (const std::string& text : names[host]) addresses.push_back(*parse_address(text));
@@ -41,7 +41,7 @@ struct FakeNetwork final : Resolver, Connector {
     // To a URL whose host is a.example, which has these addresses.
     Attempt send(const std::string& url, AddressTexts addresses) {
         names["a.example"] = std::move(addresses);
-        Courier courier(*this, *this, clock, {allowed, [this] { return listeners; }, proxy});
+        Courier courier(*this, clock, {allowed, [this] { return listeners; }, proxy}, false);
         boost::asio::io_context context;
         std::optional<Attempt> attempt;
         boost::asio::co_spawn(context, courier.send({url, {.secrets = {"secret"}}, "evt_1", "{}"}),

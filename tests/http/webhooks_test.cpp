@@ -2,9 +2,9 @@
 
 #include "http/api/webhooks/webhook_body.hpp"
 #include "http/client/client_messages.hpp"
-#include "http/notices/reply_reader.hpp"
+#include "http/client/reply_reader.hpp"
+#include "http/client/webhook_url.hpp"
 #include "http/notices/signature.hpp"
-#include "http/notices/webhook_url.hpp"
 #include "tests/http/faults.hpp"
 #include "tests/support/given.hpp"
 

@@ -76,11 +76,11 @@ asio::awaitable<void> IssuerCache::fetch(std::shared_ptr<Entry> entry) {
     const auto deadline = provider_deadline();
     const HttpCall call;
     const std::string url = discovery_url(entry->issuer);
-    ProviderReply reply = co_await call_provider(courier_, url, call, deadline);
+    ProviderReply reply = co_await call_provider(client_, url, call, deadline);
     ProviderEndpoints endpoints;
     if (reply.problem.empty()) endpoints = read_discovery(reply.json, entry->issuer, reply.problem);
     const bool is_discovered = reply.problem.empty();
-    if (is_discovered) reply = co_await call_provider(courier_, endpoints.keys, call, deadline);
+    if (is_discovered) reply = co_await call_provider(client_, endpoints.keys, call, deadline);
 
     KnownIssuer& known = entry->known;
     known.discovery_failed = !is_discovered;

@@ -3,7 +3,7 @@
 
 #include "http/api/sso/oidc_messages.hpp"
 #include "http/api/sso/provider_keys.hpp"
-#include "http/notices/courier.hpp"
+#include "http/client/guarded_client.hpp"
 
 #include <boost/asio/io_context.hpp>
 
@@ -30,8 +30,8 @@ struct KnownIssuer {
 class IssuerCache {
 public:
     using OnFailure = std::function<void(const std::string& problem)>;
-    IssuerCache(boost::asio::io_context& context, Courier& courier, OnFailure on_failure)
-        : context_(context), courier_(courier), on_failure_(std::move(on_failure)) {}
+    IssuerCache(boost::asio::io_context& context, GuardedClient& client, OnFailure on_failure)
+        : context_(context), client_(client), on_failure_(std::move(on_failure)) {}
 
     // Fetches if the keys are old, or if they don't verify `token`, which may be null.
     boost::asio::awaitable<KnownIssuer> get(const std::string& issuer, const ProviderToken* token);
@@ -46,7 +46,7 @@ private:
     boost::asio::awaitable<void> fetch(std::shared_ptr<Entry> entry);
 
     boost::asio::io_context& context_;
-    Courier& courier_;
+    GuardedClient& client_;
     OnFailure on_failure_;
     std::map<std::string, std::shared_ptr<Entry>> entries_;
 };

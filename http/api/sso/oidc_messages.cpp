@@ -1,7 +1,7 @@
 #include "http/api/sso/oidc_messages.hpp"
 
 #include "http/api/sso/provider_token.hpp"
-#include "http/notices/webhook_url.hpp"
+#include "http/client/webhook_url.hpp"
 #include "http/requests/field_reader.hpp"
 #include "http/wire/allowed_characters.hpp"
 #include "ledger/base/bytes.hpp"

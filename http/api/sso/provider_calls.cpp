@@ -43,7 +43,7 @@ std::string why_call_failed(const Connector::Outcome& outcome, const JsonValue& 
 }  // namespace
 
 boost::asio::awaitable<ProviderReply> call_provider(
-    Courier& courier, const std::string& url, const HttpCall& call,
+    GuardedClient& client, const std::string& url, const HttpCall& call,
     std::chrono::steady_clock::time_point deadline) {
     ProviderReply reply;
     const std::optional<WebhookUrl> parsed = parse_webhook_url(url);
@@ -58,7 +58,7 @@ boost::asio::awaitable<ProviderReply> call_provider(
     sent.headers.push_back({"Connection", "close"});
     const std::string request = request_text(parsed->server, sent, reply.problem);
     if (!reply.problem.empty()) co_return reply;
-    const Connector::Outcome outcome = co_await courier.call(*parsed, request, deadline);
+    const Connector::Outcome outcome = co_await client.call(*parsed, request, deadline);
     reply.json = parse_strict_object(outcome.body.value_or("")).value_or(JsonValue());
     if (outcome.error != SendError::none || reply.json.kind != JsonKind::object)
         reply.problem = url + " " + why_call_failed(outcome, reply.json) + ".";

@@ -1,8 +1,8 @@
 #pragma once
 // Fetches JSON from an identity provider, under the same address rules as webhooks.
 
+#include "http/client/guarded_client.hpp"
 #include "http/json/json_document.hpp"
-#include "http/notices/courier.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -22,7 +22,7 @@ struct ProviderReply {
 };
 
 // The URL replaces the target of `call`. The arguments must last until it returns.
-boost::asio::awaitable<ProviderReply> call_provider(Courier& courier, const std::string& url,
+boost::asio::awaitable<ProviderReply> call_provider(GuardedClient& client, const std::string& url,
                                                     const HttpCall& call,
                                                     std::chrono::steady_clock::time_point deadline);
 

@@ -8,14 +8,13 @@
 
 namespace keyledger { inline namespace http {
 
-ProviderThread::ProviderThread(std::unique_ptr<Connector> connector, CourierRules rules,
+ProviderThread::ProviderThread(std::unique_ptr<Connector> connector, CallRules rules,
                                ReadClientSecret read_secret, IssuerCache::OnFailure on_failed_fetch)
     : guard_(context_.get_executor()),
-      resolver_(make_system_resolver(context_)),
       connector_(std::move(connector)),
-      courier_(*resolver_, *connector_, system_clock(), std::move(rules)),
-      issuers_(context_, courier_, std::move(on_failed_fetch)),
-      party_(courier_, issuers_, std::move(read_secret)),
+      client_(*connector_, std::move(rules)),
+      issuers_(context_, client_, std::move(on_failed_fetch)),
+      party_(client_, issuers_, std::move(read_secret)),
       thread_([this] {
           begin_thread("identity", Pace::busy);
           context_.run();
@@ -29,7 +28,7 @@ ProviderThread::~ProviderThread() {
 }
 
 void ProviderThread::cancel() {
-    boost::asio::post(context_, [this] { courier_.cancel(); });
+    boost::asio::post(context_, [this] { client_.cancel(); });
 }
 
 }}  // namespace keyledger::http

@@ -13,7 +13,7 @@ namespace keyledger { inline namespace http {
 
 class ProviderThread {
 public:
-    ProviderThread(std::unique_ptr<Connector> connector, CourierRules rules,
+    ProviderThread(std::unique_ptr<Connector> connector, CallRules rules,
                    ReadClientSecret read_secret, IssuerCache::OnFailure on_failed_fetch);
     ~ProviderThread();
     ProviderThread(const ProviderThread&) = delete;
@@ -31,9 +31,8 @@ public:
 private:
     boost::asio::io_context context_{1};
     boost::asio::executor_work_guard<boost::asio::io_context::executor_type> guard_;
-    std::unique_ptr<Resolver> resolver_;
     std::unique_ptr<Connector> connector_;
-    Courier courier_;
+    GuardedClient client_;
     IssuerCache issuers_;
     RelyingParty party_;
     std::thread thread_;

@@ -80,7 +80,7 @@ asio::awaitable<VerifiedClaims> RelyingParty::verify_person(Identity identity, S
     const std::string access_token(string_claim(tokens.json, "access_token"));
     call.headers.push_back({"Authorization", "Bearer " + access_token});
     ProviderReply more =
-        co_await call_provider(courier_, endpoints.userinfo, call, provider_deadline());
+        co_await call_provider(client_, endpoints.userinfo, call, provider_deadline());
     if (!more.problem.empty()) co_return provider_problem(more.problem);
     if (!add_userinfo(*claims, std::move(more.json))) co_return TokenCheck::userinfo;
     co_return verified;
@@ -95,7 +95,7 @@ asio::awaitable<ProviderReply> RelyingParty::redeem(const ProviderEndpoints& end
     if (!reply.problem.empty()) co_return reply;
     const HttpCall call = code_redemption(endpoints, identity, code, secret);
     ++redemptions_;
-    reply = co_await call_provider(courier_, endpoints.token, call, provider_deadline());
+    reply = co_await call_provider(client_, endpoints.token, call, provider_deadline());
     --redemptions_;
     const std::string error = provider_error_code(reply.json);
     if (error == "invalid_client" || error == "unauthorized_client" || error == "invalid_request") {

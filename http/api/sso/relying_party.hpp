@@ -36,8 +36,8 @@ class RelyingParty {
 public:
     using Identity = std::shared_ptr<const IdentityState>;
 
-    RelyingParty(Courier& courier, IssuerCache& issuers, ReadClientSecret read_secret)
-        : courier_(courier), issuers_(issuers), read_secret_(std::move(read_secret)) {}
+    RelyingParty(GuardedClient& client, IssuerCache& issuers, ReadClientSecret read_secret)
+        : client_(client), issuers_(issuers), read_secret_(std::move(read_secret)) {}
 
     // These two need a document with `sso`. The first result is unusable without a code flow.
     boost::asio::awaitable<KnownIssuer> sign_on_provider(Identity identity);
@@ -53,7 +53,7 @@ private:
                                                  const SignOnCode& code);
     boost::asio::awaitable<ProviderFinding> test_client(const Identity& identity);
 
-    Courier& courier_;
+    GuardedClient& client_;
     IssuerCache& issuers_;
     ReadClientSecret read_secret_;
     std::size_t redemptions_ = 0;  // that wait for the provider

@@ -80,15 +80,14 @@ SsoHandlers::~SsoHandlers() = default;
 
 std::string SsoHandlers::prepare(ProviderAccess access, spdlog::logger& logger) {
     logger_ = &logger;
-    std::string problem;
     auto connector =
-        make_system_connector({"identity.ca", access.authority, provider_reply_bytes_max}, problem);
-    if (!connector) return problem;
+        make_system_connector({"identity.ca", access.authority, provider_reply_bytes_max});
+    if (!connector) return connector.error();
     const auto on_failed_fetch = [this](const std::string& why) {
         ++counts_.failed_fetches;
         warn(why);
     };
-    providers_ = std::make_unique<ProviderThread>(std::move(connector), std::move(access.rules),
+    providers_ = std::make_unique<ProviderThread>(std::move(*connector), std::move(access.rules),
                                                   std::move(access.read_secret), on_failed_fetch);
     return {};
 }

@@ -3,8 +3,8 @@
 
 #include "http/api/sso/sign_on_counts.hpp"
 #include "http/api/sso/sign_on_limit.hpp"
+#include "http/client/guarded_client.hpp"
 #include "http/door/admin_door.hpp"
-#include "http/notices/courier.hpp"
 
 #include <spdlog/fwd.h>
 
@@ -20,7 +20,7 @@ class ProviderThread;
 struct TokenRequest;
 
 struct ProviderAccess {
-    CourierRules rules;
+    CallRules rules;
     std::string authority;  // a PEM file, or empty
     std::function<std::string(const std::string& issuer, std::string& problem)> read_secret;
 };

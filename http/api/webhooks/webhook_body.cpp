@@ -1,6 +1,6 @@
 #include "http/api/webhooks/webhook_body.hpp"
 
-#include "http/notices/webhook_url.hpp"
+#include "http/client/webhook_url.hpp"
 #include "http/requests/field_reader.hpp"
 #include "http/wire/allowed_characters.hpp"
 #include "http/wire/message.hpp"

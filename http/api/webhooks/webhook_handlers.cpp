@@ -2,10 +2,10 @@
 
 #include "http/api/webhooks/webhook_body.hpp"
 #include "http/api/webhooks/webhook_json.hpp"
+#include "http/client/webhook_url.hpp"
 #include "http/notices/sealed_headers.hpp"
 #include "http/notices/signature.hpp"
 #include "http/notices/webhook_sender.hpp"
-#include "http/notices/webhook_url.hpp"
 #include "http/requests/if_match.hpp"
 
 #include <boost/asio/use_awaitable.hpp>

@@ -1,5 +1,6 @@
 #include "tools/keyledger/commands/webhook_text.hpp"
 
+#include "http/notices/attempt.hpp"
 #include "http/reports/event_detail.hpp"
 #include "http/text/json_build.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
@@ -157,7 +158,7 @@ DeliveryFault delivery_fault(const JsonValue& attempt) {
     if (const auto status = number_at(attempt, "status"); status && error == "bad_status")
         return {"the receiver answered with status " + std::to_string(*status),
                 status_advice(*status)};
-    if (const std::string cause = text_at(attempt, "cause"); cause.starts_with("this is a trial"))
+    if (const std::string cause = text_at(attempt, "cause"); cause == trial_copy_cause)
         return {cause, "test webhooks on the real ledger"};
     for (const KnownFault& known : known_delivery_faults)
         if (known.error == error)

@@ -526,7 +526,7 @@ std::string RunningNode::prepare_notices(const std::vector<std::uint16_t>& ports
     }
     if (std::string problem = prepare_sign_on(sending.rules); !problem.empty()) return problem;
     sending.rules.demo_port = settings_.notices.demo_port;
-    sending.rules.is_trial_copy = is_trial_copy(settings_.data);
+    sending.is_trial_copy = is_trial_copy(settings_.data);
     sending.authority = settings_.notices.ca;
     sending.leads = [this] { return member_->leads(); };
     sending.is_current = [this] { return static_cast<const Cluster&>(*member_).is_current(); };
@@ -538,7 +538,7 @@ std::string RunningNode::prepare_notices(const std::vector<std::uint16_t>& ports
 }
 
 // Providers are reached like webhooks, but with their own networks and certificate authorities.
-std::string RunningNode::prepare_sign_on(CourierRules rules) {
+std::string RunningNode::prepare_sign_on(CallRules rules) {
     const ProviderSettings& identity = settings_.identity;
     rules.allowed_networks = identity.allowed_networks;
     const auto read_secret = std::bind_front(read_client_secret, identity.client_secret_file);

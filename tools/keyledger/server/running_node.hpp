@@ -77,7 +77,7 @@ private:
     void run_ledger_thread();
     void watch_disk();
     std::string prepare_notices(const std::vector<std::uint16_t>& ports);
-    std::string prepare_sign_on(CourierRules rules);
+    std::string prepare_sign_on(CallRules rules);
     void begin_notices();
     void end_notices();
     WebhookStatuses webhook_statuses() const;

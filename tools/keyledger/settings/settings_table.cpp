@@ -1,7 +1,7 @@
 #include "tools/keyledger/settings/settings_table.hpp"
 
+#include "http/client/proxy_rules.hpp"
 #include "http/client/server_url.hpp"
-#include "http/notices/proxy_rules.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "tools/keyledger/settings/witness_setting.hpp"
 

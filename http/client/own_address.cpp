@@ -1,4 +1,4 @@
-#include "http/notices/own_address.hpp"
+#include "http/client/own_address.hpp"
 
 #include <ifaddrs.h>
 #include <netinet/in.h>

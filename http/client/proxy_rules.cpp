@@ -1,4 +1,4 @@
-#include "http/notices/proxy_rules.hpp"
+#include "http/client/proxy_rules.hpp"
 
 #include "http/wire/allowed_characters.hpp"
 #include "http/wire/message.hpp"

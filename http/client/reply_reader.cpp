@@ -1,4 +1,4 @@
-#include "http/notices/reply_reader.hpp"
+#include "http/client/reply_reader.hpp"
 
 #include "http/wire/allowed_characters.hpp"
 #include "http/wire/message.hpp"

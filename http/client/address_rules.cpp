@@ -1,4 +1,4 @@
-#include "http/notices/address_rules.hpp"
+#include "http/client/address_rules.hpp"
 
 #include <algorithm>
 #include <cstddef>

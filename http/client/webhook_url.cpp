@@ -1,4 +1,4 @@
-#include "http/notices/webhook_url.hpp"
+#include "http/client/webhook_url.hpp"
 
 #include "ledger/rules/webhook.hpp"
 
