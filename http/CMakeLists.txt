@@ -203,6 +203,7 @@ add_subdirectory(console)
 add_compile_options(${unfuzzed})
 add_library(http STATIC
     api/audit/access_handler.cpp
+    door/admin_change.cpp
     door/admin_door.cpp
     api/audit/audit_handlers.cpp
     api/backups/backup_handler.cpp

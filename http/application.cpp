@@ -167,7 +167,8 @@ bool Application::answer_now(Waiting& waiting) {
                    data_.answer_now(routed.data, routed.rest, now, waiting.progress);
         case Routed::Kind::row:
             now.captures = routed.captures;
-            return !routed.row->handler(handlers_, now, nullptr);
+            routed.row->handler({handlers_, now, nullptr});
+            return true;
         default:
             answer_unrouted(routed, now);
             return true;
@@ -268,15 +269,19 @@ asio::awaitable<bool> Application::forward(const Route& row, Exchange& exchange)
     // Nothing was done, and by now it may be this node that leads.
     const bool leads_now = *why == Unavailable::not_leading && cluster_->leads();
     if (!row.changes() || leads_now) co_return false;
-    if (row.dispatch.if_outcome_unknown && *why == Unavailable::outcome_unknown)
-        co_await run(row, *row.dispatch.if_outcome_unknown, exchange);
-    else
+    if (row.dispatch.if_outcome_unknown && *why == Unavailable::outcome_unknown) {
+        Route fallback = row;
+        fallback.handler = *row.dispatch.if_outcome_unknown;
+        fallback.input.type = BodyType::any;  // it doesn't read the body
+        co_await run(fallback, exchange);
+    } else {
         answer_unavailable(exchange, *why);
+    }
     finish(exchange);
     co_return true;
 }
 
-asio::awaitable<void> Application::run(const Route& row, Handler handler, Exchange& exchange) {
+asio::awaitable<void> Application::run(const Route& row, Exchange& exchange) {
     const AccessRule& rule = row.access;
     std::optional<Caller> caller;
     if (rule.needs_caller(exchange.request)) {
@@ -287,7 +292,9 @@ asio::awaitable<void> Application::run(const Route& row, Handler handler, Exchan
     // The handler for an unknown outcome must run: a refusal would say that nothing was changed.
     if (!room && !row.dispatch.if_outcome_unknown)
         co_return answer_transport_fault(exchange, TransportFault::no_room_for_body);
-    Later later = handler(handlers_, exchange, caller ? &*caller : nullptr);
+    const HandlerCall call{handlers_, exchange, caller ? &*caller : nullptr};
+    if (!row.admits(call)) co_return;
+    Later later = row.handler(call);
     if (later) co_await std::move(*later);
 }
 
@@ -308,7 +315,7 @@ asio::awaitable<void> Application::answer_here(Waiting& waiting) {
             }
             break;
         case Routed::Kind::row:
-            co_await run(*routed.row, routed.row->handler, exchange);
+            co_await run(*routed.row, exchange);
             break;
         default:
             answer_unrouted(routed, exchange);

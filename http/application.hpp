@@ -91,7 +91,7 @@ private:
     bool answer_now(Waiting& waiting);
     boost::asio::awaitable<void> answer_later(Waiting waiting);
     boost::asio::awaitable<bool> forward(const Route& row, Exchange& exchange);
-    boost::asio::awaitable<void> run(const Route& row, Handler handler, Exchange& exchange);
+    boost::asio::awaitable<void> run(const Route& row, Exchange& exchange);
     boost::asio::awaitable<bool> reach(Exchange& exchange);
     std::size_t body_bytes_max(const Routed& routed, const Request& request) const;
     std::size_t limit_of(BodyRead body) const;

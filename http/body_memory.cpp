@@ -42,10 +42,10 @@ std::optional<std::shared_ptr<const void>> BodyMemory::reserve(Work work, const 
                                                                const Request& request) const {
     const std::size_t size = request.body.size();
     const bool is_urgent = revokes_keys(row);
-    const bool is_batch = row.body == BodyRead::import;
+    const bool is_batch = row.input.body == BodyRead::import;
     const bool is_small = size <= kept_body_bytes_max && (is_urgent || !is_batch);
     // GitHub's reports have a budget of their own.
-    if (is_small || request.is_of_job || row.body == BodyRead::signed_report) return nullptr;
+    if (is_small || request.is_of_job || row.input.body == BodyRead::signed_report) return nullptr;
     const std::size_t copies = work == Work::forward ? forwarded_copies : batch_growth;
     const std::size_t copied = row.pattern.ends_with(":import-table")
                                    ? table_import_bytes

@@ -13,6 +13,7 @@
 #include "http/api/sso/sso_handlers.hpp"
 #include "http/api/webhooks/webhook_handlers.hpp"
 #include "http/api/workspaces/workspace_handlers.hpp"
+#include "http/door/admin_change.hpp"
 #include "http/jobs/job_handlers.hpp"
 #include "http/node_pages.hpp"
 #include "http/server/service.hpp"
@@ -42,71 +43,101 @@ struct Handlers {
     JobHandlers jobs{door};
     TokenHandlers tokens{door, proofs.sources().keys};
     EdgeHoldings holdings{door.tables(), door.history()};  // only the history thread uses it
+};
 
-    template <class Part>
-    Part& part() {
-        return std::get<std::remove_const_t<Part>&>(
-            std::tie(*this, door, allowances, node, workspaces, audit, proofs, leases, feeds,
-                     backups, tokens, portals, webhooks, sso, jobs, leaks));
+// One request on its way to a handler.
+struct HandlerCall {
+    Handlers& all;
+    Exchange& exchange;
+    const Caller* caller;
+
+    // Finds the argument for a parameter by its type.
+    template <class Parameter>
+    Parameter argument() const {
+        using Type = std::remove_cvref_t<Parameter>;
+        if constexpr (std::is_same_v<Parameter, const Caller&>)
+            return *caller;
+        else if constexpr (std::is_same_v<Type, const Caller*>)
+            return caller;
+        else if constexpr (std::is_same_v<Parameter, KeyId>)
+            return parse_key_id(exchange.captures.front()).value();
+        else if constexpr (std::is_same_v<Type, ProofSources>)
+            return all.proofs.sources();
+        else if constexpr (std::is_same_v<Type, PortalSessions>)
+            return all.portals.sessions();
+        else
+            return std::get<Type&>(std::tie(exchange, all, all.door, all.door.history_thread(),
+                                            all.node, all.workspaces, all.audit, all.proofs,
+                                            all.feeds, all.leases, all.backups, all.portals,
+                                            all.webhooks, all.leaks, all.allowances, all.sso,
+                                            all.jobs, all.tokens, all.holdings));
     }
 };
 
-// A handler is a method of a part of Handlers, or a function whose first parameter is such a part.
-// It takes the Exchange and, if it needs it, the Caller. It returns void or an awaitable.
-class Handler {
+template <class Return, class... Parameters>
+struct HandlerSignature {
+    using Returned = Return;
+    template <class Parameter>
+    static constexpr bool has = (std::is_same_v<Parameter, Parameters> || ...);
+
+    template <auto function>
+    static Return invoke(const HandlerCall& call) {
+        return std::invoke(function, call.argument<Parameters>()...);
+    }
+};
+template <class Return, class... Parameters>
+HandlerSignature<Return, Parameters...> handler_signature(Return (*)(Parameters...));
+template <class Return, class Part, class... Parameters>
+HandlerSignature<Return, Part&, Parameters...> handler_signature(Return (Part::*)(Parameters...));
+template <class Return, class Part, class... Parameters>
+HandlerSignature<Return, Part&, Parameters...> handler_signature(Return (Part::*)(Parameters...)
+                                                                     const);
+
+// A function, or a method of a part of Handlers, that a row names. It takes what it needs of the
+// Exchange, the Caller, the KeyId in the path and the parts of Handlers.
+template <class Return>
+class RouteFunction {
 public:
     template <auto function>
-    static constexpr Handler of() {
-        return Handler(call<function>, takes<function, const Caller&>);
+    static constexpr RouteFunction of() {
+        using Signature = decltype(handler_signature(function));
+        using Returned = typename Signature::Returned;
+        RouteFunction made(adapted<function, Signature>);
+        made.needs_caller =
+            Signature::template has<const Caller&> || std::is_same_v<Returned, ChangeOrProblem>;
+        made.needs_key = Signature::template has<KeyId>;
+        made.may_wait = !std::is_void_v<Returned>;
+        return made;
     }
 
-    Service::Later operator()(Handlers& handlers, Exchange& exchange, const Caller* caller) const {
-        return call_(handlers, exchange, caller);
-    }
-    constexpr bool needs_caller() const { return needs_caller_; }
+    Return operator()(const HandlerCall& call) const { return function_(call); }
+
+    bool needs_caller = false, needs_key = false, may_wait = false;
 
 private:
-    using Call = Service::Later (*)(Handlers&, Exchange&, const Caller*);
-    constexpr Handler(Call function, bool needs) : call_(function), needs_caller_(needs) {}
+    using Function = Return (*)(const HandlerCall&);
+    constexpr explicit RouteFunction(Function function) : function_(function) {}
 
-    template <class Part, class Signature>
-    static Part& part_for(Signature Part::*, Handlers& all) {
-        return all.part<Part>();
-    }
-    template <class Part, class Returned, class... Rest>
-    static Part& part_for(Returned (*)(Part&, Rest...), Handlers& all) {
-        return all.part<Part>();
-    }
-
-    template <auto function, class Last>
-    static constexpr bool takes =
-        std::is_invocable_v<decltype(function),
-                            decltype(part_for(function, std::declval<Handlers&>())), Exchange&,
-                            Last>;
-
-    template <auto function>
-    static auto invoke(Handlers& all, Exchange& exchange, [[maybe_unused]] const Caller* caller) {
-        auto& part = part_for(function, all);
-        if constexpr (takes<function, const Caller&>)
-            return std::invoke(function, part, exchange, *caller);
-        else if constexpr (takes<function, const Caller*>)
-            return std::invoke(function, part, exchange, caller);
-        else
-            return std::invoke(function, part, exchange);
-    }
-
-    template <auto function>
-    static Service::Later call(Handlers& all, Exchange& exchange, const Caller* caller) {
-        if constexpr (std::is_void_v<decltype(invoke<function>(all, exchange, caller))>) {
-            invoke<function>(all, exchange, caller);
-            return {};
+    template <auto function, class Signature>
+    static Return adapted(const HandlerCall& call) {
+        constexpr auto invoke = &Signature::template invoke<function>;
+        if constexpr (std::is_void_v<typename Signature::Returned>) {
+            invoke(call);
+            return std::nullopt;
+        } else if constexpr (std::is_same_v<typename Signature::Returned, ChangeOrProblem>) {
+            return submit_change(call.all.door, call.exchange, *call.caller,
+                                 std::bind_front(invoke, call));
         } else {
-            return invoke<function>(all, exchange, caller);
+            return invoke(call);
         }
     }
 
-    Call call_;
-    bool needs_caller_;
+    Function function_;
 };
+
+// Returns void or an awaitable if it answers by itself, and otherwise a ChangeOrProblem.
+using Handler = RouteFunction<Service::Later>;
+// Returns false if it has answered with a refusal.
+using RouteGuard = RouteFunction<bool>;
 
 }}  // namespace keyledger::http

@@ -6,6 +6,8 @@
 #include "ledger/base/text.hpp"
 #include "ledger/base/version.hpp"
 #include "ledger/values/ledger_format.hpp"
+#include "projections/history/edge_holdings.hpp"
+#include "replication/async/run_on.hpp"
 #include "replication/cluster/cluster.hpp"
 
 #include <optional>
@@ -19,6 +21,23 @@ namespace {
 void begin_page(Exchange& exchange) {
     append_header(exchange.response.headers, "Cache-Control", "no-store");
     exchange.response.content_type = "text/plain; charset=utf-8";
+}
+
+// After a start there may be many events to read. The next scrape goes on with them.
+boost::asio::awaitable<std::monostate> read_holdings(
+    HistoryThread& history, EdgeHoldings& holdings,
+    std::chrono::steady_clock::time_point deadline) {
+    const auto read = [&] {
+        return holdings.read_on() && std::chrono::steady_clock::now() < deadline;
+    };
+    co_await history.run(read);
+    co_return std::monostate();
+}
+
+bool may_edges_hold_erased(const Tables& tables) {
+    const auto edges = tables.edges();
+    const bool has_had_edges = !edges->running.empty() || !edges->ended.empty();
+    return has_had_edges && tables.retention()->erased_until != 0;
 }
 
 }  // namespace
@@ -94,6 +113,20 @@ void show_metrics(const NodeFacts& node, Exchange& exchange) {
     begin_page(exchange);
     exchange.response.content_type = "text/plain; version=0.0.4; charset=utf-8";
     exchange.response.body = node.metrics ? node.metrics() : "";
+}
+
+// A busy history thread must not fail a scrape, which then shows the previous count.
+boost::asio::awaitable<void> show_fresh_metrics(const NodeFacts& node, HistoryThread& history,
+                                                EdgeHoldings& holdings, Exchange& exchange) {
+    if (may_edges_hold_erased(node.tables)) {
+        const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(200);
+        const auto executor = co_await boost::asio::this_coro::executor;
+        const std::function<void(Reply<>)> refresh = [&](Reply<> reply) {
+            spawn_for_reply(executor, read_holdings(history, holdings, deadline), std::move(reply));
+        };
+        co_await await_signal(deadline, refresh);
+    }
+    show_metrics(node, exchange);
 }
 
 void show_version(const NodeFacts&, Exchange& exchange) {

@@ -2,6 +2,7 @@
 // The public pages of a node: health, metrics, version, API description, console and portal.
 
 #include "http/console/page.hpp"
+#include "http/door/history_thread.hpp"
 #include "http/responses/exchange.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/disk/disk_level.hpp"
@@ -9,6 +10,10 @@
 #include <atomic>
 #include <functional>
 #include <string>
+
+namespace keyledger { inline namespace projections {
+class EdgeHoldings;
+}}  // namespace keyledger::projections
 
 namespace keyledger { inline namespace http {
 
@@ -27,6 +32,9 @@ struct NodeFacts {
 void show_liveness(const NodeFacts& node, Exchange& exchange);
 void show_readiness(const NodeFacts& node, Exchange& exchange);
 void show_metrics(const NodeFacts& node, Exchange& exchange);
+// First counts the light edges that erasures wait for, which only the history thread can tell.
+boost::asio::awaitable<void> show_fresh_metrics(const NodeFacts& node, HistoryThread& history,
+                                                EdgeHoldings& holdings, Exchange& exchange);
 void show_version(const NodeFacts& node, Exchange& exchange);
 void show_openapi(const NodeFacts& node, Exchange& exchange);
 void show_console(const NodeFacts& node, Exchange& exchange);

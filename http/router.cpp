@@ -91,8 +91,8 @@ std::string_view next_segment(std::string_view& path) {
 
 bool matches_segment(std::string_view pattern, std::string_view segment,
                      std::vector<std::string>& captures) {
-    if (!pattern.starts_with("{}")) return pattern == segment;
-    const std::string_view suffix = pattern.substr(2);
+    if (!pattern.starts_with('{')) return pattern == segment;
+    const std::string_view suffix = pattern.substr(pattern.find('}') + 1);
     if (!segment.ends_with(suffix)) return false;
     segment.remove_suffix(suffix.size());
     if (segment.empty() || segment.find(':') != std::string_view::npos) return false;
@@ -136,7 +136,7 @@ void route_by_table(Method method, std::string_view path, std::string_view porta
             routed.kind = Routed::Kind::row;
             routed.row = &row;
             routed.captures = std::move(captures);
-            routed.body = row.body;
+            routed.body = row.input.body;
             return;
         }
         routed.kind = Routed::Kind::wrong_method;

@@ -29,7 +29,6 @@
 #include "http/api/usage/usage_handler.hpp"
 #include "http/api/usage/usage_ranking.hpp"
 #include "http/api/usage/usage_refusals.hpp"
-#include "replication/async/run_on.hpp"
 
 #include <chrono>
 
@@ -64,6 +63,21 @@ constexpr AccessRule write_cluster = admin_with("cluster:write").unbound();
 // A webhook shows events to its receiver, so whoever sets one must be allowed to read them.
 constexpr AccessRule write_webhooks = write_workspaces.and_scope("events:read");
 
+constexpr RouteInput no_body;
+constexpr RouteInput no_query = no_body.without_query();
+constexpr RouteInput json{BodyRead::usual, BodyType::json};
+constexpr RouteInput long_json{BodyRead::import, BodyType::json};
+constexpr RouteInput merge_patch{BodyRead::usual, BodyType::merge_patch};
+constexpr RouteInput cluster_json = json.without_query().guarded_by<is_in_cluster>();
+constexpr RouteInput review_json = json.guarded_by<sees_review>();
+constexpr RouteInput webhook_json = json.guarded_by<&WebhookHandlers::has_sender>();
+// These leave the media type to the handler.
+constexpr RouteInput long_body{BodyRead::import};
+constexpr RouteInput token_form{BodyRead::token_form};
+constexpr RouteInput grant_form{BodyRead::grant_form};
+constexpr RouteInput signed_report{BodyRead::signed_report};
+constexpr RouteInput from_edge{BodyRead::from_edge};
+
 constexpr Dispatch on_this_node{To::this_node};
 constexpr Dispatch at_once{To::this_node_at_once};
 // Only the leader knows how followers and webhooks are doing at this moment.
@@ -89,57 +103,6 @@ awaitable<void> key_history(Handlers& all, Exchange& exchange, const Caller& cal
     return prove_key(all.door, all.proofs.sources(), exchange, caller);
 }
 
-awaitable<void> review_receipts(Handlers& all, Exchange& exchange, const Caller& caller) {
-    return list_review_receipts(all.door, all.proofs.sources(), exchange, caller);
-}
-
-awaitable<void> begin_erasure(Handlers& all, Exchange& exchange, const Caller& caller) {
-    return erase_owner(all.door, all.holdings, all.portals.sessions(), exchange, caller);
-}
-
-awaitable<void> all_erasures(Handlers& all, Exchange& exchange) {
-    return list_erasures(all.door, all.holdings, exchange);
-}
-
-awaitable<void> one_erasure(Handlers& all, Exchange& exchange) {
-    return show_erasure(all.door, all.holdings, exchange);
-}
-
-// After a start there may be many events to read. The next scrape goes on with them.
-awaitable<std::monostate> read_holdings(Handlers& all,
-                                        std::chrono::steady_clock::time_point deadline) {
-    const auto read = [&] {
-        return all.holdings.read_on() && std::chrono::steady_clock::now() < deadline;
-    };
-    co_await all.door.history_thread().run(read);
-    co_return std::monostate();
-}
-
-// A busy history thread must not fail a scrape, which then shows the previous count.
-awaitable<void> metrics_with_edges(Handlers& all, Exchange& exchange) {
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(200);
-    const auto executor = co_await boost::asio::this_coro::executor;
-    const std::function<void(Reply<>)> refresh = [&](Reply<> reply) {
-        spawn_for_reply(executor, read_holdings(all, deadline), std::move(reply));
-    };
-    co_await await_signal(deadline, refresh);
-    show_metrics(all.node, exchange);
-}
-
-// Only the history thread can tell which light edges the erasures wait for.
-Service::Later node_metrics(Handlers& all, Exchange& exchange) {
-    const auto edges = all.node.tables.edges();
-    const bool has_had_edges = !edges->running.empty() || !edges->ended.empty();
-    if (has_had_edges && all.node.tables.retention()->erased_until != 0)
-        return metrics_with_edges(all, exchange);
-    show_metrics(all.node, exchange);
-    return {};
-}
-
-awaitable<void> delete_edge(Handlers& all, Exchange& exchange, const Caller& caller) {
-    return forget_edge(all.door, all.holdings, exchange, caller);
-}
-
 awaitable<void> grant_token(Handlers& all, Exchange& exchange) {
     if (!all.node.quarantine.empty()) co_return answer_unavailable(exchange, ApiError::quarantined);
     const auto read = read_token_request(exchange.request);
@@ -154,166 +117,160 @@ awaitable<void> grant_token(Handlers& all, Exchange& exchange) {
 
 // The Allow header lists the methods of a path in the order of these rows.
 constexpr Route rows[] = {
-    {Method::post, "/v1/workspaces", write_workspaces, run<&WorkspaceHandlers::create>,
-     BodyRead::usual},
+    {Method::post, "/v1/workspaces", write_workspaces, run<&WorkspaceHandlers::create>, json},
     {Method::get, "/v1/workspaces", read_workspaces, run<&WorkspaceHandlers::list>},
-    {Method::get, "/v1/workspaces/{}", read_workspaces, run<&WorkspaceHandlers::get>},
-    {Method::patch, "/v1/workspaces/{}", write_workspaces, run<&WorkspaceHandlers::change>,
-     BodyRead::usual},
-    {Method::put, "/v1/workspaces/{}", write_workspaces, run<&WorkspaceHandlers::change>,
-     BodyRead::usual},
-    {Method::get, "/v1/profiles", AccessRule(Who::admin), run<&WorkspaceHandlers::list_profiles>},
+    {Method::get, "/v1/workspaces/{workspace}", read_workspaces, run<&WorkspaceHandlers::get>},
+    {Method::patch, "/v1/workspaces/{workspace}", write_workspaces, run<&WorkspaceHandlers::change>,
+     merge_patch},
+    {Method::put, "/v1/workspaces/{workspace}", write_workspaces, run<&WorkspaceHandlers::change>,
+     json},
+    {Method::get, "/v1/profiles", AccessRule(Who::admin), run<&WorkspaceHandlers::list_profiles>,
+     no_query},
 
-    {Method::post, "/v1/workspaces/{}/keys", write_keys.or_customer(), run<create_key>,
-     BodyRead::usual},
-    {Method::get, "/v1/workspaces/{}/keys", read_keys.or_customer(), run<list_of<Listed::keys>>},
-    {Method::post, "/v1/workspaces/{}/keys:import", write_keys, run<import_keys>, BodyRead::import},
+    {Method::post, "/v1/workspaces/{workspace}/keys", write_keys.or_customer(), run<create_key>,
+     json},
+    {Method::get, "/v1/workspaces/{workspace}/keys", read_keys.or_customer(),
+     run<list_of<Listed::keys>>},
+    {Method::post, "/v1/workspaces/{workspace}/keys:import", write_keys, run<import_keys>,
+     long_json},
     // The job's own requests go to the leader.
-    {Method::post, "/v1/workspaces/{}/keys:import-table", write_keys,
-     run<&JobHandlers::import_table>, BodyRead::import, on_this_node},
-    {Method::post, "/v1/workspaces/{}/keys:revoke", write_keys, run<revoke_keys>, BodyRead::usual},
-    {Method::post, "/v1/workspaces/{}/keys:update", write_keys, run<update_selected_keys>,
-     BodyRead::usual},
-    {Method::post, "/v1/workspaces/{}/keys:find", read_keys, run<find_pasted_keys>,
-     BodyRead::import, on_this_node},
-    {Method::post, "/v1/tokens:revoke", write_keys, run<revoke_tokens>, BodyRead::import},
-    {Method::post, "/v1/tokens:find", read_keys, run<find_tokens>, BodyRead::import, on_this_node},
-    {Method::get, "/v1/keys/{}", read_keys.or_customer(), run<show_key>},
-    {Method::patch, "/v1/keys/{}", write_keys.or_customer(), run<change_key>, BodyRead::usual},
-    {Method::put, "/v1/keys/{}/scopes", write_keys, run<set_scopes>, BodyRead::usual},
-    {Method::post, "/v1/keys/{}:rotate", write_keys.or_customer(), run<rotate_key>,
-     BodyRead::usual},
-    {Method::post, "/v1/keys/{}:revoke", write_keys.or_customer(), run<revoke_key>,
-     BodyRead::usual},
-    {Method::post, "/v1/keys/{}:retire", write_keys.or_customer(), run<retire_secrets>,
-     BodyRead::usual},
-    {Method::post, "/v1/keys/{}:suspend", write_keys, run<suspend_key>, BodyRead::usual},
-    {Method::post, "/v1/keys/{}:resume", write_keys, run<resume_key>, BodyRead::usual},
+    {Method::post, "/v1/workspaces/{workspace}/keys:import-table", write_keys,
+     run<&JobHandlers::import_table>, long_json.without_query(), on_this_node},
+    {Method::post, "/v1/workspaces/{workspace}/keys:revoke", write_keys, run<revoke_keys>, json},
+    {Method::post, "/v1/workspaces/{workspace}/keys:update", write_keys, run<update_selected_keys>,
+     json},
+    {Method::post, "/v1/workspaces/{workspace}/keys:find", read_keys, run<find_pasted_keys>,
+     long_json, on_this_node},
+    {Method::post, "/v1/tokens:revoke", write_keys, run<revoke_tokens>, long_json},
+    {Method::post, "/v1/tokens:find", read_keys, run<find_tokens>, long_json, on_this_node},
+    {Method::get, "/v1/keys/{key}", read_keys.or_customer(), run<show_key>},
+    {Method::patch, "/v1/keys/{key}", write_keys.or_customer(), run<change_key>, merge_patch},
+    {Method::put, "/v1/keys/{key}/scopes", write_keys, run<set_scopes>, json},
+    {Method::post, "/v1/keys/{key}:rotate", write_keys.or_customer(), run<rotate_key>, json},
+    {Method::post, "/v1/keys/{key}:revoke", write_keys.or_customer(), run<revoke_key>, json},
+    {Method::post, "/v1/keys/{key}:retire", write_keys.or_customer(), run<retire_secrets>, json},
+    {Method::post, "/v1/keys/{key}:suspend", write_keys, run<suspend_key>, json},
+    {Method::post, "/v1/keys/{key}:resume", write_keys, run<resume_key>, json},
 
-    {Method::post, "/v1/workspaces/{}/plans", write_workspaces, run<create_plan>, BodyRead::usual},
-    {Method::get, "/v1/workspaces/{}/plans", read_plans, run<list_plans>},
-    {Method::get, "/v1/workspaces/{}/plans/{}", read_plans, run<get_plan>},
-    {Method::patch, "/v1/workspaces/{}/plans/{}", write_workspaces, run<change_plan>,
-     BodyRead::usual},
-    {Method::delete_, "/v1/workspaces/{}/plans/{}", write_workspaces, run<delete_plan>,
-     BodyRead::usual},
-    {Method::get, "/v1/workspaces/{}/plans/{}/events", read_events, run<list_plan_events>},
-    {Method::post, "/v1/workspaces/{}/accounts", write_keys, run<create_account>, BodyRead::usual},
-    {Method::get, "/v1/workspaces/{}/accounts", read_keys, run<list_of<Listed::accounts>>},
+    {Method::post, "/v1/workspaces/{workspace}/plans", write_workspaces, run<create_plan>, json},
+    {Method::get, "/v1/workspaces/{workspace}/plans", read_plans, run<list_plans>},
+    {Method::get, "/v1/workspaces/{workspace}/plans/{}", read_plans, run<get_plan>},
+    {Method::patch, "/v1/workspaces/{workspace}/plans/{}", write_workspaces, run<change_plan>,
+     merge_patch},
+    {Method::delete_, "/v1/workspaces/{workspace}/plans/{}", write_workspaces, run<delete_plan>,
+     json},
+    {Method::get, "/v1/workspaces/{workspace}/plans/{}/events", read_events, run<list_plan_events>},
+    {Method::post, "/v1/workspaces/{workspace}/accounts", write_keys, run<create_account>, json},
+    {Method::get, "/v1/workspaces/{workspace}/accounts", read_keys, run<list_of<Listed::accounts>>},
     // A trusted address is not enough: here an id spends units without the key's token.
-    {Method::post, "/v1/keys/{}:charge", verify_keys.or_scope("keys:write"), run<charge_key>,
-     BodyRead::usual},
-    {Method::post, "/v1/keys/{}:refund", verify_keys.or_scope("keys:write"), run<refund_key>,
-     BodyRead::usual},
-    {Method::post, "/v1/keys/{}:credit", write_keys, run<credit_key>, BodyRead::usual},
+    {Method::post, "/v1/keys/{key}:charge", verify_keys.or_scope("keys:write"), run<charge_key>,
+     json},
+    {Method::post, "/v1/keys/{key}:refund", verify_keys.or_scope("keys:write"), run<refund_key>,
+     json},
+    {Method::post, "/v1/keys/{key}:credit", write_keys, run<credit_key>, json},
 
-    {Method::get, "/v1/keys/{}/events", read_events, run<key_history>, BodyRead::nothing,
-     proof_from_leader},
-    {Method::get, "/v1/keys/{}/usage", read_keys.or_customer(), run<show_usage>},
-    {Method::get, "/v1/workspaces/{}/usage", read_keys, run<show_workspace_usage>},
-    {Method::get, "/v1/workspaces/{}/usage:export", read_keys, run<export_usage>},
-    {Method::get, "/v1/workspaces/{}/usage:refusals", read_keys, run<list_refusals>},
-    {Method::get, "/v1/workspaces/{}/usage:rank", read_keys, run<show_ranking>},
+    // The handler checks the key, because a proof can show that there is none.
+    {Method::get, "/v1/keys/{}/events", read_events, run<key_history>, no_body, proof_from_leader},
+    {Method::get, "/v1/keys/{key}/usage", read_keys.or_customer(), run<show_usage>},
+    {Method::get, "/v1/workspaces/{workspace}/usage", read_keys, run<show_workspace_usage>},
+    {Method::get, "/v1/workspaces/{workspace}/usage:export", read_keys, run<export_usage>},
+    {Method::get, "/v1/workspaces/{workspace}/usage:refusals", read_keys, run<list_refusals>},
+    {Method::get, "/v1/workspaces/{workspace}/usage:rank", read_keys, run<rank_usage>},
     // An explanation names events, their actors and reasons.
-    {Method::get, "/v1/keys/{}/explanation", read_keys.and_scope("events:read"), run<explain_key>},
+    {Method::get, "/v1/keys/{key}/explanation", read_keys.and_scope("events:read"),
+     run<explain_key>},
     {Method::get, "/v1/events", read_events, run<&AuditHandlers::events>},
     {Method::post, "/v1/backups", admin_with(backup_scope).unbound(), run<&BackupHandler::make>,
-     BodyRead::import, on_this_node},
+     long_body, on_this_node},
     {Method::post, "/v1/backups:confirm", admin_with(backup_scope).unbound(),
-     run<&BackupHandler::confirm>, BodyRead::usual, on_this_node},
+     run<&BackupHandler::confirm>, json.without_query(), on_this_node},
 
-    {Method::get, "/v1/identity", admin_with("*").unbound(), run<show_identity_document>},
+    {Method::get, "/v1/identity", admin_with("*").unbound(), run<show_identity_document>, no_query},
     {Method::put, "/v1/identity", admin_with("*").unbound(), run<set_identity_document>,
-     BodyRead::usual},
-    {Method::get, "/v1/roles", AccessRule(Who::admin), run<show_admin_roles>},
+     json.without_query()},
+    {Method::get, "/v1/roles", AccessRule(Who::admin), run<show_admin_roles>, no_query},
     {Method::get, "/v1/people", read_keys, run<show_people>},
-    {Method::post, "/v1/people", write_keys.unbound(), run<add_invitation>, BodyRead::usual},
+    {Method::post, "/v1/people", write_keys.unbound(), run<add_invitation>, json},
     {Method::get, "/v1/workloads", read_keys, run<show_workloads>},
-    {Method::post, "/v1/workloads", write_keys.unbound(), run<add_workload>, BodyRead::usual},
+    {Method::post, "/v1/workloads", write_keys.unbound(), run<add_workload>, json},
 
-    {Method::post, "/v1/sessions", AccessRule(Who::admin_or_link), run<sign_in>, BodyRead::usual},
+    {Method::post, "/v1/sessions", AccessRule(Who::admin_or_link), run<sign_in>, json},
     {Method::get, "/v1/session", AccessRule(Who::session), run<show_session>},
     {Method::delete_, "/v1/session", AccessRule(Who::session), run<sign_out>},
-    {Method::post, "/v1/workspaces/{}/portal-sessions",
-     admin_with(portal_scope).or_scope("keys:write"), run<&PortalHandlers::open>, BodyRead::usual},
+    {Method::post, "/v1/workspaces/{workspace}/portal-sessions",
+     admin_with(portal_scope).or_scope("keys:write"), run<&PortalHandlers::open>, json},
     {Method::get, "/v1/session", AccessRule(Who::customer), run<&PortalHandlers::show>},
 
-    {Method::get, "/v1/sso", anyone, run<&SsoHandlers::show>},
-    {Method::post, "/v1/sso:start", anyone, run<&SsoHandlers::start>, BodyRead::token_form},
-    {Method::post, "/v1/sso:finish", anyone, run<&SsoHandlers::finish>, BodyRead::token_form,
+    {Method::get, "/v1/sso", anyone, run<&SsoHandlers::show>, no_query},
+    {Method::post, "/v1/sso:start", anyone, run<&SsoHandlers::start>, token_form},
+    {Method::post, "/v1/sso:finish", anyone, run<&SsoHandlers::finish>, token_form, sign_on},
+    {Method::post, "/v1/sso:test", admin_with("*").unbound(), run<&SsoHandlers::test>, no_query,
      sign_on},
-    {Method::post, "/v1/sso:test", admin_with("*").unbound(), run<&SsoHandlers::test>,
-     BodyRead::nothing, sign_on},
 
-    {Method::get, "/v1/cluster", read_cluster, run<show_cluster>, BodyRead::nothing, cluster_view},
-    {Method::post, "/v1/cluster/nodes", write_cluster, run<add_node>, BodyRead::usual},
-    {Method::delete_, "/v1/cluster/nodes/{}", write_cluster, run<remove_node>, BodyRead::usual,
+    {Method::get, "/v1/cluster", read_cluster, run<show_cluster>,
+     no_query.guarded_by<is_in_cluster>(), cluster_view},
+    {Method::post, "/v1/cluster/nodes", write_cluster, run<add_node>, cluster_json},
+    {Method::delete_, "/v1/cluster/nodes/{}", write_cluster, run<remove_node>, cluster_json,
      node_removal},
-    {Method::post, "/v1/cluster:transfer", write_cluster, run<transfer_leadership>,
-     BodyRead::usual},
-    {Method::get, "/v1/ledger/retention", read_cluster, run<show_retention>},
-    {Method::put, "/v1/ledger/retention", write_cluster, run<change_retention>, BodyRead::usual},
+    {Method::post, "/v1/cluster:transfer", write_cluster, run<transfer_leadership>, cluster_json},
+    {Method::get, "/v1/ledger/retention", read_cluster, run<show_retention>, no_query},
+    {Method::put, "/v1/ledger/retention", write_cluster, run<change_retention>,
+     json.without_query()},
     {Method::get, "/v1/ledger/retention:preview", read_cluster, run<preview_retention>},
     {Method::post, "/v1/ledger/archive:confirm", write_cluster, run<record_archive>,
-     BodyRead::usual},
-    {Method::post, "/v1/erasures", write_cluster, run<begin_erasure>, BodyRead::usual},
-    {Method::get, "/v1/erasures", write_cluster, run<all_erasures>, BodyRead::nothing,
-     leaders_view},
-    {Method::get, "/v1/erasures/{}", write_cluster, run<one_erasure>, BodyRead::nothing,
-     leaders_view},
+     json.without_query()},
+    {Method::post, "/v1/erasures", write_cluster, run<erase_owner>, json},
+    {Method::get, "/v1/erasures", write_cluster, run<list_erasures>, no_body, leaders_view},
+    {Method::get, "/v1/erasures/{}", write_cluster, run<show_erasure>, no_query, leaders_view},
 
-    {Method::post, "/v1/edge-groups", write_cluster, run<create_edge_group>, BodyRead::usual},
-    {Method::get, "/v1/edge-groups", read_cluster, run<list_edge_groups>},
-    {Method::get, "/v1/edge-groups/{}", read_cluster, run<show_edge_group>},
-    {Method::patch, "/v1/edge-groups/{}", write_cluster, run<change_edge_group>, BodyRead::usual},
-    {Method::delete_, "/v1/edge-groups/{}", write_cluster, run<remove_edge_group>, BodyRead::usual},
-    {Method::post, "/v1/edge-groups/{}:rotate", write_cluster, run<rotate_edge_group>,
-     BodyRead::usual},
-    {Method::get, "/v1/edges", read_cluster, run<list_edges>, BodyRead::nothing, cluster_view},
-    {Method::delete_, "/v1/edges/{}", write_cluster, run<delete_edge>, BodyRead::usual},
+    {Method::post, "/v1/edge-groups", write_cluster, run<create_edge_group>, json},
+    {Method::get, "/v1/edge-groups", read_cluster, run<list_edge_groups>, no_query},
+    {Method::get, "/v1/edge-groups/{}", read_cluster, run<show_edge_group>, no_query},
+    {Method::patch, "/v1/edge-groups/{}", write_cluster, run<change_edge_group>, merge_patch},
+    {Method::delete_, "/v1/edge-groups/{}", write_cluster, run<remove_edge_group>, json},
+    {Method::post, "/v1/edge-groups/{}:rotate", write_cluster, run<rotate_edge_group>, json},
+    {Method::get, "/v1/edges", read_cluster, run<list_edges>, no_query, cluster_view},
+    {Method::delete_, "/v1/edges/{}", write_cluster, run<forget_edge>, json},
     {Method::get, "/v1/edge/feed", edge_group, run<&FeedHandler::feed>},
-    {Method::post, "/v1/edge/lease", edge_group, run<&LeaseHandler::lease>, BodyRead::from_edge},
-    {Method::post, "/v1/edge/allowance", edge_group, run<&AllowanceHandlers::allowance>,
-     BodyRead::from_edge},
-    {Method::post, "/v1/edge/check", edge_group, run<&AllowanceHandlers::check>,
-     BodyRead::from_edge},
-    {Method::post, "/v1/edge/usage", edge_group, run<record_edge_usage>, BodyRead::from_edge},
-    {Method::post, "/v1/edge/rehash", edge_group, run<rehash_for_edge>, BodyRead::from_edge},
+    {Method::post, "/v1/edge/lease", edge_group, run<&LeaseHandler::lease>, from_edge},
+    {Method::post, "/v1/edge/allowance", edge_group, run<&AllowanceHandlers::allowance>, from_edge},
+    {Method::post, "/v1/edge/check", edge_group, run<&AllowanceHandlers::check>, from_edge},
+    {Method::post, "/v1/edge/usage", edge_group, run<record_edge_usage>, from_edge},
+    {Method::post, "/v1/edge/rehash", edge_group, run<rehash_for_edge>, from_edge},
 
-    {Method::post, "/v1/reviews", write_reviews, run<open_review>, BodyRead::usual},
+    {Method::post, "/v1/reviews", write_reviews, run<open_review>, json},
     {Method::get, "/v1/reviews", read_events, run<list_reviews>},
     {Method::get, "/v1/reviews/{}", read_events, run<show_review>},
     {Method::get, "/v1/reviews/{}/items", read_events, run<list_review_items>},
-    {Method::get, "/v1/reviews/{}/receipts", read_events, run<review_receipts>},
-    {Method::post, "/v1/reviews/{}:decide", write_reviews, run<decide_review>, BodyRead::usual},
-    {Method::post, "/v1/reviews/{}:sign", write_reviews, run<sign_review>, BodyRead::usual},
-    {Method::post, "/v1/reviews/{}:cancel", write_reviews, run<cancel_review>, BodyRead::usual},
+    {Method::get, "/v1/reviews/{}/receipts", read_events, run<list_review_receipts>},
+    {Method::post, "/v1/reviews/{}:decide", write_reviews, run<decide_review>, review_json},
+    {Method::post, "/v1/reviews/{}:sign", write_reviews, run<sign_review>, review_json},
+    {Method::post, "/v1/reviews/{}:cancel", write_reviews, run<cancel_review>, review_json},
 
-    {Method::post, "/v1/webhooks", write_webhooks, run<&WebhookHandlers::create>, BodyRead::usual},
+    {Method::post, "/v1/webhooks", write_webhooks, run<&WebhookHandlers::create>, webhook_json},
     {Method::post, "/v1/webhooks:compare", write_webhooks, run<&WebhookHandlers::compare>,
-     BodyRead::usual},
-    {Method::get, "/v1/webhooks", read_events, run<&WebhookHandlers::list>, BodyRead::nothing,
-     leaders_view},
-    {Method::get, "/v1/webhooks/{}", read_events, run<&WebhookHandlers::show>, BodyRead::nothing,
+     webhook_json},
+    {Method::get, "/v1/webhooks", read_events, run<&WebhookHandlers::list>, no_query, leaders_view},
+    {Method::get, "/v1/webhooks/{}", read_events, run<&WebhookHandlers::show>, no_query,
      leaders_view},
     {Method::patch, "/v1/webhooks/{}", write_webhooks, run<&WebhookHandlers::change>,
-     BodyRead::usual},
+     merge_patch.guarded_by<&WebhookHandlers::can_change>()},
     {Method::delete_, "/v1/webhooks/{}", write_webhooks, run<&WebhookHandlers::remove>,
-     BodyRead::usual},
+     webhook_json},
     {Method::post, "/v1/webhooks/{}:rotate", write_webhooks, run<&WebhookHandlers::rotate>,
-     BodyRead::usual},
+     json.guarded_by<&WebhookHandlers::can_change>()},
     {Method::post, "/v1/webhooks/{}:test", write_webhooks, run<&WebhookHandlers::test>,
-     BodyRead::nothing, webhook_test},
+     no_body.guarded_by<&WebhookHandlers::has_sender>(), webhook_test},
 
     // Anyone who has a token could use it, which is worse than revoking it: keys:verify is enough.
-    {Method::post, "/v1/leaks", verify_keys, run<&LeakHandlers::report>, BodyRead::import},
+    {Method::post, "/v1/leaks", verify_keys, run<&LeakHandlers::report>, long_json},
     {Method::post, "/v1/leaks/github", AccessRule(Who::github),
-     run<&LeakHandlers::report_from_github>, BodyRead::signed_report},
+     run<&LeakHandlers::report_from_github>, signed_report},
     {Method::post, "/v1/revoke", AccessRule(Who::token_holder), run<&LeakHandlers::revoke_own>,
-     BodyRead::token_form},
+     token_form},
 
     // Each grant checks its own credential.
-    {Method::post, "/v1/token", anyone, run<grant_token>, BodyRead::grant_form},
+    {Method::post, "/v1/token", anyone, run<grant_token>, grant_form},
     {Method::get, "/.well-known/oauth-authorization-server", anyone,
      run<&TokenHandlers::show_metadata>},
     {Method::get, "/.well-known/jwks.json", anyone, run<&TokenHandlers::show_key_set>},
@@ -332,23 +289,53 @@ constexpr Route rows[] = {
     {Method::get, "/v1/access", read_events, run<list_access>},
     {Method::get, "/v1/reports/{}", read_events, run<&JobHandlers::report>},
 
-    {Method::get, "/livez", anyone, run<show_liveness>, BodyRead::nothing, at_once},
-    {Method::get, "/readyz", anyone, run<show_readiness>, BodyRead::nothing, at_once},
-    {Method::get, "/metrics", anyone, run<node_metrics>, BodyRead::nothing, at_once},
-    {Method::get, "/version", anyone, run<show_version>, BodyRead::nothing, at_once},
-    {Method::get, "/openapi.json", anyone, run<show_openapi>, BodyRead::nothing, at_once},
-    {Method::get, "/console/", anyone, run<show_console>, BodyRead::nothing, at_once},
-    {Method::get, "/portal/{}/", anyone, run<show_portal>, BodyRead::nothing, at_once},
+    {Method::get, "/livez", anyone, run<show_liveness>, no_body, at_once},
+    {Method::get, "/readyz", anyone, run<show_readiness>, no_body, at_once},
+    {Method::get, "/metrics", anyone, run<show_fresh_metrics>},
+    {Method::get, "/version", anyone, run<show_version>, no_body, at_once},
+    {Method::get, "/openapi.json", anyone, run<show_openapi>, no_body, at_once},
+    {Method::get, "/console/", anyone, run<show_console>, no_body, at_once},
+    {Method::get, "/portal/{}/", anyone, run<show_portal>, no_body, at_once},
 };
 
-constexpr bool fits_its_rule(const Route& row) {
-    if (row.dispatch.to == To::this_node_at_once && row.access.who != Who::anyone) return false;
-    return !row.handler.needs_caller() || (row.access.has_caller() && !row.access.condition);
+constexpr bool provides_arguments(const Route& row) {
+    const std::optional<RouteGuard>& guard = row.input.guard;
+    if ((row.handler.needs_key || (guard && guard->needs_key)) && !row.names_key()) return false;
+    const bool needs_caller = row.handler.needs_caller || (guard && guard->needs_caller) ||
+                              row.names_workspace() || row.names_key();
+    return !needs_caller || (row.access.has_caller() && !row.access.condition);
 }
-static_assert(std::ranges::all_of(rows, fits_its_rule),
-              "A handler needs a caller that its rule doesn't provide, or at_once skips a rule.");
+static_assert(std::ranges::all_of(rows, provides_arguments),
+              "A handler needs a caller or a key that its row doesn't provide.");
+
+constexpr bool checks_its_path(const Route& row) {
+    const auto has = [&](std::string_view part) {
+        return std::search(row.pattern.begin(), row.pattern.end(), part.begin(), part.end()) !=
+               row.pattern.end();
+    };
+    return row.names_workspace() == (has("/workspaces/{") || has("{workspace}")) &&
+           row.names_key() == has("{key}");
+}
+static_assert(std::ranges::all_of(rows, checks_its_path),
+              "A path has a workspace or key that Route::admits wouldn't check.");
+
+constexpr bool skips_nothing(const Route& row) {
+    return row.dispatch.to != To::this_node_at_once ||
+           (row.access.who == Who::anyone && !row.handler.may_wait && !row.input.guard &&
+            !row.input.refuses_query && row.input.type == BodyType::any);
+}
+static_assert(std::ranges::all_of(rows, skips_nothing), "at_once can neither check nor wait.");
 
 }}  // namespace route_table
+
+bool Route::admits(const HandlerCall& call) const {
+    const auto& [all, exchange, caller] = call;
+    if (input.refuses_query && !has_no_query(exchange)) return false;
+    if (names_workspace() && !all.door.workspace_in_path(exchange, *caller)) return false;
+    if (names_key() && !all.door.key_in_path(exchange, *caller)) return false;
+    if (input.guard && !(*input.guard)(call)) return false;
+    return has_type(exchange, input.type);
+}
 
 std::span<const Route> all_routes() {
     return route_table::rows;

@@ -25,11 +25,25 @@ enum class BodyRead : std::uint8_t {
     from_edge
 };
 
+// What a route accepts. Route::admits enforces it.
+struct RouteInput {
+    BodyRead body = BodyRead::nothing;
+    BodyType type = BodyType::any;
+    bool refuses_query = false;
+    std::optional<RouteGuard> guard{};  // for a refusal that comes before that of the media type
+
+    constexpr RouteInput without_query() const { return {body, type, true, guard}; }
+    template <auto function>
+    constexpr RouteInput guarded_by() const {
+        return {body, type, refuses_query, RouteGuard::of<function>()};
+    }
+};
+
 // Which node of a cluster answers a route.
 struct Dispatch {
     enum class To : std::uint8_t {
         this_node,
-        this_node_at_once,  // for public pages; a handler that returns a coroutine runs again
+        this_node_at_once,  // for public pages that never wait
         leader_if_reached,  // otherwise this node answers with what it knows
         leader,             // for changes
     };
@@ -50,15 +64,25 @@ struct Dispatch {
 // NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): in the order that rows are read
 struct Route {
     Method method;
-    std::string_view pattern;  // "{}" is a variable segment without ':', "{*}" all that follows
+    // "{}" is a variable segment without ':', and "{*}" all that follows. The first variable may be
+    // "{workspace}" or "{key}", which must then exist and be within the caller's reach.
+    std::string_view pattern;
     AccessRule access;
     Handler handler;
-    BodyRead body = BodyRead::nothing;
+    RouteInput input{};
     Dispatch dispatch{method == Method::get ? Dispatch::To::this_node : Dispatch::To::leader};
     // The number of slashes in a matching path, or -1 for any number.
     std::ptrdiff_t slashes = pattern.ends_with("{*}") ? -1 : std::ranges::count(pattern, '/');
 
     bool changes() const { return dispatch.to == Dispatch::To::leader; }
+    constexpr bool names_workspace() const {
+        return pattern.starts_with("/v1/workspaces/{workspace}");
+    }
+    constexpr bool names_key() const { return pattern.starts_with("/v1/keys/{key}"); }
+
+    // Checks the query, the path, the guard and the media type, in this order. Returns false if it
+    // has answered with a refusal.
+    bool admits(const HandlerCall& call) const;
 };
 
 std::span<const Route> all_routes();

@@ -163,7 +163,8 @@ std::string etag_of(std::uint64_t revision) {
     return '"' + std::to_string(revision) + '"';
 }
 
-bool AdminDoor::has_type(Exchange& exchange, BodyType type) const {
+bool has_type(Exchange& exchange, BodyType type) {
+    if (type == BodyType::any) return true;
     const Request& request = exchange.request;
     if (request.body.empty() || has_body_type(request, json_content_type)) return true;
     if (type == BodyType::merge_patch && has_body_type(request, "application/merge-patch+json")) {
@@ -190,21 +191,12 @@ bool AdminDoor::read_if_match(Exchange& exchange, std::optional<std::uint64_t>& 
 }
 
 std::optional<std::uint64_t> AdminDoor::revision_in_path(const Exchange& exchange) const {
-    if (exchange.captures.empty()) return {};
+    if (exchange.captures.size() != 1) return {};
     const std::string& name = exchange.captures.front();
-    if (const std::optional<EdgeGroupId> group_id = parse_edge_group_id(name)) {
-        const auto edges = tables_.edges();
-        const EdgeGroup* group = edges->find_group(*group_id);
-        return group ? std::optional(group->revision) : std::nullopt;
-    }
     const ReadGuard reading = tables_.read();
     const std::optional<KeyId> id = parse_key_id(name);
     if (const KeyEntry* key = id ? tables_.find_key(*id) : nullptr) return key->state().revision;
     const WorkspaceEntry* workspace = tables_.find_workspace(name);
-    if (workspace && exchange.captures.size() > 1) {
-        const Plan* plan = workspace->state.load()->plans.find(exchange.captures[1]);
-        return plan ? std::optional(plan->revision) : std::nullopt;
-    }
     return workspace ? std::optional(workspace->state.load()->revision) : std::nullopt;
 }
 

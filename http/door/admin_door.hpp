@@ -29,7 +29,7 @@ namespace keyledger { inline namespace http {
 
 struct OldHashes;
 
-enum class BodyType : std::uint8_t { json, merge_patch };
+enum class BodyType : std::uint8_t { any, json, merge_patch };
 
 // One for all HTTP threads. All outlive it.
 class AdminDoor {
@@ -76,14 +76,6 @@ public:
     boost::asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> submit_sign_in(
         Exchange& exchange, Command&& command);
 
-    // False, and 415 is answered, unless the body is of that type; an empty one may be of any.
-    bool has_type(Exchange& exchange, BodyType type) const;
-    // The revision that If-Match allows, or one of them; a `revision` that is there already stays.
-    // False, and that is answered, if If-Match is malformed, can match none, or does not allow that
-    // one.
-    bool read_if_match(Exchange& exchange, std::optional<std::uint64_t>& revision) const;
-    // Of the key, workspace or plan that the path names, as it is shown now.
-    std::optional<std::uint64_t> revision_in_path(const Exchange& exchange) const;
     // The key whose id the path names, or 404 is answered, to a customer for another's too; 403 if
     // it is outside the caller's bounds.
     std::optional<KeyId> key_in_path(Exchange& exchange, const Caller& caller) const;
@@ -130,6 +122,12 @@ private:
     boost::asio::awaitable<void> wait_until_everywhere(Exchange& exchange,
                                                        std::string_view workspace,
                                                        bool stale_answers) const;
+    // The revision that If-Match allows, or one of them; a `revision` that is there already stays.
+    // False, and that is answered, if If-Match is malformed, can match none, or does not allow that
+    // one.
+    bool read_if_match(Exchange& exchange, std::optional<std::uint64_t>& revision) const;
+    // Of the key or workspace that the path names, as it is shown now.
+    std::optional<std::uint64_t> revision_in_path(const Exchange& exchange) const;
     // Null if a refusal was answered.
     std::unique_ptr<Submission> submission(Exchange& exchange, const Caller& caller,
                                            Command&& command, Remarks remarks,
@@ -156,6 +154,8 @@ bool answer_faults(Exchange& exchange, const Parsed<Body>& body) {
 }
 // Returns false, and answers 400, if the request has any query parameter.
 bool has_no_query(Exchange& exchange);
+// False, and 415 is answered, unless the body is of that type; an empty one may be of any.
+bool has_type(Exchange& exchange, BodyType type);
 
 bool is_bound_elsewhere(const Caller& caller, std::string_view workspace);
 std::string etag_of(std::uint64_t revision);

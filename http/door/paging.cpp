@@ -3,6 +3,7 @@
 #include "ledger/base/bytes.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace keyledger { inline namespace http {
 namespace {
@@ -45,6 +46,20 @@ void write_next_cursor(JsonWriter& writer, const std::optional<std::uint64_t>& p
     std::string bytes(1, cursor_version);
     append_u64(bytes, *position);
     writer.value(std::string_view(to_base64url(bytes)));
+}
+
+JsonWriter& ListWriter::members() {
+    return std::exchange(are_items_ended_, true) ? writer_ : writer_.end_array();
+}
+
+std::string ListWriter::finish() {
+    members().end_object();
+    return std::move(body_);
+}
+
+std::string ListWriter::finish_page(const std::optional<std::uint64_t>& next) {
+    write_next_cursor(members(), next);
+    return finish();
 }
 
 }}  // namespace keyledger::http

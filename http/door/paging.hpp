@@ -34,4 +34,27 @@ std::optional<std::string> read_cursor_text(QueryReader& query, std::size_t byte
 // The member `nextCursor`: opaque to clients, null at the end.
 void write_next_cursor(JsonWriter& writer, const std::optional<std::uint64_t>& position);
 
+// Writes a list: {"items": [...]}.
+class ListWriter {
+public:
+    ListWriter() { writer_.begin_object().key("items").begin_array(); }
+    ListWriter(const ListWriter&) = delete;
+    ListWriter& operator=(const ListWriter&) = delete;
+    ~ListWriter() = default;
+
+    JsonWriter& items() { return writer_; }
+    // Ends the items, for members that follow them.
+    JsonWriter& members();
+    std::size_t bytes() const { return body_.size(); }
+
+    std::string finish();
+    // Adds `nextCursor`, for the position at which the next page begins.
+    std::string finish_page(const std::optional<std::uint64_t>& next);
+
+private:
+    std::string body_;
+    JsonWriter writer_{body_};
+    bool are_items_ended_ = false;
+};
+
 }}  // namespace keyledger::http

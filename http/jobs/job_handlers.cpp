@@ -98,9 +98,6 @@ asio::awaitable<void> JobHandlers::report(Exchange& exchange, const Caller& call
 }
 
 asio::awaitable<void> JobHandlers::import_table(Exchange& exchange, const Caller& caller) {
-    if (!has_no_query(exchange) || !door_.workspace_in_path(exchange, caller) ||
-        !door_.has_type(exchange, BodyType::json))
-        co_return;
     std::optional<Parsed<JobOrder>> order;
     const auto parse = [&] {
         order.emplace(

@@ -160,12 +160,14 @@ public:
     }
 
     explicit operator bool() const { return held_.index() == 0; }
-    T& operator*() { return *std::get_if<0>(&held_); }
-    const T& operator*() const { return *std::get_if<0>(&held_); }
+    T&& operator*() && { return std::move(**this); }
+    T& operator*() & { return *std::get_if<0>(&held_); }
+    const T& operator*() const& { return *std::get_if<0>(&held_); }
     T* operator->() { return &**this; }
     const T* operator->() const { return &**this; }
     // Only where there is no value.
     const std::vector<FieldFault>& faults() const { return *std::get_if<1>(&held_); }
+    const std::vector<FieldFault>& error() const { return faults(); }  // for TRY
 
 private:
     std::variant<T, std::vector<FieldFault>> held_;

@@ -12,7 +12,7 @@ namespace keyledger { inline namespace http {
 using RequestTest = bool (*)(const Request&);
 
 // There is no default rule, so a route can't be left open by omission. Rules don't look at the key
-// or workspace in the path: handlers do, with AdminDoor::key_in_path and workspace_in_path.
+// or workspace in the path: Route::admits does.
 class AccessRule {
     // Clang 14 needs this definition before its constexpr callers.
     template <class Value>

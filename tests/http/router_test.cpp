@@ -11,7 +11,7 @@ namespace keyledger {
 TEST_CASE("a path and a method lead to one route, with its variable parts decoded once") {
     const Routed made = route(Method::post, "/v1/workspaces/acme/keys");
     REQUIRE(made.kind == Routed::Kind::row);
-    CHECK(made.row->pattern == "/v1/workspaces/{}/keys");
+    CHECK(made.row->pattern == "/v1/workspaces/{workspace}/keys");
     CHECK(made.row->method == Method::post);
     CHECK(made.captures == std::vector<std::string>{"acme"});
     CHECK(made.body == BodyRead::usual);
@@ -22,7 +22,7 @@ TEST_CASE("a path and a method lead to one route, with its variable parts decode
 
     const Routed rotated = route(Method::post, "/v1/keys/key_1:rotate");
     REQUIRE(rotated.kind == Routed::Kind::row);
-    CHECK(rotated.row->pattern == "/v1/keys/{}:rotate");
+    CHECK(rotated.row->pattern == "/v1/keys/{key}:rotate");
     CHECK(rotated.captures == std::vector<std::string>{"key_1"});
 }
 
@@ -45,10 +45,10 @@ TEST_CASE("paths are matched as they came, never normalised") {
 TEST_CASE("the colon before a verb may be escaped, as by clients that encode whole segments") {
     const Routed revoked = route(Method::post, "/v1/keys/key_1%3Arevoke");
     REQUIRE(revoked.kind == Routed::Kind::row);
-    CHECK(revoked.row->pattern == "/v1/keys/{}:revoke");
+    CHECK(revoked.row->pattern == "/v1/keys/{key}:revoke");
     CHECK(revoked.captures == std::vector<std::string>{"key_1"});
     CHECK(route(Method::post, "/v1/workspaces/acme/keys%3aimport").row->pattern ==
-          "/v1/workspaces/{}/keys:import");
+          "/v1/workspaces/{workspace}/keys:import");
     CHECK(route(Method::post, "/v1/tokens%3Afind").row->pattern == "/v1/tokens:find");
     CHECK(route(Method::post, "/v1/cluster%3Atransfer").row->pattern == "/v1/cluster:transfer");
     CHECK(route(Method::post, "/v1/keys/key_1%253Arevoke").kind == Routed::Kind::wrong_method);
@@ -104,7 +104,7 @@ TEST_CASE("the routes of gateways take any method, and what follows is theirs") 
 TEST_CASE("a portal has those routes of the API that are about one's own keys") {
     const Routed made = route(Method::post, "/portal/acme/v1/workspaces/acme/keys");
     REQUIRE(made.kind == Routed::Kind::row);
-    CHECK((made.row->pattern == "/v1/workspaces/{}/keys" && made.portal == "acme" &&
+    CHECK((made.row->pattern == "/v1/workspaces/{workspace}/keys" && made.portal == "acme" &&
            made.row->changes()));
     CHECK(made.body == BodyRead::usual);
     CHECK(made.captures == std::vector<std::string>{"acme"});

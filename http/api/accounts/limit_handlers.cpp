@@ -14,8 +14,6 @@
 
 namespace keyledger { inline namespace http {
 
-namespace asio = boost::asio;
-
 namespace {
 
 void write_charged_quota(JsonWriter& writer, const AdminDoor& door, const UseRow& row,
@@ -59,66 +57,41 @@ std::string charge_result(const AdminDoor& door, const Billing& asked, std::uint
 }
 
 template <class Billing>
-asio::awaitable<void> bill_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
-    if (!key || !door.has_type(exchange, BodyType::json)) co_return;
-    Parsed<UnitsBody> body = parse_charge(exchange.request.body);
-    if (answer_faults(exchange, body)) co_return;
-    const Billing asked{*key, body->units};
-    if constexpr (std::is_same_v<Billing, RefundKey>) co_await wait_for_late_checks(door, asked);
-    Command command = asked;
-    const auto receipt =
-        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
-    if (!receipt) co_return;
-    std::string result = charge_result(door, asked, receipt->first_seq);
-    if (result.empty())
-        answer_problem(exchange, ApiError::internal);
-    else
+ChangeOrProblem bill_key(AdminDoor& door, Exchange& exchange, KeyId key) {
+    UnitsBody body = TRY(parse_charge(exchange.request.body));
+    const Billing asked{key, body.units};
+    const auto answer = [&door, &exchange, asked](const Receipt& receipt) {
+        std::string result = charge_result(door, asked, receipt.first_seq);
+        if (result.empty()) return answer_problem(exchange, ApiError::internal);
         answer_json(exchange, 200, std::move(result));
+    };
+    AdminChange change{.command = asked, .remarks = std::move(body.remarks), .answer = answer};
+    if constexpr (std::is_same_v<Billing, RefundKey>)
+        change.prepare = [&door, asked] { return wait_for_late_checks(door, asked); };
+    return change;
 }
 
 }  // namespace
 
-asio::awaitable<void> create_account(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
-    if (!door.has_type(exchange, BodyType::json)) co_return;
-    Parsed<CreateKeyBody> body = parse_create_account(exchange.request.body);
-    if (answer_faults(exchange, body)) co_return;
-    const KeyId asked{mint_uuid7(door.now(), door.random())};
-    body->command.key = asked;
-    body->command.workspace = exchange.captures.front();
-    door.random().fill(body->command.digest);
-    Command command = std::move(body->command);
-    const auto receipt =
-        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
-    if (!receipt) co_return;
-    const KeyId id = door.past().created_key(asked, *receipt);
-    const std::optional<PastKey> account = door.past().key_as_of(id, receipt->seq);
-    if (!account) {
-        answer_problem(exchange, ApiError::internal);
-        co_return;
-    }
-    append_header(exchange.response.headers, "Location", "/v1/keys/" + to_text(id));
-    answer_key(door, exchange, receipt->replayed ? 200 : 201, *account, {}, door.now());
+ChangeOrProblem create_account(AdminDoor& door, Exchange& exchange) {
+    CreateKeyBody body = TRY(parse_create_account(exchange.request.body));
+    body.command.workspace = exchange.captures.front();
+    return create_without_token(door, exchange, std::move(body));
 }
 
-asio::awaitable<void> charge_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    return bill_key<ChargeKey>(door, exchange, caller);
+ChangeOrProblem charge_key(AdminDoor& door, Exchange& exchange, KeyId key) {
+    return bill_key<ChargeKey>(door, exchange, key);
 }
 
-asio::awaitable<void> refund_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    return bill_key<RefundKey>(door, exchange, caller);
+ChangeOrProblem refund_key(AdminDoor& door, Exchange& exchange, KeyId key) {
+    return bill_key<RefundKey>(door, exchange, key);
 }
 
-asio::awaitable<void> credit_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
-    if (!key || !door.has_type(exchange, BodyType::json)) co_return;
-    Parsed<UnitsBody> body = parse_credit(exchange.request.body);
-    if (answer_faults(exchange, body)) co_return;
-    Command command = CreditKey{*key, body->units};
-    const auto receipt =
-        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
-    if (receipt) answer_key_after(door, exchange, *key, *receipt);
+ChangeOrProblem credit_key(AdminDoor& door, Exchange& exchange, KeyId key) {
+    UnitsBody body = TRY(parse_credit(exchange.request.body));
+    return AdminChange{.command = CreditKey{key, body.units},
+                       .remarks = std::move(body.remarks),
+                       .answer = changed_key_answer(door, exchange, key)};
 }
 
 }}  // namespace keyledger::http

@@ -1,14 +1,13 @@
 #pragma once
 // Accounts, charges, refunds and credits.
 
-#include "http/door/admin_door.hpp"
+#include "http/door/admin_change.hpp"
 
 namespace keyledger { inline namespace http {
 
-boost::asio::awaitable<void> create_account(AdminDoor& door, Exchange& exchange,
-                                            const Caller& caller);
-boost::asio::awaitable<void> charge_key(AdminDoor& door, Exchange& exchange, const Caller& caller);
-boost::asio::awaitable<void> refund_key(AdminDoor& door, Exchange& exchange, const Caller& caller);
-boost::asio::awaitable<void> credit_key(AdminDoor& door, Exchange& exchange, const Caller& caller);
+ChangeOrProblem create_account(AdminDoor& door, Exchange& exchange);
+ChangeOrProblem charge_key(AdminDoor& door, Exchange& exchange, KeyId key);
+ChangeOrProblem refund_key(AdminDoor& door, Exchange& exchange, KeyId key);
+ChangeOrProblem credit_key(AdminDoor& door, Exchange& exchange, KeyId key);
 
 }}  // namespace keyledger::http

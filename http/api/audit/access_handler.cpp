@@ -174,9 +174,7 @@ asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange, const Cal
     }
     std::optional<AskedTime> time;
     std::optional<AccessSearch> search;
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object().key("items").begin_array();
+    ListWriter list;
     std::size_t shown = 0;
     std::size_t turns = 0;
     const auto search_more = [&] {
@@ -186,26 +184,22 @@ asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange, const Cal
         }
         for (AccessItem& item : search->step(turn_budget, limit - shown)) {
             name_actor(item.actor, door.tables());
-            write_item(writer, item);
+            write_item(list.items(), item);
             ++shown;
         }
         if (search->is_within_key()) return true;  // no cursor leads back there
         return !search->at_end() && shown < limit && ++turns < turns_per_page_max;
     };
     co_await door.history_thread().run(search_more);
-    writer.end_array().key("nextCursor");
-    if (search->at_end()) {
-        writer.value(nullptr);
-    } else {
-        writer.value(encode({*time, search->cursor()}));
-    }
-    writer.end_object();
+    std::optional<std::string> next;
+    if (!search->at_end()) next = encode({*time, search->cursor()});
+    list.members().field("nextCursor", next);
     door.note_read(caller, query,
                    {.route = "/v1/access",
                     .from = time && time->begin ? time->begin->seq : 0,
                     .until = time ? time->as_of.seq : 0,
                     .of_workspace = workspace.value_or("")});
-    answer_json(exchange, 200, std::move(body));
+    answer_json(exchange, 200, list.finish());
 }
 
 }}  // namespace keyledger::http

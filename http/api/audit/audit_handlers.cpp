@@ -110,12 +110,11 @@ struct EventPage {
     std::size_t limit;
     std::uint64_t newest;
     std::string body{};
-    JsonWriter writer{body};
+    ListWriter list{};
     std::size_t shown = 0, looked = 0;
 
     // One turn on the history thread; returns whether another is needed.
     bool fill(EventSearch& search) {
-        if (looked == 0) writer.begin_object().key("items").begin_array();
         bool at_end = false;
         std::string event;
         for (std::size_t found = 0; found < events_per_slice && shown < limit; ++found) {
@@ -123,14 +122,12 @@ struct EventPage {
             const EventSearch::Step step = search.step(newest, event);
             at_end = step.at_end || search.is_at_end(newest);
             if (!step.seq) break;
-            writer.raw(event);
+            list.items().raw(event);
             ++shown;
         }
         looked += events_per_slice;
         if (!at_end && shown < limit && looked < events_per_page_max) return true;
-        writer.end_array();
-        write_next_cursor(writer, at_end ? std::nullopt : std::optional(search.next()));
-        writer.end_object();
+        body = list.finish_page(at_end ? std::nullopt : std::optional(search.next()));
         return false;
     }
 };
@@ -200,9 +197,7 @@ asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange, const Caller
     query.whole_number("covers", 0, door_.tables().applied());  // as each list does
     if (answer_faults(exchange, query)) co_return;
     std::vector<std::uint64_t> seqs;
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object().key("items").begin_array();
+    ListWriter list;
     // Later ones may have rows already, and are not there to be shown yet.
     const std::uint64_t newest = door_.tables().applied();
     const auto find = [&] {
@@ -229,24 +224,21 @@ asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange, const Caller
     const auto show_more = [&] {
         const std::size_t end = std::min(shown, place + events_per_slice);
         for (; place < end; ++place)
-            if (!append_key_event(writer, door_, *key, seqs[place])) return false;
+            if (!append_key_event(list.items(), door_, *key, seqs[place])) return false;
         return place < shown;
     };
     co_await door_.history_thread().run(show_more);
     if (place < shown) co_return answer_unavailable(exchange, ApiError::unavailable);
-    writer.end_array();
     // Newest first it names the end of what is left, which is behind its last event.
     std::optional<std::uint64_t> next;
     if (seqs.size() > page.limit) next = seqs[page.limit] + (newest_first ? 1 : 0);
-    write_next_cursor(writer, next);
-    writer.end_object();
     door_.note_read(caller, query,
                     {.route = "/v1/keys/{id}/events",
                      .from = newest_first ? 0 : page.position,
                      .until = newest,
                      .of_key = *key,
                      .events = shown});
-    answer_json(exchange, 200, std::move(body));
+    answer_json(exchange, 200, list.finish_page(next));
 }
 
 }}  // namespace keyledger::http

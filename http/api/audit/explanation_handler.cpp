@@ -124,15 +124,14 @@ std::string versions_of(const KeyState& key) {
 
 }  // namespace
 
-asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
-    if (!key) co_return;
+asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange, const Caller& caller,
+                                  KeyId key) {
     QueryReader query(query_of_url_or_header(exchange),
                       {"at", "scopes", "resource", "environment", "workspace", "ip", "secret",
                        "origin", "derived"});
     const std::optional<AskedMoment> moment = query.moment("at", door.now());
     const AskedQuestion asked = read_question(query);
-    const std::optional<DerivedClaims> derived = read_derived(query, *key);
+    const std::optional<DerivedClaims> derived = read_derived(query, key);
     const auto secret = query.whole_number("secret", 1, std::numeric_limits<std::uint32_t>::max());
     if (answer_faults(exchange, query)) co_return;
     const std::vector<std::string_view> scopes(asked.scopes.begin(), asked.scopes.end());
@@ -154,7 +153,7 @@ asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange, const Cal
             return moment ? door.past().key_as_of(id, as_of->seq)
                           : door.past().key_after(id, as_of->seq);
         };
-        if (as_of) past = read(*key);
+        if (as_of) past = read(key);
         if (!past) return;
         if (derived) {
             const Secret* source = secret_of(past->state, *derived);
@@ -166,11 +165,11 @@ asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange, const Cal
         const auto explanation = explain(door.history(), *past, as_of->seq, as_of->at, question,
                                          version, account ? &*account : nullptr,
                                          derived ? &*derived : nullptr);
-        if (explanation) document = document_of(door, *key, *as_of, *explanation);
+        if (explanation) document = document_of(door, key, *as_of, *explanation);
     };
     co_await door.history_thread().once(find);
     if (!past) {
-        answer_problem(exchange, Rejection{Refusal::key_not_found, "", {to_text(*key)}});
+        answer_problem(exchange, Rejection{Refusal::key_not_found, "", {to_text(key)}});
         co_return;
     }
     if (version && !has_secret(past->state, *version)) {
@@ -186,7 +185,7 @@ asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange, const Cal
         co_return;
     }
     door.note_read(caller, query,
-                   {.route = "/v1/keys/{id}/explanation", .until = as_of->seq, .of_key = *key});
+                   {.route = "/v1/keys/{id}/explanation", .until = as_of->seq, .of_key = key});
     answer_json(exchange, 200, std::move(*document));
 }
 

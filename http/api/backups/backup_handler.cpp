@@ -147,7 +147,6 @@ asio::awaitable<void> BackupHandler::make(Exchange& exchange, const Caller& call
 }
 
 asio::awaitable<void> BackupHandler::confirm(Exchange& exchange) {
-    if (!has_no_query(exchange) || !door_.has_type(exchange, BodyType::json)) co_return;
     Parsed<Duration> interval = parse_backup_confirmation(exchange.request.body);
     if (answer_faults(exchange, interval)) co_return;
     const auto note = [&] { sources_.on_done(*interval); };

@@ -163,34 +163,30 @@ asio::awaitable<std::vector<SeenVoter>> look_for_voters(const Cluster& cluster,
     co_return voters;
 }
 
-// Returns false, and answers, if the request has a query or the node is in no cluster.
-bool can_ask_cluster(Exchange& exchange) {
-    if (!has_no_query(exchange)) return false;
+}  // namespace
+
+bool is_in_cluster(Exchange& exchange) {
     if (!exchange.cluster) answer_unavailable(exchange, ApiError::unavailable);
     return exchange.cluster != nullptr;
 }
 
-}  // namespace
-
 void show_cluster(AdminDoor& door, Exchange& exchange) {
-    if (!can_ask_cluster(exchange)) return;
     const ReadLease lease = exchange.cluster->read_lease();
     if (!exchange.cluster->is_current(lease)) mark_stale(exchange, exchange.cluster->age(lease));
     answer_cluster(exchange, door.tables(), 200);
 }
 
-asio::awaitable<void> add_node(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!can_ask_cluster(exchange) || !door.has_type(exchange, BodyType::json)) co_return;
-    Parsed<AddNodeBody> body = parse_add_node(exchange.request.body);
-    if (answer_faults(exchange, body)) co_return;
-    Command command = AddNode{std::move(body->added), body->format};
-    const auto receipt =
-        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
-    if (receipt) answer_cluster(exchange, door.tables(), 201);
+ChangeOrProblem add_node(AdminDoor& door, Exchange& exchange) {
+    AddNodeBody body = TRY(parse_add_node(exchange.request.body));
+    const auto answer = [&door, &exchange](const Receipt&) {
+        answer_cluster(exchange, door.tables(), 201);
+    };
+    return AdminChange{.command = AddNode{std::move(body.added), body.format},
+                       .remarks = std::move(body.remarks),
+                       .answer = answer};
 }
 
 asio::awaitable<void> remove_node(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!can_ask_cluster(exchange) || !door.has_type(exchange, BodyType::json)) co_return;
     const std::optional<std::uint64_t> node = parse_node_id(exchange.captures.front());
     if (!node) {
         answer_problem(exchange, Rejection{Refusal::node_not_found});
@@ -216,7 +212,6 @@ asio::awaitable<void> remove_node(AdminDoor& door, Exchange& exchange, const Cal
 }
 
 asio::awaitable<void> await_node_removal(AdminDoor& door, Exchange& exchange) {
-    if (!can_ask_cluster(exchange)) co_return;
     const std::optional<std::uint64_t> node = parse_node_id(exchange.captures.front());
     if (node)
         co_await answer_when_left(exchange, door.tables(), NodeId{*node},
@@ -226,7 +221,6 @@ asio::awaitable<void> await_node_removal(AdminDoor& door, Exchange& exchange) {
 }
 
 asio::awaitable<void> transfer_leadership(AdminDoor& door, Exchange& exchange) {
-    if (!can_ask_cluster(exchange) || !door.has_type(exchange, BodyType::json)) co_return;
     const Parsed<std::optional<std::uint64_t>> to = parse_transfer(exchange.request.body);
     if (answer_faults(exchange, to)) co_return;
     const NodeId next{(*to).value_or(0)};

@@ -1,13 +1,16 @@
 #pragma once
 // The cluster over HTTP: who is in it, who leads, and changes of both.
 
-#include "http/door/admin_door.hpp"
+#include "http/door/admin_change.hpp"
 
 namespace keyledger { inline namespace http {
 
-// These answer with the cluster as this node sees it, or with 503 if there is no cluster.
+// The guard of these routes: it answers 503 if there is no cluster.
+bool is_in_cluster(Exchange& exchange);
+
+// These answer with the cluster as this node sees it.
 void show_cluster(AdminDoor& door, Exchange& exchange);
-boost::asio::awaitable<void> add_node(AdminDoor& door, Exchange& exchange, const Caller& caller);
+ChangeOrProblem add_node(AdminDoor& door, Exchange& exchange);
 boost::asio::awaitable<void> remove_node(AdminDoor& door, Exchange& exchange, const Caller& caller);
 // Runs on a follower that forwarded a removal and got no answer: the leader may have removed
 // itself.

@@ -1,5 +1,6 @@
 #include "http/api/edges/edge_list_handlers.hpp"
 
+#include "http/door/paging.hpp"
 #include "http/requests/field_reader.hpp"
 #include "projections/export/value_json.hpp"
 #include "replication/cluster/cluster.hpp"
@@ -52,29 +53,24 @@ void write_run_members(JsonWriter& writer, const EdgeRun& run, const EdgeGroup& 
 }  // namespace
 
 void list_edges(AdminDoor& door, Exchange& exchange) {
-    if (!has_no_query(exchange)) return;
     const auto edges = door.tables().edges();
     const EdgeStatuses statuses = live_edges(exchange);
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object().key("items").begin_array();
+    ListWriter list;
     for (const auto& [id, group] : edges->groups) {
         for (const auto& [edge, run] : edges->running) {
             if (run.group != id) continue;
-            write_run_members(writer.begin_object(), run, group,
+            write_run_members(list.items().begin_object(), run, group,
                               door.tables().edge_progress(run.id()));
-            write_edge_status(writer, statuses, edge);
-            writer.end_object();
+            write_edge_status(list.items(), statuses, edge);
+            list.items().end_object();
         }
     }
-    writer.end_array().end_object();
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, 200, std::move(body));
+    answer_json(exchange, 200, list.finish());
 }
 
 asio::awaitable<void> forget_edge(AdminDoor& door, EdgeHoldings& holdings, Exchange& exchange,
                                   const Caller& caller) {
-    if (!door.has_type(exchange, BodyType::json)) co_return;
     const Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
     if (answer_faults(exchange, remarks)) co_return;
     ForgetEdge forget{.edge = parse_whole_number(exchange.captures.front()).value_or(0)};

@@ -1,15 +1,15 @@
 #include "http/api/edges/group_handlers.hpp"
 
 #include "http/api/edges/group_body.hpp"
+#include "http/door/paging.hpp"
 #include "ledger/values/secret.hpp"
 #include "projections/export/edge_json.hpp"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 namespace keyledger { inline namespace http {
-
-namespace asio = boost::asio;
 
 namespace {
 
@@ -19,8 +19,14 @@ EdgeGroupId group_in_path(const Exchange& exchange) {
 }
 
 // The token is shaped like a key's, so that secret scanners recognize it.
-MintedSecret mint_group_token(Random& random) {
-    return mint_secret("kl", "edge", random);
+std::shared_ptr<MintedSecret> mint_group_token(Random& random) {
+    return std::make_shared<MintedSecret>(mint_secret("kl", "edge", random));
+}
+
+std::optional<std::uint64_t> group_revision(const AdminDoor& door, const EdgeGroupId& id) {
+    const auto edges = door.tables().edges();
+    const EdgeGroup* group = edges->find_group(id);
+    return group ? std::optional(group->revision) : std::nullopt;
 }
 
 void write_group_members(JsonWriter& writer, const Edges& edges, const EdgeGroup& group) {
@@ -58,77 +64,75 @@ void answer_group(const Tables& tables, Exchange& exchange, int status, const Ed
 }  // namespace
 
 void list_edge_groups(AdminDoor& door, Exchange& exchange) {
-    if (!has_no_query(exchange)) return;
     const auto edges = door.tables().edges();
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object().key("items").begin_array();
+    ListWriter list;
     for (const auto& [id, group] : edges->groups) {
-        write_group_members(writer.begin_object(), *edges, group);
-        writer.end_object();
+        write_group_members(list.items().begin_object(), *edges, group);
+        list.items().end_object();
     }
-    writer.end_array().end_object();
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, 200, std::move(body));
+    answer_json(exchange, 200, list.finish());
 }
 
 void show_edge_group(AdminDoor& door, Exchange& exchange) {
-    if (has_no_query(exchange)) answer_group(door.tables(), exchange, 200, group_in_path(exchange));
+    answer_group(door.tables(), exchange, 200, group_in_path(exchange));
 }
 
-asio::awaitable<void> create_edge_group(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.has_type(exchange, BodyType::json)) co_return;
-    Parsed<GroupBody> body = parse_new_group(exchange.request.body);
-    if (answer_faults(exchange, body)) co_return;
-    const MintedSecret secret = mint_group_token(door.random());
-    Command command = CreateEdgeGroup{{.group = {mint_uuid7(door.now(), door.random())},
-                                       .name = *body->stated.name,
-                                       .workspaces = *body->stated.workspaces,
-                                       .disclose = body->stated.disclose.value_or(0),
-                                       .token = secret.digest}};
-    auto submitting = door.submit(exchange, caller, std::move(command), body->remarks);
-    const auto receipt = co_await std::move(submitting);
-    if (!receipt) co_return;
-    // A repeated request gets the group that the first one created.
-    const std::optional<PastEvent> made = door.history().event(receipt->first_seq);
-    const auto* const set = made ? std::get_if<EdgeGroupSet>(&made->event.body) : nullptr;
-    if (!set) co_return answer_problem(exchange, ApiError::internal);
-    answer_group(door.tables(), exchange, receipt->replayed ? 200 : 201, set->group,
-                 IssuedGroupToken{secret.token, *receipt});
+ChangeOrProblem create_edge_group(AdminDoor& door, Exchange& exchange) {
+    GroupBody body = TRY(parse_new_group(exchange.request.body));
+    const auto secret = mint_group_token(door.random());
+    CreateEdgeGroup create{{.group = {mint_uuid7(door.now(), door.random())},
+                            .name = *body.stated.name,
+                            .workspaces = *body.stated.workspaces,
+                            .disclose = body.stated.disclose.value_or(0),
+                            .token = secret->digest}};
+    const auto answer = [&door, &exchange, secret](const Receipt& receipt) {
+        // A repeated request gets the group that the first one created.
+        const std::optional<PastEvent> made = door.history().event(receipt.first_seq);
+        const auto* const set = made ? std::get_if<EdgeGroupSet>(&made->event.body) : nullptr;
+        if (!set) return answer_problem(exchange, ApiError::internal);
+        answer_group(door.tables(), exchange, receipt.replayed ? 200 : 201, set->group,
+                     IssuedGroupToken{secret->token, receipt});
+    };
+    return AdminChange{
+        .command = std::move(create), .remarks = std::move(body.remarks), .answer = answer};
 }
 
-asio::awaitable<void> change_edge_group(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.has_type(exchange, BodyType::merge_patch)) co_return;
-    Parsed<GroupBody> body = parse_group_patch(exchange.request.body);
-    if (answer_faults(exchange, body)) co_return;
-    body->stated.group = group_in_path(exchange);
-    auto submitting = door.submit(exchange, caller, body->stated, body->remarks, body->revision);
-    const auto receipt = co_await std::move(submitting);
-    if (receipt) answer_group(door.tables(), exchange, 200, body->stated.group);
+ChangeOrProblem change_edge_group(AdminDoor& door, Exchange& exchange) {
+    GroupBody body = TRY(parse_group_patch(exchange.request.body));
+    const EdgeGroupId id = group_in_path(exchange);
+    body.stated.group = id;
+    const auto answer = [&door, &exchange, id](const Receipt&) {
+        answer_group(door.tables(), exchange, 200, id);
+    };
+    return AdminChange{.command = std::move(body.stated),
+                       .remarks = std::move(body.remarks),
+                       .revision = body.revision,
+                       .current_revision = group_revision(door, id),
+                       .answer = answer};
 }
 
-asio::awaitable<void> rotate_edge_group(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.has_type(exchange, BodyType::json)) co_return;
-    Parsed<GroupBody> body = parse_group_rotation(exchange.request.body);
-    if (answer_faults(exchange, body)) co_return;
-    const MintedSecret secret = mint_group_token(door.random());
-    body->stated.group = group_in_path(exchange);
-    body->stated.token = secret.digest;
-    auto submitting = door.submit(exchange, caller, body->stated, body->remarks);
-    const auto receipt = co_await std::move(submitting);
-    if (!receipt) co_return;
-    answer_group(door.tables(), exchange, 200, body->stated.group,
-                 IssuedGroupToken{secret.token, *receipt});
+ChangeOrProblem rotate_edge_group(AdminDoor& door, Exchange& exchange) {
+    GroupBody body = TRY(parse_group_rotation(exchange.request.body));
+    const EdgeGroupId id = group_in_path(exchange);
+    const auto secret = mint_group_token(door.random());
+    body.stated.group = id;
+    body.stated.token = secret->digest;
+    const auto answer = [&door, &exchange, id, secret](const Receipt& receipt) {
+        answer_group(door.tables(), exchange, 200, id, IssuedGroupToken{secret->token, receipt});
+    };
+    return AdminChange{.command = std::move(body.stated),
+                       .remarks = std::move(body.remarks),
+                       .current_revision = group_revision(door, id),
+                       .answer = answer};
 }
 
-asio::awaitable<void> remove_edge_group(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.has_type(exchange, BodyType::json)) co_return;
-    const Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
-    if (answer_faults(exchange, remarks)) co_return;
-    auto submitting =
-        door.submit(exchange, caller, RemoveEdgeGroup{group_in_path(exchange)}, *remarks);
-    const auto receipt = co_await std::move(submitting);
-    if (receipt) exchange.response.status = 204;
+ChangeOrProblem remove_edge_group(AdminDoor& door, Exchange& exchange) {
+    Remarks remarks = TRY(parse_remarks(exchange.request.body));
+    const EdgeGroupId id = group_in_path(exchange);
+    return AdminChange{.command = RemoveEdgeGroup{id},
+                       .remarks = std::move(remarks),
+                       .current_revision = group_revision(door, id)};
 }
 
 }}  // namespace keyledger::http

@@ -1,19 +1,15 @@
 #pragma once
 // The routes below /v1/edge-groups.
 
-#include "http/door/admin_door.hpp"
+#include "http/door/admin_change.hpp"
 
 namespace keyledger { inline namespace http {
 
 void list_edge_groups(AdminDoor& door, Exchange& exchange);
 void show_edge_group(AdminDoor& door, Exchange& exchange);
-boost::asio::awaitable<void> create_edge_group(AdminDoor& door, Exchange& exchange,
-                                               const Caller& caller);
-boost::asio::awaitable<void> change_edge_group(AdminDoor& door, Exchange& exchange,
-                                               const Caller& caller);
-boost::asio::awaitable<void> rotate_edge_group(AdminDoor& door, Exchange& exchange,
-                                               const Caller& caller);
-boost::asio::awaitable<void> remove_edge_group(AdminDoor& door, Exchange& exchange,
-                                               const Caller& caller);
+ChangeOrProblem create_edge_group(AdminDoor& door, Exchange& exchange);
+ChangeOrProblem change_edge_group(AdminDoor& door, Exchange& exchange);
+ChangeOrProblem rotate_edge_group(AdminDoor& door, Exchange& exchange);
+ChangeOrProblem remove_edge_group(AdminDoor& door, Exchange& exchange);
 
 }}  // namespace keyledger::http

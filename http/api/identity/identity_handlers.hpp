@@ -2,20 +2,17 @@
 // The routes /v1/identity, /v1/roles, /v1/people and /v1/workloads. The routes of keys change a
 // person or workload that exists.
 
-#include "http/door/admin_door.hpp"
+#include "http/door/admin_change.hpp"
 
 namespace keyledger { inline namespace http {
 
 void show_identity_document(AdminDoor& door, Exchange& exchange);
-boost::asio::awaitable<void> set_identity_document(AdminDoor& door, Exchange& exchange,
-                                                   const Caller& caller);
-void show_admin_roles(AdminDoor& door, Exchange& exchange);
+ChangeOrProblem set_identity_document(AdminDoor& door, Exchange& exchange);
+void show_admin_roles(Exchange& exchange);
 
 void show_people(AdminDoor& door, Exchange& exchange, const Caller& caller);
 void show_workloads(AdminDoor& door, Exchange& exchange, const Caller& caller);
-boost::asio::awaitable<void> add_invitation(AdminDoor& door, Exchange& exchange,
-                                            const Caller& caller);
-boost::asio::awaitable<void> add_workload(AdminDoor& door, Exchange& exchange,
-                                          const Caller& caller);
+ChangeOrProblem add_invitation(AdminDoor& door, Exchange& exchange);
+ChangeOrProblem add_workload(AdminDoor& door, Exchange& exchange);
 
 }}  // namespace keyledger::http

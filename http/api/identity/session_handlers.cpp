@@ -107,7 +107,6 @@ void answer_session(const AdminDoor& door, Exchange& exchange, int status, const
 }
 
 asio::awaitable<void> sign_in(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.has_type(exchange, BodyType::json)) co_return;
     Parsed<SessionBody> body = parse_session(exchange.request.body);
     if (answer_faults(exchange, body)) co_return;
     MintedSession minted = mint_session(door);

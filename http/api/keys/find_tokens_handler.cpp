@@ -3,6 +3,7 @@
 #include "http/api/keys/masked_texts.hpp"
 #include "http/api/keys/shown_tokens.hpp"
 #include "http/api/usage/usage_json.hpp"
+#include "http/door/paging.hpp"
 #include "http/verify/key_document.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "projections/history/account_suspensions.hpp"
@@ -92,7 +93,6 @@ void write_slice(JsonWriter& writer, const AdminDoor& door, const Caller& caller
 }  // namespace
 
 asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.has_type(exchange, BodyType::json)) co_return;
     std::optional<Parsed<std::vector<Digest>>> digests;
     const bool has_old_hashes = needs_tokens(door, caller);
     std::vector<TokenRemains> remains;
@@ -105,27 +105,23 @@ asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange, const Cal
     const bool lacks_tokens = has_old_hashes && remains.empty();
     MaskedTexts masked(std::move(remains));
     co_await masked.find_candidates(door, caller);
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object().key("items").begin_array();
+    ListWriter list;
     std::span<const Digest> left(**digests);
     const auto show_more = [&] {
         const std::size_t taken = std::min(left.size(), tokens_per_turn);
         const std::size_t first = (*digests)->size() - left.size();
-        write_slice(writer, door, caller, left.first(taken), masked, first);
+        write_slice(list.items(), door, caller, left.first(taken), masked, first);
         left = left.subspan(taken);
-        return !left.empty() && body.size() <= found_bytes_max;
+        return !left.empty() && list.bytes() <= found_bytes_max;
     };
     co_await door.history_thread().run(show_more);
-    if (body.size() > found_bytes_max) {
+    if (list.bytes() > found_bytes_max) {
         answer_problem(exchange, ApiError::too_large);
         co_return;
     }
-    writer.end_array();
-    if (lacks_tokens) writer.field("needsTokens", true);
-    writer.end_object();
+    if (lacks_tokens) list.members().field("needsTokens", true);
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, 200, std::move(body));
+    answer_json(exchange, 200, list.finish());
 }
 
 }}  // namespace keyledger::http

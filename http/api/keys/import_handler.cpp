@@ -48,8 +48,6 @@ FaultList admit_old_hashes(const OldHashes& hashes, ImportKeys& import) {
 }  // namespace
 
 asio::awaitable<void> import_keys(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
-    if (!door.has_type(exchange, BodyType::json)) co_return;
     std::optional<Parsed<ImportBody>> body;
     ImportKeys import{.workspace = exchange.captures.front(), .keys = {}};
     std::vector<ImportedKey> made;

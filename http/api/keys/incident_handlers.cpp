@@ -4,6 +4,7 @@
 #include "http/api/keys/owned_keys.hpp"
 #include "http/api/keys/shown_tokens.hpp"
 #include "http/api/usage/usage_json.hpp"
+#include "http/door/paging.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/unicode.hpp"
 #include "projections/export/value_json.hpp"
@@ -121,8 +122,6 @@ DigestResult result_again(const AdminDoor& door, const Digest& digest, const Cal
 }  // namespace
 
 asio::awaitable<void> revoke_keys(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
-    if (!door.has_type(exchange, BodyType::json)) co_return;
     std::optional<Parsed<RevokeKeysBody>> body;
     const auto read = [&] { body = parse_revoke_keys(exchange.request.body); };
     co_await door.work_on_body(exchange, read);
@@ -182,7 +181,6 @@ std::vector<DigestResult> revocation_results(const AdminDoor& door,
 }
 
 asio::awaitable<void> revoke_tokens(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.has_type(exchange, BodyType::json)) co_return;
     std::optional<Parsed<RevokeTokensBody>> body;
     const auto read = [&](const TokenLookup& lookup) {
         body = parse_revoke_tokens(exchange.request.body, lookup);
@@ -205,9 +203,8 @@ asio::awaitable<void> revoke_tokens(AdminDoor& door, Exchange& exchange, const C
     std::vector<DigestResult> results;
     const auto find = [&] { results = revocation_results(door, digests, caller, *receipt); };
     co_await door.history_thread().once(find);
-    std::string answer;
-    JsonWriter writer(answer);
-    writer.begin_object().key("items").begin_array();
+    ListWriter list;
+    JsonWriter& writer = list.items();
     std::size_t shown = 0;
     const auto show_more = [&] {
         const std::span<const DigestResult> slice = slice_of(results, shown);
@@ -235,10 +232,8 @@ asio::awaitable<void> revoke_tokens(AdminDoor& door, Exchange& exchange, const C
         return shown < results.size();
     };
     co_await door.history_thread().run(show_more);
-    writer.end_array();
-    if (lacks_tokens) writer.field("needsTokens", true);
-    writer.end_object();
-    answer_json(exchange, 200, std::move(answer));
+    if (lacks_tokens) list.members().field("needsTokens", true);
+    answer_json(exchange, 200, list.finish());
 }
 
 }}  // namespace keyledger::http

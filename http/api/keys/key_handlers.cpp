@@ -5,8 +5,6 @@
 #include "http/api/keys/key_patch.hpp"
 #include "http/api/keys/owned_keys.hpp"
 #include "http/api/usage/usage_json.hpp"
-#include "http/requests/if_match.hpp"
-#include "http/requests/merging.hpp"
 #include "http/requests/query.hpp"
 #include "http/verify/key_document.hpp"
 #include "ledger/base/json_writer.hpp"
@@ -17,6 +15,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 #include <vector>
 
@@ -72,15 +71,6 @@ void answer_key_and_token(const AdminDoor& door, Exchange& exchange, int status,
     answer_json(exchange, status, std::move(body));
 }
 
-// A command on the key in the path, whose body holds nothing but remarks.
-asio::awaitable<std::optional<Receipt>> submit_simple(AdminDoor& door, Exchange& exchange,
-                                                      Command command, const Caller& caller) {
-    if (!door.has_type(exchange, BodyType::json)) co_return std::nullopt;
-    Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
-    if (answer_faults(exchange, remarks)) co_return std::nullopt;
-    co_return co_await door.submit(exchange, caller, std::move(command), std::move(*remarks));
-}
-
 // A patch is compared and merged with the whole record, so the faults of other members would tell a
 // customer about fields that they can't read.
 bool names_only_origins(std::string_view body) {
@@ -91,20 +81,18 @@ bool names_only_origins(std::string_view body) {
     });
 }
 
-// The whole answer to such a request.
+// A command on the key in the path, whose body holds nothing but remarks.
 template <class KeyCommand>
-asio::awaitable<void> act(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
-    if (!key) co_return;
-    Command command = KeyCommand{*key};
-    const auto receipt = co_await submit_simple(door, exchange, std::move(command), caller);
-    if (receipt) answer_key_after(door, exchange, *key, *receipt);
+ChangeOrProblem act(AdminDoor& door, Exchange& exchange, KeyId key) {
+    Remarks remarks = TRY(parse_remarks(exchange.request.body));
+    return AdminChange{.command = KeyCommand{key},
+                       .remarks = std::move(remarks),
+                       .answer = changed_key_answer(door, exchange, key)};
 }
 
-}  // namespace
-
+// Answers with the key's document. Its status is judged at the time `at`.
 void answer_key(const AdminDoor& door, Exchange& exchange, int status, const PastKey& key,
-                const SecretTimes& secrets, Timestamp at, const HealthReader* health) {
+                const SecretTimes& secrets, Timestamp at, const HealthReader* health = nullptr) {
     std::string body;
     JsonWriter writer(body);
     writer.begin_object();
@@ -132,9 +120,59 @@ void answer_key_after(const AdminDoor& door, Exchange& exchange, const KeyId& ke
     answer_key(door, exchange, 200, *past, secrets_after(door, *past, receipt), door.now());
 }
 
+// With what an incident needs to know: when it was last used, and how often in the last 24 hours.
+asio::awaitable<void> answer_revoked_key(const AdminDoor& door, Exchange& exchange, KeyId key,
+                                         const Receipt& receipt) {
+    const Timestamp now = door.now();
+    std::optional<PastKey> past;
+    SecretTimes secrets;
+    UsageCounts uses;
+    const auto find = [&] {
+        past = door.past().key_after(key, receipt.seq);
+        if (past) secrets = secrets_after(door, *past, receipt);
+        uses = uses_of_last_day(door.history(), {&key, 1}, now).at(key);
+    };
+    co_await door.history_thread().once(find);
+    if (!past) {
+        answer_problem(exchange, ApiError::internal);
+        co_return;
+    }
+    std::string body;
+    JsonWriter writer(body);
+    writer.begin_object();
+    write_key_members(writer, past->state, past->use, now, secrets, reader_of(exchange));
+    write_account_suspension(writer, past->account_suspended_at);
+    writer.key("usesLast24h");
+    write_usage_counts(writer, uses);
+    if (!exchange.effective.empty()) writer.field("effective", exchange.effective);
+    writer.end_object();
+    append_header(exchange.response.headers, "ETag", etag_of(past->state.revision));
+    answer_json(exchange, 200, std::move(body));
+}
+
+}  // namespace
+
+ChangeAnswer changed_key_answer(const AdminDoor& door, Exchange& exchange, KeyId key) {
+    return [&door, &exchange, key](const Receipt& receipt) {
+        answer_key_after(door, exchange, key, receipt);
+    };
+}
+
+AdminChange create_without_token(const AdminDoor& door, Exchange& exchange, CreateKeyBody body) {
+    body.command.key = {mint_uuid7(door.now(), door.random())};
+    door.random().fill(body.command.digest);
+    const auto answer = [&door, &exchange, asked = body.command.key](const Receipt& receipt) {
+        const KeyId id = door.past().created_key(asked, receipt);
+        const std::optional<PastKey> created = door.past().key_as_of(id, receipt.seq);
+        if (!created) return answer_problem(exchange, ApiError::internal);
+        append_header(exchange.response.headers, "Location", "/v1/keys/" + to_text(id));
+        answer_key(door, exchange, receipt.replayed ? 200 : 201, *created, {}, door.now());
+    };
+    return {
+        .command = std::move(body.command), .remarks = std::move(body.remarks), .answer = answer};
+}
+
 asio::awaitable<void> create_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
-    if (!door.has_type(exchange, BodyType::json)) co_return;
     const std::optional<WorkspaceState> workspace = door.workspace_now(exchange.captures.front());
     OwnNames names(workspace->document);
     Parsed<CreateKeyBody> body = parse_create_key(exchange.request.body, names, door.now());
@@ -178,9 +216,8 @@ asio::awaitable<void> create_key(AdminDoor& door, Exchange& exchange, const Call
                          grants_all ? Access::full : Access::by_scopes);
 }
 
-asio::awaitable<void> show_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
-    if (!key) co_return;
+asio::awaitable<void> show_key(AdminDoor& door, Exchange& exchange, const Caller& caller,
+                               KeyId key) {
     QueryReader query(exchange.request.query, {"asOf", "health"});
     const std::optional<AskedMoment> as_of = query.moment("asOf", door.now());
     const bool wants_health = query.boolean("health").value_or(false);
@@ -195,8 +232,8 @@ asio::awaitable<void> show_key(AdminDoor& door, Exchange& exchange, const Caller
     const auto find = [&] {
         then = door.past().as_of(as_of);
         if (then)
-            past = as_of ? door.past().key_as_of(*key, then->seq)
-                         : door.past().key_at(*key, then->seq);
+            past =
+                as_of ? door.past().key_as_of(key, then->seq) : door.past().key_at(key, then->seq);
         if (past)
             secrets.emplace(door.history(), door.tables().secret_uses(), *past,
                             as_of ? then->seq : no_end);
@@ -209,12 +246,12 @@ asio::awaitable<void> show_key(AdminDoor& door, Exchange& exchange, const Caller
         find();
     }
     if (!past) {
-        answer_problem(exchange, Rejection{Refusal::key_not_found, "", {to_text(*key)}});
+        answer_problem(exchange, Rejection{Refusal::key_not_found, "", {to_text(key)}});
         co_return;
     }
     if (as_of) {
         door.note_read(caller, query,
-                       {.route = "/v1/keys/{id}", .until = then->seq, .of_key = *key});
+                       {.route = "/v1/keys/{id}", .until = then->seq, .of_key = key});
     }
     // Of very many uses, `past` has seen the newest alone.
     for (const std::optional<Timestamp>& time : secrets->times())
@@ -225,139 +262,77 @@ asio::awaitable<void> show_key(AdminDoor& door, Exchange& exchange, const Caller
                wants_health ? &health : nullptr);
 }
 
-asio::awaitable<void> change_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
-    if (!key || !door.has_type(exchange, BodyType::merge_patch)) co_return;
-    if (caller.portal && !names_only_origins(exchange.request.body)) {
-        answer_problem(exchange, Rejection{Refusal::beyond_authority});
-        co_return;
-    }
-    const auto merged_until = std::chrono::steady_clock::now() + merging_max;
-    for (;;) {
-        const std::optional<PastKey> current = door.past().key_to_change(*key);
-        if (!current) {
-            answer_problem(exchange, ApiError::internal);
-            co_return;
-        }
-        Parsed<ChangeKeyBody> body = parse_change_key(exchange.request.body, *current, door.now());
-        if (answer_faults(exchange, body)) co_return;
-        const bool conditional =
-            body->revision || header(exchange.request, "If-Match").value_or("*") != "*";
-        // What was merged holds for the revision that it was merged with.
-        const bool merges_again = body->merged && !conditional;
-        const std::optional<IfMatch> condition = parse_if_match(exchange.request);
-        std::optional<std::uint64_t> revision = body->revision;
-        if (body->merged && !revision && condition && condition->allows(current->state.revision)) {
-            revision = current->state.revision;
-        }
-        body->command.key = *key;
-        Command command = std::move(body->command);
-        const auto outcome = co_await door.try_submit(exchange, caller, std::move(command),
-                                                      std::move(body->remarks), revision);
-        const auto* rejection = std::get_if<Rejection>(&outcome);
-        const bool stale = rejection && rejection->refusal == Refusal::stale_revision;
-        if (stale && merges_again) {
-            if (std::chrono::steady_clock::now() < merged_until) continue;
-            answer_unavailable(exchange, ApiError::unavailable);
-            co_return;
-        }
-        if (rejection) answer_problem(exchange, *rejection);
-        if (const auto* receipt = std::get_if<Receipt>(&outcome)) {
-            answer_key_after(door, exchange, *key, *receipt);
-        }
-        co_return;
-    }
+ChangeOrProblem change_key(AdminDoor& door, Exchange& exchange, const Caller& caller, KeyId key) {
+    const Request& request = exchange.request;
+    if (caller.portal && !names_only_origins(request.body))
+        return Rejection{Refusal::beyond_authority};
+    const std::optional<PastKey> current = door.past().key_to_change(key);
+    if (!current) return ApiError::internal;
+    ChangeKeyBody body = TRY(parse_change_key(request.body, *current, door.now()));
+    body.command.key = key;
+    // What was merged holds for the revision that it was merged with.
+    const bool merges_again = body.merged && !is_conditional(request, body.revision);
+    const std::optional<std::uint64_t> merged_with = current->state.revision;
+    return AdminChange{.command = std::move(body.command),
+                       .remarks = std::move(body.remarks),
+                       .revision = merges_again ? merged_with : body.revision,
+                       .current_revision = body.merged ? merged_with : std::nullopt,
+                       .if_stale = merges_again ? IfStale::merge_again : IfStale::refuse,
+                       .answer = changed_key_answer(door, exchange, key)};
 }
 
-asio::awaitable<void> set_scopes(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
-    if (!key || !door.has_type(exchange, BodyType::json)) co_return;
-    const std::optional<PastKey> current = door.past().key_to_change(*key);
-    if (!current) {
-        answer_problem(exchange, ApiError::internal);
-        co_return;
-    }
-    Parsed<ScopesBody> body = parse_scopes(exchange.request.body, *current, door.now());
-    if (answer_faults(exchange, body)) co_return;
-    Command command = ScopeKey{*key, std::move(body->scopes), body->all};
-    const auto receipt = co_await door.submit(exchange, caller, std::move(command),
-                                              std::move(body->remarks), body->revision);
-    if (receipt) answer_key_after(door, exchange, *key, *receipt);
+ChangeOrProblem set_scopes(AdminDoor& door, Exchange& exchange, KeyId key) {
+    const std::optional<PastKey> current = door.past().key_to_change(key);
+    if (!current) return ApiError::internal;
+    ScopesBody body = TRY(parse_scopes(exchange.request.body, *current, door.now()));
+    return AdminChange{.command = ScopeKey{key, std::move(body.scopes), body.all},
+                       .remarks = std::move(body.remarks),
+                       .revision = body.revision,
+                       .answer = changed_key_answer(door, exchange, key)};
 }
 
-asio::awaitable<void> rotate_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
-    if (!key || !door.has_type(exchange, BodyType::json)) co_return;
-    Parsed<RotateBody> body = parse_rotate(exchange.request.body);
-    if (answer_faults(exchange, body)) co_return;
-    const std::optional<PastKey> current = door.past().key_at(*key, door.tables().applied());
-    if (!current) {
-        answer_problem(exchange, ApiError::internal);
-        co_return;
-    }
-    const std::optional<WorkspaceState> workspace = door.workspace_now(current->state.workspace);
-    const TokenShape shape = token_shape(workspace->document, current->state.environment);
-    MintedSecret secret = mint_secret(shape.prefix, shape.tag, door.random());
-    // A key that the rotation revives is counted with the owner's others.
-    if (caller.portal) co_await index_owners(door, workspace->document.slug);
-    Command command = RotateKey{*key, secret.digest, secret.hint, body->grace};
-    const auto receipt =
-        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
-    if (!receipt) co_return;
-    const std::optional<PastKey> past = door.past().key_after(*key, receipt->seq);
-    if (!past) {
-        answer_problem(exchange, ApiError::internal);
-        co_return;
-    }
-    const std::string_view token = secret.token.text();
-    answer_key_and_token(door, exchange, 200, *past, secrets_after(door, *past, *receipt),
-                         receipt->replayed ? nullptr : &token);
-}
-
-// With what an incident needs to know: when it was last used, and how often in the last 24 hours.
-asio::awaitable<void> revoke_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
-    if (!key) co_return;
-    Command command = RevokeKey{*key};
-    const auto receipt = co_await submit_simple(door, exchange, std::move(command), caller);
-    if (!receipt) co_return;
-    const Timestamp now = door.now();
-    std::optional<PastKey> past;
-    SecretTimes secrets;
-    UsageCounts uses;
-    const auto find = [&] {
-        past = door.past().key_after(*key, receipt->seq);
-        if (past) secrets = secrets_after(door, *past, *receipt);
-        uses = uses_of_last_day(door.history(), {&*key, 1}, now).at(*key);
+ChangeOrProblem rotate_key(AdminDoor& door, Exchange& exchange, const Caller& caller, KeyId key) {
+    RotateBody body = TRY(parse_rotate(exchange.request.body));
+    const std::optional<PastKey> current = door.past().key_at(key, door.tables().applied());
+    if (!current) return ApiError::internal;
+    const std::string& slug = current->state.workspace;
+    const TokenShape shape =
+        token_shape(door.workspace_now(slug)->document, current->state.environment);
+    const auto secret =
+        std::make_shared<MintedSecret>(mint_secret(shape.prefix, shape.tag, door.random()));
+    const auto answer = [&door, &exchange, key, secret](const Receipt& receipt) {
+        const std::optional<PastKey> past = door.past().key_after(key, receipt.seq);
+        if (!past) return answer_problem(exchange, ApiError::internal);
+        const std::string_view token = secret->token.text();
+        answer_key_and_token(door, exchange, 200, *past, secrets_after(door, *past, receipt),
+                             receipt.replayed ? nullptr : &token);
     };
-    co_await door.history_thread().once(find);
-    if (!past) {
-        answer_problem(exchange, ApiError::internal);
-        co_return;
-    }
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object();
-    write_key_members(writer, past->state, past->use, now, secrets, reader_of(exchange));
-    write_account_suspension(writer, past->account_suspended_at);
-    writer.key("usesLast24h");
-    write_usage_counts(writer, uses);
-    if (!exchange.effective.empty()) writer.field("effective", exchange.effective);
-    writer.end_object();
-    append_header(exchange.response.headers, "ETag", etag_of(past->state.revision));
-    answer_json(exchange, 200, std::move(body));
+    AdminChange change{.command = RotateKey{key, secret->digest, secret->hint, body.grace},
+                       .remarks = std::move(body.remarks),
+                       .answer = answer};
+    // A key that the rotation revives is counted with the owner's others.
+    if (caller.portal) change.prepare = [&door, slug] { return index_owners(door, slug); };
+    return change;
 }
 
-asio::awaitable<void> retire_secrets(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    return act<RetireSecrets>(door, exchange, caller);
+ChangeOrProblem revoke_key(AdminDoor& door, Exchange& exchange, KeyId key) {
+    Remarks remarks = TRY(parse_remarks(exchange.request.body));
+    const auto answer = [&door, &exchange, key](const Receipt& receipt) {
+        return answer_revoked_key(door, exchange, key, receipt);
+    };
+    return AdminChange{.command = RevokeKey{key}, .remarks = std::move(remarks), .answer = answer};
 }
 
-asio::awaitable<void> suspend_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    return act<SuspendKey>(door, exchange, caller);
+ChangeOrProblem retire_secrets(AdminDoor& door, Exchange& exchange, KeyId key) {
+    return act<RetireSecrets>(door, exchange, key);
 }
 
-asio::awaitable<void> resume_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    return act<ResumeKey>(door, exchange, caller);
+ChangeOrProblem suspend_key(AdminDoor& door, Exchange& exchange, KeyId key) {
+    return act<SuspendKey>(door, exchange, key);
+}
+
+ChangeOrProblem resume_key(AdminDoor& door, Exchange& exchange, KeyId key) {
+    return act<ResumeKey>(door, exchange, key);
 }
 
 }}  // namespace keyledger::http

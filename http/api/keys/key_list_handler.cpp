@@ -313,7 +313,6 @@ asio::awaitable<void> write_surveyed_keys(const AdminDoor& door, Listing& listin
 
 asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, const Caller& caller,
                                 Listed listed) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
     const Timestamp now = door.now();
     const Authority* customer = caller.portal ? &caller.authority : nullptr;
     QueryReader query = list_query(query_of_url_or_header(exchange));

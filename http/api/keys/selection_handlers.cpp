@@ -3,6 +3,7 @@
 #include "http/api/keys/health_json.hpp"
 #include "http/api/keys/selection_bodies.hpp"
 #include "http/api/keys/shown_tokens.hpp"
+#include "http/door/paging.hpp"
 #include "projections/history/account_suspensions.hpp"
 #include "projections/indexes/index_rows.hpp"
 
@@ -43,8 +44,6 @@ void write_pasted_key(JsonWriter& writer, const AdminDoor& door, const Workspace
 boost::asio::awaitable<void> find_pasted_keys(AdminDoor& door, Exchange& exchange,
                                               const Caller& caller) {
     constexpr std::size_t texts_per_turn = 128;
-    if (!door.workspace_in_path(exchange, caller)) co_return;
-    if (!door.has_type(exchange, BodyType::json)) co_return;
     std::optional<Parsed<std::vector<PastedText>>> parsed;
     const auto read = [&](const TokenLookup& lookup) {
         parsed = parse_find_keys(exchange.request.body, lookup);
@@ -56,28 +55,23 @@ boost::asio::awaitable<void> find_pasted_keys(AdminDoor& door, Exchange& exchang
     const WorkspaceEntry& workspace = door.tables().workspace(exchange.captures.front());
     HealthReader health(door.tables(), workspace, door.now());
     co_await prepare_health(door, health, false);
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object().key("items").begin_array();
+    ListWriter list;
     std::size_t shown = 0;
     const auto show_more = [&] {
         for (const auto end = std::min(texts.size(), shown + texts_per_turn); shown < end;
              ++shown) {
-            write_pasted_key(writer.begin_object(), door, workspace, health, texts[shown]);
-            writer.end_object();
+            write_pasted_key(list.items().begin_object(), door, workspace, health, texts[shown]);
+            list.items().end_object();
         }
         return shown < texts.size();
     };
     co_await door.history_thread().run(show_more);
-    writer.end_array().end_object();
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, 200, std::move(body));
+    answer_json(exchange, 200, list.finish());
 }
 
 boost::asio::awaitable<void> update_selected_keys(AdminDoor& door, Exchange& exchange,
                                                   const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
-    if (!door.has_type(exchange, BodyType::json)) co_return;
     std::optional<Parsed<UpdateKeysBody>> parsed;
     const auto read = [&] { parsed = parse_update_keys(exchange.request.body, door.now()); };
     co_await door.work_on_body(exchange, read);

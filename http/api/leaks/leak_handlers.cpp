@@ -5,6 +5,7 @@
 #include "http/api/keys/shown_tokens.hpp"
 #include "http/api/leaks/leak_bodies.hpp"
 #include "http/api/oauth/oauth_answers.hpp"
+#include "http/door/paging.hpp"
 #include "http/requests/field_reader.hpp"
 #include "http/verify/derived_lookup.hpp"
 #include "http/wire/media_type.hpp"
@@ -107,7 +108,6 @@ void LeakHandlers::set_github_keys(const std::string& file, spdlog::logger& logg
 }
 
 asio::awaitable<void> LeakHandlers::report(Exchange& exchange, const Caller& caller) {
-    if (!door_.has_type(exchange, BodyType::json)) co_return;
     std::optional<Parsed<LeakReport>> body;
     const auto read = [&](const TokenLookup& lookup) {
         body = parse_leak_report(exchange.request.body, lookup);
@@ -128,7 +128,7 @@ asio::awaitable<void> LeakHandlers::report(Exchange& exchange, const Caller& cal
         co_await door_.submit(exchange, caller, std::move(command), std::move(remarks));
     if (!receipt) co_return;
     if (!(*body)->item_faults.empty()) {
-        answer_faults(exchange, Parsed<LeakReport>(std::move((*body)->item_faults)));
+        answer_problem(exchange, (*body)->item_faults.all());
         co_return;
     }
     std::vector<DigestResult> results;
@@ -136,9 +136,8 @@ asio::awaitable<void> LeakHandlers::report(Exchange& exchange, const Caller& cal
     co_await door_.history_thread().once(find);
     MaskedTexts masked(std::move((*body)->remains));
     co_await masked.find_candidates(door_, caller);
-    std::string answer;
-    JsonWriter writer(answer);
-    writer.begin_object().key("items").begin_array();
+    ListWriter list;
+    JsonWriter& writer = list.items();
     std::size_t shown = 0;
     const auto show_more = [&] {
         for (const auto end = std::min(results.size(), shown + leaks_shown_per_turn); shown < end;
@@ -156,8 +155,7 @@ asio::awaitable<void> LeakHandlers::report(Exchange& exchange, const Caller& cal
         return shown < results.size();
     };
     co_await door_.history_thread().run(show_more);
-    writer.end_array().end_object();
-    answer_json(exchange, 200, std::move(answer));
+    answer_json(exchange, 200, list.finish());
 }
 
 // The token is its own credential. What a client sends to identify itself is ignored.
@@ -290,7 +288,7 @@ asio::awaitable<void> LeakHandlers::report_from_github(Exchange& exchange) {
     if (doubt) co_return answer_unavailable(exchange, *doubt);
     if (!report.faults.empty()) {
         warn_of_refusal("it isn't a JSON array; the tokens that could be read were revoked");
-        answer_faults(exchange, Parsed<GithubMatch>(std::move(report.faults)));
+        answer_problem(exchange, report.faults.all());
         co_return;
     }
     std::string feedback;

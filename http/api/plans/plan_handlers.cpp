@@ -2,7 +2,6 @@
 
 #include "http/api/plans/plan_body.hpp"
 #include "http/door/paging.hpp"
-#include "http/requests/merging.hpp"
 #include "projections/export/event_json.hpp"
 #include "projections/export/value_json.hpp"
 
@@ -77,23 +76,19 @@ asio::awaitable<std::uint64_t> seq_for_plans(AdminDoor& door, const Caller& call
 
 }  // namespace
 
-asio::awaitable<void> create_plan(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
-    if (!door.has_type(exchange, BodyType::json)) co_return;
-    const Parsed<PlanBody> body = parse_plan(exchange.request.body);
-    if (answer_faults(exchange, body)) co_return;
-    const std::string& workspace = exchange.captures.front();
-    auto submitting = door.submit(exchange, caller, CreatePlan{workspace, body->slug, body->terms},
-                                  body->remarks);
-    const auto receipt = co_await std::move(submitting);
-    if (!receipt) co_return;
-    append_header(exchange.response.headers, "Location",
-                  "/v1/workspaces/" + workspace + "/plans/" + body->slug);
-    co_await answer_plan(door, exchange, 201, body->slug, receipt->seq);
+ChangeOrProblem create_plan(AdminDoor& door, Exchange& exchange) {
+    PlanBody body = TRY(parse_plan(exchange.request.body));
+    const auto answer = [&door, &exchange, slug = body.slug](const Receipt& receipt) {
+        append_header(exchange.response.headers, "Location",
+                      "/v1/workspaces/" + exchange.captures.front() + "/plans/" + slug);
+        return answer_plan(door, exchange, 201, slug, receipt.seq);
+    };
+    return AdminChange{.command = CreatePlan{exchange.captures.front(), body.slug, body.terms},
+                       .remarks = std::move(body.remarks),
+                       .answer = answer};
 }
 
 asio::awaitable<void> list_plans(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
     QueryReader query(exchange.request.query, {"limit", "cursor", "asOf"});
     Page page = read_page(query, plans_max);
     const std::optional<AskedMoment> as_of = query.moment("asOf", door.now());
@@ -102,27 +97,23 @@ asio::awaitable<void> list_plans(AdminDoor& door, Exchange& exchange, const Call
     const HistoryView view{.route = "/v1/workspaces/{workspace}/plans", .of_workspace = workspace};
     const std::uint64_t seq = co_await seq_for_plans(door, caller, query, as_of, view);
     const Plans plans = current_plans(door, workspace);
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object().key("items").begin_array();
+    ListWriter list;
     const auto show_next = [&] {
         if (page.limit == 0 || page.position >= plans.all().size()) return false;
         const std::string& slug = plans.all()[page.position++].slug;
         if (const auto plan = live_plan_at(door, workspace, slug, seq)) {
-            writer.raw(plan_document(door, workspace, *plan, as_of.has_value()));
+            list.items().raw(plan_document(door, workspace, *plan, as_of.has_value()));
             --page.limit;
         }
         return true;
     };
     co_await door.history_thread().run(show_next);
     const bool has_more = page.position < plans.all().size();
-    write_next_cursor(writer.end_array(), has_more ? std::optional(page.position) : std::nullopt);
-    writer.end_object();
-    answer_json(exchange, 200, std::move(body));
+    answer_json(exchange, 200,
+                list.finish_page(has_more ? std::optional(page.position) : std::nullopt));
 }
 
 asio::awaitable<void> get_plan(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
     QueryReader query(exchange.request.query, {"asOf"});
     const std::optional<AskedMoment> as_of = query.moment("asOf", door.now());
     if (answer_faults(exchange, query)) co_return;
@@ -132,47 +123,35 @@ asio::awaitable<void> get_plan(AdminDoor& door, Exchange& exchange, const Caller
     co_await answer_plan(door, exchange, 200, exchange.captures[1], seq, as_of.has_value());
 }
 
-asio::awaitable<void> change_plan(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
-    if (!door.has_type(exchange, BodyType::merge_patch)) co_return;
+ChangeOrProblem change_plan(AdminDoor& door, Exchange& exchange) {
+    const Request& request = exchange.request;
     const std::string &workspace = exchange.captures.front(), &slug = exchange.captures[1];
-    const auto merged_until = std::chrono::steady_clock::now() + merging_max;
-    while (std::chrono::steady_clock::now() < merged_until) {
-        const Plans plans = current_plans(door, workspace);
-        const Plan* current = plans.find(slug);
-        if (!current) co_return answer_problem(exchange, Rejection{Refusal::plan_not_found});
-        const Parsed<PlanBody> body =
-            parse_plan_patch(exchange.request.body, plan_document(door, workspace, *current));
-        if (answer_faults(exchange, body)) co_return;
-        auto submitting = door.try_submit(
-            exchange, caller, ChangePlan{workspace, slug, body->terms, current->revision},
-            body->remarks, body->revision);
-        const auto outcome = co_await std::move(submitting);
-        if (const auto* receipt = std::get_if<Receipt>(&outcome))
-            co_await answer_plan(door, exchange, 200, slug, receipt->seq);
-        const auto* rejection = std::get_if<Rejection>(&outcome);
-        if (!rejection) co_return;
-        const bool is_conditional =
-            body->revision || header(exchange.request, "If-Match").value_or("*") != "*";
-        if (is_conditional || rejection->refusal != Refusal::stale_revision)
-            co_return answer_problem(exchange, *rejection);
-    }
-    answer_unavailable(exchange, ApiError::unavailable);
+    const Plans plans = current_plans(door, workspace);
+    const Plan* current = plans.find(slug);
+    if (!current) return Rejection{Refusal::plan_not_found};
+    PlanBody body = TRY(parse_plan_patch(request.body, plan_document(door, workspace, *current)));
+    const auto answer = [&door, &exchange](const Receipt& receipt) {
+        return answer_plan(door, exchange, 200, exchange.captures[1], receipt.seq);
+    };
+    return AdminChange{
+        .command = ChangePlan{workspace, slug, body.terms, current->revision},
+        .remarks = std::move(body.remarks),
+        .revision = body.revision,
+        .current_revision = current->revision,
+        .if_stale = is_conditional(request, body.revision) ? IfStale::refuse : IfStale::merge_again,
+        .answer = answer};
 }
 
-asio::awaitable<void> delete_plan(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
-    if (!door.has_type(exchange, BodyType::json)) co_return;
-    const Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
-    if (answer_faults(exchange, remarks)) co_return;
-    auto submitting = door.submit(
-        exchange, caller, DeletePlan{exchange.captures.front(), exchange.captures[1]}, *remarks);
-    const auto receipt = co_await std::move(submitting);
-    if (receipt) exchange.response.status = 204;
+ChangeOrProblem delete_plan(AdminDoor& door, Exchange& exchange) {
+    Remarks remarks = TRY(parse_remarks(exchange.request.body));
+    const std::string &workspace = exchange.captures.front(), &slug = exchange.captures[1];
+    AdminChange change{.command = DeletePlan{workspace, slug}, .remarks = std::move(remarks)};
+    const Plans plans = current_plans(door, workspace);
+    if (const Plan* current = plans.find(slug)) change.current_revision = current->revision;
+    return change;
 }
 
 asio::awaitable<void> list_plan_events(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
     QueryReader query(exchange.request.query, {"limit", "cursor"});
     const Page page = read_page(query);
     if (answer_faults(exchange, query)) co_return;
@@ -186,19 +165,16 @@ asio::awaitable<void> list_plan_events(AdminDoor& door, Exchange& exchange, cons
     const auto read = [&] {
         const auto seqs = door.history().plan_events(workspace, slug, view.until);
         auto seq = std::ranges::lower_bound(seqs, page.position);
-        JsonWriter writer(body);
-        writer.begin_object().key("items").begin_array();
+        ListWriter list;
         for (; seq != seqs.end() && view.events < page.limit; ++seq, ++view.events) {
             std::optional<PastEvent> past = door.history().event(*seq);
-            if (!past) return body.clear();
+            if (!past) return;
             name_actor(past->event.envelope.actor, door.tables());
             std::string event;
             append_event(event, past->event, past->leaf);
-            writer.raw(event);
+            list.items().raw(event);
         }
-        write_next_cursor(writer.end_array(),
-                          seq == seqs.end() ? std::nullopt : std::optional(*seq));
-        writer.end_object();
+        body = list.finish_page(seq == seqs.end() ? std::nullopt : std::optional(*seq));
     };
     co_await door.history_thread().once(read);
     if (body.empty()) co_return answer_problem(exchange, ApiError::internal);

@@ -132,8 +132,6 @@ std::string document_of(const PortalSession& session, const WorkspaceDocument& w
 }  // namespace
 
 void PortalHandlers::open(Exchange& exchange, const Caller& caller) const {
-    if (!door_.workspace_in_path(exchange, caller)) return;
-    if (!door_.has_type(exchange, BodyType::json)) return;
     Parsed<PortalSession> session = parse_portal_session(exchange.request.body, door_.now());
     if (!session) {
         answer_problem(exchange, session.faults());

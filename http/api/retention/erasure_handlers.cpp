@@ -293,7 +293,6 @@ bool has_right_idempotency_key(Exchange& exchange) {
 asio::awaitable<void> erase_owner(AdminDoor& door, EdgeHoldings& holdings,
                                   const PortalSessions& portals, Exchange& exchange,
                                   const Caller& caller) {
-    if (!door.has_type(exchange, BodyType::json)) co_return;
     QueryReader query(exchange.request.query, {"preview"});
     const bool is_preview = query.boolean("preview").value_or(false);
     if (answer_faults(exchange, query)) co_return;
@@ -345,7 +344,6 @@ asio::awaitable<void> erase_owner(AdminDoor& door, EdgeHoldings& holdings,
 }
 
 asio::awaitable<void> show_erasure(AdminDoor& door, EdgeHoldings& holdings, Exchange& exchange) {
-    if (!has_no_query(exchange)) co_return;
     const std::string& text = exchange.captures.front();
     std::uint64_t seq = 0;
     const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), seq);
@@ -370,16 +368,13 @@ asio::awaitable<void> list_erasures(AdminDoor& door, EdgeHoldings& holdings, Exc
     const AbsentEdges absent = absent_edges(exchange);
     const auto read = [&] {
         if (holdings.read_on()) return true;
-        JsonWriter writer(body);
+        ListWriter list;
         const auto erasures = erasures_of(door.history(), page.position, page.limit);
-        writer.begin_object().key("items").begin_array();
         for (const PastErasure& erasure : erasures)
-            write_erasure(writer, door.tables(), holdings, erasure, absent);
-        writer.end_array();
+            write_erasure(list.items(), door.tables(), holdings, erasure, absent);
         const bool may_have_more = erasures.size() == page.limit;
-        write_next_cursor(writer,
-                          may_have_more ? std::optional(erasures.back().last + 1) : std::nullopt);
-        writer.end_object();
+        body = list.finish_page(may_have_more ? std::optional(erasures.back().last + 1)
+                                              : std::nullopt);
         return false;
     };
     co_await door.history_thread().run(read);

@@ -1,7 +1,6 @@
 #include "http/api/retention/retention_handlers.hpp"
 
 #include "http/api/retention/retention_body.hpp"
-#include "http/requests/merging.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "projections/export/value_json.hpp"
 
@@ -13,8 +12,6 @@
 #include <variant>
 
 namespace keyledger { inline namespace http {
-
-namespace asio = boost::asio;
 
 namespace {
 
@@ -34,8 +31,10 @@ void write_removal(JsonWriter& writer, const RemovedRange& removal) {
         .end_object();
 }
 
-void answer_retention(Exchange& exchange, const Tables& tables) {
-    const auto state = tables.retention();
+}  // namespace
+
+void show_retention(AdminDoor& door, Exchange& exchange) {
+    const auto state = door.tables().retention();
     std::string body;
     JsonWriter writer(body);
     writer.begin_object();
@@ -62,46 +61,28 @@ void answer_retention(Exchange& exchange, const Tables& tables) {
     answer_json(exchange, 200, std::move(body));
 }
 
-}  // namespace
-
-void show_retention(AdminDoor& door, Exchange& exchange) {
-    if (has_no_query(exchange)) answer_retention(exchange, door.tables());
-}
-
 // Unlike most PUTs, this one keeps what the body omits. A client that doesn't know `archive` must
 // not turn it off, because removed details don't come back.
-asio::awaitable<void> change_retention(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!has_no_query(exchange) || !door.has_type(exchange, BodyType::json)) co_return;
-    const auto merged_until = std::chrono::steady_clock::now() + merging_max;
-    for (;;) {
-        const auto current = door.tables().retention();
-        Parsed<RetentionBody> body = parse_retention(exchange.request.body, *current);
-        if (answer_faults(exchange, body)) co_return;
-        const bool is_conditional =
-            body->revision || header(exchange.request, "If-Match").value_or("*") != "*";
-        // What was merged holds for the revision that it was merged with.
-        const bool merges_again = body->is_merged && !is_conditional;
-        if (merges_again) body->revision = current->revision;
-        Command command = SetRetention{body->rule};
-        const auto outcome = co_await door.try_submit(exchange, caller, std::move(command),
-                                                      std::move(body->remarks), body->revision);
-        const auto* rejection = std::get_if<Rejection>(&outcome);
-        const bool is_stale = rejection && rejection->refusal == Refusal::stale_revision;
-        if (is_stale && merges_again && std::chrono::steady_clock::now() < merged_until) continue;
-        if (rejection) answer_problem(exchange, *rejection);
-        if (std::holds_alternative<Receipt>(outcome)) answer_retention(exchange, door.tables());
-        co_return;
-    }
+ChangeOrProblem change_retention(AdminDoor& door, Exchange& exchange) {
+    const auto current = door.tables().retention();
+    RetentionBody body = TRY(parse_retention(exchange.request.body, *current));
+    // What was merged holds for the revision that it was merged with.
+    const bool merges_again = body.is_merged && !is_conditional(exchange.request, body.revision);
+    if (merges_again) body.revision = current->revision;
+    return AdminChange{
+        .command = SetRetention{body.rule},
+        .remarks = std::move(body.remarks),
+        .revision = body.revision,
+        .if_stale = merges_again ? IfStale::merge_again_then_refuse : IfStale::refuse,
+        .answer = [&door, &exchange](const Receipt&) { show_retention(door, exchange); }};
 }
 
-asio::awaitable<void> record_archive(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!has_no_query(exchange) || !door.has_type(exchange, BodyType::json)) co_return;
-    Parsed<ArchiveBody> body = parse_archive(exchange.request.body, door.tables().applied() + 1);
-    if (answer_faults(exchange, body)) co_return;
-    Command command = ConfirmArchive{std::move(body->archived)};
-    const auto receipt =
-        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
-    if (receipt) answer_retention(exchange, door.tables());
+ChangeOrProblem record_archive(AdminDoor& door, Exchange& exchange) {
+    ArchiveBody body = TRY(parse_archive(exchange.request.body, door.tables().applied() + 1));
+    return AdminChange{
+        .command = ConfirmArchive{std::move(body.archived)},
+        .remarks = std::move(body.remarks),
+        .answer = [&door, &exchange](const Receipt&) { show_retention(door, exchange); }};
 }
 
 }}  // namespace keyledger::http

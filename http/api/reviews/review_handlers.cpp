@@ -44,17 +44,26 @@ asio::awaitable<void> answer_review(const AdminDoor& door, Exchange& exchange, i
     answer_json(exchange, status, std::move(body));
 }
 
-asio::awaitable<void> close_review(AdminDoor& door, Exchange& exchange, const Caller& caller,
-                                   bool signs) {
-    const auto review = review_in_path(door, exchange, caller);
-    if (!review || !door.has_type(exchange, BodyType::json)) co_return;
-    const Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
-    if (answer_faults(exchange, remarks)) co_return;
+std::unique_ptr<StoredReview> visible_review(const AdminDoor& door, const Exchange& exchange,
+                                             const Caller& caller) {
+    const std::optional<ReviewId> id = parse_review_id(exchange.captures.front());
+    auto review = id ? StoredReview::find(door.tables(), door.history(), *id) : nullptr;
+    if (review && is_bound_elsewhere(caller, review->opening().workspace)) return nullptr;
+    return review;
+}
+
+ChangeOrProblem close_review(AdminDoor& door, Exchange& exchange, const Caller& caller,
+                             bool signs) {
+    const auto review = visible_review(door, exchange, caller);
+    if (!review) return Rejection{Refusal::review_not_found};
+    Remarks remarks = TRY(parse_remarks(exchange.request.body));
     const ReviewId id = review->terms().review;
-    Command command = CloseReview{id, review->opening().workspace, signs};
-    auto submitting = door.submit(exchange, caller, std::move(command), *remarks);
-    const auto receipt = co_await std::move(submitting);
-    if (receipt) co_await answer_review(door, exchange, 200, id);
+    const auto answer = [&door, &exchange, id](const Receipt&) {
+        return answer_review(door, exchange, 200, id);
+    };
+    return AdminChange{.command = CloseReview{id, review->opening().workspace, signs},
+                       .remarks = std::move(remarks),
+                       .answer = answer};
 }
 
 // Returns false if it has answered a refusal.
@@ -73,15 +82,16 @@ bool may_review_workspace(const AdminDoor& door, Exchange& exchange, const Calle
 
 std::unique_ptr<StoredReview> review_in_path(const AdminDoor& door, Exchange& exchange,
                                              const Caller& caller) {
-    const std::optional<ReviewId> id = parse_review_id(exchange.captures.front());
-    auto review = id ? StoredReview::find(door.tables(), door.history(), *id) : nullptr;
-    if (review && !is_bound_elsewhere(caller, review->opening().workspace)) return review;
-    answer_problem(exchange, Rejection{Refusal::review_not_found});
-    return nullptr;
+    auto review = visible_review(door, exchange, caller);
+    if (!review) answer_problem(exchange, Rejection{Refusal::review_not_found});
+    return review;
+}
+
+bool sees_review(const AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    return review_in_path(door, exchange, caller) != nullptr;
 }
 
 asio::awaitable<void> open_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    if (!door.has_type(exchange, BodyType::json)) co_return;
     Parsed<NewReviewBody> body = parse_new_review(exchange.request.body, door.now());
     if (answer_faults(exchange, body)) co_return;
     if (!may_review_workspace(door, exchange, caller, body->command.workspace)) co_return;
@@ -111,9 +121,7 @@ asio::awaitable<void> list_reviews(AdminDoor& door, Exchange& exchange, const Ca
     if (workspace && !may_review_workspace(door, exchange, caller, *workspace)) co_return;
     if (!workspace) workspace = caller.authority.bound_workspace;
 
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object().key("items").begin_array();
+    ListWriter list;
     std::uint64_t end = door.tables().applied() + 1;
     if (page.position != 0) end = std::min(end, page.position);
     std::size_t left = page.limit;
@@ -130,14 +138,12 @@ asio::awaitable<void> list_reviews(AdminDoor& door, Exchange& exchange, const Ca
         if (left-- == 0)
             next = end + 1;
         else
-            write_review(writer, *review, door.now());
+            write_review(list.items(), *review, door.now());
         return !next;
     };
     co_await door.history_thread().run(list_one);
     if (is_damaged) co_return answer_problem(exchange, ApiError::internal);
-    write_next_cursor(writer.end_array(), next);
-    writer.end_object();
-    answer_json(exchange, 200, std::move(body));
+    answer_json(exchange, 200, list.finish_page(next));
 }
 
 asio::awaitable<void> show_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
@@ -148,7 +154,7 @@ asio::awaitable<void> show_review(AdminDoor& door, Exchange& exchange, const Cal
 
 asio::awaitable<void> decide_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     const auto review = review_in_path(door, exchange, caller);
-    if (!review || !door.has_type(exchange, BodyType::json)) co_return;
+    if (!review) co_return;
     std::optional<Parsed<DecisionsBody>> body;
     const auto parse = [&] { body.emplace(parse_decisions(exchange.request.body)); };
     co_await door.work_on_body(exchange, parse);
@@ -160,11 +166,11 @@ asio::awaitable<void> decide_review(AdminDoor& door, Exchange& exchange, const C
     if (receipt) co_await answer_review(door, exchange, 200, id);
 }
 
-asio::awaitable<void> sign_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+ChangeOrProblem sign_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     return close_review(door, exchange, caller, true);
 }
 
-asio::awaitable<void> cancel_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+ChangeOrProblem cancel_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     return close_review(door, exchange, caller, false);
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 // The routes that open, show, decide and close access reviews.
 
-#include "http/door/admin_door.hpp"
+#include "http/door/admin_change.hpp"
 #include "projections/history/stored_review.hpp"
 
 namespace keyledger { inline namespace http {
@@ -9,6 +9,8 @@ namespace keyledger { inline namespace http {
 // The review that the path names. Returns null, and answers 404, if the caller can't see one.
 std::unique_ptr<StoredReview> review_in_path(const AdminDoor& door, Exchange& exchange,
                                              const Caller& caller);
+// The same as a route's guard.
+bool sees_review(const AdminDoor& door, Exchange& exchange, const Caller& caller);
 
 boost::asio::awaitable<void> open_review(AdminDoor& door, Exchange& exchange, const Caller& caller);
 boost::asio::awaitable<void> list_reviews(AdminDoor& door, Exchange& exchange,
@@ -16,8 +18,7 @@ boost::asio::awaitable<void> list_reviews(AdminDoor& door, Exchange& exchange,
 boost::asio::awaitable<void> show_review(AdminDoor& door, Exchange& exchange, const Caller& caller);
 boost::asio::awaitable<void> decide_review(AdminDoor& door, Exchange& exchange,
                                            const Caller& caller);
-boost::asio::awaitable<void> sign_review(AdminDoor& door, Exchange& exchange, const Caller& caller);
-boost::asio::awaitable<void> cancel_review(AdminDoor& door, Exchange& exchange,
-                                           const Caller& caller);
+ChangeOrProblem sign_review(AdminDoor& door, Exchange& exchange, const Caller& caller);
+ChangeOrProblem cancel_review(AdminDoor& door, Exchange& exchange, const Caller& caller);
 
 }}  // namespace keyledger::http

@@ -97,20 +97,16 @@ boost::asio::awaitable<void> list_review_items(AdminDoor& door, Exchange& exchan
     if (const auto word = query.word("decision", {"pending", "keep", "revoke", "already_revoked"}))
         wanted = static_cast<ReviewOutcome>(*word);
     if (answer_faults(exchange, query)) co_return;
-    std::string body;
-    JsonWriter writer(body);
-    ReviewItemPage page(door, *review, asked, wanted,
-                        writer.begin_object().key("items").begin_array());
+    ListWriter list;
+    ReviewItemPage page(door, *review, asked, wanted, list.items());
     const auto fill = [&] { return page.go_on(); };
     co_await door.history_thread().run(fill);
     if (page.has_failed()) co_return answer_problem(exchange, ApiError::internal);
-    write_next_cursor(writer.end_array(), page.next());
-    writer.end_object();
     door.note_read(caller, query,
                    {.route = "/v1/reviews/{id}/items",
                     .until = door.tables().applied(),
                     .of_workspace = review->opening().workspace});
-    answer_json(exchange, 200, std::move(body));
+    answer_json(exchange, 200, list.finish_page(page.next()));
 }
 
 }}  // namespace keyledger::http

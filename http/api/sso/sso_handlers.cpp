@@ -101,7 +101,6 @@ void SsoHandlers::stop() {
 }
 
 void SsoHandlers::show(Exchange& exchange) const {
-    if (!has_no_query(exchange)) return;
     const auto identity = door_.tables().identity();
     const IdentityDocument& document = identity->document;
     std::string body;
@@ -155,7 +154,7 @@ asio::awaitable<void> SsoHandlers::finish(Exchange& exchange) {
 }
 
 asio::awaitable<void> SsoHandlers::test(Exchange& exchange) {
-    if (!has_no_query(exchange) || !is_prepared(exchange)) co_return;
+    if (!is_prepared(exchange)) co_return;
     const auto identity = door_.tables().identity();
     const auto findings = co_await providers_->run(&RelyingParty::test, identity);
     if (findings.empty()) co_return answer_problem(exchange, ApiError::no_provider);
@@ -230,7 +229,7 @@ bool SsoHandlers::admit_person(Exchange& exchange, const IdentityState& identity
         return false;
     }
     const auto wait = limit_.count_request(sender_of(exchange), system_clock().now());
-    if (!wait) return door_.has_type(exchange, BodyType::json);
+    if (!wait) return has_type(exchange, BodyType::json);
     ++counts_.people.rate_limited;
     answer_problem(exchange, ApiError::too_many_requests);
     ask_to_retry(exchange, *wait);

@@ -220,7 +220,6 @@ private:
 
 boost::asio::awaitable<void> export_usage(AdminDoor& door, Exchange& exchange,
                                           const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
     QueryReader query(exchange.request.query, {"by", "since", "until", "environment", "owner",
                                                "account", "keys", "bucket"});
     UsageSelection selection =

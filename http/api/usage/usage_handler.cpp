@@ -139,9 +139,7 @@ std::optional<std::size_t> add_usage_of_keys(std::map<Timestamp, UsageCounts>& s
 
 }  // namespace
 
-asio::awaitable<void> show_usage(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    const std::optional<KeyId> key = door.key_in_path(exchange, caller);
-    if (!key) co_return;
+asio::awaitable<void> show_usage(AdminDoor& door, Exchange& exchange, KeyId key) {
     QueryReader query(exchange.request.query,
                       {"since", "until", "bucket", "limit", "cursor", "by"});
     UsageQuestion question = read_question(query, door.now());
@@ -150,21 +148,21 @@ asio::awaitable<void> show_usage(AdminDoor& door, Exchange& exchange, const Call
     Buckets buckets;
     std::optional<PastKey> past;
     const auto find = [&] {
-        buckets = door.history().usage(*key, question.width, question.since, question.until,
+        buckets = door.history().usage(key, question.width, question.since, question.until,
                                        std::numeric_limits<std::size_t>::max());
-        past = door.past().key_at(*key, door.tables().applied());
+        past = door.past().key_at(key, door.tables().applied());
     };
     co_await door.history_thread().once(find);
     std::optional<UseGroups> groups;
     if (question.grouping) {
         const UseGroups::Period period{question.since, question.until};
-        groups.emplace(door.history(), *key, *question.grouping, period);
+        groups.emplace(door.history(), key, *question.grouping, period);
         const auto count_more = [&groups] { return groups->go_on(); };
         co_await door.history_thread().run(count_more);
     }
     std::string body;
     JsonWriter writer(body);
-    writer.begin_object().field("keyId", std::string_view(to_text(*key)));
+    writer.begin_object().field("keyId", std::string_view(to_text(key)));
     writer.field("lastUsedAt", past ? past->use.last_used_at : std::nullopt);
     writer.field("detailsFrom", begin_of_details(door, question));
     write_buckets(writer, buckets, question.page);
@@ -176,9 +174,7 @@ asio::awaitable<void> show_usage(AdminDoor& door, Exchange& exchange, const Call
     answer_json(exchange, 200, std::move(body));
 }
 
-asio::awaitable<void> show_workspace_usage(AdminDoor& door, Exchange& exchange,
-                                           const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
+asio::awaitable<void> show_workspace_usage(AdminDoor& door, Exchange& exchange) {
     const QueryReader subject(exchange.request.query, {"by", "order"},
                               QueryReader::Unknown::ignored);
     if (subject.has("by") || subject.has("order")) {

@@ -227,11 +227,6 @@ private:
 
 }  // namespace
 
-boost::asio::awaitable<void> show_ranking(AdminDoor& door, Exchange& exchange,
-                                          const Caller& caller) {
-    if (door.workspace_in_path(exchange, caller)) co_await rank_usage(door, exchange);
-}
-
 boost::asio::awaitable<void> rank_usage(AdminDoor& door, Exchange& exchange) {
     QueryReader query(exchange.request.query,
                       {"by", "since", "until", "environment", "owner", "account", "keys", "order",

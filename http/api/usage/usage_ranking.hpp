@@ -5,9 +5,7 @@
 
 namespace keyledger { inline namespace http {
 
-boost::asio::awaitable<void> show_ranking(AdminDoor& door, Exchange& exchange,
-                                          const Caller& caller);
-// Also answers .../usage?by=. The caller has checked the workspace in the path.
+// Also answers .../usage?by=.
 boost::asio::awaitable<void> rank_usage(AdminDoor& door, Exchange& exchange);
 
 }}  // namespace keyledger::http

@@ -78,9 +78,7 @@ void write_refusal_cause(JsonWriter& writer, const RefusalCause& cause) {
 
 }  // namespace
 
-boost::asio::awaitable<void> list_refusals(AdminDoor& door, Exchange& exchange,
-                                           const Caller& caller) {
-    if (!door.workspace_in_path(exchange, caller)) co_return;
+boost::asio::awaitable<void> list_refusals(AdminDoor& door, Exchange& exchange) {
     QueryReader query(exchange.request.query, {"account", "owner", "key", "since"});
     const Timestamp now = door.now();
     const Timestamp since =

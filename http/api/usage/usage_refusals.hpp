@@ -5,7 +5,6 @@
 
 namespace keyledger { inline namespace http {
 
-boost::asio::awaitable<void> list_refusals(AdminDoor& door, Exchange& exchange,
-                                           const Caller& caller);
+boost::asio::awaitable<void> list_refusals(AdminDoor& door, Exchange& exchange);
 
 }}  // namespace keyledger::http

@@ -3,10 +3,10 @@
 #include "http/api/webhooks/webhook_body.hpp"
 #include "http/api/webhooks/webhook_json.hpp"
 #include "http/client/webhook_url.hpp"
+#include "http/door/paging.hpp"
 #include "http/notices/sealed_headers.hpp"
 #include "http/notices/signature.hpp"
 #include "http/notices/webhook_sender.hpp"
-#include "http/requests/if_match.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
@@ -60,13 +60,6 @@ PlainHttp plain_http_for(const WebhookSender& sender) {
     return sender.has_allowed_networks() ? PlainHttp::allowed : PlainHttp::refused;
 }
 
-// Of several revisions that If-Match names, the one that the webhook has.
-std::optional<std::uint64_t> matching_revision(const Request& request, const Webhook& webhook) {
-    const std::optional<IfMatch> condition = parse_if_match(request);
-    if (!condition || condition->any || !condition->allows(webhook.revision)) return {};
-    return webhook.revision;
-}
-
 std::uint64_t new_secret_id(Random& random) {
     Digest bytes{};
     random.fill(bytes);
@@ -80,22 +73,27 @@ bool WebhookHandlers::has_sender(Exchange& exchange) const {
     return sender_ != nullptr;
 }
 
-std::shared_ptr<const HeldKeys> WebhookHandlers::signing_keys(Exchange& exchange) const {
+Result<std::shared_ptr<const HeldKeys>, ApiError> WebhookHandlers::signing_keys() const {
     auto keys = sender_->keys().load();
-    if (keys->signing) return keys;
-    answer_unavailable(exchange, ApiError::unavailable);
-    return nullptr;
+    if (!keys->signing) return ApiError::unavailable;
+    return keys;
 }
 
-std::optional<Webhook> WebhookHandlers::webhook_in_path(Exchange& exchange,
-                                                        const Caller& caller) const {
+Result<Webhook> WebhookHandlers::webhook_in_path(const Exchange& exchange,
+                                                 const Caller& caller) const {
     const std::optional<WebhookId> id = parse_webhook_id(exchange.captures.front());
     const auto all = door_.tables().webhooks();
     const auto found = id ? all->find(*id) : all->end();
     if (found != all->end() && !is_bound_elsewhere(caller, found->second.workspace))
         return found->second;
-    answer_problem(exchange, Rejection{Refusal::webhook_not_found});
-    return {};
+    return Rejection{Refusal::webhook_not_found};
+}
+
+bool WebhookHandlers::can_change(Exchange& exchange, const Caller& caller) const {
+    if (!has_sender(exchange)) return false;
+    const Result<Webhook> webhook = webhook_in_path(exchange, caller);
+    if (!webhook) answer_problem(exchange, webhook.error());
+    return webhook.has_value();
 }
 
 void WebhookHandlers::write_members(JsonWriter& writer, const Webhook& webhook) const {
@@ -132,27 +130,24 @@ asio::awaitable<void> WebhookHandlers::answer_webhook(Exchange& exchange, int st
     answer_json(exchange, status, std::move(body));
 }
 
-asio::awaitable<void> WebhookHandlers::create(Exchange& exchange, const Caller& caller) {
-    if (!has_sender(exchange)) co_return;
-    if (!door_.has_type(exchange, BodyType::json)) co_return;
-    Parsed<WebhookBody> body = parse_new_webhook(exchange.request.body, plain_http_for(*sender_));
-    if (answer_faults(exchange, body)) co_return;
-    const auto keys = signing_keys(exchange);
-    if (!keys) co_return;
+ChangeOrProblem WebhookHandlers::create(Exchange& exchange, const Caller& caller) {
+    WebhookBody body = TRY(parse_new_webhook(exchange.request.body, plain_http_for(*sender_)));
+    const auto keys = TRY(signing_keys());
     WebhookSet set;
     set.webhook.uuid = mint_uuid7(door_.now(), door_.random());
-    set.of_workspace = body->workspace.value_or(caller.authority.bound_workspace.value_or(""));
-    set.url = url_with_headers(set.webhook, body->url.value_or(""),
-                               body->headers.value_or(std::vector<HttpHeader>()),
+    set.of_workspace = body.workspace.value_or(caller.authority.bound_workspace.value_or(""));
+    set.url = url_with_headers(set.webhook, body.url.value_or(""),
+                               body.headers.value_or(std::vector<HttpHeader>()),
                                keys->signing->current, door_.random());
-    set.name = body->name.value_or("");
-    set.types = body->types.value_or(key_notice_types);
+    set.name = body.name.value_or("");
+    set.types = body.types.value_or(key_notice_types);
     set.log_key = keys->signing->current.verifier().key_id();
-    Command command = CreateWebhook{std::move(set)};
-    Remarks remarks = std::move(body->remarks);
-    const auto receipt =
-        co_await door_.submit(exchange, caller, std::move(command), std::move(remarks));
-    if (receipt) co_await answer_with_secret(exchange, 201, receipt->first_seq);
+    const auto answer = [this, &exchange](const Receipt& receipt) {
+        return answer_with_secret(exchange, 201, receipt.first_seq);
+    };
+    return AdminChange{.command = CreateWebhook{std::move(set)},
+                       .remarks = std::move(body.remarks),
+                       .answer = answer};
 }
 
 asio::awaitable<void> WebhookHandlers::answer_with_secret(Exchange& exchange, int status,
@@ -167,106 +162,88 @@ asio::awaitable<void> WebhookHandlers::answer_with_secret(Exchange& exchange, in
 }
 
 asio::awaitable<void> WebhookHandlers::list(Exchange& exchange, const Caller& caller) {
-    if (!has_no_query(exchange)) co_return;
     const auto all = door_.tables().webhooks();
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object().key("items").begin_array();
+    ListWriter list;
     auto next = all->begin();
     const auto write_next = [&] {
         if (next == all->end()) return false;
         const Webhook& webhook = next++->second;
         if (is_bound_elsewhere(caller, webhook.workspace)) return true;
-        write_members(writer.begin_object(), webhook);
-        writer.end_object();
+        write_members(list.items().begin_object(), webhook);
+        list.items().end_object();
         return true;
     };
     co_await door_.history_thread().run(write_next);
-    writer.end_array().end_object();
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, 200, std::move(body));
+    answer_json(exchange, 200, list.finish());
 }
 
 asio::awaitable<void> WebhookHandlers::show(Exchange& exchange, const Caller& caller) {
-    if (!has_no_query(exchange)) co_return;
-    const std::optional<Webhook> webhook = webhook_in_path(exchange, caller);
-    if (webhook) co_await answer_webhook(exchange, 200, webhook->id);
+    const Result<Webhook> webhook = webhook_in_path(exchange, caller);
+    if (!webhook) co_return answer_problem(exchange, webhook.error());
+    co_await answer_webhook(exchange, 200, webhook->id);
 }
 
-asio::awaitable<void> WebhookHandlers::change(Exchange& exchange, const Caller& caller) {
-    if (!has_sender(exchange)) co_return;
-    const std::optional<Webhook> webhook = webhook_in_path(exchange, caller);
-    if (!webhook || !door_.has_type(exchange, BodyType::merge_patch)) co_return;
-    Parsed<WebhookBody> body = parse_webhook_patch(
-        exchange.request.body, *webhook, door_.tables().applied(), plain_http_for(*sender_));
-    if (answer_faults(exchange, body)) co_return;
-    ChangeWebhook changes{webhook->id, body->url, body->types, body->after};
-    changes.name = body->name;
-    if (body->headers) {
-        const auto keys = signing_keys(exchange);
-        if (!keys) co_return;
-        const std::string url = body->url.value_or(std::string(without_headers(webhook->url)));
-        changes.url = url_with_headers(webhook->id, url, *body->headers, keys->signing->current,
+ChangeOrProblem WebhookHandlers::change(Exchange& exchange, const Caller& caller) {
+    const Webhook webhook = TRY(webhook_in_path(exchange, caller));
+    WebhookBody body = TRY(parse_webhook_patch(exchange.request.body, webhook,
+                                               door_.tables().applied(), plain_http_for(*sender_)));
+    ChangeWebhook changes{webhook.id, body.url, body.types, body.after};
+    changes.name = body.name;
+    if (body.headers) {
+        const auto keys = TRY(signing_keys());
+        const std::string url = body.url.value_or(std::string(without_headers(webhook.url)));
+        changes.url = url_with_headers(webhook.id, url, *body.headers, keys->signing->current,
                                        door_.random());
-        if (!body->url) changes.url_before = webhook->url;
+        if (!body.url) changes.url_before = webhook.url;
     }
-    Command command = std::move(changes);
-    Remarks remarks = std::move(body->remarks);
-    const auto revision =
-        body->revision ? body->revision : matching_revision(exchange.request, *webhook);
-    const auto receipt =
-        co_await door_.submit(exchange, caller, std::move(command), std::move(remarks), revision);
-    if (receipt) co_await answer_webhook(exchange, 200, webhook->id);
+    const auto answer = [this, &exchange, id = webhook.id](const Receipt&) {
+        return answer_webhook(exchange, 200, id);
+    };
+    return AdminChange{.command = std::move(changes),
+                       .remarks = std::move(body.remarks),
+                       .revision = body.revision,
+                       .current_revision = webhook.revision,
+                       .answer = answer};
 }
 
-asio::awaitable<void> WebhookHandlers::rotate(Exchange& exchange, const Caller& caller) {
-    if (!has_sender(exchange)) co_return;
-    const std::optional<Webhook> webhook = webhook_in_path(exchange, caller);
-    if (!webhook || !door_.has_type(exchange, BodyType::json)) co_return;
-    Parsed<RotateBody> body = parse_webhook_rotation(exchange.request.body);
-    if (answer_faults(exchange, body)) co_return;
-    const auto keys = signing_keys(exchange);
-    if (!keys) co_return;
+ChangeOrProblem WebhookHandlers::rotate(Exchange& exchange, const Caller& caller) {
+    const Webhook webhook = TRY(webhook_in_path(exchange, caller));
+    RotateBody body = TRY(parse_webhook_rotation(exchange.request.body));
+    const auto keys = TRY(signing_keys());
     const SignerKey& key = keys->signing->current;
     ChangeWebhook changes;
-    changes.webhook = webhook->id;
-    changes.secret = {key.verifier().key_id(), new_secret_id(door_.random()), body->grace};
+    changes.webhook = webhook.id;
+    changes.secret = {key.verifier().key_id(), new_secret_id(door_.random()), body.grace};
     // The headers move to a new signing key together with the secret.
-    const auto headers = opened_headers(*webhook, *keys);
-    if (headers && webhook->log_key != key.verifier().key_id()) {
-        changes.url = url_with_headers(webhook->id, without_headers(webhook->url), *headers, key,
+    const auto headers = opened_headers(webhook, *keys);
+    if (headers && webhook.log_key != key.verifier().key_id()) {
+        changes.url = url_with_headers(webhook.id, without_headers(webhook.url), *headers, key,
                                        door_.random());
-        changes.url_before = webhook->url;
+        changes.url_before = webhook.url;
     }
-    Command command = std::move(changes);
-    Remarks remarks = std::move(body->remarks);
-    const auto revision = matching_revision(exchange.request, *webhook);
-    const auto receipt =
-        co_await door_.submit(exchange, caller, std::move(command), std::move(remarks), revision);
-    if (receipt) co_await answer_with_secret(exchange, 200, receipt->first_seq);
+    const auto answer = [this, &exchange](const Receipt& receipt) {
+        return answer_with_secret(exchange, 200, receipt.first_seq);
+    };
+    return AdminChange{.command = std::move(changes),
+                       .remarks = std::move(body.remarks),
+                       .current_revision = webhook.revision,
+                       .answer = answer};
 }
 
 // Whether it exists is left to the ledger: a repeated request is answered like the first.
-asio::awaitable<void> WebhookHandlers::remove(Exchange& exchange, const Caller& caller) {
-    if (!has_sender(exchange)) co_return;
-    if (!door_.has_type(exchange, BodyType::json)) co_return;
-    Parsed<Remarks> parsed = parse_remarks(exchange.request.body);
-    if (answer_faults(exchange, parsed)) co_return;
+ChangeOrProblem WebhookHandlers::remove(Exchange& exchange) {
+    Remarks remarks = TRY(parse_remarks(exchange.request.body));
     const WebhookId id = parse_webhook_id(exchange.captures.front()).value_or(WebhookId{});
+    AdminChange change{.command = RemoveWebhook{id}, .remarks = std::move(remarks)};
     const auto all = door_.tables().webhooks();
-    const auto revision =
-        all->contains(id) ? matching_revision(exchange.request, all->at(id)) : std::nullopt;
-    Command command = RemoveWebhook{id};
-    Remarks remarks = std::move(*parsed);
-    const auto receipt =
-        co_await door_.submit(exchange, caller, std::move(command), std::move(remarks), revision);
-    if (receipt) exchange.response.status = 204;
+    if (all->contains(id)) change.current_revision = all->at(id).revision;
+    return change;
 }
 
 asio::awaitable<void> WebhookHandlers::test(Exchange& exchange, const Caller& caller) {
-    if (!has_sender(exchange)) co_return;
-    std::optional<Webhook> webhook = webhook_in_path(exchange, caller);
-    if (!webhook) co_return;
+    Result<Webhook> webhook = webhook_in_path(exchange, caller);
+    if (!webhook) co_return answer_problem(exchange, webhook.error());
     {
         const std::scoped_lock lock(mutex_);
         if (!admit_this_minute(exchange, tests_, caller.authority.admin_key(), tests_per_minute,
@@ -287,12 +264,12 @@ asio::awaitable<void> WebhookHandlers::test(Exchange& exchange, const Caller& ca
 }
 
 void WebhookHandlers::compare(Exchange& exchange, const Caller& caller) {
-    if (!has_sender(exchange) || !door_.has_type(exchange, BodyType::json)) return;
     const Parsed<WebhookBody> body =
         parse_new_webhook(exchange.request.body, plain_http_for(*sender_));
     if (answer_faults(exchange, body)) return;
-    const auto keys = signing_keys(exchange);
-    if (!keys) return;
+    const auto held = signing_keys();
+    if (!held) return answer_unavailable(exchange, held.error());
+    const auto& keys = *held;
     const auto all = door_.tables().webhooks();
     const Webhook* const webhook = webhook_named(*all, body->name.value_or(""));
     bool is_same_url = false, is_same = false;

@@ -1,7 +1,7 @@
 #pragma once
 // Webhooks over HTTP.
 
-#include "http/door/admin_door.hpp"
+#include "http/door/admin_change.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/webhook.hpp"
 #include "replication/commit/log_keys.hpp"
@@ -26,23 +26,24 @@ public:
     // webhooks can only be read.
     void set_sender(WebhookSender& sender) { sender_ = &sender; }
 
-    boost::asio::awaitable<void> create(Exchange& exchange, const Caller& caller);
+    ChangeOrProblem create(Exchange& exchange, const Caller& caller);
     boost::asio::awaitable<void> list(Exchange& exchange, const Caller& caller);
     boost::asio::awaitable<void> show(Exchange& exchange, const Caller& caller);
-    boost::asio::awaitable<void> change(Exchange& exchange, const Caller& caller);
-    boost::asio::awaitable<void> rotate(Exchange& exchange, const Caller& caller);
-    boost::asio::awaitable<void> remove(Exchange& exchange, const Caller& caller);
+    ChangeOrProblem change(Exchange& exchange, const Caller& caller);
+    ChangeOrProblem rotate(Exchange& exchange, const Caller& caller);
+    ChangeOrProblem remove(Exchange& exchange);
     boost::asio::awaitable<void> test(Exchange& exchange, const Caller& caller);
     // Says whether the webhook of a name has the given URL and headers, which are never shown.
     void compare(Exchange& exchange, const Caller& caller);
 
-private:
-    // Answers 503 if there is none.
+    // Guards of routes. Both answer 503 without a sender, and the second 404 without the webhook.
     bool has_sender(Exchange& exchange) const;
-    // Nothing, and 404 is answered, if the caller can't see it.
-    std::optional<Webhook> webhook_in_path(Exchange& exchange, const Caller& caller) const;
-    // Null, and 503 is answered, if this node has no signing key.
-    std::shared_ptr<const HeldKeys> signing_keys(Exchange& exchange) const;
+    bool can_change(Exchange& exchange, const Caller& caller) const;
+
+private:
+    Result<Webhook> webhook_in_path(const Exchange& exchange, const Caller& caller) const;
+    // Fails if this node has no signing key.
+    Result<std::shared_ptr<const HeldKeys>, ApiError> signing_keys() const;
     // With `issued`, the response has the secret that this event set.
     boost::asio::awaitable<void> answer_webhook(Exchange& exchange, int status, WebhookId id,
                                                 const WebhookSet* issued = nullptr);

@@ -2,7 +2,7 @@
 // Workspaces over HTTP.
 
 #include "http/api/workspaces/workspace_document.hpp"
-#include "http/door/admin_door.hpp"
+#include "http/door/admin_change.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -15,10 +15,10 @@ class WorkspaceHandlers {
 public:
     explicit WorkspaceHandlers(AdminDoor& door) : door_(door) {}
 
-    boost::asio::awaitable<void> create(Exchange& exchange, const Caller& caller);
+    ChangeOrProblem create(Exchange& exchange);
     boost::asio::awaitable<void> list(Exchange& exchange, const Caller& caller);
     boost::asio::awaitable<void> get(Exchange& exchange, const Caller& caller);
-    boost::asio::awaitable<void> change(Exchange& exchange, const Caller& caller);
+    ChangeOrProblem change(Exchange& exchange);
     void list_profiles(Exchange& exchange);
 
     // Before the server starts: what `list_profiles` answers.
@@ -28,8 +28,7 @@ private:
     void answer_workspace(Exchange& exchange, int status, const WorkspaceState& workspace,
                           const KeyCounts* counts = nullptr);
     // As that event left it.
-    boost::asio::awaitable<std::optional<WorkspaceState>> workspace_as_of(std::string slug,
-                                                                          std::uint64_t seq);
+    boost::asio::awaitable<void> answer_as_of(Exchange& exchange, std::uint64_t seq);
 
     AdminDoor& door_;
     std::string profiles_ = R"({"items":[]})";

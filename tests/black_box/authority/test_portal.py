@@ -125,7 +125,7 @@ class Portal(LedgerCase):
 
     def test_every_other_route_is_refused(self):
         """All of the router's table, whatever is added to it."""
-        rows = (ROOT / "http" / "routes.cpp").read_text()
+        rows = re.sub(r"\{(workspace|key)\}", "{}", (ROOT / "http" / "routes.cpp").read_text())
         actions = re.findall(r'\{Method::(\w+),\s+"(/v1/[^"]+)",([^}]*)\}', rows)
         self.assertEqual(len(actions), rows.count('"/v1/'))
         table = (ROOT / "http" / "router.cpp").read_text()
