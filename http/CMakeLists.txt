@@ -226,7 +226,6 @@ add_library(http STATIC
     hashes/hash_search.cpp
     hashes/rehasher.cpp
     api/identity/session_handlers.cpp
-    api/accounts/late_checks.cpp
     api/accounts/limit_handlers.cpp
     api/plans/plan_handlers.cpp
     door/past_reader.cpp
@@ -246,7 +245,6 @@ add_library(http STATIC
     api/keys/owned_keys.cpp
     door/paging.cpp
     api/portal/portal_handlers.cpp
-    api/portal/portal_address.cpp
     api/portal/portal_meters.cpp
     api/usage/usage_handler.cpp
     api/usage/usage_export.cpp
@@ -262,7 +260,6 @@ add_library(http STATIC
     api/edges/edge_list_handlers.cpp
     api/edges/feed_handler.cpp
     api/edges/feed_source.cpp
-    api/edges/feed_stream.cpp
     api/edges/group_handlers.cpp
     api/edges/lease_handler.cpp
     api/edges/rehash_handler.cpp

@@ -258,6 +258,7 @@ if(KEYLEDGER_TESTS)
         http/retention_test.cpp
         http/revocation_test.cpp
         http/router_test.cpp
+        http/door_test.cpp
         http/stale_test.cpp
         support/net/test_node.cpp)
     target_link_libraries(http_cluster_tests

@@ -151,6 +151,19 @@ TEST_CASE("only these routes can be called without a key or a session") {
           "/readyz /metrics /version /openapi.json /console/ /portal/{}/ ");
 }
 
+TEST_CASE("only these routes leave the media type or the key in the path to their handler") {
+    std::string untyped, unchecked;
+    for (const Route& row : all_routes()) {
+        const bool has_body = row.input.body != BodyRead::nothing;
+        if (has_body && row.access.has_caller() && row.input.type == BodyType::any)
+            untyped += row.pattern;
+        if (row.pattern.starts_with("/v1/keys/") && !row.names_key()) unchecked += row.pattern;
+        CHECK((row.method == Method::patch) == (row.input.type == BodyType::merge_patch));
+    }
+    CHECK(untyped == "/v1/backups");
+    CHECK(unchecked == "/v1/keys/{}/events");
+}
+
 TEST_CASE("a bundle of entries needs a caller however its path is escaped") {
     const auto needs_caller = [](const char* path) {
         Request request;
