@@ -199,6 +199,7 @@ if(KEYLEDGER_TESTS)
     add_test_files(tools_tests)
 
     add_executable(http_transport_tests
+        http/client_connection_test.cpp
         http/conversation_test.cpp
         http/message_test.cpp
         http/request_body_test.cpp
@@ -211,7 +212,9 @@ if(KEYLEDGER_TESTS)
         http/tls_test.cpp
         support/net/running_server.cpp)
     target_link_libraries(http_transport_tests PRIVATE
-        http_transport spdlog::spdlog Catch2::Catch2WithMain)
+        http_client http_transport spdlog::spdlog Catch2::Catch2WithMain)
+    target_compile_options(http_transport_tests PRIVATE
+        $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
     add_threaded_test_files(http_transport_tests)
 
     add_executable(http_tests
