@@ -55,6 +55,7 @@ add_library(http_documents STATIC
     responses/field_messages_es.cpp
     api/edges/edge_signature.cpp
     api/retention/erasure_body.cpp
+    requests/common_fields.cpp
     requests/field_reader.cpp
     api/edges/group_body.cpp
     api/reviews/review_bodies.cpp

@@ -233,6 +233,7 @@ if(KEYLEDGER_TESTS)
         http/limit_headers_test.cpp
         http/messages_test.cpp
         http/node_body_test.cpp
+        http/field_reader_test.cpp
         http/own_names_test.cpp
         http/portal_session_test.cpp
         http/page_test.cpp

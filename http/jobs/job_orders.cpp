@@ -1,7 +1,6 @@
 #include "http/jobs/job_orders.hpp"
 
-#include "http/requests/bodies.hpp"
-#include "http/requests/field_reader.hpp"
+#include "http/requests/common_fields.hpp"
 #include "http/requests/query.hpp"
 #include "ledger/base/bytes.hpp"
 
@@ -13,58 +12,39 @@ namespace {
 
 constexpr std::size_t chosen_columns_max = 200, job_text_characters_max = 256;
 
-void read_chosen_columns(const JsonValue& list, const Place& place, FaultNotes& notes,
-                         JobOrder& order) {
-    const auto* items = read_array(list, place, notes, 0, chosen_columns_max);
-    for (std::size_t i = 0; items && i < items->size(); ++i) {
-        const Place at(place, i);
-        const Members members((*items)[i], at, notes, {"name", "field"});
-        const auto text = [&](std::string_view member) {
-            const JsonValue* value = members.required(member);
-            if (!value) return std::string();
-            return read_text(*value, members.at(member), notes, job_text_characters_max,
-                             Controls::line_breaks_and_tabs)
-                .value_or("");
-        };
-        const std::string name = text("name");
-        std::string field = text("field");
-        if (field == "ignore") {
-            order.flags["ignore-column"].push_back(name);
-        } else {
-            order.flags["column"].push_back(field.append("=").append(name));
-        }
+void read_chosen_column(Members& members, JobOrder& order) {
+    const auto text = [&](std::string_view member) {
+        return members.required(member).text(job_text_characters_max,
+                                             Controls::line_breaks_and_tabs);
+    };
+    const std::string name = text("name");
+    std::string field = text("field");
+    if (field == "ignore") {
+        order.flags["ignore-column"].push_back(name);
+    } else {
+        order.flags["column"].push_back(field.append("=").append(name));
     }
 }
 
-void read_table_options(const Members& members, FaultNotes& notes, Timestamp now, JobOrder& order) {
-    for (const char* name : {"environment", "encoding", "hash"}) {
-        if (const JsonValue* value = members.optional(name)) {
-            order.flags[name] = {
-                read_text(*value, members.at(name), notes, job_text_characters_max).value_or("")};
-        }
-    }
+void read_table_options(Members& members, Timestamp now, JobOrder& order) {
+    for (const char* name : {"environment", "encoding", "hash"})
+        if (const JsonField value = members.optional(name))
+            order.flags[name] = {value.text(job_text_characters_max)};
     for (const auto& [name, flag] :
          {std::pair{"dryRun", "dry-run"}, std::pair{"all", "all"}, std::pair{"tokens", "tokens"},
           std::pair{"hashSkipsPrefix", "hash-skips-prefix"},
           std::pair{"skipExisting", "skip-existing"}}) {
-        const JsonValue* value = members.optional(name);
-        if (value && read_boolean(*value, members.at(name), notes).value_or(false))
-            order.flags[flag] = {"true"};
+        if (members.optional(name).boolean()) order.flags[flag] = {"true"};
     }
-    if (const JsonValue* value = members.optional("scopes")) {
+    if (const JsonField scopes = members.optional("scopes")) {
         std::string list;
-        for (const std::string& scope : read_scopes(*value, members.at("scopes"), notes))
+        for (const std::string& scope : read_scopes(scopes))
             list.append(list.empty() ? "" : ",").append(scope);
         order.flags["scopes"] = {list};
     }
-    if (const JsonValue* value = members.optional("unitsPerDollar")) {
-        const auto units =
-            read_whole_number(*value, members.at("unitsPerDollar"), notes, 1, 1'000'000'000);
-        order.flags["units-per-dollar"] = {std::to_string(units.value_or(0))};
-    }
-    const JsonValue* time = members.optional("exportedAt");
-    const auto exported =
-        time ? read_time(*time, members.at("exportedAt"), notes, now, TimeRole::past) : now;
+    if (const auto units = members.optional("unitsPerDollar").whole_number(1, 1'000'000'000))
+        order.flags["units-per-dollar"] = {std::to_string(*units)};
+    const auto exported = members.optional("exportedAt").time(now, TimeRole::past);
     // A browser's clock may be ahead of this one.
     order.flags["exported-at"] = {exported && *exported < now ? to_rfc3339(*exported) : "-0s"};
 }
@@ -105,25 +85,18 @@ ReportOrder read_report_order(const std::string& name, std::string_view paramete
 
 Parsed<JobOrder> parse_import_order(const std::string& workspace, std::string_view body,
                                     Timestamp now) {
-    const auto read = [&](const JsonValue& json, FaultNotes& notes, JobOrder& order) {
-        const Place root;
-        const Members members(json, root, notes,
-                              {"file", "dryRun", "columns", "environment", "scopes", "all",
-                               "encoding", "tokens", "hash", "hashSkipsPrefix", "unitsPerDollar",
-                               "exportedAt", "skipExisting", "reason", "force"});
+    const auto read = [&](Members& members, JobOrder& order) {
         order.kind = JobOrder::Kind::import;
         order.arguments = {"file"};
         order.flags["workspace"] = {workspace};
-        if (const JsonValue* file = members.required("file")) {
-            if (file->kind != JsonKind::string)
-                notes.add(members.at("file"), FieldProblem::not_a_string);
+        if (const JsonField file = members.required("file").as_string())
             order.file = from_base64(file->text);
-        }
-        if (const JsonValue* columns = members.optional("columns"))
-            read_chosen_columns(*columns, members.at("columns"), notes, order);
-        read_table_options(members, notes, now, order);
+        const JsonField columns = members.optional("columns");
+        for (const JsonField& item : columns.items(0, chosen_columns_max))
+            read_members(item, [&](Members& column) { read_chosen_column(column, order); });
+        read_table_options(members, now, order);
         Remarks remarks;
-        read_remarks(members, notes, remarks);
+        read_remarks(members, remarks);
         if (!remarks.reason.empty()) order.flags["reason"] = {remarks.reason};
         if (remarks.force) order.flags["force"] = {"true"};
     };

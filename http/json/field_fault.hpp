@@ -1,6 +1,6 @@
 #pragma once
-// What is wrong with the fields of a request: a list of places, each with a problem that http/text
-// puts into words.
+// What is wrong with the fields of a request: a list of places, each with a problem that
+// http/responses puts into words.
 
 #include <cassert>
 #include <cstddef>
@@ -14,8 +14,7 @@ namespace keyledger { inline namespace http {
 
 inline constexpr std::size_t faults_max = 50;  // more are not listed
 
-// In braces: what the arguments are. Each has a text in each language (http/text); a switch over it
-// has no default, so that a new one can't be forgotten there.
+// In braces: what the arguments are. Each has its texts in http/responses/field_problem_rows.cpp.
 enum class FieldProblem : std::uint8_t {
     // The body as a whole.
     empty_body,
@@ -140,6 +139,12 @@ public:
              FaultPlace place = FaultPlace::body) {
         if (full()) return;
         faults_.push_back({std::move(pointer), problem, std::move(arguments), place});
+    }
+    // For faults that are found late, but belong before the one at `index`.
+    void insert(std::size_t index, const FaultList& others) {
+        faults_.insert(faults_.begin() + static_cast<std::ptrdiff_t>(index), others.faults_.begin(),
+                       others.faults_.end());
+        if (full()) faults_.resize(faults_max);
     }
     bool full() const { return faults_.size() >= faults_max; }
     bool empty() const { return faults_.empty(); }

@@ -1,15 +1,8 @@
 #include "http/requests/field_reader.hpp"
 
-#include "http/requests/bodies.hpp"
 #include "ledger/base/characters.hpp"
-#include "ledger/base/unicode.hpp"
-#include "ledger/values/anchor.hpp"
-#include "ledger/values/calendar.hpp"
-#include "ledger/values/identifiers.hpp"
-#include "ledger/values/scope.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 #include <cmath>
 
@@ -20,49 +13,6 @@ namespace {
 bool is_whole(std::string_view text) {
     return text.find_first_of(".eE") == std::string_view::npos ||
            parse_whole_number(text).has_value();
-}
-
-// A window is counted, and told to clients, in whole seconds.
-std::optional<Duration> read_window(const JsonValue& value, const Place& place, FaultNotes& notes) {
-    const auto window = read_duration(value, place, notes, window_min, window_max);
-    if (!window || *window % std::chrono::seconds(1) == Duration::zero()) return window;
-    notes.add(place, FieldProblem::not_whole_seconds);
-    return std::nullopt;
-}
-
-bool read_quota_window(const JsonValue& value, const Place& place, FaultNotes& notes,
-                       QuotaLimit& quota) {
-    const bool is_word = value.kind == JsonKind::string && !value.text.empty() &&
-                         std::isalpha(static_cast<unsigned char>(value.text.front()));
-    if (!is_word) return (quota.window = read_window(value, place, notes)).has_value();
-    quota.unit = parse_calendar_unit(value.text).value_or(CalendarUnit::none);
-    if (!quota.is_calendar()) notes.add(place, FieldProblem::not_a_quota_window);
-    return quota.is_calendar();
-}
-
-void read_time_zone(const Members& members, FaultNotes& notes, QuotaLimit& quota) {
-    const JsonValue* zone = members.optional("timeZone");
-    const Place place = members.at("timeZone");
-    const auto is_zone = [](std::string_view name) { return is_known_zone(std::string(name)); };
-    if (quota.is_calendar()) quota.time_zone = utc_zone;
-    if (zone && !quota.is_calendar())
-        notes.add(place, FieldProblem::time_zone_needs_calendar);
-    else if (zone && read_shaped(*zone, place, notes, is_zone, FieldProblem::not_a_time_zone))
-        quota.time_zone = zone->text;
-}
-
-void read_quota_anchor(const Members& members, FaultNotes& notes, QuotaLimit& quota) {
-    const JsonValue* value = members.optional("anchor");
-    if (!value) return;
-    std::string text = value->kind == JsonKind::string ? value->text : "";
-    if (value->kind == JsonKind::number)
-        text = std::to_string(parse_whole_number(value->text).value_or(0));
-    if (const std::optional<Anchor> anchor = parse_anchor(quota.unit, text, quota.time_zone))
-        quota.anchor = *anchor;
-    else if (quota.unit < CalendarUnit::week)
-        notes.add(members.at("anchor"), FieldProblem::anchor_needs_calendar);
-    else
-        notes.add(members.at("anchor"), FieldProblem::not_an_anchor);
 }
 
 }  // namespace
@@ -80,37 +30,6 @@ std::optional<std::uint64_t> parse_whole_number(std::string_view text) {
     return static_cast<std::uint64_t>(real);
 }
 
-std::string Place::pointer() const {
-    std::string pointer;
-    append(pointer);
-    return pointer;
-}
-
-void Place::append(std::string& pointer) const {
-    if (!parent_) return;
-    parent_->append(pointer);
-    append_pointer(pointer, index_ ? std::to_string(*index_) : name_);
-}
-
-std::optional<bool> read_boolean(const JsonValue& value, const Place& place, FaultNotes& notes) {
-    if (value.kind == JsonKind::boolean) return value.truth;
-    notes.add(place, FieldProblem::not_a_boolean);
-    return std::nullopt;
-}
-
-std::optional<std::uint64_t> read_whole_number(const JsonValue& value, const Place& place,
-                                               FaultNotes& notes, std::uint64_t least,
-                                               std::uint64_t greatest) {
-    if (value.kind != JsonKind::number || !is_whole(value.text)) {
-        notes.add(place, FieldProblem::not_a_whole_number);
-        return std::nullopt;
-    }
-    const std::optional<std::uint64_t> number = parse_whole_number(value.text);
-    if (number && *number >= least && *number <= greatest) return number;
-    notes.add(place, FieldProblem::out_of_range, {std::to_string(least), std::to_string(greatest)});
-    return std::nullopt;
-}
-
 bool has_control_character(std::string_view text, Controls controls) {
     for (std::size_t i = 0; i < text.size(); ++i) {
         const auto byte = static_cast<unsigned char>(text[i]);
@@ -125,248 +44,191 @@ bool has_control_character(std::string_view text, Controls controls) {
     return false;
 }
 
-std::optional<std::string> read_text(const JsonValue& value, const Place& place, FaultNotes& notes,
-                                     std::size_t characters_max, Controls controls) {
-    if (value.kind != JsonKind::string) {
-        notes.add(place, FieldProblem::not_a_string);
-    } else if (value.text.empty()) {
-        notes.add(place, FieldProblem::empty_text);
-    } else if (characters_in(value.text) > characters_max) {
-        notes.add(place, FieldProblem::too_long, {std::to_string(characters_max)});
-    } else if (has_control_character(value.text, controls)) {
-        notes.add(place, FieldProblem::control_character);
-    } else {
-        return value.text;
-    }
-    return std::nullopt;
+std::string JsonField::pointer() const {
+    if (!parent_) return {};
+    std::string path = parent_->pointer();
+    append_pointer(path, index_ ? std::to_string(*index_) : name_);
+    return path;
 }
 
-std::optional<std::string> read_owner(const JsonValue& value, const Place& place,
-                                      FaultNotes& notes) {
-    std::optional<std::string> owner = read_text(value, place, notes, owner_characters_max);
-    if (!owner) return std::nullopt;
-    std::string tidy = tidied(*owner);
-    if (tidy.empty()) notes.add(place, FieldProblem::empty_text);
-    if (characters_in(tidy) > owner_characters_max)  // a few letters are longer in this form
-        notes.add(place, FieldProblem::too_long, {std::to_string(owner_characters_max)});
-    return tidy;
+void JsonField::refuse(FieldProblem problem, std::vector<std::string> arguments) const {
+    if (!faults_->full()) faults_->add(pointer(), problem, std::move(arguments));
 }
 
-std::optional<std::string> read_shaped(const JsonValue& value, const Place& place,
-                                       FaultNotes& notes, bool (*fits)(std::string_view),
-                                       FieldProblem problem) {
-    if (value.kind != JsonKind::string) {
-        notes.add(place, FieldProblem::not_a_string);
-        return std::nullopt;
-    }
-    if (fits(value.text)) return value.text;
-    notes.add(place, problem);
-    return std::nullopt;
+JsonField JsonField::with_value(const JsonValue* value) const {
+    JsonField field = *this;
+    field.value_ = value;
+    return field;
 }
 
-std::optional<Timestamp> read_time(const JsonValue& value, const Place& place, FaultNotes& notes,
-                                   Timestamp now, TimeRole role) {
-    if (value.kind != JsonKind::string) {
-        notes.add(place, FieldProblem::not_a_string);
-        return std::nullopt;
-    }
-    const std::optional<Timestamp> time = parse_time(value.text, now, role);
-    if (!time) notes.add(place, FieldProblem::not_a_time);
-    return time;
+JsonField JsonField::unless_null() const {
+    return with_value(is(JsonKind::null) ? nullptr : value_);
 }
 
-std::optional<Duration> read_duration(const JsonValue& value, const Place& place, FaultNotes& notes,
-                                      Duration least, Duration greatest) {
-    if (value.kind != JsonKind::string) {
-        notes.add(place, FieldProblem::not_a_string);
-        return std::nullopt;
-    }
-    const std::optional<Duration> duration = parse_duration(value.text);
-    if (!duration) {
-        notes.add(place, FieldProblem::not_a_duration);
-        return std::nullopt;
-    }
-    if (*duration >= least && *duration <= greatest) return duration;
-    notes.add(place, FieldProblem::duration_out_of_range,
-              {ledger::to_text(least), ledger::to_text(greatest)});
-    return std::nullopt;
+JsonField JsonField::unless_empty_text() const {
+    return with_value(is(JsonKind::string) && value_->text.empty() ? nullptr : value_);
 }
 
-std::optional<std::size_t> read_word(const JsonValue& value, const Place& place, FaultNotes& notes,
-                                     std::initializer_list<std::string_view> words) {
-    if (value.kind != JsonKind::string) {
-        notes.add(place, FieldProblem::not_a_string);
-        return std::nullopt;
-    }
-    const auto* found = std::ranges::find(words, std::string_view(value.text));
+JsonField JsonField::of_kind(JsonKind kind, FieldProblem problem) const {
+    if (!value_ || is(kind)) return *this;
+    refuse(problem);
+    return with_value(nullptr);
+}
+
+JsonField JsonField::as_string() const {
+    return of_kind(JsonKind::string, FieldProblem::not_a_string);
+}
+
+JsonField JsonField::as_object() const {
+    return of_kind(JsonKind::object, FieldProblem::not_an_object);
+}
+
+bool JsonField::boolean() const {
+    return of_kind(JsonKind::boolean, FieldProblem::not_a_boolean) && value_->truth;
+}
+
+std::optional<std::uint64_t> JsonField::whole_number(std::uint64_t least,
+                                                     std::uint64_t greatest) const {
+    if (!of_kind(JsonKind::number, FieldProblem::not_a_whole_number)) return {};
+    const std::optional<std::uint64_t> number = parse_whole_number(value_->text);
+    if (number && *number >= least && *number <= greatest) return number;
+    if (is_whole(value_->text))
+        refuse(FieldProblem::out_of_range, {std::to_string(least), std::to_string(greatest)});
+    else
+        refuse(FieldProblem::not_a_whole_number);
+    return {};
+}
+
+std::string JsonField::text(std::size_t characters_max, Controls controls) const {
+    if (!as_string()) return {};
+    if (value_->text.empty())
+        refuse(FieldProblem::empty_text);
+    else if (characters_in(value_->text) > characters_max)
+        refuse(FieldProblem::too_long, {std::to_string(characters_max)});
+    else if (has_control_character(value_->text, controls))
+        refuse(FieldProblem::control_character);
+    else
+        return value_->text;
+    return {};
+}
+
+std::string JsonField::shaped(bool (*fits)(std::string_view), FieldProblem problem) const {
+    if (!as_string()) return {};
+    if (fits(value_->text)) return value_->text;
+    refuse(problem);
+    return {};
+}
+
+std::optional<Timestamp> JsonField::time(Timestamp now, TimeRole role) const {
+    if (!as_string()) return {};
+    const std::optional<Timestamp> moment = parse_time(value_->text, now, role);
+    if (!moment) refuse(FieldProblem::not_a_time);
+    return moment;
+}
+
+std::optional<Duration> JsonField::duration(Duration least, Duration greatest) const {
+    const auto length = as_string().parsed(parse_duration, FieldProblem::not_a_duration);
+    if (!length || (*length >= least && *length <= greatest)) return length;
+    refuse(FieldProblem::duration_out_of_range,
+           {ledger::to_text(least), ledger::to_text(greatest)});
+    return {};
+}
+
+std::optional<std::size_t> JsonField::word(std::initializer_list<std::string_view> words) const {
+    if (!as_string()) return {};
+    const auto* found = std::ranges::find(words, std::string_view(value_->text));
     if (found != words.end()) return static_cast<std::size_t>(found - words.begin());
     std::string allowed;
-    for (const std::string_view word : words) {
-        if (!allowed.empty()) allowed += ", ";
-        allowed += word;
-    }
-    notes.add(place, FieldProblem::not_one_of, {std::move(allowed)});
-    return std::nullopt;
-}
-
-const std::vector<JsonValue>* read_array(const JsonValue& value, const Place& place,
-                                         FaultNotes& notes, std::size_t least,
-                                         std::size_t greatest) {
-    if (value.kind != JsonKind::array) {
-        notes.add(place, FieldProblem::not_an_array);
-    } else if (value.items.size() < least) {
-        notes.add(place, FieldProblem::empty_list);
-    } else if (value.items.size() > greatest) {
-        notes.add(place, FieldProblem::too_many_items, {std::to_string(greatest)});
-    } else {
-        return &value.items;
-    }
-    return nullptr;
-}
-
-std::optional<RateLimit> read_rate_limit(const JsonValue& value, const Place& place,
-                                         FaultNotes& notes) {
-    const Members members(value, place, notes, {"limit", "window"});
-    const JsonValue* limit = members.required("limit");
-    const JsonValue* window = members.required("window");
-    std::optional<std::uint64_t> checks;
-    std::optional<Duration> length;
-    if (limit) checks = read_whole_number(*limit, members.at("limit"), notes, 1, rate_limit_max);
-    if (window) length = read_window(*window, members.at("window"), notes);
-    if (!checks || !length) return std::nullopt;
-    return RateLimit{static_cast<std::uint32_t>(*checks), *length};
-}
-
-std::optional<QuotaLimit> read_quota(const JsonValue& value, const Place& place,
-                                     FaultNotes& notes) {
-    const Members members(value, place, notes, {"limit", "window", "timeZone", "anchor", "lease"});
-    const JsonValue* limit = members.required("limit");
-    const JsonValue* window = members.optional("window");
-    const JsonValue* lease = members.optional("lease");
-    const bool leased = lease && read_boolean(*lease, members.at("lease"), notes).value_or(false);
-    const std::uint64_t least = leased ? quota_lease_limit_min : 0;
-    std::optional<std::uint64_t> units;
-    if (limit) {
-        units = read_whole_number(*limit, members.at("limit"), notes, least, quota_limit_max);
-    }
-    QuotaLimit quota{units.value_or(0), {}, leased};
-    if (window && !read_quota_window(*window, members.at("window"), notes, quota)) return {};
-    read_time_zone(members, notes, quota);
-    read_quota_anchor(members, notes, quota);
-    return units ? std::optional(std::move(quota)) : std::nullopt;
-}
-
-void drop_unused_calendar_parts(JsonValue& merged, const JsonValue& patch, const JsonValue& old) {
-    const auto unit_of = [](const JsonValue& quota) {
-        const JsonValue* window = quota.find("window");
-        return window ? parse_calendar_unit(window->text) : std::nullopt;
-    };
-    const std::optional<CalendarUnit> unit = unit_of(merged), old_unit = unit_of(old);
-    std::erase_if(merged.items, [&](const JsonValue& item) {
-        if (patch.find(item.name)) return false;
-        return (item.name == "timeZone" && !unit) || (item.name == "anchor" && unit != old_unit);
-    });
-}
-
-std::optional<Resource> read_resource(const JsonValue& value, const Place& place,
-                                      FaultNotes& notes) {
-    const Members members(value, place, notes, {"kind", "id"});
-    const JsonValue* kind = members.required("kind");
-    const JsonValue* id = members.required("id");
-    std::optional<std::string> kind_text, id_text;
-    if (kind) {
-        kind_text =
-            read_shaped(*kind, members.at("kind"), notes, is_name, FieldProblem::not_a_name);
-    }
-    if (id) id_text = read_text(*id, members.at("id"), notes, resource_id_characters_max);
-    if (!kind_text || !id_text) return std::nullopt;
-    return Resource{*std::move(kind_text), *std::move(id_text)};
-}
-
-std::vector<std::string> read_scopes(const JsonValue& value, const Place& place,
-                                     FaultNotes& notes) {
-    std::vector<std::string> scopes;
-    const auto* items = read_array(value, place, notes, 0, scopes_per_key_max);
-    if (!items) return scopes;
-    for (std::size_t i = 0; i < items->size(); ++i) {
-        auto scope =
-            read_shaped((*items)[i], {place, i}, notes, is_scope, FieldProblem::not_a_scope);
-        if (scope) scopes.push_back(*std::move(scope));
-    }
-    return scopes;
-}
-
-std::vector<AddressRange> read_ranges(const JsonValue& value, const Place& place,
-                                      FaultNotes& notes) {
-    std::vector<AddressRange> ranges;
-    const auto* items = read_array(value, place, notes, 0, ranges_per_key_max);
-    if (!items) return ranges;
-    for (std::size_t i = 0; i < items->size(); ++i) {
-        const JsonValue& item = (*items)[i];
-        const Place here(place, i);
-        if (item.kind != JsonKind::string) {
-            notes.add(here, FieldProblem::not_a_string);
-        } else if (const auto range = parse_range(item.text)) {
-            ranges.push_back(*range);
-        } else {
-            notes.add(here, FieldProblem::not_an_address_range);
-        }
-    }
-    return ranges;
-}
-
-Members::Members(const JsonValue& value, const Place& place, FaultNotes& notes,
-                 std::initializer_list<std::string_view> known, std::uint32_t settings)
-    : object_(value.kind == JsonKind::object ? &value : nullptr), place_(place), notes_(notes) {
-    if (!object_) {
-        notes.add(place, FieldProblem::not_an_object);
-        return;
-    }
-    for (const JsonValue& member : value.items) {
-        if (notes.list.full()) return;
-        const auto is_it = [&](const FieldFacts& field) {
-            return field.is_in(settings) && field.name == member.name;
-        };
-        if (settings != 0 && std::ranges::any_of(field_facts, is_it)) continue;
-        if (std::ranges::find(known, std::string_view(member.name)) == known.end()) {
-            notes.add({place, member.name}, FieldProblem::unknown_field);
-        }
-    }
-}
-
-const JsonValue* Members::given(std::string_view name) const {
-    return object_ ? object_->find(name) : nullptr;
-}
-
-const JsonValue* Members::optional(std::string_view name) const {
-    const JsonValue* value = given(name);
-    return value && value->kind != JsonKind::null ? value : nullptr;
-}
-
-const JsonValue* Members::required(std::string_view name) const {
-    if (!object_) return nullptr;
-    const JsonValue* value = object_->find(name);
-    if (!value) notes_.add({place_, name}, FieldProblem::missing_field);
-    return value;
-}
-
-void read_remarks(const Members& members, FaultNotes& notes, Remarks& remarks) {
-    if (const JsonValue* reason = members.optional("reason")) {
-        remarks.reason = read_text(*reason, members.at("reason"), notes, reason_characters_max,
-                                   Controls::line_breaks_and_tabs)
-                             .value_or("");
-    }
-    if (const JsonValue* force = members.optional("force")) {
-        remarks.force = read_boolean(*force, members.at("force"), notes).value_or(false);
-    }
-}
-
-std::string read_billing_anchor(const JsonValue& value, const Place& place, FaultNotes& notes) {
-    const auto date = parse_anchor_date(value.kind == JsonKind::string ? value.text : "");
-    if (date && date->year() >= std::chrono::year(1))
-        return to_rfc3339(std::chrono::sys_days(*date)).substr(0, billing_anchor_bytes);
-    notes.add(place, FieldProblem::not_a_date);
+    for (const std::string_view one : words)
+        allowed.append(allowed.empty() ? "" : ", ").append(one);
+    refuse(FieldProblem::not_one_of, {std::move(allowed)});
     return {};
+}
+
+JsonField JsonField::child(const JsonValue* value, std::string_view name) const {
+    JsonField field = with_value(value);
+    field.parent_ = this;
+    field.name_ = name;
+    field.index_.reset();
+    return field;
+}
+
+std::vector<JsonField> JsonField::children(std::size_t greatest) const {
+    if (value_->items.size() > greatest) {
+        refuse(FieldProblem::too_many_items, {std::to_string(greatest)});
+        return {};
+    }
+    std::vector<JsonField> fields;
+    fields.reserve(value_->items.size());
+    for (const JsonValue& item : value_->items) {
+        fields.push_back(child(&item, item.name));
+        if (is(JsonKind::array)) fields.back().index_ = fields.size() - 1;
+    }
+    return fields;
+}
+
+std::vector<JsonField> JsonField::items(std::size_t least, std::size_t greatest) const& {
+    if (!of_kind(JsonKind::array, FieldProblem::not_an_array)) return {};
+    if (value_->items.size() >= least) return children(greatest);
+    refuse(FieldProblem::empty_list);
+    return {};
+}
+
+std::vector<JsonField> JsonField::entries(std::size_t greatest) const& {
+    return as_object() ? children(greatest) : std::vector<JsonField>();
+}
+
+JsonField JsonField::member(std::string_view name) const& {
+    return child(is(JsonKind::object) ? value_->find(name) : nullptr, name);
+}
+
+Members::Members(const JsonField& object)
+    : object_(object), earlier_faults_(object.faults().all().size()) {
+    if (!object.is(JsonKind::object)) object.refuse(FieldProblem::not_an_object);
+}
+
+JsonField Members::given(std::string_view name) {
+    const JsonField field = object_.member(name);
+    if (field) known_.emplace_back(field->name);
+    return field;
+}
+
+JsonField Members::required(std::string_view name) {
+    const JsonField field = given(name);
+    if (!field && object_.is(JsonKind::object)) field.refuse(FieldProblem::missing_field);
+    return field;
+}
+
+JsonField Members::required_if(bool is_required, std::string_view name) {
+    return is_required ? required(name) : optional(name);
+}
+
+void Members::ignore(std::initializer_list<std::string_view> names) {
+    for (const std::string_view name : names) given(name);
+}
+
+bool Members::has_one_of(const JsonField& first, const JsonField& second) const {
+    if (!first != !second) return true;
+    refuse_choice(first ? FieldProblem::both_fields : FieldProblem::neither_field, {first, second});
+    return false;
+}
+
+void Members::refuse_choice(FieldProblem problem, std::initializer_list<JsonField> fields) const {
+    std::string names;
+    for (const JsonField& field : fields)
+        names.append(names.empty() ? "" : ", ").append(field.name());
+    object_.refuse(problem, {std::move(names)});
+}
+
+void Members::refuse_unknown() const {
+    if (!object_.is(JsonKind::object) || earlier_faults_ >= faults_max) return;
+    FaultList unknown;
+    for (const JsonValue& member : object_->items) {
+        if (unknown.full()) break;
+        if (std::ranges::find(known_, std::string_view(member.name)) == known_.end())
+            unknown.add(object_.member(member.name).pointer(), FieldProblem::unknown_field);
+    }
+    object_.faults().insert(earlier_faults_, unknown);
 }
 
 }}  // namespace keyledger::http

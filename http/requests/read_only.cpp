@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <limits>
 
 namespace keyledger { inline namespace http {
 namespace {
@@ -60,29 +59,23 @@ bool says_the_same(const JsonValue& left, const JsonValue& right) {
 }
 
 void take_read_only(JsonValue& body, const JsonValue& current,
-                    std::span<const ReadOnlyMember> members, const Place& place,
-                    FaultNotes& notes) {
+                    std::span<const ReadOnlyMember> members, const JsonField& place) {
     for (const ReadOnlyMember& member : members) {
         const JsonValue* value = body.find(member.name);
         if (!value) continue;
         if (!says_the_same(*value, member_or_null(current, member.name))) {
             std::vector<std::string> arguments;
             if (!member.instead.empty()) arguments.emplace_back(member.instead);
-            notes.add({place, member.name}, member.problem, std::move(arguments));
+            place.member(member.name).refuse(member.problem, std::move(arguments));
         }
         std::erase_if(body.items, [&](const JsonValue& item) { return item.name == member.name; });
     }
 }
 
-std::optional<std::uint64_t> take_revision(JsonValue& body, const Place& place, FaultNotes& notes) {
+std::optional<std::uint64_t> take_revision(JsonValue& body, FaultList& faults) {
     constexpr std::string_view name = "revision";
-    const JsonValue* value = body.find(name);
-    if (!value) return std::nullopt;
-    std::optional<std::uint64_t> revision;
-    if (value->kind != JsonKind::null) {
-        revision = read_whole_number(*value, {place, name}, notes, 0,
-                                     std::numeric_limits<std::uint64_t>::max());
-    }
+    const JsonField root(body, faults);
+    const auto revision = root.member(name).unless_null().whole_number(0, UINT64_MAX);
     std::erase_if(body.items, [&](const JsonValue& item) { return item.name == name; });
     return revision;
 }

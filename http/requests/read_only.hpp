@@ -24,10 +24,10 @@ bool says_the_same(const JsonValue& left, const JsonValue& right);
 // Takes these members out of `body`, with a fault for each that differs from `current`, which is
 // the thing as an answer shows it now.
 void take_read_only(JsonValue& body, const JsonValue& current,
-                    std::span<const ReadOnlyMember> members, const Place& place, FaultNotes& notes);
+                    std::span<const ReadOnlyMember> members, const JsonField& place);
 
 // Takes `revision` out of `body`: which one the client has read. The change holds for that one
 // alone, as with If-Match.
-std::optional<std::uint64_t> take_revision(JsonValue& body, const Place& place, FaultNotes& notes);
+std::optional<std::uint64_t> take_revision(JsonValue& body, FaultList& faults);
 
 }}  // namespace keyledger::http

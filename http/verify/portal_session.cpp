@@ -1,7 +1,6 @@
 #include "http/verify/portal_session.hpp"
 
-#include "http/requests/bodies.hpp"
-#include "http/requests/field_reader.hpp"
+#include "http/requests/common_fields.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/rules/workspace.hpp"
 #include "ledger/values/identifiers.hpp"
@@ -9,7 +8,6 @@
 
 #include <algorithm>
 #include <array>
-#include <limits>
 #include <utility>
 
 namespace keyledger { inline namespace http {
@@ -30,103 +28,57 @@ constexpr std::array<Right, 4> rights{{{"create", &OwnerBounds::may_create},
                                        {"origins", &OwnerBounds::may_set_origins}}};
 
 // Without any, the customer may only look.
-void read_rights(const JsonValue& value, const Place& place, FaultNotes& notes,
-                 OwnerBounds& bounds) {
-    const auto* items = read_array(value, place, notes, 0, rights.size());
-    if (!items) return;
+void read_rights(const JsonField& field, OwnerBounds& bounds) {
+    if (!field) return;
     for (const Right& right : rights) bounds.*right.member = false;
-    for (std::size_t i = 0; i < items->size(); ++i) {
+    for (const JsonField& item : field.items(0, rights.size())) {
         const auto word =
-            read_word((*items)[i], {place, i}, notes,
-                      {rights[0].name, rights[1].name, rights[2].name, rights[3].name});
+            item.word({rights[0].name, rights[1].name, rights[2].name, rights[3].name});
         if (word) bounds.*rights[*word].member = true;
     }
 }
 
-void read_environments(const JsonValue& value, const Place& place, FaultNotes& notes,
-                       std::vector<std::string>& environments) {
-    const auto* items = read_array(value, place, notes, 1, environments_max);
-    if (!items) return;
-    for (std::size_t i = 0; i < items->size(); ++i) {
-        auto name = read_shaped((*items)[i], {place, i}, notes, is_name, FieldProblem::not_a_name);
-        if (name) environments.push_back(*std::move(name));
-    }
-}
-
 // `null` stands for keys that are bound to nothing.
-void read_resources(const JsonValue& value, const Place& place, FaultNotes& notes,
-                    PortalSession& session) {
-    const auto* items = read_array(value, place, notes, 1, resources_max);
-    if (!items) return;
-    for (std::size_t i = 0; i < items->size(); ++i) {
-        const Place here(place, i);
-        std::optional<Resource> resource;
-        std::string label;
-        if ((*items)[i].kind != JsonKind::null) {
-            const Members members((*items)[i], here, notes, {"kind", "id", "label"});
-            if (const JsonValue* text = members.optional("label"))
-                label =
-                    read_text(*text, members.at("label"), notes, name_characters_max).value_or("");
-            JsonValue bare = (*items)[i];
-            std::erase_if(bare.items, [](const JsonValue& item) { return item.name == "label"; });
-            resource = read_resource(bare, here, notes);
-            if (label.empty() && resource) label = resource->id;
-        }
-        session.bounds.resources.push_back(std::move(resource));
-        session.labels.push_back(std::move(label));
+void read_resources(const JsonField& field, PortalSession& session) {
+    for (const JsonField& item : field.items(1, resources_max)) {
+        std::optional<Resource>& resource = session.bounds.resources.emplace_back();
+        std::string& text = session.labels.emplace_back();
+        read_members(item.unless_null(), [&](Members& members) {
+            const JsonField label = members.optional("label");
+            text = label.text(name_characters_max);
+            members.ignore({"kind", "id"});
+            JsonValue bare = *item;
+            std::erase_if(bare.items,
+                          [&](const JsonValue& one) { return one.name == label.name(); });
+            resource = read_resource(item.with_value(&bare));
+        });
+        if (text.empty() && resource) text = resource->id;
     }
-}
-
-std::optional<KeyId> read_id(const JsonValue* value, const Place& place, FaultNotes& notes) {
-    if (!value) return {};
-    const auto id = parse_key_id(value->kind == JsonKind::string ? value->text : "");
-    if (!id) notes.add(place, FieldProblem::not_a_key_id);
-    return id;
 }
 
 // What the company says, and what the session keeps of it.
-void read_session(const Members& members, FaultNotes& notes, PortalSession& session) {
+void read_session(Members& members, PortalSession& session) {
     OwnerBounds& bounds = session.bounds;
-    if (const JsonValue* owner = members.required("owner"))
-        bounds.owner = read_owner(*owner, members.at("owner"), notes).value_or("");
-    if (const JsonValue* person = members.optional("person"))
-        session.person =
-            read_text(*person, members.at("person"), notes, name_characters_max).value_or("");
-    if (const JsonValue* given = members.optional("rights"))
-        read_rights(*given, members.at("rights"), notes, bounds);
-    if (const JsonValue* scopes = members.optional("scopes")) {
-        bounds.scopes = read_scopes(*scopes, members.at("scopes"), notes);
-        // It would set no bound, and look like the narrowest.
-        if (scopes->kind == JsonKind::array && scopes->items.empty())
-            notes.add(members.at("scopes"), FieldProblem::empty_list);
-    }
-    if (const JsonValue* environments = members.optional("environments"))
-        read_environments(*environments, members.at("environments"), notes, bounds.environments);
-    if (const JsonValue* resources = members.optional("resources"))
-        read_resources(*resources, members.at("resources"), notes, session);
-    if (const JsonValue* most = members.optional("keysMax"))
-        bounds.keys_max =
-            read_whole_number(*most, members.at("keysMax"), notes, 1, keys_max_greatest);
-    bounds.account = read_id(members.optional("account"), members.at("account"), notes);
-    if (const JsonValue* plan = members.optional("plan"))
-        bounds.plan =
-            read_shaped(*plan, members.at("plan"), notes, is_slug, FieldProblem::not_a_slug)
-                .value_or("");
-    if (const JsonValue* date = members.optional("billingAnchor"))
-        bounds.billing_anchor = read_billing_anchor(*date, members.at("billingAnchor"), notes);
-    if (const JsonValue* quota = members.optional("quota"))
-        bounds.quota = read_quota(*quota, members.at("quota"), notes);
-    if (const JsonValue* rate = members.optional("rateLimit"))
-        bounds.rate_limit = read_rate_limit(*rate, members.at("rateLimit"), notes);
-    if (const JsonValue* locale = members.optional("locale")) {
-        const auto word = read_word(*locale, members.at("locale"), notes, {"en", "es"});
-        session.locale = word == 1 ? "es" : "en";
-    }
+    bounds.owner = read_owner(members.required("owner")).value_or("");
+    session.person = members.optional("person").text(name_characters_max);
+    read_rights(members.optional("rights"), bounds);
+    // An empty list would set no bound, and look like the narrowest.
+    bounds.scopes = read_scopes(members.optional("scopes"), 1);
+    bounds.environments = read_items<std::string>(members.optional("environments"), 1,
+                                                  environments_max, read_identifier);
+    read_resources(members.optional("resources"), session);
+    bounds.keys_max = members.optional("keysMax").whole_number(1, keys_max_greatest);
+    bounds.account = read_key_id(members.optional("account"));
+    bounds.plan = read_slug(members.optional("plan"));
+    bounds.billing_anchor = read_billing_anchor(members.optional("billingAnchor"));
+    bounds.quota = read_quota(members.optional("quota"));
+    bounds.rate_limit = read_rate_limit(members.optional("rateLimit"));
+    if (const auto word = members.optional("locale").word({"en", "es"}))
+        session.locale = *word == 1 ? "es" : "en";
 }
 
-std::uint64_t whole_number_of(const JsonValue* value, const Place& place, FaultNotes& notes) {
-    constexpr std::uint64_t most = std::numeric_limits<std::int64_t>::max();
-    return value ? read_whole_number(*value, place, notes, 0, most).value_or(0) : 0;
+std::uint64_t whole_number_of(const JsonField& field) {
+    return field.whole_number(0, INT64_MAX).value_or(0);
 }
 
 void write_bounds(JsonWriter& writer, const OwnerBounds& bounds) {
@@ -156,21 +108,11 @@ void write_bounds(JsonWriter& writer, const OwnerBounds& bounds) {
 }  // namespace
 
 Parsed<PortalSession> parse_portal_session(std::string_view body, Timestamp now) {
-    const auto read = [now](const JsonValue& json, FaultNotes& notes, PortalSession& session) {
-        const Place root;
-        const Members members(
-            json, root, notes,
-            {"owner", "person", "rights", "scopes", "environments", "resources", "keysMax",
-             "account", "plan", "billingAnchor", "quota", "rateLimit", "locale", "expiresIn"});
-        read_session(members, notes, session);
-        Duration lasts = portal_session_lasts;
-        if (const JsonValue* given = members.optional("expiresIn"))
-            lasts = read_duration(*given, members.at("expiresIn"), notes, 1min,
-                                  portal_session_lasts_max)
-                        .value_or(lasts);
-        session.ends = now + lasts;
-    };
-    return read_body<PortalSession>(body, read);
+    return read_body<PortalSession>(body, [now](Members& members, PortalSession& session) {
+        read_session(members, session);
+        const auto lasts = members.optional("expiresIn").duration(1min, portal_session_lasts_max);
+        session.ends = now + lasts.value_or(portal_session_lasts);
+    });
 }
 
 std::string to_json(const PortalSession& session) {
@@ -201,24 +143,15 @@ std::string to_json(const PortalSession& session) {
 }
 
 std::optional<PortalSession> portal_session_in(std::string_view json) {
-    const auto read = [](const JsonValue& value, FaultNotes& notes, PortalSession& session) {
-        const Place root;
-        const Members members(
-            value, root, notes,
-            {"workspace", "by", "revision", "ends", "owner", "person", "rights", "scopes",
-             "environments", "resources", "keysMax", "account", "plan", "billingAnchor", "quota",
-             "rateLimit", "erasures", "marks", "locale"});
-        read_session(members, notes, session);
-        if (const JsonValue* slug = members.required("workspace")) session.workspace = slug->text;
-        session.by = read_id(members.required("by"), members.at("by"), notes).value_or(KeyId{});
-        session.bounds.erasures_cleared =
-            whole_number_of(members.optional("erasures"), members.at("erasures"), notes);
-        if (const JsonValue* marks = members.optional("marks"))
+    const auto read = [](Members& members, PortalSession& session) {
+        read_session(members, session);
+        if (const JsonField slug = members.required("workspace")) session.workspace = slug->text;
+        session.by = read_key_id(members.required("by")).value_or(KeyId{});
+        session.bounds.erasures_cleared = whole_number_of(members.optional("erasures"));
+        if (const JsonField marks = members.optional("marks"))
             for (const JsonValue& mark : marks->items) session.bounds.marks.push_back(mark.text);
-        session.revision =
-            whole_number_of(members.required("revision"), members.at("revision"), notes);
-        const std::uint64_t ends =
-            whole_number_of(members.required("ends"), members.at("ends"), notes);
+        session.revision = whole_number_of(members.required("revision"));
+        const std::uint64_t ends = whole_number_of(members.required("ends"));
         session.ends = Timestamp(Duration(static_cast<std::int64_t>(ends)));
     };
     Parsed<PortalSession> session = read_body<PortalSession>(json, read);

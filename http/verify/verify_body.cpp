@@ -1,8 +1,7 @@
 #include "http/verify/verify_body.hpp"
 
-#include "http/requests/bodies.hpp"
 #include "http/requests/client_address.hpp"
-#include "http/requests/field_reader.hpp"
+#include "http/requests/common_fields.hpp"
 #include "http/wire/message.hpp"
 #include "ledger/base/characters.hpp"
 #include "ledger/values/identifiers.hpp"
@@ -224,49 +223,18 @@ bool parse_verify_body(std::string_view body, CheckRequest& out) {
 }
 
 std::vector<FieldFault> explain_verify_body(std::string_view body) {
-    const auto parsed = read_body<bool>(body, [](const JsonValue& json, FaultNotes& notes, bool&) {
-        const Place root;
-        const Members members(
-            json, root, notes,
-            {"token", "workspace", "environment", "scopes", "resource", "ip", "cost", "durable",
-             "origin", "answer"});
-        if (const JsonValue* token = members.required("token")) {
-            read_shaped(*token, members.at("token"), notes, is_credential,
-                        FieldProblem::empty_text);
-        }
-        if (const JsonValue* workspace = members.optional("workspace")) {
-            read_shaped(*workspace, members.at("workspace"), notes, is_slug,
-                        FieldProblem::not_a_slug);
-        }
-        if (const JsonValue* environment = members.optional("environment")) {
-            read_shaped(*environment, members.at("environment"), notes, is_name,
-                        FieldProblem::not_a_name);
-        }
-        if (const JsonValue* scopes = members.optional("scopes")) {
-            read_scopes(*scopes, members.at("scopes"), notes);
-        }
-        if (const JsonValue* resource = members.optional("resource")) {
-            read_resource(*resource, members.at("resource"), notes);
-        }
-        if (const JsonValue* ip = members.optional("ip")) {
-            read_shaped(
-                *ip, members.at("ip"), notes,
-                [](std::string_view text) { return parse_client_address(text).has_value(); },
-                FieldProblem::not_an_address_range);
-        }
-        if (const JsonValue* cost = members.optional("cost")) {
-            read_whole_number(*cost, members.at("cost"), notes, 0, cost_max);
-        }
-        if (const JsonValue* durable = members.optional("durable")) {
-            read_boolean(*durable, members.at("durable"), notes);
-        }
-        if (const JsonValue* origin = members.optional("origin")) {
-            read_shaped(*origin, members.at("origin"), notes, is_credential,
-                        FieldProblem::empty_text);
-        }
-        if (const JsonValue* answer = members.optional("answer")) {
-            read_boolean(*answer, members.at("answer"), notes);
-        }
+    const auto parsed = read_body<bool>(body, [](Members& members, bool&) {
+        members.required("token").as_string();
+        read_slug(members.optional("workspace"));
+        read_identifier(members.optional("environment"));
+        read_scopes(members.optional("scopes"));
+        read_resource(members.optional("resource"));
+        const JsonField ip = members.optional("ip").as_string();
+        ip.parsed(parse_client_address, FieldProblem::not_an_address_range);
+        members.optional("cost").whole_number(0, cost_max);
+        members.optional("durable").boolean();
+        members.optional("origin").as_string();
+        members.optional("answer").boolean();
     });
     if (!parsed) return parsed.faults();
     return {};

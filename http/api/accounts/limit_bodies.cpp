@@ -1,7 +1,7 @@
 #include "http/api/accounts/limit_bodies.hpp"
 
 #include "http/api/keys/key_settings.hpp"
-#include "http/requests/field_reader.hpp"
+#include "http/requests/common_fields.hpp"
 
 namespace keyledger { inline namespace http {
 
@@ -9,25 +9,17 @@ namespace {
 
 Parsed<UnitsBody> parse_units(std::string_view body, std::string_view name, std::uint64_t least,
                               std::uint64_t greatest) {
-    const auto read = [&](const JsonValue& json, FaultNotes& notes, UnitsBody& into) {
-        const Place root;
-        const Members members(json, root, notes, {name, "reason", "force"});
-        if (const JsonValue* units = members.required(name)) {
-            into.units =
-                read_whole_number(*units, members.at(name), notes, least, greatest).value_or(0);
-        }
-        read_remarks(members, notes, into.remarks);
-    };
-    return read_body<UnitsBody>(body, read);
+    return read_body<UnitsBody>(body, [&](Members& members, UnitsBody& into) {
+        into.units = members.required(name).whole_number(least, greatest).value_or(0);
+        read_remarks(members, into.remarks);
+    });
 }
 
-void read_account(const JsonValue& json, FaultNotes& notes, CreateKeyBody& into) {
-    const Place root;
-    const Members members(json, root, notes, {"environment", "reason", "force"}, account_settings);
+void read_account(Members& members, CreateKeyBody& into) {
     into.command.origin = Origin::account;
-    read_name_and_environment(members, notes, into.command);
-    read_settings(members, notes, {}, into.command.settings);
-    read_remarks(members, notes, into.remarks);
+    read_name_and_environment(members, into.command);
+    read_settings(members, account_settings, {}, into.command.settings);
+    read_remarks(members, into.remarks);
 }
 
 }  // namespace

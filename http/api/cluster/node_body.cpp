@@ -1,6 +1,6 @@
 #include "http/api/cluster/node_body.hpp"
 
-#include "http/requests/field_reader.hpp"
+#include "http/requests/common_fields.hpp"
 #include "ledger/values/address.hpp"
 
 #include <algorithm>
@@ -53,10 +53,8 @@ bool is_host_name(std::string_view text) {
     return !std::ranges::all_of(text, is_digit);
 }
 
-std::uint64_t read_node_id(const JsonValue& value, const Place& place, FaultNotes& notes) {
-    const auto is_id = [](std::string_view text) { return parse_node_id(text).has_value(); };
-    const auto text = read_shaped(value, place, notes, is_id, FieldProblem::not_a_node_id);
-    return text ? *parse_node_id(*text) : 0;
+std::optional<std::uint64_t> read_node_id(const JsonField& field) {
+    return field.as_string().parsed(parse_node_id, FieldProblem::not_a_node_id);
 }
 
 }  // namespace
@@ -84,43 +82,23 @@ bool is_api_url(std::string_view text) {
 }
 
 Parsed<AddNodeBody> parse_add_node(std::string_view body) {
-    return read_body<AddNodeBody>(
-        body, [](const JsonValue& json, FaultNotes& notes, AddNodeBody& into) {
-            const Place root;
-            const Members members(json, root, notes,
-                                  {"id", "peer", "api", "edge", "format", "reason", "force"});
-            if (const JsonValue* id = members.required("id"))
-                into.added.node = read_node_id(*id, members.at("id"), notes);
-            if (const JsonValue* peer = members.required("peer")) {
-                into.added.peer = read_shaped(*peer, members.at("peer"), notes, is_host_and_port,
-                                              FieldProblem::not_a_host_and_port)
-                                      .value_or("");
-            }
-            if (const JsonValue* api = members.required("api")) {
-                into.added.api = read_shaped(*api, members.at("api"), notes, is_api_url,
-                                             FieldProblem::not_an_api_url)
-                                     .value_or("");
-            }
-            if (const JsonValue* edge = members.optional("edge"))
-                into.added.edge = read_boolean(*edge, members.at("edge"), notes).value_or(false);
-            if (const JsonValue* format = members.optional("format")) {
-                const auto number =
-                    read_whole_number(*format, members.at("format"), notes, 1, UINT32_MAX);
-                if (number) into.format = static_cast<std::uint32_t>(*number);
-            }
-            read_remarks(members, notes, into.remarks);
-        });
+    return read_body<AddNodeBody>(body, [](Members& members, AddNodeBody& into) {
+        into.added.node = read_node_id(members.required("id")).value_or(0);
+        into.added.peer =
+            members.required("peer").shaped(is_host_and_port, FieldProblem::not_a_host_and_port);
+        into.added.api = members.required("api").shaped(is_api_url, FieldProblem::not_an_api_url);
+        into.added.edge = members.optional("edge").boolean();
+        if (const auto format = members.optional("format").whole_number(1, UINT32_MAX))
+            into.format = static_cast<std::uint32_t>(*format);
+        read_remarks(members, into.remarks);
+    });
 }
 
 Parsed<std::optional<std::uint64_t>> parse_transfer(std::string_view body) {
-    return read_body<std::optional<std::uint64_t>>(
-        body.empty() ? "{}" : body,
-        [](const JsonValue& json, FaultNotes& notes, std::optional<std::uint64_t>& into) {
-            const Place root;
-            const Members members(json, root, notes, {"to"});
-            if (const JsonValue* to = members.optional("to"))
-                into = read_node_id(*to, members.at("to"), notes);
-        });
+    const auto read = [](Members& members, std::optional<std::uint64_t>& into) {
+        into = read_node_id(members.optional("to"));
+    };
+    return read_body<std::optional<std::uint64_t>>(or_empty_object(body), read);
 }
 
 }}  // namespace keyledger::http

@@ -42,8 +42,8 @@ std::string storable(const JsonValue* value, std::size_t characters_max) {
     JsonValue text;
     text.kind = JsonKind::string;
     text.text = scalar_text(value);
-    FaultNotes ignored;
-    return read_text(text, {}, ignored, characters_max).value_or("");
+    FaultList ignored;
+    return JsonField(text, ignored).text(characters_max);
 }
 
 enum class Wildcards : std::uint8_t { literal, expanded };

@@ -29,23 +29,15 @@ struct SessionBody {
 };
 
 Parsed<SessionBody> parse_session(std::string_view body) {
-    return read_body<SessionBody>(body.empty() ? "{}" : body, [](const JsonValue& json,
-                                                                 FaultNotes& notes,
-                                                                 SessionBody& into) {
-        const Place root;
-        const Members members(json, root, notes, {"person", "link", "bearer", "expiresIn"});
-        if (const JsonValue* person = members.optional("person"))
-            into.person =
-                read_text(*person, members.at("person"), notes, name_characters_max).value_or("");
-        if (const JsonValue* link = members.optional("link"))
-            into.link = read_boolean(*link, members.at("link"), notes).value_or(false);
-        if (const JsonValue* bearer = members.optional("bearer"))
-            into.bearer = read_boolean(*bearer, members.at("bearer"), notes).value_or(false);
-        if (into.link && into.bearer) notes.add(root, FieldProblem::both_fields, {"link, bearer"});
-        if (const JsonValue* lasts = members.optional("expiresIn"))
-            into.expires_in =
-                read_duration(*lasts, members.at("expiresIn"), notes, 1min, session_lasts_max)
-                    .value_or(session_lasts_default);
+    return read_body<SessionBody>(or_empty_object(body), [](Members& members, SessionBody& into) {
+        into.person = members.optional("person").text(name_characters_max);
+        const JsonField link = members.optional("link"), bearer = members.optional("bearer");
+        into.link = link.boolean();
+        into.bearer = bearer.boolean();
+        if (into.link && into.bearer)
+            members.refuse_choice(FieldProblem::both_fields, {link, bearer});
+        if (const auto lasts = members.optional("expiresIn").duration(1min, session_lasts_max))
+            into.expires_in = *lasts;
     });
 }
 

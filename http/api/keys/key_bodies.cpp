@@ -1,7 +1,7 @@
 #include "http/api/keys/key_bodies.hpp"
 
 #include "http/api/keys/key_settings.hpp"
-#include "http/requests/field_reader.hpp"
+#include "http/requests/common_fields.hpp"
 #include "ledger/values/old_hash.hpp"
 
 namespace keyledger { inline namespace http {
@@ -9,121 +9,91 @@ namespace {
 
 constexpr std::string_view digest_prefix = "sha256:";
 
+std::optional<Digest> parse_digest(std::string_view text) {
+    if (!text.starts_with(digest_prefix)) return std::nullopt;
+    const std::optional<std::string> bytes = from_hex(text.substr(digest_prefix.size()));
+    return bytes ? digest_from_bytes(*bytes) : std::nullopt;
+}
+
 // What a key that is made here and one that is brought in have in common.
-void read_new_key(const Members& members, FaultNotes& notes, Timestamp now, CreateKey& command) {
-    read_name_and_environment(members, notes, command);
-    if (const JsonValue* scopes = members.required("scopes")) {
-        command.scopes = read_scopes(*scopes, members.at("scopes"), notes);
-    }
-    read_settings(members, notes, now, command.settings);
+void read_new_key(Members& members, Timestamp now, CreateKey& command) {
+    read_name_and_environment(members, command);
+    command.scopes = read_scopes(members.required("scopes"));
+    read_settings(members, all_settings, now, command.settings);
 }
 
-std::optional<Digest> read_digest(const JsonValue& value, const Place& place, FaultNotes& notes) {
-    if (value.kind != JsonKind::string) {
-        notes.add(place, FieldProblem::not_a_string);
-        return std::nullopt;
-    }
-    const std::optional<Digest> digest = parse_digest(value.text);
-    if (!digest) notes.add(place, FieldProblem::not_a_digest);
-    return digest;
-}
-
-void read_old_hash(const Members& members, FaultNotes& notes, CreateKey& command) {
-    const auto text = [&](std::string_view name) {
-        const JsonValue* value = members.optional(name);
-        if (value && value->kind != JsonKind::string)
-            notes.add(members.at(name), FieldProblem::not_a_string);
-        return value ? std::string_view(value->text) : std::string_view();
-    };
-    const std::string_view encoded = text("hash"), prefix = text("prefix");
-    const JsonValue* skips = members.optional("hashSkipsPrefix");
-    const auto parsed = parse_old_hash(
-        encoded, prefix,
-        skips && read_boolean(*skips, members.at("hashSkipsPrefix"), notes).value_or(false));
-    if (const auto* hash = std::get_if<OldHash>(&parsed)) {
-        command.digest = hash->stand_in;
-        command.old_hash = ledger::to_text(hash->recipe);
+void read_old_hash(const JsonField& hash, const JsonField& prefix, const JsonField& skips_prefix,
+                   CreateKey& command) {
+    for (const JsonField& text : {hash, prefix})
+        if (text && !text.is(JsonKind::string)) text.refuse(FieldProblem::not_a_string);
+    const auto parsed = parse_old_hash(hash->text, prefix ? std::string_view(prefix->text) : "",
+                                       skips_prefix.boolean());
+    if (const auto* old = std::get_if<OldHash>(&parsed)) {
+        command.digest = old->stand_in;
+        command.old_hash = ledger::to_text(old->recipe);
         return;
     }
     switch (std::get<HashFault>(parsed)) {
         case HashFault::unreadable:
-            return notes.add(members.at("hash"), FieldProblem::not_a_hash);
+            return hash.refuse(FieldProblem::not_a_hash);
         case HashFault::too_costly:
-            return notes.add(members.at("hash"), FieldProblem::hash_too_costly);
+            return hash.refuse(FieldProblem::hash_too_costly);
         case HashFault::needs_prefix:
         case HashFault::bad_prefix:
-            return notes.add(members.at("prefix"), FieldProblem::not_a_token_prefix);
+            return prefix.refuse(FieldProblem::not_a_token_prefix);
     }
 }
 
-CreateKey read_imported_key(const JsonValue& value, const Place& place, FaultNotes& notes,
-                            Timestamp now) {
-    const Members members(
-        value, place, notes,
-        {"digest", "environment", "scopes", "remaining", "hash", "prefix", "hashSkipsPrefix"},
-        all_settings);
-    CreateKey command;
+void read_imported_key(Members& members, Timestamp now, CreateKey& command) {
+    const JsonField hash = members.optional("hash");
+    const JsonField digest = members.required_if(!hash, "digest");
+    const JsonField prefix = members.optional("prefix");
+    const JsonField skips_prefix = members.optional("hashSkipsPrefix");
     command.origin = Origin::imported;
-    if (members.optional("hash")) {
-        if (members.optional("digest"))
-            notes.add(place, FieldProblem::both_fields, {"digest, hash"});
-        read_old_hash(members, notes, command);
-    } else if (const JsonValue* digest = members.required("digest")) {
-        for (const std::string_view name : {"prefix", "hashSkipsPrefix"})
-            if (members.optional(name)) notes.add(members.at(name), FieldProblem::unknown_field);
-        command.digest = read_digest(*digest, members.at("digest"), notes).value_or(Digest{});
+    if (hash) {
+        if (digest) members.refuse_choice(FieldProblem::both_fields, {digest, hash});
+        read_old_hash(hash, prefix, skips_prefix, command);
+    } else if (digest) {
+        for (const JsonField& of_hash : {prefix, skips_prefix})
+            if (of_hash) of_hash.refuse(FieldProblem::unknown_field);
+        command.digest = read_token_digest(digest).value_or(Digest{});
     }
-    read_new_key(members, notes, now, command);
-    if (const JsonValue* remaining = members.optional("remaining")) {
-        command.remaining =
-            read_whole_number(*remaining, members.at("remaining"), notes, 0, quota_limit_max);
-    }
-    return command;
+    read_new_key(members, now, command);
+    command.remaining = members.optional("remaining").whole_number(0, quota_limit_max);
 }
 
 }  // namespace
 
 Parsed<CreateKeyBody> parse_create_key(std::string_view body, OwnNames& names, Timestamp now) {
-    auto parsed = read_body<CreateKeyBody>(
-        body, [&](const JsonValue& json, FaultNotes& notes, CreateKeyBody& into) {
-            const Place root;
-            std::optional<JsonValue> renamed;
-            if (!names.empty()) names.to_ours(renamed.emplace(json));
-            const Members members(renamed ? *renamed : json, root, notes,
-                                  {"environment", "scopes", "reason", "force"}, all_settings);
-            read_new_key(members, notes, now, into.command);
-            read_remarks(members, notes, into.remarks);
+    const auto read = [&](JsonValue& json, FaultList& faults, CreateKeyBody& into) {
+        names.to_ours(json);
+        read_members({json, faults}, [&](Members& members) {
+            read_new_key(members, now, into.command);
+            read_remarks(members, into.remarks);
         });
-    if (!parsed) return names.to_theirs(parsed.faults());
-    return parsed;
+        faults = names.to_theirs(faults.all());
+    };
+    return read_body_tree<CreateKeyBody>(body, read);
 }
 
 Parsed<ImportBody> parse_import(std::string_view body, Timestamp now) {
-    return read_body<ImportBody>(
-        body, [now](const JsonValue& json, FaultNotes& notes, ImportBody& into) {
-            const Place root;
-            const Members members(json, root, notes, {"items", "reason", "force"});
-            read_remarks(members, notes, into.remarks);
-            const JsonValue* items = members.required("items");
-            if (!items) return;
-            const Place place = members.at("items");
-            const auto* array = read_array(*items, place, notes, 1, items_per_command_max);
-            if (!array) return;
-            into.items.reserve(array->size());
-            for (std::size_t i = 0; i < array->size() && !notes.list.full(); ++i) {
-                into.items.push_back(read_imported_key((*array)[i], {place, i}, notes, now));
-            }
-        });
+    return read_body<ImportBody>(body, [now](Members& members, ImportBody& into) {
+        read_remarks(members, into.remarks);
+        const JsonField list = members.required("items");
+        const std::vector<JsonField> items = list.items(1, items_per_command_max);
+        into.items.resize(items.size());
+        for (std::size_t i = 0; i < items.size() && !list.faults().full(); ++i)
+            read_members(items[i],
+                         [&](Members& key) { read_imported_key(key, now, into.items[i]); });
+    });
 }
 
 Parsed<RotateBody> parse_rotate(std::string_view body) {
     return parse_rotation(body, Duration::zero(), grace_max);
 }
 
-std::optional<Digest> parse_digest(std::string_view text) {
-    if (!text.starts_with(digest_prefix)) return std::nullopt;
-    const std::optional<std::string> bytes = from_hex(text.substr(digest_prefix.size()));
-    return bytes ? digest_from_bytes(*bytes) : std::nullopt;
+std::optional<Digest> read_token_digest(const JsonField& field) {
+    return field.as_string().parsed(parse_digest, FieldProblem::not_a_digest);
 }
 
 }}  // namespace keyledger::http

@@ -5,6 +5,7 @@
 #include "http/api/keys/own_names.hpp"
 #include "http/json/field_fault.hpp"
 #include "http/requests/bodies.hpp"
+#include "http/requests/field_reader.hpp"
 #include "ledger/base/time.hpp"
 #include "ledger/rules/command.hpp"
 #include "ledger/values/token_finder.hpp"
@@ -71,6 +72,8 @@ Parsed<std::vector<Digest>> parse_find_tokens(std::string_view body, const Token
                                               std::vector<TokenRemains>* remains = nullptr);
 
 // "sha256:" and 64 hexadecimal digits.
-std::optional<Digest> parse_digest(std::string_view text);
+std::optional<Digest> read_token_digest(const JsonField& field);
+// Whether it is a text in which tokens may be looked for. Any other value is a fault.
+bool is_leaked_text(const JsonField& field);
 
 }}  // namespace keyledger::http

@@ -102,9 +102,8 @@ bool names_any(const JsonValue& body, std::span<const ReadOnlyMember> members) {
 // Leaves what can be changed in `body`. Returns the revision that it is for.
 std::optional<std::uint64_t> take_what_was_read(JsonValue& body, const PastKey& key, Timestamp now,
                                                 std::span<const ReadOnlyMember> more,
-                                                FaultNotes& notes) {
-    const Place root;
-    const auto revision = take_revision(body, root, notes);
+                                                FaultList& faults) {
+    const auto revision = take_revision(body, faults);
     // A record that is sent back has `limits`, which change with the plan and with each use.
     if (revision || body.find("id"))
         std::erase_if(body.items, [](const JsonValue& item) { return item.name == "limits"; });
@@ -122,12 +121,12 @@ std::optional<std::uint64_t> take_what_was_read(JsonValue& body, const PastKey& 
     forget_uses_of_secrets(current);
     // Where the key has moved on, the answer is that, whatever else differs.
     const bool is_stale = revision && *revision != key.state.revision;
-    FaultNotes dropped;
-    FaultNotes& faults = is_stale ? dropped : notes;
-    take_read_only(body, current, fixed_members, root, faults);
-    take_read_only(body, current, more, root, faults);
+    FaultList dropped;
+    const JsonField root(body, is_stale ? dropped : faults);
+    take_read_only(body, current, fixed_members, root);
+    take_read_only(body, current, more, root);
     if (JsonValue* const quota = member_of(body, "quota"))
-        take_read_only(*quota, *current.find("quota"), quota_members, {root, "quota"}, faults);
+        take_read_only(*quota, *current.find("quota"), quota_members, root.member("quota"));
     return revision;
 }
 
@@ -206,58 +205,45 @@ bool hide_kept_zone(JsonValue& merged, const KeySettings& current) {
     return is_kept;
 }
 
-void read_name_change(const JsonValue& patch, const KeySettings& current, FaultNotes& notes,
-                      KeySettings& settings) {
-    const JsonValue* name = patch.find("name");
-    const bool is_null = name && name->kind == JsonKind::null;
-    if (!name || (is_null && current.name.empty())) return;  // it was erased
-    const Place root;
-    const Place here(root, "name");
-    if (is_null)
-        notes.add(here, FieldProblem::cannot_be_null);
-    else
-        settings.name = read_text(*name, here, notes, name_characters_max).value_or("");
+std::string read_name_change(const JsonField& name, const KeySettings& current) {
+    // A name that was erased is sent back as null.
+    if (name.is(JsonKind::null) && !current.name.empty()) name.refuse(FieldProblem::cannot_be_null);
+    return name.unless_null().text(name_characters_max);
 }
 
 }  // namespace
 
 Parsed<ChangeKeyBody> parse_change_key(std::string_view body, const PastKey& current,
                                        Timestamp now) {
-    return read_body<ChangeKeyBody>(
-        body, [&](const JsonValue& json, FaultNotes& notes, ChangeKeyBody& into) {
-            if (!notes.list.empty()) return;  // what names a member twice can't be merged
-            const Place root;
-            const KeySettings& settings = current.state.settings;
-            JsonValue asked = json;
-            into.revision = take_what_was_read(asked, current, now, {&scopes_member, 1}, notes);
-            const KeyPatch patch(asked, current.state);
-            JsonValue merged = patch.merged(into.merged);
-            const bool keeps_zone = hide_kept_zone(merged, settings);
-            const Members members(merged, root, notes, {"reason", "force"}, all_settings);
-            into.command.changed = patch.changed();
-            read_name_change(merged, settings, notes, into.command.settings);
-            read_settings(members, notes, now, into.command.settings);
-            auto& quota = into.command.settings.quota;
-            if (keeps_zone && quota) quota->time_zone = settings.quota->time_zone;
-            read_remarks(members, notes, into.remarks);
+    const auto read = [&](JsonValue& json, FaultList& faults, ChangeKeyBody& into) {
+        if (!faults.empty()) return;  // what names a member twice can't be merged
+        const KeySettings& settings = current.state.settings;
+        into.revision = take_what_was_read(json, current, now, {&scopes_member, 1}, faults);
+        const KeyPatch patch(json, current.state);
+        JsonValue merged = patch.merged(into.merged);
+        const bool keeps_zone = hide_kept_zone(merged, settings);
+        into.command.changed = patch.changed();
+        read_members({merged, faults}, [&](Members& members) {
+            into.command.settings.name = read_name_change(members.given("name"), settings);
+            read_settings(members, all_settings, now, into.command.settings);
+            read_remarks(members, into.remarks);
         });
+        auto& quota = into.command.settings.quota;
+        if (keeps_zone && quota) quota->time_zone = settings.quota->time_zone;
+    };
+    return read_body_tree<ChangeKeyBody>(body, read);
 }
 
 Parsed<ScopesBody> parse_scopes(std::string_view body, const PastKey& current, Timestamp now) {
-    return read_body<ScopesBody>(
-        body, [&](const JsonValue& json, FaultNotes& notes, ScopesBody& into) {
-            const Place root;
-            JsonValue asked = json;
-            into.revision = take_what_was_read(asked, current, now, settings_members, notes);
-            const Members members(asked, root, notes, {"scopes", "all", "reason", "force"});
-            if (const JsonValue* scopes = members.required("scopes")) {
-                into.scopes = read_scopes(*scopes, members.at("scopes"), notes);
-            }
-            if (const JsonValue* all = members.optional("all")) {
-                into.all = read_boolean(*all, members.at("all"), notes).value_or(false);
-            }
-            read_remarks(members, notes, into.remarks);
+    const auto read = [&](JsonValue& json, FaultList& faults, ScopesBody& into) {
+        into.revision = take_what_was_read(json, current, now, settings_members, faults);
+        read_members({json, faults}, [&](Members& members) {
+            into.scopes = read_scopes(members.required("scopes"));
+            into.all = members.optional("all").boolean();
+            read_remarks(members, into.remarks);
         });
+    };
+    return read_body_tree<ScopesBody>(body, read);
 }
 
 }}  // namespace keyledger::http

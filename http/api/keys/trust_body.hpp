@@ -10,17 +10,14 @@ namespace keyledger { inline namespace http {
 inline constexpr std::size_t claim_characters_max = 512;
 
 // An object of texts, numbers and booleans.
-ClaimRules read_claim_rules(const JsonValue& value, const Place& place, FaultNotes& notes);
+ClaimRules read_claim_rules(const JsonField& field);
 
 // A claim's name, whether it is written plainly or as a JSON Pointer.
 std::string_view bare_claim_name(std::string_view name);
 
-// Empty if the member is missing or has a fault.
-std::string read_required_text(const Members& members, std::string_view name, FaultNotes& notes);
 // The member `sessionLifetime`.
-Duration read_session_lifetime(const Members& members, FaultNotes& notes, Duration usual,
-                               Duration longest);
+Duration read_session_lifetime(Members& members, Duration usual, Duration longest);
 
-WorkloadTrust read_trust(const JsonValue& value, const Place& place, FaultNotes& notes);
+std::optional<WorkloadTrust> read_trust(const JsonField& field);
 
 }}  // namespace keyledger::http

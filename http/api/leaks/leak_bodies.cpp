@@ -47,15 +47,19 @@ std::string cut_to(std::string text, std::size_t bytes_max) {
     return text;
 }
 
-// May be empty, or null.
-std::string_view read_remark(const Members& members, std::string_view name, FaultNotes& notes,
-                             std::size_t characters_max) {
-    const JsonValue* const value = members.optional(name);
-    if (!value || (value->kind == JsonKind::string && value->text.empty())) return {};
-    const bool is_good =
-        read_text(*value, members.at(name), notes, characters_max, Controls::line_breaks_and_tabs)
-            .has_value();
-    return is_good ? std::string_view(value->text) : std::string_view();
+std::string read_remark(const JsonField& field, std::size_t characters_max) {
+    return field.unless_empty_text().text(characters_max, Controls::line_breaks_and_tabs);
+}
+
+struct LeakItem {
+    std::string place;
+    std::string_view text;  // empty if it has a fault
+};
+
+void read_leak_item(Members& members, LeakItem& item) {
+    item.place = read_remark(members.optional("place"), leak_place_characters_max);
+    const JsonField token = members.required("token");
+    if (is_leaked_text(token)) item.text = token->text;
 }
 
 void add_leak(RevokeDigests& command, const Digest& digest, std::string reason) {
@@ -63,33 +67,29 @@ void add_leak(RevokeDigests& command, const Digest& digest, std::string reason) 
     command.reasons.push_back(std::move(reason));
 }
 
-void read_leak_items(const std::vector<JsonValue>& items, const Place& place, FaultNotes& notes,
-                     std::string_view source, const TokenLookup& lookup, LeakReport& report) {
+// Returns whether any of them has a known token.
+bool read_leak_items(const std::vector<JsonField>& items, std::string_view source,
+                     const TokenLookup& lookup, LeakReport& report) {
     RevokeDigests& into = report.command;
     RevokeDigests further;
-    const bool is_rest_valid = notes.list.empty();
     bool has_known = false;
-    for (std::size_t i = 0; i < items.size(); ++i) {
-        const Place item(place, i);
-        const Members members(items[i], item, notes, {"token", "place"});
-        const std::string_view where =
-            read_remark(members, "place", notes, leak_place_characters_max);
-        const JsonValue* const token = members.required("token");
-        if (!token || !is_leaked_text(*token, members.at("token"), notes)) continue;
-        report.remains.push_back(token_remains(token->text));
-        const std::vector<Digest> found = known_tokens_in(token->text, lookup);
+    for (const JsonField& field : items) {
+        const LeakItem item = *read_object<LeakItem>(field, read_leak_item);
+        if (item.text.empty()) continue;
+        report.remains.push_back(token_remains(item.text));
+        const std::vector<Digest> found = known_tokens_in(item.text, lookup);
         if (found.empty()) {
-            add_leak(into, digest_of_token(token->text), {});
+            add_leak(into, digest_of_token(item.text), {});
             continue;
         }
         has_known = true;
-        const std::string reason = leak_reason(source, where, lookup);
+        const std::string reason = leak_reason(source, item.place, lookup);
         for (const Digest& digest : found)
             add_leak(&digest == found.data() ? into : further, digest, reason);
     }
     for (std::size_t i = 0; i < further.digests.size(); ++i)
         add_leak(into, further.digests[i], std::move(further.reasons[i]));
-    if (is_rest_valid && has_known) std::swap(report.item_faults, notes.list);
+    return has_known;
 }
 
 struct GithubItem {
@@ -131,21 +131,22 @@ std::string leak_reason(std::string_view source, std::string_view place,
 }
 
 Parsed<LeakReport> parse_leak_report(std::string_view body, const TokenLookup& lookup) {
-    const std::string readable = with_readable_items(body);
-    return read_body<LeakReport>(
-        readable, [&](const JsonValue& json, FaultNotes& notes, LeakReport& into) {
-            const Place root;
-            const Members members(json, root, notes, {"items", "source", "force"});
-            const std::string_view source =
-                read_remark(members, "source", notes, leak_source_characters_max);
-            if (const JsonValue* force = members.optional("force"))
-                into.force = read_boolean(*force, members.at("force"), notes).value_or(false);
-            const JsonValue* const list = members.required("items");
-            const Place place = members.at("items");
-            if (const auto* items =
-                    list ? read_array(*list, place, notes, 1, items_per_command_max) : nullptr)
-                read_leak_items(*items, place, notes, source, lookup, into);
+    const auto read = [&](const JsonValue& json, FaultList& faults, LeakReport& into) {
+        const JsonField root(json, faults);
+        JsonField list = root.with_value(nullptr);
+        std::string source;
+        read_members(root, [&](Members& members) {
+            source = read_remark(members.optional("source"), leak_source_characters_max);
+            into.force = members.optional("force").boolean();
+            list = members.required("items");
         });
+        // The items come last, so that their faults can be told from all others.
+        const bool is_rest_valid = faults.empty();
+        const bool has_known =
+            read_leak_items(list.items(1, items_per_command_max), source, lookup, into);
+        if (is_rest_valid && has_known) std::swap(into.item_faults, faults);
+    };
+    return read_body_tree<LeakReport>(with_readable_items(body), read);
 }
 
 GithubReport parse_github_report(std::string_view body, const TokenLookup& lookup) {

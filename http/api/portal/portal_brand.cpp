@@ -41,6 +41,7 @@ std::optional<std::string> parse_brand_font(std::string_view text) {
     }
     // The spaces that were added must not keep the value from being sent back.
     if (names.size() > brand_characters_max) return {};
+    if (has_control_character(names, Controls::refused)) return {};
     return names;
 }
 
@@ -53,23 +54,23 @@ std::optional<std::string> parse_brand_radius(std::string_view text) {
 }
 
 // The content decides the type, since files often have the wrong extension.
-std::optional<std::string> read_logo(const JsonValue& value, const Place& place,
-                                     FaultNotes& notes) {
+std::optional<std::string> read_logo(const JsonField& field) {
+    if (!field) return {};
     constexpr std::string_view encoding = ";base64,";
-    const std::size_t at = value.text.find(encoding);
+    const std::size_t at = field->text.find(encoding);
     std::optional<std::string> file;
-    if (value.text.starts_with("data:image/") && at != std::string::npos) {
-        std::string encoded = value.text.substr(at + encoding.size());
+    if (field->text.starts_with("data:image/") && at != std::string::npos) {
+        std::string encoded = field->text.substr(at + encoding.size());
         // The base64 program and YAML both break long lines.
         std::erase_if(encoded, [](char c) { return c == '\n' || c == '\r' || c == ' '; });
         file = from_base64(encoded);
     }
     if (file && file->size() > logo_bytes_max) {
-        notes.add(place, FieldProblem::logo_too_large, {std::to_string(logo_bytes_max)});
+        field.refuse(FieldProblem::logo_too_large, {std::to_string(logo_bytes_max)});
         return {};
     }
     std::optional<std::string> url = logo_url(file.value_or(""));
-    if (!url) notes.add(place, FieldProblem::not_a_logo);
+    if (!url) field.refuse(FieldProblem::not_a_logo);
     return url;
 }
 
@@ -91,27 +92,20 @@ std::optional<std::string> logo_url(std::string_view file) {
     return std::string("data:image/").append(type).append(";base64,").append(to_base64(file));
 }
 
-std::vector<std::pair<std::string, std::string>> read_brand(const JsonValue& value,
-                                                            const Place& place, FaultNotes& notes) {
-    const Members members(value, place, notes, {"color", "font", "radius", "logo", "darkLogo"});
+std::vector<std::pair<std::string, std::string>> read_brand(const JsonField& field) {
     std::vector<std::pair<std::string, std::string>> brand;
-    const auto read = [&](std::string_view name, auto parse, FieldProblem problem) {
-        const JsonValue* given = members.optional(name);
-        if (!given) return;
-        auto parsed = given->kind == JsonKind::string ? parse(given->text) : std::nullopt;
-        if (parsed && !has_control_character(*parsed, Controls::refused))
-            brand.emplace_back(name, *std::move(parsed));
-        else
-            notes.add(members.at(name), problem);
-    };
-    read("color", parse_brand_color, FieldProblem::not_a_color);
-    read("font", parse_brand_font, FieldProblem::not_a_font);
-    read("radius", parse_brand_radius, FieldProblem::not_a_radius);
-    for (const std::string_view name : {"logo", "darkLogo"}) {
-        const JsonValue* given = members.optional(name);
-        if (auto url = given ? read_logo(*given, members.at(name), notes) : std::nullopt)
-            brand.emplace_back(name, *std::move(url));
-    }
+    read_members(field, [&](Members& members) {
+        const auto read = [&](std::string_view name, auto parse, FieldProblem problem) {
+            if (auto parsed = members.optional(name).parsed(parse, problem))
+                brand.emplace_back(name, *std::move(parsed));
+        };
+        read("color", parse_brand_color, FieldProblem::not_a_color);
+        read("font", parse_brand_font, FieldProblem::not_a_font);
+        read("radius", parse_brand_radius, FieldProblem::not_a_radius);
+        for (const std::string_view name : {"logo", "darkLogo"})
+            if (auto url = read_logo(members.optional(name)))
+                brand.emplace_back(name, *std::move(url));
+    });
     return brand;
 }
 

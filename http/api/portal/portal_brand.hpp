@@ -20,7 +20,6 @@ inline constexpr std::size_t logo_bytes_max = 12'000;
 std::optional<std::string> logo_url(std::string_view file);
 
 // The values that are set, in a fixed order and spelling.
-std::vector<std::pair<std::string, std::string>> read_brand(const JsonValue& value,
-                                                            const Place& place, FaultNotes& notes);
+std::vector<std::pair<std::string, std::string>> read_brand(const JsonField& field);
 
 }}  // namespace keyledger::http

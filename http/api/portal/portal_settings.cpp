@@ -23,22 +23,30 @@ bool is_this_machine(std::string_view host) {
            (host.starts_with("127.") && host.find_first_not_of("0123456789.") == host.npos);
 }
 
-void read_texts(const JsonValue& value, const Place& place, FaultNotes& notes,
-                std::string_view language, PortalSettings& portal) {
-    if (value.kind != JsonKind::object) return notes.add(place, FieldProblem::not_an_object);
-    for (const JsonValue& member : value.items) {
-        const Place here(place, member.name);
-        const bool names_scope = member.name != "*" && is_scope(member.name);
-        if (!names_scope &&
-            std::ranges::find(portal_text_names, member.name) == portal_text_names.end()) {
-            notes.add(here, FieldProblem::unknown_field);
-            continue;
-        }
-        if (member.kind == JsonKind::null) continue;
-        auto text = read_text(member, here, notes, portal_text_characters_max);
-        if (text)
-            portal.texts.emplace_back(std::string(language) + "." + member.name, *std::move(text));
+void read_texts(const JsonField& language, PortalSettings& portal) {
+    for (const JsonField& entry : language.entries()) {
+        const bool names_scope = entry.name() != "*" && is_scope(entry.name());
+        if (!names_scope && std::ranges::count(portal_text_names, entry.name()) == 0)
+            entry.refuse(FieldProblem::unknown_field);
+        else if (!entry.is(JsonKind::null))
+            portal.texts.emplace_back(language->name + "." + entry->name,
+                                      entry.text(portal_text_characters_max));
     }
+}
+
+void read_portal_members(Members& members, PortalSettings& portal) {
+    const auto read_origin = [](const JsonField& item) {
+        return item.parsed(parse_frame_origin, FieldProblem::not_an_origin);
+    };
+    portal.origins =
+        read_items<std::string>(members.optional("origins"), 0, portal_origins_max, read_origin);
+    read_members(members.optional("texts"), [&](Members& languages) {
+        read_texts(languages.optional("en"), portal);
+        read_texts(languages.optional("es"), portal);
+    });
+    portal.max_grace = members.optional("maxGrace").duration({}, portal_grace_max);
+    if (portal.max_grace == Duration{}) portal.max_grace.reset();
+    portal.brand = read_brand(members.optional("brand"));
 }
 
 }  // namespace
@@ -56,37 +64,8 @@ std::optional<std::string> parse_frame_origin(std::string_view text) {
     return origin;
 }
 
-std::optional<PortalSettings> read_portal(const JsonValue& value, const Place& place,
-                                          FaultNotes& notes) {
-    const Members members(value, place, notes, {"origins", "texts", "maxGrace", "brand"});
-    PortalSettings portal;
-    if (const JsonValue* origins = members.optional("origins")) {
-        const Place list = members.at("origins");
-        const auto* items = read_array(*origins, list, notes, 0, portal_origins_max);
-        for (std::size_t i = 0; items && i < items->size(); ++i) {
-            const JsonValue& item = (*items)[i];
-            auto origin =
-                item.kind == JsonKind::string ? parse_frame_origin(item.text) : std::nullopt;
-            if (origin)
-                portal.origins.push_back(*std::move(origin));
-            else
-                notes.add({list, i}, FieldProblem::not_an_origin);
-        }
-    }
-    if (const JsonValue* texts = members.optional("texts")) {
-        const Place list = members.at("texts");
-        const Members languages(*texts, list, notes, {"en", "es"});
-        for (const std::string_view language : {"en", "es"})
-            if (const JsonValue* of_language = languages.optional(language))
-                read_texts(*of_language, languages.at(language), notes, language, portal);
-    }
-    if (const JsonValue* grace = members.optional("maxGrace")) {
-        portal.max_grace =
-            read_duration(*grace, members.at("maxGrace"), notes, Duration{}, portal_grace_max);
-        if (portal.max_grace == Duration{}) portal.max_grace.reset();
-    }
-    if (const JsonValue* brand = members.optional("brand"))
-        portal.brand = read_brand(*brand, members.at("brand"), notes);
+std::optional<PortalSettings> read_portal(const JsonField& field) {
+    auto portal = read_object<PortalSettings>(field, read_portal_members);
     if (portal == PortalSettings{}) return {};
     return portal;
 }

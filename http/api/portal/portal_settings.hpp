@@ -26,7 +26,6 @@ inline constexpr std::array<std::string_view, 10> portal_text_names{
 std::optional<std::string> parse_frame_origin(std::string_view text);
 
 // Nothing where it sets nothing.
-std::optional<PortalSettings> read_portal(const JsonValue& value, const Place& place,
-                                          FaultNotes& notes);
+std::optional<PortalSettings> read_portal(const JsonField& field);
 
 }}  // namespace keyledger::http

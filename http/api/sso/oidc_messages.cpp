@@ -18,15 +18,13 @@ bool is_url_safe(std::string_view text, std::size_t least, std::size_t most) {
     return text.size() >= least && text.size() <= most && are_all_in(url_safe_characters, text);
 }
 
-std::string read_url_safe(const Members& members, std::string_view name, FaultNotes& notes,
-                          std::size_t least, std::size_t most) {
-    const JsonValue* const value = members.required(name);
-    if (!value) return {};
-    if (value->kind != JsonKind::string || !is_url_safe(value->text, least, most)) {
+std::string read_url_safe(const JsonField& field, std::size_t least, std::size_t most) {
+    if (!field) return {};
+    if (!field.is(JsonKind::string) || !is_url_safe(field->text, least, most)) {
         const std::string range = least == most ? "" : "-" + std::to_string(most);
-        notes.add(members.at(name), FieldProblem::not_url_safe, {std::to_string(least) + range});
+        field.refuse(FieldProblem::not_url_safe, {std::to_string(least) + range});
     }
-    return value->text;
+    return field->text;
 }
 
 // Empty unless it is an HTTP URL that is as well protected as the issuer's own.
@@ -85,28 +83,19 @@ std::string pkce_challenge(std::string_view verifier) {
 }
 
 Parsed<SignOnStart> parse_sign_on_start(std::string_view body) {
-    const auto read = [](const JsonValue& json, FaultNotes& notes, SignOnStart& into) {
-        const Place root;
-        const Members members(json, root, notes, {"codeChallenge", "state"});
-        into.challenge = read_url_safe(members, "codeChallenge", notes, 43, 43);
-        into.state = read_url_safe(members, "state", notes, 1, 256);
-    };
-    return read_body<SignOnStart>(body, read);
+    return read_body<SignOnStart>(body, [](Members& members, SignOnStart& into) {
+        into.challenge = read_url_safe(members.required("codeChallenge"), 43, 43);
+        into.state = read_url_safe(members.required("state"), 1, 256);
+    });
 }
 
 Parsed<SignOnCode> parse_sign_on_code(std::string_view body) {
-    const auto read = [](const JsonValue& json, FaultNotes& notes, SignOnCode& into) {
-        const Place root;
-        const Members members(json, root, notes, {"code", "codeVerifier", "iss"});
-        if (const JsonValue* code = members.required("code"))
-            into.code =
-                read_text(*code, members.at("code"), notes, code_characters_max).value_or("");
-        into.verifier = read_url_safe(members, "codeVerifier", notes, 43, 128);
-        if (const JsonValue* issuer = members.optional("iss"))
-            into.issuer =
-                read_text(*issuer, members.at("iss"), notes, endpoint_bytes_max).value_or("");
-    };
-    return read_body<SignOnCode>(body, read);
+    return read_body<SignOnCode>(body, [](Members& members, SignOnCode& into) {
+        into.code = members.required("code").text(code_characters_max);
+        into.verifier = read_url_safe(members.required("codeVerifier"), 43, 128);
+        if (const JsonField issuer = members.optional("iss"))
+            into.issuer = issuer.text(endpoint_bytes_max);
+    });
 }
 
 std::string authorization_url(const ProviderEndpoints& endpoints, const IdentityDocument& identity,

@@ -1,0 +1,35 @@
+#pragma once
+// Readers of the values that the bodies of several subjects have. Like those of JsonField, each
+// returns nothing for a field without a value.
+
+#include "http/requests/bodies.hpp"
+#include "http/requests/field_reader.hpp"
+#include "ledger/rules/key_fields.hpp"
+
+namespace keyledger { inline namespace http {
+
+std::string read_slug(const JsonField& field);
+// The name of an environment, a webhook or the like, as is_name allows it.
+std::string read_identifier(const JsonField& field);
+std::string read_scope(const JsonField& field);
+std::vector<std::string> read_scopes(const JsonField& field, std::size_t least = 0);
+std::optional<KeyId> read_key_id(const JsonField& field);
+// As tidied() spells it. Older owners may be spelled in any way: compare them as tidied, too.
+std::optional<std::string> read_owner(const JsonField& field);
+// Returns YYYY-MM-DD. A time stands for the date that it is written with.
+std::string read_billing_anchor(const JsonField& field);
+
+std::optional<Resource> read_resource(const JsonField& field);
+std::optional<RateLimit> read_rate_limit(const JsonField& field);
+std::optional<QuotaLimit> read_quota(const JsonField& field);
+// Removes from a patched quota the old time zone and anchor, if its new window can't use them.
+void drop_unused_calendar_parts(JsonValue& merged, const JsonValue& patch, const JsonValue& old);
+
+// `revision`: the one that the client has read.
+std::optional<std::uint64_t> read_revision(Members& members);
+// `reason` and `force`, which nearly any body may have.
+void read_remarks(Members& members, Remarks& remarks);
+// The same where `force` is refused as unknown.
+void read_unforced_remarks(Members& members, Remarks& remarks);
+
+}}  // namespace keyledger::http
