@@ -51,8 +51,6 @@ add_library(http_documents STATIC
     api/keys/key_bodies.cpp
     api/workspaces/workspace_document.cpp
     verify/key_document.cpp
-    responses/field_messages_en.cpp
-    responses/field_messages_es.cpp
     api/edges/edge_signature.cpp
     api/retention/erasure_body.cpp
     requests/common_fields.cpp
@@ -69,7 +67,6 @@ add_library(http_documents STATIC
     verify/portal_session.cpp
     api/portal/portal_settings.cpp
     responses/problem.cpp
-    responses/problem_codes.cpp
     requests/read_only.cpp
     api/retention/retention_body.cpp
     api/keys/trust_body.cpp
@@ -91,10 +88,11 @@ add_library(http_documents STATIC
     requests/query.cpp
     verify/error_dialect.cpp
     responses/messages.cpp
-    responses/messages_en.cpp
-    responses/messages_es.cpp
-    responses/titles_en.cpp
-    responses/titles_es.cpp)
+    responses/api_error_rows.cpp
+    responses/field_problem_rows.cpp
+    responses/outcome_rows.cpp
+    responses/refusal_rows.cpp
+    responses/transport_fault_rows.cpp)
 target_link_libraries(http_documents
     PUBLIC projections http_messages
     PRIVATE Boost::json simdjson::simdjson)

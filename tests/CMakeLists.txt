@@ -76,6 +76,7 @@ if(KEYLEDGER_TESTS)
         ledger/rules/key_fields_test.cpp
         ledger/log/file_checksum_test.cpp
         ledger/values/identifiers_test.cpp
+        ledger/base/enum_table_test.cpp
         ledger/base/json_writer_test.cpp
         ledger/base/keyed_hash_test.cpp
         ledger/rules/judge_test.cpp

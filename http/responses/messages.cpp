@@ -1,6 +1,6 @@
 #include "http/responses/messages.hpp"
 
-#include "http/responses/languages.hpp"
+#include "http/responses/error_rows.hpp"
 #include "http/wire/allowed_characters.hpp"
 #include "http/wire/header_parser.hpp"
 #include "http/wire/message.hpp"
@@ -10,6 +10,13 @@
 
 namespace keyledger { inline namespace http {
 namespace {
+
+// Follows the text of document_too_large, for a workspace that would fit with fewer scopes.
+constexpr Translated fitting_scopes_text{
+    ". Only the first {1} of these scopes fit; shorter names and descriptions make room.",
+    ". Solo caben los primeros {1} de estos permisos; acorte sus nombres o descripciones."};
+constexpr Translated more_text{"(and {0} more)", "(y {0} más)"};
+constexpr Translated at_least_more_text{"(and at least {0} more)", "(y al menos {0} más)"};
 
 // A quality value in thousandths: "0.8" is 800. RFC 9110 allows three digits and no more than one.
 std::optional<int> quality(std::string_view text) {
@@ -76,42 +83,45 @@ std::string filled_in(std::string_view text, std::span<const std::string> argume
 }
 
 std::string text_of(Locale locale, Refusal refusal, std::span<const std::string> arguments) {
-    std::string text(locale == Locale::es ? spanish(refusal) : english(refusal));
+    std::string text(error_row(refusal).text.in(locale));
     if (refusal == Refusal::document_too_large && arguments.size() > 1)
-        text += locale == Locale::es ? spanish_scopes_that_fit() : english_scopes_that_fit();
+        text += fitting_scopes_text.in(locale);
     return filled_in(text, arguments);
 }
 
 std::string text_of(Locale locale, FieldProblem problem, std::span<const std::string> arguments) {
-    return filled_in(locale == Locale::es ? spanish(problem) : english(problem), arguments);
+    return filled_in(error_row(problem).text.in(locale), arguments);
 }
 
 std::string text_of(Locale locale, TransportFault fault, std::size_t body_bytes_max) {
     const std::array limits{std::to_string(body_bytes_max), std::to_string(target_bytes_max),
                             std::to_string(header_bytes_max), std::to_string(header_fields_max)};
-    return filled_in(locale == Locale::es ? spanish(fault) : english(fault), limits);
+    return filled_in(error_row(fault).text.in(locale), limits);
 }
 
 std::string_view text_of(Locale locale, ApiError error) {
-    return locale == Locale::es ? spanish(error) : english(error);
+    return error_row(error).text.in(locale);
 }
 
 std::string_view text_of(Locale locale, Outcome outcome) {
-    return locale == Locale::es ? spanish(outcome) : english(outcome);
+    return error_row(outcome).text.in(locale);
 }
 
 std::string_view title_of(Locale locale, ApiError error) {
-    return locale == Locale::es ? spanish_title(error) : english_title(error);
+    return error_row(error).title.in(locale);
 }
 
 std::string_view title_of(Locale locale, Outcome outcome) {
-    return locale == Locale::es ? spanish_title(outcome) : english_title(outcome);
+    const int status = status_of(outcome);
+    if (status == 401) return Translated("Unauthorized", "No autorizado").in(locale);
+    if (status == 403) return Translated("Forbidden", "Acceso denegado").in(locale);
+    if (status == 429) return Translated("Too Many Requests", "Demasiadas solicitudes").in(locale);
+    return Translated("OK", "Correcto").in(locale);
 }
 
 std::string more_faults(Locale locale, std::size_t count, bool at_least) {
     const std::string number = std::to_string(count);
-    const bool in_spanish = locale == Locale::es;
-    return filled_in(in_spanish ? spanish_more(at_least) : english_more(at_least), {&number, 1});
+    return filled_in((at_least ? at_least_more_text : more_text).in(locale), {&number, 1});
 }
 
 Locale preferred_locale(std::string_view accept_language) {

@@ -1,5 +1,6 @@
 #include "http/responses/problem.hpp"
 
+#include "http/responses/error_rows.hpp"
 #include "http/responses/messages.hpp"
 #include "ledger/base/json_writer.hpp"
 
@@ -48,6 +49,26 @@ void write_fault(JsonWriter& writer, Locale locale, const FieldFault& fault) {
 }
 
 }  // namespace
+
+int status_of(ApiError error) {
+    return error_row(error).status;
+}
+
+std::string_view to_text(ApiError error) {
+    return error_row(error).code;
+}
+
+ApiError error_of(Refusal refusal) {
+    return error_row(refusal).error;
+}
+
+ApiError error_of(TransportFault fault) {
+    return error_row(fault).error;
+}
+
+std::string_view to_text(Refusal refusal) {
+    return error_row(refusal).rule;
+}
 
 int append_problem(std::string& out, const ProblemContext& context, ApiError error) {
     JsonWriter writer(out);

@@ -8,9 +8,7 @@
 
 namespace keyledger { inline namespace ledger {
 
-// Each has a status and a stable code (http/responses/problem_codes.cpp) and a text in each
-// language (http/text). A switch over it has no default, so that a new one can't be forgotten
-// there.
+// Each has a row in http/responses/refusal_rows.cpp, with its stable name, its error and its texts.
 enum class Refusal : std::uint8_t {
     workspace_not_found,
     key_not_found,

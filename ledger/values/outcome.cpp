@@ -1,79 +1,50 @@
 #include "ledger/values/outcome.hpp"
 
-#include <cstdlib>
+#include "ledger/base/enum_table.hpp"
 
 namespace keyledger { inline namespace ledger {
+namespace {
+
+struct OutcomeCode {
+    Outcome value;
+    std::string_view code;
+    int status;
+};
+
+constexpr auto outcome_codes = std::to_array<OutcomeCode>({
+    {Outcome::valid, "valid", 200},
+    {Outcome::malformed, "malformed", 401},
+    {Outcome::unknown, "unknown", 401},
+    {Outcome::revoked, "revoked", 401},
+    {Outcome::suspended, "suspended", 401},
+    {Outcome::pending, "pending", 401},
+    {Outcome::expired, "expired", 401},
+    {Outcome::wrong_workspace, "wrong_workspace", 401},
+    {Outcome::wrong_environment, "wrong_environment", 403},
+    {Outcome::ip_not_allowed, "ip_not_allowed", 403},
+    {Outcome::wrong_resource, "wrong_resource", 403},
+    {Outcome::insufficient_scope, "insufficient_scope", 403},
+    {Outcome::rate_limited, "rate_limited", 429},
+    {Outcome::quota_exceeded, "quota_exceeded", 429},
+    {Outcome::missing, "missing", 401},
+    {Outcome::origin_not_allowed, "origin_not_allowed", 403},
+});
+static_assert(has_row_for_each_value(outcome_codes) && outcome_codes.size() == outcomes_count);
+
+}  // namespace
 
 std::string_view to_text(Outcome outcome) {
-    switch (outcome) {
-        case Outcome::valid:
-            return "valid";
-        case Outcome::malformed:
-            return "malformed";
-        case Outcome::unknown:
-            return "unknown";
-        case Outcome::revoked:
-            return "revoked";
-        case Outcome::suspended:
-            return "suspended";
-        case Outcome::pending:
-            return "pending";
-        case Outcome::expired:
-            return "expired";
-        case Outcome::wrong_workspace:
-            return "wrong_workspace";
-        case Outcome::wrong_environment:
-            return "wrong_environment";
-        case Outcome::ip_not_allowed:
-            return "ip_not_allowed";
-        case Outcome::wrong_resource:
-            return "wrong_resource";
-        case Outcome::insufficient_scope:
-            return "insufficient_scope";
-        case Outcome::rate_limited:
-            return "rate_limited";
-        case Outcome::quota_exceeded:
-            return "quota_exceeded";
-        case Outcome::missing:
-            return "missing";
-        case Outcome::origin_not_allowed:
-            return "origin_not_allowed";
-    }
-    std::abort();
+    return row_in(outcome_codes, outcome).code;
 }
 
 std::optional<Outcome> parse_outcome(std::string_view text) {
-    for (std::size_t number = 0; number < outcomes_count; ++number) {
-        const auto outcome = static_cast<Outcome>(number);
-        if (to_text(outcome) == text) return outcome;
-    }
+    for (const OutcomeCode& row : outcome_codes)
+        if (row.code == text) return row.value;
     return std::nullopt;
 }
 
 int status_of(Outcome outcome) {
-    switch (outcome) {
-        case Outcome::valid:
-            return 200;
-        case Outcome::missing:
-        case Outcome::malformed:
-        case Outcome::unknown:
-        case Outcome::revoked:
-        case Outcome::suspended:
-        case Outcome::pending:
-        case Outcome::expired:
-        case Outcome::wrong_workspace:
-            return 401;
-        case Outcome::wrong_environment:
-        case Outcome::ip_not_allowed:
-        case Outcome::origin_not_allowed:
-        case Outcome::wrong_resource:
-        case Outcome::insufficient_scope:
-            return 403;
-        case Outcome::rate_limited:
-        case Outcome::quota_exceeded:
-            return 429;
-    }
-    std::abort();
+    return row_in(outcome_codes, outcome).status;
 }
 
 }}  // namespace keyledger::ledger
