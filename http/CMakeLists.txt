@@ -109,13 +109,20 @@ add_library(http_text STATIC
     text/text_width.cpp)
 target_link_libraries(http_text PUBLIC http_documents PRIVATE PkgConfig::utf8proc)
 
+# Calls of the API, by a command or by a job.
+add_library(http_calls STATIC calls/api_calls.cpp calls/call_failure.cpp calls/page_fetcher.cpp)
+target_link_libraries(http_calls PUBLIC http_client http_text)
+
 # Imports and reports, for commands and routes alike. Fuzzers reach their parsers.
 add_library(http_import STATIC
+    import/import_batches.cpp
     import/import_cells.cpp
     import/import_columns.cpp
     import/import_credential.cpp
     import/import_cutter.cpp
     import/import_digest.cpp
+    import/import_dry_run.cpp
+    import/import_existing.cpp
     import/import_first_reading.cpp
     import/import_format.cpp
     import/import_harmless.cpp
@@ -124,21 +131,36 @@ add_library(http_import STATIC
     import/import_labels.cpp
     import/import_limits.cpp
     import/import_lists.cpp
+    import/import_options.cpp
     import/import_plan.cpp
     import/import_row.cpp
     import/import_sources.cpp
-    import/import_time.cpp)
-target_link_libraries(http_import PUBLIC http_text)
+    import/import_time.cpp
+    import/run_import.cpp)
+target_link_libraries(http_import PUBLIC http_calls)
 add_library(http_reports STATIC
     reports/audit_bundle.cpp
+    reports/consistency.cpp
     reports/event_detail.cpp
     reports/event_reports.cpp
     reports/key_reports.cpp
+    reports/proof_download.cpp
     reports/proved_events.cpp
+    reports/report_events.cpp
+    reports/report_integrity.cpp
+    reports/report_key_history.cpp
+    reports/report_keys.cpp
     reports/report_kinds.cpp
+    reports/report_review.cpp
+    reports/report_source.cpp
     reports/report_writer.cpp
-    reports/review_report.cpp)
-target_link_libraries(http_reports PUBLIC http_text)
+    reports/review_report.cpp
+    reports/run_report.cpp)
+target_link_libraries(http_reports PUBLIC http_calls)
+
+# Both as jobs of the server, without their threads.
+add_library(http_jobs STATIC jobs/job_orders.cpp jobs/job_runs.cpp)
+target_link_libraries(http_jobs PUBLIC http_import http_reports)
 
 # The hashes of other systems.
 add_library(http_hashes STATIC hashes/peppers.cpp hashes/token_hashing.cpp)
@@ -305,7 +327,6 @@ add_library(http STATIC
     forward/follower_requests.cpp
     jobs/job_channel.cpp
     jobs/job_handlers.cpp
-    jobs/job_orders.cpp
     jobs/job_stream.cpp
     api/leaks/leak_handlers.cpp
     notices/webhook_channel.cpp
@@ -321,7 +342,7 @@ add_library(http STATIC
 target_link_libraries(http
     PUBLIC http_edge_identity
         replication http_console http_documents http_leaks http_notices http_passed
-        http_hashes http_oidc http_transport
+        http_hashes http_jobs http_oidc http_transport
     PRIVATE prometheus-cpp::core spdlog::spdlog)
 # GCC 12 at -O2 inlines Asio's operator new for coroutines, not its operator delete, and takes them for a
 # pair that does not match.

@@ -64,7 +64,8 @@ Application::Application(const Tables& tables, AppliedSignal& signal, DataPlane&
                 .backups{door, std::move(backups)},
                 .portals{door, portals},
                 .webhooks = WebhookHandlers(door),
-                .leaks = LeakHandlers(door)},
+                .leaks = LeakHandlers(door),
+                .jobs{door, *this}},
       limits_(limits) {}
 
 // The body of one who may not ask is drained and not kept: strangers must not be able to fill the

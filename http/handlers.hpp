@@ -38,9 +38,9 @@ struct Handlers {
     PortalHandlers portals;
     WebhookHandlers webhooks;
     LeakHandlers leaks;
+    JobHandlers jobs;
     AllowanceHandlers allowances{door};
     SsoHandlers sso{door};
-    JobHandlers jobs{door};
     TokenHandlers tokens{door, proofs.sources().keys};
     EdgeHoldings holdings{door.tables(), door.history()};  // only the history thread uses it
 };

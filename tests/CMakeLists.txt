@@ -168,6 +168,7 @@ if(KEYLEDGER_TESTS)
     add_test_files(stored_tests)
 
     add_executable(tools_tests
+        http/job_runs_test.cpp
         tools/api_failure_test.cpp
         tools/away_notice_test.cpp
         tools/cluster_view_test.cpp

@@ -3,6 +3,7 @@
 #include "http/door/private_query.hpp"
 #include "http/jobs/job_orders.hpp"
 #include "http/jobs/job_stream.hpp"
+#include "http/reports/report_options.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/thread_pace.hpp"
 
@@ -18,17 +19,35 @@ namespace {
 // Callers that are bound to a workspace can't take the last places.
 constexpr std::size_t jobs_max = 6, jobs_max_if_bound = 4;
 
-void answer_failed_job(Exchange& exchange, const JobEnd& end) {
-    ApiError error = ApiError::internal;
-    for (const ApiError known : {ApiError::invalid_request, ApiError::unauthenticated,
-                                 ApiError::forbidden, ApiError::not_found, ApiError::conflict,
-                                 ApiError::too_many_requests, ApiError::unavailable}) {
-        if (status_of(known) == end.status) error = known;
+ApiError error_of_job(const CallFailure& failure) {
+    for (const ApiError passed_on : {ApiError::invalid_request, ApiError::unauthenticated,
+                                     ApiError::too_many_requests, ApiError::internal}) {
+        if (status_of(passed_on) == failure.status) return passed_on;
     }
-    answer_problem(exchange, ExplainedError{error, end.cause});
+    switch (failure.kind) {
+        case FailureKind::usage:
+            return ApiError::invalid_request;
+        case FailureKind::not_authorised:
+            return ApiError::forbidden;
+        case FailureKind::not_found:
+            return ApiError::not_found;
+        case FailureKind::conflict:
+            return ApiError::conflict;
+        case FailureKind::unavailable:
+            return ApiError::unavailable;
+        case FailureKind::error:
+        case FailureKind::integrity:
+            break;
+    }
+    return ApiError::internal;
+}
+
+void answer_failed_job(Exchange& exchange, ApiError error, std::string_view cause) {
+    answer_problem(exchange, ExplainedError{error, cause});
     std::string& headers = exchange.response.headers;
-    if (end.status == 403) append_challenge(headers, "keyledger", "insufficient_scope");
-    if (end.status == 429 || end.status == 503) append_header(headers, "Retry-After", "1");
+    if (error == ApiError::forbidden) append_challenge(headers, "keyledger", "insufficient_scope");
+    if (error == ApiError::too_many_requests || error == ApiError::unavailable)
+        append_header(headers, "Retry-After", "1");
 }
 
 }  // namespace
@@ -39,44 +58,51 @@ void JobHandlers::stop() {
     running_.clear();
 }
 
-bool JobHandlers::start(JobOrder order, const std::shared_ptr<JobChannel>& channel) {
+bool JobHandlers::start(Job job, ReportCaller caller, const std::shared_ptr<JobChannel>& channel) {
     const std::lock_guard lock(mutex_);
-    std::erase_if(running_, [](const Running& job) {
-        return job.thread.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+    std::erase_if(running_, [](const Running& other) {
+        return other.thread.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
     });
-    if (running_.size() >= (order.bound_workspace ? jobs_max_if_bound : jobs_max)) return false;
-    auto work = [runner = runner_, channel, given = std::move(order)]() mutable {
+    if (running_.size() >= (caller.bound_workspace ? jobs_max_if_bound : jobs_max)) return false;
+    auto work = [channel, given = std::move(job), asker = std::move(caller)]() mutable {
         begin_thread("job", Pace::patient);
         // The future keeps this function, but must not keep an uploaded file.
-        const JobOrder own = std::move(given);
+        const Job own = std::exchange(given, nullptr);
         try {
-            channel->finish(runner(own, *channel));
+            channel->finish(own(asker, *channel));
         } catch (const std::exception& failure) {
-            channel->finish({500, failure.what()});
+            channel->finish(call_failure(failure.what()));
         }
     };
     running_.push_back({channel, std::async(std::launch::async, std::move(work))});
     return true;
 }
 
-asio::awaitable<void> JobHandlers::run(Exchange& exchange, const Caller& caller, JobOrder& order,
+asio::awaitable<void> JobHandlers::run(Exchange& exchange, const Caller& caller, Job& work,
                                        std::string_view content_type) {
-    if (!runner_) co_return answer_problem(exchange, ApiError::not_found);
-    order.caller = to_text(caller.authority.signed_in.value_or(caller.authority.key));
-    order.bound_workspace = caller.authority.bound_workspace;
+    ReportCaller asker;
+    asker.id = to_text(caller.authority.signed_in.value_or(caller.authority.key));
+    asker.bound_workspace = caller.authority.bound_workspace;
     if (const auto host = header(exchange.request, "Host"); host && is_utf8(*host))
-        order.server = *host;
-    order.newest = door_.tables().applied();
-    order.now = door_.now();
-    const auto job = std::make_shared<JobStream>(*service_, exchange.request,
+        asker.server = *host;
+    asker.newest = door_.tables().applied();
+    asker.now = door_.now();
+    asker.is_now_exact = true;
+    asker.has_newest_filters = true;
+    const auto job = std::make_shared<JobStream>(service_, exchange.request,
                                                  content_type.ends_with("json") ? "\n" : "");
-    if (!start(std::move(order), job->channel())) {
-        answer_failed_job(exchange, {429, "This node is busy with other reports or imports."});
+    if (!start(std::move(work), std::move(asker), job->channel())) {
+        answer_failed_job(exchange, ApiError::too_many_requests,
+                          "This node is busy with other reports or imports.");
         co_return;
     }
     co_await job->begin();
     exchange.seq = door_.tables().applied();
-    if (job->end() && job->is_cut()) co_return answer_failed_job(exchange, *job->end());
+    if (job->end() && job->is_cut()) {
+        const CallFailure failure = job->end()->error();
+        answer_failed_job(exchange, error_of_job(failure), failure_text(failure));
+        co_return;
+    }
     exchange.response.content_type = content_type;
     append_header(exchange.response.headers, "Cache-Control", "no-store");
     if (job->end()) {
@@ -94,11 +120,11 @@ asio::awaitable<void> JobHandlers::report(Exchange& exchange, const Caller& call
     if (const auto& slug = asked.workspace;
         slug && (is_bound_elsewhere(caller, *slug) || !door_.workspace_now(*slug)))
         co_return answer_unknown_workspace(exchange, *slug);
-    co_await run(exchange, caller, asked.order, asked.content_type);
+    co_await run(exchange, caller, asked.job, asked.content_type);
 }
 
 asio::awaitable<void> JobHandlers::import_table(Exchange& exchange, const Caller& caller) {
-    std::optional<Parsed<JobOrder>> order;
+    std::optional<Parsed<Job>> order;
     const auto parse = [&] {
         order.emplace(
             parse_import_order(exchange.captures.front(), exchange.request.body, door_.now()));

@@ -17,16 +17,12 @@ class JobChannel;
 // One instance serves all HTTP threads.
 class JobHandlers {
 public:
-    explicit JobHandlers(AdminDoor& door) : door_(door) {}
+    // `service` answers the requests of jobs.
+    JobHandlers(AdminDoor& door, Service& service) : door_(door), service_(service) {}
     ~JobHandlers() { stop(); }
     JobHandlers(const JobHandlers&) = delete;
     JobHandlers& operator=(const JobHandlers&) = delete;
 
-    // Call it before the server starts. Without it, the routes answer 404.
-    void set_runner(JobRunner runner, Service& service) {
-        runner_ = runner;
-        service_ = &service;
-    }
     // Call it after the HTTP threads have ended, and before the server is destroyed.
     void stop();
 
@@ -40,13 +36,12 @@ private:
         std::shared_ptr<JobChannel> channel;
         std::future<void> thread;
     };
-    bool start(JobOrder order, const std::shared_ptr<JobChannel>& channel);
-    boost::asio::awaitable<void> run(Exchange& exchange, const Caller& caller, JobOrder& order,
+    bool start(Job job, ReportCaller caller, const std::shared_ptr<JobChannel>& channel);
+    boost::asio::awaitable<void> run(Exchange& exchange, const Caller& caller, Job& work,
                                      std::string_view content_type);
 
     AdminDoor& door_;
-    JobRunner runner_ = nullptr;
-    Service* service_ = nullptr;
+    Service& service_;
     std::mutex mutex_;  // guards running_
     std::vector<Running> running_;
 };

@@ -1,9 +1,11 @@
 #include "http/jobs/job_orders.hpp"
 
+#include "http/jobs/job_runs.hpp"
 #include "http/requests/common_fields.hpp"
 #include "http/requests/query.hpp"
 #include "ledger/base/bytes.hpp"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -12,7 +14,7 @@ namespace {
 
 constexpr std::size_t chosen_columns_max = 200, job_text_characters_max = 256;
 
-void read_chosen_column(Members& members, JobOrder& order) {
+void read_chosen_column(Members& members, TableUpload& upload) {
     const auto text = [&](std::string_view member) {
         return members.required(member).text(job_text_characters_max,
                                              Controls::line_breaks_and_tabs);
@@ -20,33 +22,34 @@ void read_chosen_column(Members& members, JobOrder& order) {
     const std::string name = text("name");
     std::string field = text("field");
     if (field == "ignore") {
-        order.flags["ignore-column"].push_back(name);
+        upload.ignored.push_back(name);
     } else {
-        order.flags["column"].push_back(field.append("=").append(name));
+        upload.mapped.push_back({std::move(field), name});
     }
 }
 
-void read_table_options(Members& members, Timestamp now, JobOrder& order) {
-    for (const char* name : {"environment", "encoding", "hash"})
+void read_table_options(Members& members, Timestamp now, TableUpload& upload) {
+    const auto text = [&](std::string_view name) -> std::optional<std::string> {
         if (const JsonField value = members.optional(name))
-            order.flags[name] = {value.text(job_text_characters_max)};
-    for (const auto& [name, flag] :
-         {std::pair{"dryRun", "dry-run"}, std::pair{"all", "all"}, std::pair{"tokens", "tokens"},
-          std::pair{"hashSkipsPrefix", "hash-skips-prefix"},
-          std::pair{"skipExisting", "skip-existing"}}) {
-        if (members.optional(name).boolean()) order.flags[flag] = {"true"};
-    }
-    if (const JsonField scopes = members.optional("scopes")) {
-        std::string list;
-        for (const std::string& scope : read_scopes(scopes))
-            list.append(list.empty() ? "" : ",").append(scope);
-        order.flags["scopes"] = {list};
-    }
+            return value.text(job_text_characters_max);
+        return {};
+    };
+    ImportOptions& options = upload.options;
+    ImportChoices& choices = options.choices;
+    options.environment = text("environment");
+    upload.encoding = text("encoding");
+    upload.hash = text("hash");
+    choices.is_dry_run = members.optional("dryRun").boolean();
+    options.allows_full_access = members.optional("all").boolean();
+    choices.has_tokens = members.optional("tokens").boolean();
+    choices.hash_skips_prefix = members.optional("hashSkipsPrefix").boolean();
+    options.skips_existing = members.optional("skipExisting").boolean();
+    if (const JsonField scopes = members.optional("scopes")) options.scopes = read_scopes(scopes);
     if (const auto units = members.optional("unitsPerDollar").whole_number(1, 1'000'000'000))
-        order.flags["units-per-dollar"] = {std::to_string(*units)};
+        choices.units_per_dollar = *units;
     const auto exported = members.optional("exportedAt").time(now, TimeRole::past);
     // A browser's clock may be ahead of this one.
-    order.flags["exported-at"] = {exported && *exported < now ? to_rfc3339(*exported) : "-0s"};
+    choices.exported_at = std::min(exported.value_or(now), now);
 }
 
 }  // namespace
@@ -55,52 +58,47 @@ ReportOrder read_report_order(const std::string& name, std::string_view paramete
     QueryReader query(parameters, {"id", "workspace", "asOf", "since", "until", "unusedSince",
                                    "rotatedBefore", "scope", "format"});
     ReportOrder asked;
-    JobOrder& order = asked.order;
-    // The command reads times again, because it counts relative ones from `asOf`.
-    const auto pass = [&](const char* parameter, const char* flag) {
-        if (const auto text = query.text(parameter, job_text_characters_max))
-            order.flags[flag] = {*text};
+    ReportOptions options{.name = name};
+    options.subject = query.text("id", query_word_bytes_max);
+    options.workspace = asked.workspace = query.text("workspace", query_word_bytes_max);
+    if (query.moment("asOf", now)) options.as_of = query.text("asOf", job_text_characters_max);
+    const auto time = [&](const char* parameter) -> std::optional<std::string> {
+        if (!query.time(parameter, now, TimeRole::past)) return {};
+        return query.text(parameter, job_text_characters_max);
     };
-    order.arguments = {name};
-    if (const auto id = query.text("id", query_word_bytes_max)) order.arguments.push_back(*id);
-    asked.workspace = query.text("workspace", query_word_bytes_max);
-    if (asked.workspace) pass("workspace", "workspace");
-    if (query.moment("asOf", now)) pass("asOf", "as-of");
-    for (const auto& [parameter, flag] :
-         {std::pair{"since", "since"}, std::pair{"until", "until"},
-          std::pair{"unusedSince", "unused-since"}, std::pair{"rotatedBefore", "rotated-before"}}) {
-        if (query.time(parameter, now, TimeRole::past)) pass(parameter, flag);
-    }
-    if (query.has("scope")) order.flags["scope"] = query.scopes("scope");
-    constexpr std::array outputs{"json", "ndjson", "csv", "csv"};
+    options.since = time("since");
+    options.until = time("until");
+    options.unused_since = time("unusedSince");
+    options.rotated_before = time("rotatedBefore");
+    if (query.has("scope")) options.scopes = query.scopes("scope");
+    constexpr std::array forms{ReportForm::json, ReportForm::ndjson, ReportForm::csv,
+                               ReportForm::excel};
     constexpr std::array types{"application/json", "application/x-ndjson",
                                "text/csv; charset=utf-8", "text/csv; charset=utf-16"};
     const std::size_t format = query.word("format", {"json", "ndjson", "csv", "excel"}).value_or(0);
-    order.flags["output"] = {outputs.at(format)};
-    if (format == outputs.size() - 1) order.flags["excel"] = {"true"};
+    asked.job = report_job(std::move(options), forms.at(format));
     asked.content_type = types.at(format);
     asked.faults = query.faults();
     return asked;
 }
 
-Parsed<JobOrder> parse_import_order(const std::string& workspace, std::string_view body,
-                                    Timestamp now) {
-    const auto read = [&](Members& members, JobOrder& order) {
-        order.kind = JobOrder::Kind::import;
-        order.arguments = {"file"};
-        order.flags["workspace"] = {workspace};
+Parsed<Job> parse_import_order(const std::string& workspace, std::string_view body, Timestamp now) {
+    const auto read = [&](Members& members, Job& job) {
+        TableUpload upload;
+        upload.options.workspace = workspace;
         if (const JsonField file = members.required("file").as_string())
-            order.file = from_base64(file->text);
+            upload.file = from_base64(file->text);
         const JsonField columns = members.optional("columns");
         for (const JsonField& item : columns.items(0, chosen_columns_max))
-            read_members(item, [&](Members& column) { read_chosen_column(column, order); });
-        read_table_options(members, now, order);
+            read_members(item, [&](Members& column) { read_chosen_column(column, upload); });
+        read_table_options(members, now, upload);
         Remarks remarks;
         read_remarks(members, remarks);
-        if (!remarks.reason.empty()) order.flags["reason"] = {remarks.reason};
-        if (remarks.force) order.flags["force"] = {"true"};
+        if (!remarks.reason.empty()) upload.options.reason = remarks.reason;
+        upload.options.force = remarks.force;
+        job = import_job(std::move(upload));
     };
-    return read_body<JobOrder>(body, read);
+    return read_body<Job>(body, read);
 }
 
 }}  // namespace keyledger::http

@@ -1,20 +1,20 @@
 #pragma once
-// Turns requests into the arguments and flags of commands. Pure.
+// Turns requests into jobs. Pure.
 
 #include "http/jobs/job.hpp"
 #include "http/json/field_fault.hpp"
+#include "ledger/base/time.hpp"
 
 namespace keyledger { inline namespace http {
 
 struct ReportOrder {
-    JobOrder order;
+    Job job;
     std::optional<std::string> workspace;
     std::string_view content_type;
     std::vector<FieldFault> faults;
 };
 
 ReportOrder read_report_order(const std::string& name, std::string_view parameters, Timestamp now);
-Parsed<JobOrder> parse_import_order(const std::string& workspace, std::string_view body,
-                                    Timestamp now);
+Parsed<Job> parse_import_order(const std::string& workspace, std::string_view body, Timestamp now);
 
 }}  // namespace keyledger::http

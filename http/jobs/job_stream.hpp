@@ -25,7 +25,7 @@ public:
     std::string take_output() { return std::exchange(output_, {}); }
 
     boost::asio::awaitable<std::string> next() override;
-    bool is_cut() const override { return !end_ || end_->status != 200; }
+    bool is_cut() const override { return !end_ || end_->has_error(); }
 
 private:
     boost::asio::awaitable<void> serve_for_a_while();

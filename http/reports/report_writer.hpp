@@ -49,6 +49,7 @@ public:
     bool add(const JsonValue& item);
     bool add(std::span<const MemberRef> item);
     bool end();
+    ReportForm form() const { return form_; }
     std::uint64_t count() const { return count_; }
 
 private:

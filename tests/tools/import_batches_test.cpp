@@ -1,4 +1,4 @@
-#include "tools/keyledger/import/import_batches.hpp"
+#include "http/import/import_batches.hpp"
 
 #include "http/import/import_cells.hpp"
 #include "http/import/import_item.hpp"

@@ -1,7 +1,7 @@
 #include "http/import/import_cutter.hpp"
+#include "http/import/import_existing.hpp"
 #include "ledger/base/sha256.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/keyledger/import/import_existing.hpp"
 #include "tools/keyledger/import/import_state.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 

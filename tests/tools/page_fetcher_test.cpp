@@ -1,4 +1,4 @@
-#include "tools/keyledger/api/page_fetcher.hpp"
+#include "http/calls/page_fetcher.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -137,7 +137,6 @@ add_library(tools_commands STATIC
     api/api_failure.cpp
     api/curl.cpp
     api/own_key.cpp
-    api/page_fetcher.cpp
     api/request_body.cpp
     apply/apply.cpp
     apply/config_files.cpp
@@ -240,10 +239,6 @@ add_library(tools_commands STATIC
     doctor/doctor_webhooks.cpp
     doctor/doctor_zones.cpp
     doctor/health.cpp
-    import/import_batches.cpp
-    import/import_dry_run.cpp
-    import/import_existing.cpp
-    import/import_flags.cpp
     import/import_state.cpp
     import/keys_import.cpp
     leaks/leak_report.cpp
@@ -258,7 +253,6 @@ add_library(tools_commands STATIC
     program/commands_table.cpp
     program/edge_commands.cpp
     program/erasure_commands.cpp
-    program/hosted_commands.cpp
     program/identity_commands.cpp
     program/key_commands.cpp
     program/limit_commands.cpp
@@ -266,21 +260,14 @@ add_library(tools_commands STATIC
     program/retention_commands.cpp
     program/review_commands.cpp
     program/webhook_commands.cpp
-    report/consistency.cpp
-    report/proof_download.cpp
-    report/report_events.cpp
-    report/report_integrity.cpp
-    report/report_key_history.cpp
-    report/report_keys.cpp
+    report/report_flags.cpp
     report/report_output.cpp
-    report/report_review.cpp
-    report/report_source.cpp
     program/usage_commands.cpp
     usage/billing.cpp
     usage/exported_usage.cpp
     doctor/doctor_clocks.cpp)
-target_link_libraries(tools_commands PUBLIC tools_yaml tools_server tools_store
-    PRIVATE http_import http_reports http_transport PkgConfig::sodium spdlog::spdlog)
+target_link_libraries(tools_commands PUBLIC tools_yaml tools_server tools_store http_import http_reports
+    PRIVATE http_transport PkgConfig::sodium spdlog::spdlog)
 
 add_executable(keyledger main.cpp)
 target_link_libraries(keyledger PRIVATE tools_commands)

@@ -2,6 +2,7 @@
 // What the commands that ask a server share: where it is and who asks, the answer and its form, and
 // what is said when there is none.
 
+#include "http/calls/api_calls.hpp"
 #include "http/client/http_client.hpp"
 #include "http/text/json_view.hpp"
 #include "tools/keyledger/api/api_failure.hpp"
@@ -16,7 +17,6 @@
 #include <functional>
 #include <initializer_list>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -24,8 +24,6 @@
 #include <vector>
 
 namespace keyledger { inline namespace tools {
-
-struct ApiHost;
 
 // Where calls go and whose they are, from flags and environment; or what is wrong with that.
 struct ApiAccess {
@@ -37,24 +35,17 @@ struct ApiAccess {
 };
 ApiAccess api_access(const CommandLine& line);
 
-// The members that an answer has, or the command can do nothing with it.
-using Promised = std::initializer_list<std::string_view>;
-
 // The JSON object of a success; else nothing, and what the program ends with. That is said by then.
 struct Understood {
     std::optional<JsonValue> value;
     ExitCode exit_code = ExitCode::error;
 };
 
-using Parameters = std::vector<std::pair<std::string, std::string>>;
-
 // One command's talk with the server. Lives on one thread; `line` outlives it.
-class Api {
+class Api final : public ApiCalls {
 public:
-    Api(const CommandLine& line, ApiAccess access, ApiHost* host = nullptr);
+    Api(const CommandLine& line, ApiAccess access);
 
-    // Null unless the server itself runs the command.
-    ApiHost* host() const { return host_; }
     const CommandLine& line() const { return line_; }
     HttpClient& client() { return client_; }
     const Credential& credential() const { return credential_; }
@@ -66,18 +57,16 @@ public:
     // added when it is sent, and stands in no HttpCall.
     HttpCall call(std::string method, std::string target, std::string body = {}) const;
 
-    HttpAnswer ask(const HttpCall& call);
-    // Again after 429 and 503 (when Retry-After says), and where no answer came: some times, within
-    // about a minute. For calls of which twice is as once.
-    HttpAnswer ask_patiently(const HttpCall& call);
+    HttpCall get_call(std::string target) const override { return call("GET", std::move(target)); }
+    void pause(std::chrono::milliseconds length) override { client_.pause(length); }
+    void interrupt() override { client_.interrupt(); }
     HttpAnswer stream(const HttpCall& call, const HttpClient::Take& take);
 
     // Prints the equal call of curl. What stands before a pipe makes its body.
     ExitCode print_curl(const HttpCall& call, std::string_view before_pipe = {}) const;
     ExitCode print_curl_stream(const HttpCall& call) const;
 
-    // A success that is empty, no JSON object, or lacks what it promised is an error too: whatever
-    // gave it is not keyledger, or not one that this program knows. For `take` see parse_answer.
+    // object_in, which also says its failure.
     Understood understand(const HttpAnswer& answer, Promised promised, const PlaceNames& names = {},
                           const TakeItem& take = {}) const;
     // The objects in `items` of what was understood; null, with that said, if it is no list of
@@ -98,8 +87,6 @@ public:
     // is requested. So it must not make calls, and may stop the list only to end the command.
     using TakeOne = std::function<std::optional<ExitCode>(const JsonValue& item)>;
     ExitCode each_item(const std::string& path, const Parameters& parameters, const TakeOne& take);
-    // Before which event the last list lacks details that the retention rule has removed; 0: none.
-    std::uint64_t details_from() const { return details_from_; }
 
     // Shows the items of all pages, or as many as --limit says. `seen` gets each of them too.
     ExitCode list(const std::string& path, const Parameters& parameters,
@@ -109,24 +96,24 @@ public:
     // nothing else, a fault of what a flag gave is named by the flag.
     ExitCode fail(const HttpAnswer& answer, const PlaceNames& names = {}) const;
     ExitCode fail(const std::string& problem, ExitCode exit_code) const;
+    ExitCode fail(const CallFailure& failure) const;
+    ExitCode conclude(const Called<>& result) const;
     // Says something that is no failure.
     void note(const std::string& line) const;
 
 private:
+    HttpAnswer send(const HttpCall& call) override { return credential_.send(client_, call); }
+    void warn(const std::string& warning) const override { fail(warning, ExitCode::success); }
+    CallFailure explain(const HttpAnswer& answer, const PlaceNames& names) const override;
     ExitCode walk_pages(const std::string& path, const Parameters& parameters,
                         const TakeItem& take_item, const TakePage& take_page);
-    void say_stale_nodes(const JsonValue& answer) const;
-    void note_removed_details(const HttpAnswer& answer);
     OutputFormat format(OutputFormat elsewhere) const;
     CurlCall curl_call(const HttpCall& call) const;
 
     const CommandLine& line_;
-    ApiHost* host_;
     std::string authority_;
     Credential credential_;
     HttpClient client_;
-    mutable std::set<std::string> said_;  // warnings, once for all calls of a command
-    std::uint64_t details_from_ = 0;
 };
 
 // The values of flags as parameters of a query, each under its API name; those that are not given

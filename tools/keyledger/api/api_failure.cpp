@@ -1,24 +1,10 @@
 #include "tools/keyledger/api/api_failure.hpp"
 
-#include "http/json/json_document.hpp"
-#include "http/text/json_build.hpp"
 #include "http/text/key_members.hpp"
-#include "ledger/base/log_value.hpp"
 
 namespace keyledger { inline namespace tools {
 
 namespace {
-
-// Where a fault is: in the body, a parameter or a header; empty for the body as a whole.
-std::string place_of(const JsonValue& fault, const PlaceNames& names) {
-    for (const std::string_view name : {"parameter", "header"}) {
-        const std::string place = text_at(fault, name);
-        if (!place.empty()) return (names ? names(place) : place) + ": ";
-    }
-    const std::string pointer = text_at(fault, "pointer");
-    const std::string place = names ? names(pointer) : pointer;
-    return place.empty() ? "" : place + ": ";
-}
 
 // "asOf" and "As-Of" -> "as-of".
 std::string flag_name(std::string_view name) {
@@ -29,17 +15,6 @@ std::string flag_name(std::string_view name) {
         flag += is_upper ? static_cast<char>(character - 'A' + 'a') : character;
     }
     return flag;
-}
-
-std::string whole_line(const HttpAnswer& answer, const JsonValue& problem) {
-    std::string line = text_at(problem, "detail");
-    if (line.empty()) line = "the server returned status " + std::to_string(answer.status);
-    const std::string code = text_at(problem, "code");
-    std::string remark = code;
-    if (answer.status >= 500) {
-        remark += (code.empty() ? "request " : ", request ") + text_at(problem, "requestId");
-    }
-    return remark.empty() ? line : line + " (" + remark + ")";
 }
 
 }  // namespace
@@ -69,45 +44,28 @@ std::string said_by_flags(const CommandLine& line, std::string text) {
     return text;
 }
 
-ExitCode exit_code_of(int status) {
-    switch (status) {
-        case 0:
-        case 408:
-        case 429:
-        case 502:
-        case 503:
-        case 504:
-        case 507:
-            return ExitCode::unavailable;
-        case 401:
-        case 403:
-            return ExitCode::not_authorised;
-        case 404:
-        case 410:
+ExitCode exit_code_of(FailureKind kind) {
+    switch (kind) {
+        case FailureKind::usage:
+            return ExitCode::usage;
+        case FailureKind::not_found:
             return ExitCode::not_found;
-        case 409:
-        case 412:
-        case 422:
+        case FailureKind::not_authorised:
+            return ExitCode::not_authorised;
+        case FailureKind::conflict:
             return ExitCode::conflict;
-        default:
-            return status / 100 == 2 ? ExitCode::success : ExitCode::error;
+        case FailureKind::integrity:
+            return ExitCode::integrity;
+        case FailureKind::unavailable:
+            return ExitCode::unavailable;
+        case FailureKind::error:
+            break;
     }
+    return ExitCode::error;
 }
 
-std::vector<std::string> failure_lines(const HttpAnswer& answer, const PlaceNames& names) {
-    if (answer.status == 0) return {escape_controls(answer.problem)};
-    const JsonValue problem = parse_answer(answer.body).value_or(JsonValue{});
-    std::vector<std::string> lines;
-    const JsonValue* const errors = problem.find("errors");
-    if (errors && errors->kind == JsonKind::array) {
-        for (const JsonValue& fault : errors->items) {
-            lines.push_back(escape_controls(place_of(fault, names) + text_at(fault, "detail")));
-        }
-        // The server lists no more of them.
-        if (lines.size() >= faults_max) lines.push_back("there may be more errors than these");
-    }
-    if (lines.empty()) lines.push_back(escape_controls(whole_line(answer, problem)));
-    return lines;
+ExitCode exit_code_of(int status) {
+    return status / 100 == 2 ? ExitCode::success : exit_code_of(failure_kind_of(status));
 }
 
 }}  // namespace keyledger::tools

@@ -6,8 +6,6 @@
 
 namespace keyledger { inline namespace tools {
 
-class Api;
-
 // `audit replay`: the keys as of --until, or --key alone, a JSON document a line. Reads all events
 // up to there, and checks that each continues its stream.
 ExitCode run_audit_replay(const CommandLine& line);
@@ -35,7 +33,6 @@ ExitCode run_audit_watch(const CommandLine& line);
 
 // `audit report`: what auditors ask of a server's ledger, each report tied to a signed checkpoint.
 ExitCode run_audit_report(const CommandLine& line);
-ExitCode write_reports(Api& api);
 
 // `audit rotate-key`: gives a stopped ledger a new key to sign with.
 ExitCode run_audit_rotate_key(const CommandLine& line);

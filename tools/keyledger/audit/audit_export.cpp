@@ -1,3 +1,4 @@
+#include "http/reports/consistency.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/log/checkpoint_file.hpp"
 #include "ledger/log/export_directory.hpp"
@@ -8,7 +9,6 @@
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/datadir/last_events.hpp"
-#include "tools/keyledger/report/consistency.hpp"
 #include "tools/keyledger/report/verdict_code.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 
@@ -23,8 +23,9 @@ ExitCode require_same_history(Api& api, const TreeHead& archived) {
         if (answer.status != 200) return api.fail(answer);
         const auto served = unverified_checkpoint(answer.body);
         if (served && served->tree.size >= archived.size) {
-            const Consistency proved = ask_consistency(api, archived, served->tree);
-            if (proved.holds != false) return proved.exit_code;
+            const Called<bool> proved = ask_consistency(api, archived, served->tree);
+            if (!proved) return api.fail(proved.error());
+            if (*proved) return ExitCode::success;
         } else if (served && attempt < attempts) {
             api.client().pause(std::chrono::milliseconds(200));
             continue;

@@ -1,9 +1,12 @@
 // `keyledger audit prove`: fetches, verifies and saves the proof of a key's history.
 
+#include "http/reports/proof_download.hpp"
 #include "tools/keyledger/audit/audit.hpp"
 #include "tools/keyledger/audit/audit_verify.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
-#include "tools/keyledger/report/proof_download.hpp"
+#include "tools/keyledger/report/report_flags.hpp"
+#include "tools/keyledger/report/report_output.hpp"
+#include "tools/keyledger/terminal/progress.hpp"
 
 #include <filesystem>
 #include <memory>
@@ -22,23 +25,25 @@ ExitCode fetch_and_prove(Api& api) {
     std::error_code error;
     if (to && std::filesystem::exists(*to, error))
         return api.fail("--to: " + *to + " already exists", ExitCode::conflict);
-    const OpenedSource opened = open_report_source(api);
-    if (!opened.source) return opened.exit_code;
+    const ReportCaller caller = TRY(ask_report_caller(api));
+    const Called<ReportSource> source = open_report_source(api, read_report_flags(line), caller);
+    if (!source) return api.fail(source.error());
 
     const auto file = to ? std::make_unique<ReportOutput>(*to, "audit prove") : nullptr;
     if (file && file->has_failed()) return ExitCode::error;
     ProgressLine progress;
-    ReportRun run{.api = api, .source = *opened.source, .progress = progress};
-    const auto [result, code] = download_key_proof(run, {.key = line.arguments.front(),
-                                                         .with_uses = !line.has("no-checks"),
-                                                         .times = *times,
-                                                         .file = file.get()});
+    ReportRun run{.api = api, .source = *source, .progress = progress};
+    const auto result = download_key_proof(run, {.key = line.arguments.front(),
+                                                 .with_uses = !line.has("no-checks"),
+                                                 .times = *times,
+                                                 .file = file.get()});
+    progress.clear();
     if (!result || (file && !file->finish())) {
         if (to) std::filesystem::remove(*to, error);
-        return result ? ExitCode::error : code;
+        return result ? ExitCode::error : api.fail(result.error());
     }
     std::string verdict = key_proof_verdict(*result);
-    if (!opened.source->keys_were_given)
+    if (!source->keys_were_given)
         verdict += "the verifier key came from the server; give one that you trust with --key\n";
     return show(verdict);
 }

@@ -1,17 +1,16 @@
 // `keyledger audit report`: which reports, of what, and where to.
 
+#include "http/reports/run_report.hpp"
 #include "ledger/base/bytes.hpp"
-#include "tools/keyledger/api/api_host.hpp"
 #include "tools/keyledger/audit/audit.hpp"
+#include "tools/keyledger/report/report_flags.hpp"
 #include "tools/keyledger/report/report_output.hpp"
-#include "tools/keyledger/report/report_runs.hpp"
+#include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstring>
 #include <deque>
@@ -21,94 +20,29 @@ namespace keyledger { inline namespace tools {
 
 namespace {
 
-constexpr std::string_view all_name = "all";
-
-// A flag that is of some reports alone.
-struct FlagOf {
-    const char* flag;
-    std::array<std::string_view, 3> reports;
-};
-constexpr FlagOf flags_of_some[] = {
-    {"since", {"revocations", "access-log", "access"}},
-    {"until", {"revocations", "access-log", "access"}},
-    {"unused-since", {"dormant", ""}},
-    {"rotated-before", {"over-age", ""}},
-    {"scope", {"privileged", "access"}},
-    {"checkpoint", {"integrity", ""}},
-    {"witness", {"integrity", ""}},
-};
-
-// What is asked for, or what makes no sense about it.
-struct Asked {
-    std::vector<const ReportKind*> kinds;
-    std::string subject;  // the ID of a key or review
-    ReportForm form = ReportForm::json;
-    std::string problem;
-};
-
-Asked refused(std::string problem) {
-    Asked asked;
-    asked.problem = std::move(problem);
-    return asked;
-}
-
-std::string names_of_reports() {
-    std::string names;
-    for (const ReportKind& kind : report_kinds()) names += std::string(kind.name) + ", ";
-    return names + "or " + std::string(all_name);
-}
-
-Asked read_asked(const Api& api) {
-    const CommandLine& line = api.line();
-    const std::string& name = line.arguments.front();
-    const bool is_all = name == all_name;
-    const ReportKind* const one = find_report(name);
-    if (!one && !is_all) return refused("unknown report; choose " + names_of_reports());
-    Asked asked;
-    for (const ReportKind& kind : report_kinds()) {
-        const bool is_in_all = kind.subject.empty() && kind.report != Report::access;
-        const bool is_wanted = is_all ? is_in_all : &kind == one;
-        if (is_wanted) asked.kinds.push_back(&kind);
-    }
-    const bool is_review = one && one->report == Report::review;
-    const bool has_subject = one && !one->subject.empty();
-    if (has_subject != (line.arguments.size() == 2)) {
-        if (!has_subject) return refused("only the reports `key` and `review` take an ID");
-        return refused("name the " + name + ": keyledger audit report " + name +
-                       (is_review ? " ID" : " KEY"));
-    }
-    if (has_subject) asked.subject = line.arguments.back();
-    if (is_review && (line.has("as-of") || line.has("workspace")))
-        return refused("--as-of and --workspace can't be used with the report review");
-    if (is_all && !line.has("to")) return refused("`all` writes several files; give --to DIR");
-    for (const auto& [flag, reports] : flags_of_some) {
-        const bool is_its = std::ranges::find(reports, name) != reports.end();
-        if (!line.has(flag) || is_all || is_its) continue;
-        return refused("--" + std::string(flag) + ": can't be used with the report " + name);
-    }
-    const bool on_terminal = !api.host() && is_terminal(STDOUT_FILENO) && !line.has("to");
+Called<ReportForm> read_report_form(const CommandLine& line) {
+    const auto refused = [](const std::string& what) {
+        return call_failure(what, FailureKind::usage);
+    };
+    const bool on_terminal = is_terminal(STDOUT_FILENO) && !line.has("to");
     const auto form = line.value("output");
     if (line.has("excel") && form.value_or("csv") != "csv")
         return refused("--excel: works only with -o csv, not with " + *form);
     if (line.has("excel") && on_terminal)
         return refused("--excel: can't print to a terminal; add > FILE.csv, or use --to DIR");
-    asked.form = form ? parse_report_form(*form).value_or(ReportForm::json)
-                      : (on_terminal ? ReportForm::table : ReportForm::json);
-    if (line.has("excel")) asked.form = ReportForm::excel;
-    return asked;
+    if (line.has("excel")) return ReportForm::excel;
+    if (form) return parse_report_form(*form).value_or(ReportForm::json);
+    return on_terminal ? ReportForm::table : ReportForm::json;
 }
 
 // A report, where it goes, and what writes it.
 struct Going {
-    Going(const ReportKind& of, ReportForm form, const Api& api)
+    Going(const ReportKind& of, ReportForm form, const std::optional<std::string>& directory)
         : kind(of), file(std::string(of.name) + "." + std::string(extension_of(form))) {
-        const std::optional<std::string> directory = api.line().value("to");
         if (directory) output = std::make_unique<ReportOutput>(*directory + "/" + file);
         if (!directory) output = std::make_unique<ReportOutput>();
         const std::size_t width = directory ? 0 : terminal_columns();
-        const auto sink = [this, host = api.host()](std::string_view text) {
-            return host ? host->link.write(text) : output->write(text);
-        };
+        const auto sink = [this](std::string_view text) { return output->write(text); };
         writer = std::make_unique<ReportWriter>(form, of.columns, width, sink);
     }
     Going(const Going&) = delete;
@@ -123,8 +57,8 @@ struct Going {
 // Files that are beside the reports, and all of them in an index.
 class Directory {
 public:
-    Directory(Api& api, const ReportSource& source, std::string path)
-        : api_(api), source_(source), path_(std::move(path)) {}
+    Directory(const ReportSource& source, std::string path)
+        : source_(source), path_(std::move(path)) {}
 
     void add(const Going& going) {
         note(going.file, going.kind.title, *going.output, going.writer->count());
@@ -145,7 +79,7 @@ public:
     bool write_index() {
         constexpr ReportKind index{Report::inventory, "index", "Files in this directory", {}};
         JsonValue document = json_object();
-        add_member(document, "report", report_head(api_, source_, index));
+        add_member(document, "report", report_head(source_, index));
         add_member(document, "files", std::move(files_));
         ReportOutput sums(path_ + "/SHA256SUMS");
         ReportOutput output(path_ + "/index.json");
@@ -167,147 +101,81 @@ private:
         sums_ += output.sha256() + "  " + file + "\n";
     }
 
-    Api& api_;
     const ReportSource& source_;
     std::string path_;
     JsonValue files_;
     std::string sums_;  // as `sha256sum --check` reads it
 };
 
-class Reporting {
+// Standard output, or the directory of --to.
+class ReportFiles final : public ReportSink {
 public:
-    Reporting(Api& api, Asked asked, ReportSource source)
-        : api_(api), asked_(std::move(asked)), source_(std::move(source)) {}
+    ReportFiles(ReportForm form, std::optional<std::string> to) : form_(form), to_(std::move(to)) {}
 
-    ExitCode run() {
-        if (const auto to = api_.line().value("to"); to && ::mkdir(to->c_str(), 0700) != 0) {
+    Called<ReportWriter*> open(const ReportKind& kind) override {
+        if (to_ && going_.empty() && ::mkdir(to_->c_str(), 0700) != 0) {
             const bool exists = errno == EEXIST;
-            return api_.fail("--to: " + *to + ": " + std::strerror(errno),
-                             exists ? ExitCode::conflict : ExitCode::error);
+            return call_failure("--to: " + *to_ + ": " + std::strerror(errno),
+                                exists ? FailureKind::conflict : FailureKind::error);
         }
-        for (const ReportKind* kind : asked_.kinds) {
-            going_.emplace_back(*kind, asked_.form, api_);
-        }
-        ReportRun run{.api = api_, .source = source_, .progress = progress_};
-        ExitCode code = run_all(run);
-        progress_.clear();
-        // A response has no exit code, so it is whole only if its rows show all findings.
-        if (api_.host() && run.has_findings) {
-            if (going_.front().kind.report != Report::integrity) return code;
-            code = ExitCode::success;
-        }
-        const bool is_whole = code == ExitCode::success || run.has_findings;
-        if (is_whole && !finish()) code = ExitCode::error;
-        if (!is_whole && api_.line().has("to")) {
-            api_.fail(*api_.line().value("to") + " is incomplete: it has no index.json", code);
-        }
-        return code;
+        return going_.emplace_back(kind, form_, to_).writer.get();
     }
 
-private:
-    // The command warns on standard error, which a response doesn't have.
-    std::optional<ExitCode> remark_on_removed_reads(JsonValue& head) {
-        Parameters first{{"type", "HistoryRead"}, {"limit", "1"}};
-        if (source_.since) first.emplace_back("since", to_rfc3339(*source_.since));
-        const HttpAnswer page =
-            api_.ask_patiently(api_.call("GET", "/v1/events" + query_text(first)));
-        if (page.status != 200) return api_.fail(page);
-        if (const auto seq = decimal_number(page.header("X-Ledger-Details-From"))) {
-            add_member(head, "remark",
-                       json_text("reads from before event " + std::to_string(*seq) +
-                                 " were removed by the retention rule, and are missing here"));
-        }
-        return std::nullopt;
+    ProofFile* open_proof() override {
+        if (to_) proof_ = std::make_unique<ReportOutput>(*to_ + "/proof.json");
+        return proof_.get();
     }
 
-    ExitCode run_all(ReportRun& run) {
-        std::vector<BegunReport> of_keys;
+    CallFailure left_incomplete(CallFailure failure) const {
+        if (to_ && !going_.empty())
+            failure.lines.push_back(*to_ + " is incomplete: it has no index.json");
+        return failure;
+    }
+
+    bool finish(const ReportSource& source) {
         for (Going& going : going_) {
-            const Report report = going.kind.report;
-            if (!going.kind.subject.empty()) return run_with_proof(run, going);
-            JsonValue head = report_head(api_, source_, going.kind);
-            if (api_.host() && report == Report::access_log) {
-                if (const auto failed = remark_on_removed_reads(head)) return *failed;
-            }
-            if (!going.writer->begin(head)) return ExitCode::error;
-            if (report <= Report::over_lifetime) of_keys.push_back({going.kind, *going.writer});
+            if (!going.writer->end() || !going.output->finish()) return false;
         }
-        ExitCode code = of_keys.empty() ? ExitCode::success : run_key_reports(run, of_keys);
-        for (Going& going : going_) {
-            if (code == ExitCode::success) code = run_one(run, going);
-        }
-        return code;
-    }
-
-    static ExitCode run_one(ReportRun& run, Going& going) {
-        run.done = 0;
-        switch (going.kind.report) {
-            case Report::privileged:
-                return run_privileged_report(run, *going.writer);
-            case Report::access:
-                return run_access_report(run, *going.writer);
-            case Report::revocations:
-                return run_revocations_report(run, *going.writer);
-            case Report::access_log:
-                return run_access_log_report(run, *going.writer);
-            case Report::integrity:
-                return run_integrity_report(run, *going.writer);
-            case Report::inventory:
-            case Report::dormant:
-            case Report::over_age:
-            case Report::no_expiry:
-            case Report::over_lifetime:
-            case Report::key_history:
-            case Report::review:
-                break;
-        }
-        return ExitCode::success;
-    }
-
-    ExitCode run_with_proof(ReportRun& run, Going& going) {
-        if (const auto to = api_.line().value("to"))
-            proof_ = std::make_unique<ReportOutput>(*to + "/proof.json");
-        if (going.kind.report == Report::review)
-            return run_review_report(run, *going.writer, asked_.form, asked_.subject, proof_.get());
-        return run_key_history_report(run, *going.writer, report_head(api_, source_, going.kind),
-                                      asked_.subject, proof_.get());
-    }
-
-    bool finish() {
-        for (Going& going : going_) {
-            if (!going.writer->end() || (!api_.host() && !going.output->finish())) return false;
-        }
-        const auto to = api_.line().value("to");
-        if (!to) return true;
-        Directory directory(api_, source_, *to);
+        if (!to_) return true;
+        Directory directory(source, *to_);
         for (const Going& going : going_) directory.add(going);
         std::string keys;
-        for (const VerifierKey& key : source_.keys) keys += to_text(key) + "\n";
+        for (const VerifierKey& key : source.keys) keys += to_text(key) + "\n";
         const std::string proof_title =
             "Proof of the " + std::string(going_.front().kind.subject) + "'s history";
-        return directory.add_file("checkpoint", "Signed checkpoint of the ledger", source_.note) &&
+        return directory.add_file("checkpoint", "Signed checkpoint of the ledger", source.note) &&
                directory.add_file("key", "Verifier keys of the ledger", keys) &&
                (!proof_ || directory.add_written("proof.json", proof_title, *proof_)) &&
                directory.write_index();
     }
 
-    Api& api_;
-    Asked asked_;
-    ReportSource source_;
-    ProgressLine progress_{api_.host() == nullptr};
+private:
+    ReportForm form_;
+    std::optional<std::string> to_;
     std::deque<Going> going_;
     std::unique_ptr<ReportOutput> proof_;
 };
 
-}  // namespace
-
 ExitCode write_reports(Api& api) {
-    Asked asked = read_asked(api);
-    if (!asked.problem.empty()) return api.fail(asked.problem, ExitCode::usage);
-    OpenedSource opened = open_report_source(api);
-    if (!opened.source) return opened.exit_code;
-    return Reporting(api, std::move(asked), std::move(*opened.source)).run();
+    const CommandLine& line = api.line();
+    ReportOptions options = read_report_flags(line);
+    options.name = line.arguments.front();
+    if (line.arguments.size() == 2) options.subject = line.arguments.back();
+    // A wrong command line is refused without a server.
+    if (const auto chosen = choose_reports(options); !chosen) return api.fail(chosen.error());
+    const Called<ReportForm> form = read_report_form(line);
+    if (!form) return api.fail(form.error());
+    const ReportCaller caller = TRY(ask_report_caller(api));
+    ReportFiles files(*form, line.value("to"));
+    ProgressLine progress;
+    const Called<WrittenReports> written = run_report(api, options, caller, files, progress);
+    progress.clear();
+    if (!written) return api.fail(files.left_incomplete(written.error()));
+    const ExitCode code = written->finding ? api.fail(*written->finding) : ExitCode::success;
+    return files.finish(written->source) ? code : ExitCode::error;
 }
+
+}  // namespace
 
 ExitCode run_audit_report(const CommandLine& line) {
     return with_api(line, write_reports);

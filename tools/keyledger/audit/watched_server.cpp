@@ -1,8 +1,8 @@
 #include "tools/keyledger/audit/watched_server.hpp"
 
 #include "http/json/json_document.hpp"
+#include "http/reports/consistency.hpp"
 #include "ledger/base/bytes.hpp"
-#include "tools/keyledger/report/consistency.hpp"
 
 #include <utility>
 

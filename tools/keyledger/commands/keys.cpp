@@ -1,5 +1,6 @@
 // `keyledger keys ...`: one key at a time, and lists of them.
 
+#include "http/import/run_import.hpp"
 #include "http/reports/event_detail.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/commands/many_keys.hpp"
@@ -145,11 +146,6 @@ std::optional<ExitCode> refused_as_all(Api& api) {
 }
 
 }  // namespace
-
-bool none_means_all(const HttpAnswer& workspace) {
-    const auto document = parse_answer(workspace.body);
-    return workspace.status == 200 && document && text_at(*document, "emptyScopes") == "all";
-}
 
 void add_new_key_flags(RequestBody& body) {
     body.key_settings();

@@ -5,10 +5,6 @@
 
 namespace keyledger { inline namespace tools {
 
-// Whether a key without scopes may do everything in the workspace of that answer. False where the
-// caller may not read it: the server has the last word.
-bool none_means_all(const HttpAnswer& workspace);
-
 // What the flags say of a new key, in place of what the body has by then.
 void add_new_key_flags(RequestBody& body);
 

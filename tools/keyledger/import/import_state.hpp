@@ -1,24 +1,14 @@
 #pragma once
 // How far an import is, in a small file, so that another run can go on.
 
+#include "http/import/import_journal.hpp"
+
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
 namespace keyledger { inline namespace tools {
-
-struct ImportState {
-    std::string workspace;
-    std::uint64_t offset = 0;   // bytes of the file whose keys are all there
-    std::uint64_t lines = 0;    // lines in them
-    std::uint64_t keys = 0;     // keys in them that were made
-    std::uint64_t skipped = 0;  // and that were there before
-    std::string sha256;         // of these bytes, in hexadecimal
-    std::uint64_t ended = 0;    // rows that were left out because their keys have ended
-    std::string flags{};        // how values were read; empty in an older version's file
-    friend bool operator==(const ImportState&, const ImportState&) = default;
-};
 
 // Where the state of an import of `file` stands: beside the file, or, where nothing can be written
 // there, among the states that programs keep for this user. Empty if there is no such place.

@@ -15,7 +15,6 @@
 #include "tools/keyledger/datadir/init.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/logging/logging.hpp"
-#include "tools/keyledger/program/hosted_commands.hpp"
 #include "tools/keyledger/server/serve.hpp"
 #include "tools/keyledger/settings/settings_table.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
@@ -38,7 +37,7 @@ ExitCode start_server(const CommandLine& /*line*/, const LoadedSettings& loaded)
     }
     if (!loaded.ignored.empty())
         log.logger->info("kubernetes_variables_ignored names=\"{}\"", joined(loaded.ignored, ", "));
-    return run_serve(loaded.settings, *log.logger, run_hosted_command);
+    return run_serve(loaded.settings, *log.logger);
 }
 
 ExitCode init_ledger(const CommandLine& /*line*/, const LoadedSettings& loaded) {

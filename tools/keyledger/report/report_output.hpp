@@ -1,6 +1,7 @@
 #pragma once
 // Where reports go: standard output, or files of a new directory, each with its SHA-256.
 
+#include "http/reports/report_runs.hpp"
 #include "ledger/base/sha256.hpp"
 
 #include <cstdint>
@@ -13,19 +14,17 @@
 namespace keyledger { inline namespace tools {
 
 // A resource. What can't be written is said, once, and false from then on.
-class ReportOutput {
+class ReportOutput final : public ProofFile {
 public:
     ReportOutput();  // standard output
     // A new file, for its owner alone. Error messages name `command`.
     explicit ReportOutput(const std::string& path, std::string command = "audit report");
-    ReportOutput(const ReportOutput&) = delete;
-    ReportOutput& operator=(const ReportOutput&) = delete;
 
-    bool write(std::string_view text);
+    bool write(std::string_view text) override;
     // Writes out what waits; a file is whole then.
     bool finish();
     // Empties the file. Not for standard output.
-    bool start_over();
+    bool start_over() override;
     bool has_failed() const { return has_failed_; }
 
     std::string sha256() const { return to_hex(view_of(digest_.so_far())); }

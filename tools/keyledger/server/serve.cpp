@@ -144,8 +144,7 @@ StartedLedger start_ledger(const Settings& settings, Tables& tables, AppliedSign
     return started.replica ? std::move(started) : refuse(ExitCode::integrity);
 }
 
-ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLedger* dev,
-                      JobRunner jobs) {
+ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLedger* dev) {
     FrontDoor door;
     auto server = std::make_unique<Server>(server_settings(asked), door, logger);
     const Started listening = server->start();
@@ -176,7 +175,6 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLe
     if (started.exit_code != ExitCode::success) return started.exit_code;
     RunningNode running(settings, started.ledger, tables, signal, started.replica.get(),
                         std::move(server), disk_watch, logger);
-    running.application().jobs().set_runner(jobs, running.application());
     give_back_memory();
     if (const std::string problem = running.begin(listening.ports); !problem.empty()) {
         logger.critical("not_serving what=\"{}\"", problem);
@@ -213,7 +211,7 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLe
 
 }  // namespace
 
-ExitCode run_serve(const Settings& asked, spdlog::logger& logger, JobRunner jobs) {
+ExitCode run_serve(const Settings& asked, spdlog::logger& logger) {
     block_signals();
     Settings settings = with_file_limit(asked, logger);
     if (!settings.dev && is_trial_copy(settings.data)) {
@@ -226,7 +224,7 @@ ExitCode run_serve(const Settings& asked, spdlog::logger& logger, JobRunner jobs
                         settings.data);
         return ExitCode::configuration;
     }
-    if (!settings.dev) return serve_ledger(settings, logger, nullptr, jobs);
+    if (!settings.dev) return serve_ledger(settings, logger, nullptr);
     std::vector<WorkspaceDocument> workspaces;
     std::vector<std::string> profiles = settings.profiles;
     if (settings.demo) profiles.assign(demo_profiles.begin(), demo_profiles.end());
@@ -256,7 +254,7 @@ ExitCode run_serve(const Settings& asked, spdlog::logger& logger, JobRunner jobs
     }
     const DevLedger& dev = *made.ledger;
     with_data.data = dev.directory;
-    const ExitCode exit_code = serve_ledger(with_data, logger, &dev, jobs);
+    const ExitCode exit_code = serve_ledger(with_data, logger, &dev);
     remove_dev_ledger(dev);
     return exit_code;
 }

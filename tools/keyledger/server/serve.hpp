@@ -1,7 +1,6 @@
 #pragma once
 // `keyledger serve`: builds all parts of the server, runs them, and takes them down in order.
 
-#include "http/jobs/job.hpp"
 #include "tools/keyledger/settings/settings.hpp"
 #include "tools/keyledger/terminal/exit_codes.hpp"
 
@@ -11,6 +10,6 @@ namespace keyledger { inline namespace tools {
 
 // Returns after SIGTERM or SIGINT, when all that was taken in is committed. SIGHUP opens the log
 // anew (reopen_log). `logger` is one of open_log.
-ExitCode run_serve(const Settings& settings, spdlog::logger& logger, JobRunner jobs);
+ExitCode run_serve(const Settings& settings, spdlog::logger& logger);
 
 }}  // namespace keyledger::tools

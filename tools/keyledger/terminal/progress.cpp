@@ -48,8 +48,8 @@ std::string progress_text(const ProgressState& state, std::chrono::milliseconds 
            grouped(static_cast<std::uint64_t>(static_cast<double>(state.done) / seconds)) + "/s";
 }
 
-ProgressLine::ProgressLine(bool is_wanted)
-    : on_terminal_(is_wanted && is_terminal(STDERR_FILENO)),
+ProgressLine::ProgressLine()
+    : on_terminal_(is_terminal(STDERR_FILENO)),
       began_(std::chrono::steady_clock::now()),
       next_(began_) {}
 

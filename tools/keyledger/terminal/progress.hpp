@@ -1,6 +1,7 @@
 #pragma once
 // How far long work is: one line that is written over, on a terminal alone.
 
+#include "http/calls/progress_view.hpp"
 #include "http/text/wording.hpp"
 
 #include <chrono>
@@ -10,30 +11,21 @@
 
 namespace keyledger { inline namespace tools {
 
-struct ProgressState {
-    std::string_view doing;        // "imported"
-    std::uint64_t done = 0;        // what was done, as people count it
-    std::string_view things;       // "keys"
-    std::uint64_t bytes_done = 0;  // what the share is computed from
-    std::uint64_t bytes_all = 0;   // 0: nobody knows
-};
-
 // "imported 12,000 keys, 40 %, 3,000/s".
 std::string progress_text(const ProgressState& state, std::chrono::milliseconds elapsed);
 // As people say it: "1 day 23 h", "3 min 5 s", "12 s", and below a second "230 ms".
 std::string length_text(std::chrono::milliseconds length);
 
 // Writes to standard error if that is a terminal, at most some times a second.
-class ProgressLine {
+class ProgressLine final : public ProgressView {
 public:
-    ProgressLine() : ProgressLine(true) {}
-    explicit ProgressLine(bool is_wanted);
-    ~ProgressLine();  // clears the line
+    ProgressLine();
+    ~ProgressLine() override;  // clears the line
     ProgressLine(const ProgressLine&) = delete;
     ProgressLine& operator=(const ProgressLine&) = delete;
 
-    void show(const ProgressState& state);
-    void clear();
+    void show(const ProgressState& state) override;
+    void clear() override;
 
 private:
     bool on_terminal_;

@@ -1,8 +1,8 @@
 #pragma once
 // Which keys of an import are there already, so that it can go on without them.
 
+#include "http/calls/api_calls.hpp"
 #include "http/import/import_plan.hpp"
-#include "tools/keyledger/api/api.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 
 // The items of a call, by their places in it, whose digests a key has already, as its answer says;
 // rising. None where the answer is of anything else.
@@ -19,12 +19,12 @@ std::vector<std::size_t> existing_in(const HttpAnswer& answer);
 
 // The places of those of `digests` that a key has, rising; no more than a call's items. None where
 // the server can't be asked: that wants the scope keys:read, and sees what the caller may see.
-std::vector<std::size_t> existing_of(Api& api, const std::vector<std::string>& digests);
+std::vector<std::size_t> existing_of(ApiCalls& api, const std::vector<std::string>& digests);
 
 // The IDs of keys that the file marks as ended, but the server doesn't, by their lines. Nothing if
 // the server can't be asked.
 std::optional<std::multimap<std::uint64_t, std::string>> ended_keys_that_work(
-    Api& api, const ImportPlan& plan);
+    ApiCalls& api, const ImportPlan& plan);
 
 // The places of those of `digests` that stand before in the list, in any case, rising. What is
 // empty repeats nothing.
@@ -33,4 +33,4 @@ std::vector<std::size_t> repeated_in(const std::vector<std::string>& digests);
 // Takes away what stands at `places`, which rise.
 void erase_at(std::vector<std::size_t>& items, const std::vector<std::size_t>& places);
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

@@ -1,12 +1,11 @@
-#include "tools/keyledger/import/import_dry_run.hpp"
+#include "http/import/import_dry_run.hpp"
 
 #include "http/api/keys/key_bodies.hpp"
+#include "http/import/import_cutter.hpp"
 #include "http/responses/messages.hpp"
 #include "ledger/base/clock.hpp"
-#include "http/import/import_cutter.hpp"
-#include "tools/keyledger/terminal/terminal.hpp"
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -52,8 +51,7 @@ std::string first_invalid_key(const ImportPart& part) {
 }
 
 // The first keys show whether text and dates were read as meant. Their digests stay out.
-void add_to_sample(JsonValue& sample, const ImportPart& part) {
-    constexpr std::size_t sample_keys_max = 5;
+void add_to_sample(JsonValue& sample, const ImportPart& part, std::size_t sample_keys_max) {
     for (std::size_t i = 0; i < part.lines.size() && sample.items.size() < sample_keys_max; ++i) {
         copy_members(sample.items.emplace_back(json_object()),
                      parse_answer(part.item(i)).value_or(JsonValue{}),
@@ -63,35 +61,29 @@ void add_to_sample(JsonValue& sample, const ImportPart& part) {
 
 }  // namespace
 
-ExitCode show_import_plan(Api& api, const ImportPlan& plan, JsonValue summary) {
+JsonValue with_import_plan(JsonValue summary, const ImportPlan& plan) {
     if (!plan.source().name.empty())
         add_member(summary, "source", json_text(std::string(plan.source().name)));
-    const std::string counts = table_text(details_of(summary), terminal_columns());
-    Table table{.titles = {"COLUMN", "BECOMES"}, .rows = {}};
     JsonValue columns = json_array({});
     for (const ImportColumn& column : plan.columns()) {
-        table.rows.push_back({column.name, fate_of_column(column)});
         JsonValue& item = columns.items.emplace_back(json_object());
         add_member(item, "name", json_text(column.name));
         add_member(item, "becomes", json_text(fate_of_column(column)));
     }
     add_member(summary, "columns", std::move(columns));
-    return api.show(summary, [&](const JsonValue&) {
-        return table_text(table, terminal_columns()) + (counts.empty() ? "" : "\n") + counts;
-    });
+    return summary;
 }
 
-ExitCode rehearse_import(Api& api, TextFile& text, ImportFormat& format) {
+Called<JsonValue> rehearse_import(const ImportOptions& options, TextFile& text,
+                                  ImportFormat& format) {
     ImportCutter cutter([&](std::string& out) { return text.read(out, SIZE_MAX); }, format);
     std::uint64_t keys = 0, ended = 0;
     JsonValue sample = json_array({});
     for (bool more = true; more;) {
         const ImportPart part = cutter.next();
-        if (const std::string problem = first_invalid_key(part); !problem.empty()) {
-            show_import_plan(api, format.plan(), json_object());
-            return api.fail(api.line().arguments.front() + ":" + problem, ExitCode::error);
-        }
-        add_to_sample(sample, part);
+        if (const std::string problem = first_invalid_key(part); !problem.empty())
+            return call_failure(options.file_name + ":" + problem);
+        add_to_sample(sample, part, options.sample_keys);
         keys += part.lines.size();
         ended += part.ended;
         more = !part.is_last;
@@ -99,8 +91,8 @@ ExitCode rehearse_import(Api& api, TextFile& text, ImportFormat& format) {
     JsonValue summary = json_object();
     add_member(summary, "keys", json_number(keys));
     add_member(summary, "leftOut", json_number(ended));
-    if (api.host()) add_member(summary, "sample", std::move(sample));
-    return show_import_plan(api, format.plan(), std::move(summary));
+    if (options.sample_keys > 0) add_member(summary, "sample", std::move(sample));
+    return summary;
 }
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

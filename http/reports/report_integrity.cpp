@@ -1,17 +1,15 @@
 // What was verified of the ledger, check by check (declared in report_runs.hpp).
 
+#include "http/reports/consistency.hpp"
+#include "http/reports/report_runs.hpp"
 #include "ledger/base/bytes.hpp"
-#include "ledger/log/descriptor.hpp"
 #include "ledger/proof/receipt.hpp"
 #include "ledger/proof/saved_note.hpp"
-#include "tools/keyledger/cli/command_output.hpp"
-#include "tools/keyledger/report/consistency.hpp"
-#include "tools/keyledger/report/report_runs.hpp"
 
 #include <algorithm>
 #include <utility>
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -32,7 +30,7 @@ public:
     Attestation(ReportRun& run, ReportWriter& writer)
         : run_(run), source_(run.source), writer_(writer) {}
 
-    ExitCode run() {
+    Called<> run() {
         for (const VerifierKey& key : source_.keys) {
             // Scripts look for the names of checks, so these stay as they are.
             note(
@@ -47,13 +45,12 @@ public:
                  size_text(source_.checkpoint.checkpoint.tree));
         for (const NoteSignature& signature : source_.checkpoint.note.signatures) check(signature);
         for (const VerifierKey& witness : source_.witnesses) check_signed_by(witness);
-        ExitCode code = check_inclusion();
-        if (code == ExitCode::success) code = check_consistency();
-        if (code != ExitCode::success) return code;
-        if (!is_written_) return ExitCode::error;
-        if (is_good_) return ExitCode::success;
-        run_.has_findings = true;
-        return run_.api.fail("some integrity checks failed", ExitCode::integrity);
+        TRY(check_inclusion());
+        TRY(check_consistency());
+        TRY(check_written(is_written_));
+        if (!is_good_)
+            run_.finding = call_failure("some integrity checks failed", FailureKind::integrity);
+        return {};
     }
 
 private:
@@ -94,19 +91,18 @@ private:
     }
 
     // The event that the reports are as of stands in the tree that was signed.
-    ExitCode check_inclusion() {
+    Called<> check_inclusion() {
         const std::string seq = std::to_string(source_.seq);
-        const HttpAnswer answer =
-            run_.api.ask_patiently(run_.api.call("GET", "/v1/ledger/receipts/" + seq));
+        const HttpAnswer answer = run_.api.get("/v1/ledger/receipts/" + seq);
         if (answer.status == 403) {
             note("event " + seq, "not checked", "your API key may not read this event");
-            return ExitCode::success;
+            return {};
         }
         if (answer.status == 410) {
             note("event " + seq, "not checked", "the retention rule has removed its details");
-            return ExitCode::success;
+            return {};
         }
-        if (answer.status != 200) return run_.api.fail(answer);
+        if (answer.status != 200) return run_.api.refusal(answer);
         const auto receipt = parse_receipt(answer.body);
         const bool is_it = receipt && receipt->index == source_.seq;
         const ReceiptCheck check = is_it ? check_receipt(*receipt, source_.keys) : ReceiptCheck{};
@@ -114,38 +110,36 @@ private:
         note("event " + seq, is_good ? "good" : "bad",
              is_good ? "is in the tree of size " + size_text(check.tree)
                      : "the server's receipt does not prove that the event is in the ledger");
-        return ExitCode::success;
+        return {};
     }
 
     // Nothing that a checkpoint kept elsewhere covers was changed since.
-    ExitCode check_consistency() {
-        const auto file = run_.api.line().value("checkpoint");
+    Called<> check_consistency() {
+        const auto& file = source_.options.checkpoint;
         if (!file) {
             note("consistency", "not checked", "no earlier checkpoint given (--checkpoint)");
-            return ExitCode::success;
+            return {};
         }
-        const FileBytes read = read_regular_file(*file, note_bytes_max);
-        if (read.fault) return run_.api.fail(read.fault->what, ExitCode::error);
-        const auto kept = open_checkpoint(as_signed(read.bytes), source_.keys);
+        if (!file->note) return file->note.error();
+        const auto kept = open_checkpoint(as_signed(*file->note), source_.keys);
         if (!kept) {
-            note("consistency", "bad", *file + " is not a checkpoint signed by this ledger's key");
-            return ExitCode::success;
+            note("consistency", "bad",
+                 file->name + " is not a checkpoint signed by this ledger's key");
+            return {};
         }
         const TreeHead& from = kept->checkpoint.tree;
         const TreeHead& to = source_.checkpoint.checkpoint.tree;
         // One may be newer than what the reports are of: then it must go on from that.
-        return from.size > to.size ? note_consistency(*file, to, from)
-                                   : note_consistency(*file, from, to);
+        return from.size > to.size ? note_consistency(file->name, to, from)
+                                   : note_consistency(file->name, from, to);
     }
 
-    ExitCode note_consistency(const std::string& file, const TreeHead& from, const TreeHead& to) {
-        const Consistency found = ask_consistency(run_.api, from, to);
-        if (!found.holds) return found.exit_code;
-        const bool is_good = *found.holds;
+    Called<> note_consistency(const std::string& file, const TreeHead& from, const TreeHead& to) {
+        const bool is_good = TRY(ask_consistency(run_.api, from, to));
         note("consistency", is_good ? "good" : "bad",
              "size " + size_text(from) + (is_good ? " extends" : " does not extend") + " to size " +
                  size_text(to) + " (" + file + ")");
-        return ExitCode::success;
+        return {};
     }
 
     ReportRun& run_;
@@ -157,8 +151,8 @@ private:
 
 }  // namespace
 
-ExitCode run_integrity_report(ReportRun& run, ReportWriter& writer) {
+Called<> run_integrity_report(ReportRun& run, ReportWriter& writer) {
     return Attestation(run, writer).run();
 }
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

@@ -2,9 +2,10 @@
 // What a report is of: one ledger, signed up to one size, as of one event. All reports of one call
 // share it, so that they agree with each other.
 
+#include "http/calls/api_calls.hpp"
 #include "http/reports/report_kinds.hpp"
+#include "http/reports/report_options.hpp"
 #include "ledger/proof/checkpoint.hpp"
-#include "tools/keyledger/api/api.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -12,12 +13,15 @@
 #include <string>
 #include <vector>
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 
 // A server that has not yet signed or sealed what a report needs is asked again after this.
 inline constexpr std::chrono::milliseconds report_pause{200};
 
 struct ReportSource {
+    ReportOptions options;
+    ReportCaller caller;
+
     std::uint64_t seq = 0;  // the last event that is looked at
     Timestamp time{};       // as of which a status is told
     std::string as_of;      // both, as the API's asOf takes it
@@ -28,7 +32,6 @@ struct ReportSource {
     std::string note;                    // the checkpoint's bytes
     SignedCheckpoint checkpoint;         // covers `seq`
 
-    std::string asked_by;  // the caller's key
     Timestamp asked_at{};  // by this machine's clock
 
     std::optional<std::string> workspace;        // that one alone
@@ -37,17 +40,11 @@ struct ReportSource {
     std::vector<std::string> scopes;             // that are asked for; none: what is privileged
 };
 
-// The source, or what the program ends with; that is said by then.
-struct OpenedSource {
-    std::optional<ReportSource> source;
-    ExitCode exit_code = ExitCode::success;
-};
-
-// Asks who is asking, settles the event that --as-of means, and waits until a checkpoint covers it,
-// for some seconds. A signature that does not hold ends it with 6.
-OpenedSource open_report_source(Api& api);
+// Settles the event that `as_of` means, and waits some seconds until a checkpoint covers it.
+Called<ReportSource> open_report_source(ApiCalls& api, const ReportOptions& options,
+                                        const ReportCaller& caller);
 
 // What a report begins with.
-JsonValue report_head(Api& api, const ReportSource& source, const ReportKind& kind);
+JsonValue report_head(const ReportSource& source, const ReportKind& kind);
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

@@ -1,16 +1,16 @@
-#include "tools/keyledger/report/proof_download.hpp"
+#include "http/reports/proof_download.hpp"
 
+#include "http/calls/page_fetcher.hpp"
 #include "http/reports/audit_bundle.hpp"
+#include "http/reports/consistency.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
+#include "ledger/log/format_row.hpp"
 #include "ledger/stored/event_codec.hpp"
-#include "tools/keyledger/api/page_fetcher.hpp"
-#include "tools/keyledger/report/consistency.hpp"
-#include "tools/keyledger/report/verdict_code.hpp"
 
 #include <variant>
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 namespace {
 
 // The server answers 202 while a seal or a checkpoint is on its way.
@@ -45,51 +45,46 @@ public:
           target_("/v1/keys/" + url_encoded(request.key) + "/events?proof=true"),
           with_uses_(request.with_uses) {}
 
-    DownloadedProof run() {
+    Called<KeyProofResult> run() {
         for (int attempt = 1;; ++attempt) {
             KeyProofVerifier verifier(run_.source.keys);
             HttpAnswer answer = dated(first_page(run_.source.seq));
-            if (is_too_long_for_job(answer)) {
-                return {{},
-                        run_.api.fail("this key has too many changes for the server to report; "
-                                      "use `keyledger audit report key`",
-                                      ExitCode::usage)};
+            if (is_too_long(answer)) {
+                return call_failure(
+                    "this key has too many changes for the server to report; "
+                    "use `keyledger audit report key`",
+                    FailureKind::usage);
             }
-            if (const auto code = follow(answer, verifier); code != ExitCode::success)
-                return {{}, code};
+            TRY(follow(answer, verifier));
             run_.progress.clear();
             if (answer.status == 200) return conclude(verifier);
-            if (answer.status != 410 || attempt == proof_attempts_max) return {{}, refused(answer)};
-            if (request_.file && !request_.file->start_over()) return {{}, ExitCode::error};
+            if (answer.status != 410 || attempt == proof_attempts_max) return refused(answer);
+            if (request_.file) TRY(check_written(request_.file->start_over()));
         }
     }
 
 private:
-    ExitCode bad(const std::string& what) {
-        run_.progress.clear();
-        return run_.api.fail(what, verdict_code(what));
-    }
-
-    ExitCode refused(const HttpAnswer& answer) {
-        if (answer.status != 202) return run_.api.fail(answer);
-        return run_.api.fail(
+    CallFailure refused(const HttpAnswer& answer) {
+        if (answer.status != 202) return run_.api.refusal(answer);
+        return call_failure(
             "no proof is available yet, because the key histories are not sealed; wait for the "
             "server's seal_interval",
-            ExitCode::unavailable);
+            FailureKind::unavailable);
     }
 
     HttpAnswer ask(const HttpCall& call) {
         HttpAnswer answer = run_.api.ask_patiently(call);
         for (int look = 1; look < seal_looks_max && answer.status == 202; ++look) {
-            run_.api.client().pause(report_pause);
+            run_.api.pause(report_pause);
             answer = run_.api.ask_patiently(call);
         }
         return answer;
     }
 
-    // Further pages would wait in a temporary file, and no caller may fill the server's disk.
-    bool is_too_long_for_job(const HttpAnswer& first) const {
-        return run_.api.host() && peek_next_cursor(first.body).has_value();
+    // Further pages would wait in a temporary file.
+    bool is_too_long(const HttpAnswer& first) const {
+        return !run_.source.options.allows_temporary_file &&
+               peek_next_cursor(first.body).has_value();
     }
 
     HttpAnswer first_page(std::uint64_t covers) {
@@ -101,12 +96,12 @@ private:
             if (knows_covers) target += "&covers=" + std::to_string(covers);
             if (since) target += "&since=" + to_rfc3339(*since);
             if (until) target += "&until=" + to_rfc3339(*until);
-            HttpAnswer answer = ask(run_.api.call("GET", target));
+            HttpAnswer answer = ask(run_.api.get_call(target));
             if (answer.status == 400 && knows_limit) {
                 knows_limit = false;
             } else if (answer.status == 400 && knows_covers) {
                 knows_covers = false;
-            } else if ((answer.status == 413 || is_too_long_for_job(answer)) && with_uses_ &&
+            } else if ((answer.status == 413 || is_too_long(answer)) && with_uses_ &&
                        request_.may_omit_uses) {
                 with_uses_ = false;
             } else {
@@ -121,7 +116,7 @@ private:
         if (!seal) return first;
         const std::uint64_t next = seal->at_seq + 1;
         const HttpAnswer entry =
-            ask(run_.api.call("GET", "/v1/ledger/entries/" + std::to_string(next)));
+            ask(run_.api.get_call("/v1/ledger/entries/" + std::to_string(next)));
         if (entry.status == 200) {
             add_date(first.body, *seal, next, entry.body);
             return first;
@@ -143,7 +138,7 @@ private:
         const Parameters place{{"seq", std::to_string(seq)},
                                {"size", std::to_string(seal.tree_size)}};
         const HttpAnswer answer =
-            ask(run_.api.call("GET", "/v1/ledger/proofs/inclusion" + query_text(place)));
+            ask(run_.api.get_call("/v1/ledger/proofs/inclusion" + query_text(place)));
         const auto document = parse_answer(answer.body);
         if (answer.status != 200 || !document) return;
         std::string date;
@@ -157,59 +152,58 @@ private:
     }
 
     HttpCall call_for(const std::string& cursor) const {
-        return run_.api.call("GET", target_ + "&cursor=" + url_encoded(cursor));
+        return run_.api.get_call(target_ + "&cursor=" + url_encoded(cursor));
     }
 
     // Leaves the last page in `answer`, or the first response that is not a page.
-    ExitCode follow(HttpAnswer& answer, KeyProofVerifier& verifier) {
+    Called<> follow(HttpAnswer& answer, KeyProofVerifier& verifier) {
         PageFetcher fetcher([this](const HttpCall& call) { return ask(call); },
-                            [this] { run_.api.client().interrupt(); });
+                            [this] { run_.api.interrupt(); });
         ProgressState state{.doing = "verified", .things = "events"};
         while (answer.status == 200) {
             if (const auto next = peek_next_cursor(answer.body)) fetcher.prefetch(call_for(*next));
             const auto parsed = parse_key_proof(answer.body);
             const auto* page = std::get_if<KeyProof>(&parsed);
             if (!page || (page->page_number() == 1 && page->key != parse_key_id(request_.key)))
-                return bad("the server's response is not a proof of this key's history");
-            if (const auto wrong = verifier.add(*page)) return bad(*wrong);
-            if (request_.file && !(request_.file->write(answer.body) && request_.file->write("\n")))
-                return ExitCode::error;
+                return proof_failure("the server's response is not a proof of this key's history");
+            if (const auto wrong = verifier.add(*page)) return proof_failure(*wrong);
+            if (request_.file)
+                TRY(check_written(request_.file->write(answer.body) && request_.file->write("\n")));
             if (request_.on_page) request_.on_page(*page);
             state.done += page->entries.size();
             run_.progress.show(state);
             if (page->is_last_page()) break;
             answer = fetcher.fetch(call_for(*page->page->next_cursor));
         }
-        return ExitCode::success;
+        return {};
     }
 
-    DownloadedProof conclude(KeyProofVerifier& verifier) {
+    Called<KeyProofResult> conclude(KeyProofVerifier& verifier) {
         const auto checked = verifier.finish();
-        if (const auto* wrong = std::get_if<std::string>(&checked)) return {{}, bad(*wrong)};
+        if (const auto* wrong = std::get_if<std::string>(&checked)) return proof_failure(*wrong);
         const auto& result = std::get<KeyProofResult>(checked);
         // The server leaves out an `until` that is in the future.
         const CheckTimes has = result.range.value_or(CheckTimes{});
         if (result.with_uses != with_uses_ || has.since != request_.times.since ||
             (has.until && has.until != request_.times.until))
-            return {{}, bad("the server's proof does not have the checks that were asked for")};
-        if (const ExitCode code = hold_to_source(result); code != ExitCode::success)
-            return {{}, code};
-        return {result, ExitCode::success};
+            return proof_failure("the server's proof does not have the checks that were asked for");
+        TRY(hold_to_source(result));
+        return result;
     }
 
     // An older proof could hide a revocation.
-    ExitCode hold_to_source(const KeyProofResult& result) {
+    Called<> hold_to_source(const KeyProofResult& result) {
         const TreeHead& ours = run_.source.checkpoint.checkpoint.tree;
         const bool is_older = result.tree.size < ours.size;
-        const Consistency found = is_older ? ask_consistency(run_.api, result.tree, ours)
-                                           : ask_consistency(run_.api, ours, result.tree);
-        if (!found.holds) return found.exit_code;
-        if (!*found.holds) return bad("the server's proof and checkpoint are of different ledgers");
-        if (result.whole_until >= run_.source.seq) return ExitCode::success;
+        const bool holds = TRY(is_older ? ask_consistency(run_.api, result.tree, ours)
+                                        : ask_consistency(run_.api, ours, result.tree));
+        if (!holds)
+            return proof_failure("the server's proof and checkpoint are of different ledgers");
+        if (result.whole_until >= run_.source.seq) return {};
         const std::string until = std::to_string(result.whole_until);
-        return bad("the server's proof covers events only up to " + until +
-                   ", but the report is as of " + std::to_string(run_.source.seq) +
-                   "; try again later, or use --as-of " + until);
+        return proof_failure("the server's proof covers events only up to " + until +
+                             ", but the report is as of " + std::to_string(run_.source.seq) +
+                             "; try again later, or use --as-of " + until);
     }
 
     ReportRun& run_;
@@ -220,8 +214,13 @@ private:
 
 }  // namespace
 
-DownloadedProof download_key_proof(ReportRun& run, const ProofRequest& request) {
+CallFailure proof_failure(const std::string& problem) {
+    return call_failure(problem,
+                        needs_newer_version(problem) ? FailureKind::error : FailureKind::integrity);
+}
+
+Called<KeyProofResult> download_key_proof(ReportRun& run, const ProofRequest& request) {
     return ProofDownload(run, request).run();
 }
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

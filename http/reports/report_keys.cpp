@@ -2,12 +2,12 @@
 
 #include "http/reports/event_reports.hpp"
 #include "http/reports/key_reports.hpp"
+#include "http/reports/report_runs.hpp"
 #include "ledger/rules/workspace.hpp"
-#include "tools/keyledger/report/report_runs.hpp"
 
 #include <algorithm>
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -61,8 +61,7 @@ Parameters candidates_for(std::span<const BegunReport> reports, ReportRun& run) 
     };
     if (report == Report::dormant) add_cutoff("unusedSince", run.source.unused_since);
     if (report == Report::over_age) add_cutoff("rotatedBefore", run.source.rotated_before);
-    // The command line may be talking to an older server, which refuses the filters below.
-    if (!run.api.host() || report == Report::inventory) return parameters;
+    if (!run.source.caller.has_newest_filters || report == Report::inventory) return parameters;
     parameters.emplace_back("status", "active,suspended,pending");
     if (report == Report::no_expiry) parameters.emplace_back("neverExpires", "true");
     if (report == Report::over_lifetime) parameters.emplace_back("overLifetime", "true");
@@ -70,63 +69,74 @@ Parameters candidates_for(std::span<const BegunReport> reports, ReportRun& run) 
 }
 
 // For callers without workspaces:read, which the reports of one workspace don't require.
-ExitCode max_lifetime_from_events(ReportRun& run, const std::string& slug,
+Called<> max_lifetime_from_events(ReportRun& run, const std::string& slug,
                                   std::optional<Duration>& lifetime) {
     const Parameters parameters{{"type", "WorkspaceCreated,WorkspaceChanged"}, {"workspace", slug}};
-    return run.api.pages("/v1/events", parameters, [&](const auto& events) {
+    return run.api.each_page("/v1/events", parameters, [&](const auto& events) {
         for (const JsonValue& event : events) {
-            if (number_at(event, "seq") > run.source.seq) return std::optional(ExitCode::success);
+            if (number_at(event, "seq") > run.source.seq) return ListStep::stop;
             const JsonValue* value = member_at(event, "data.maxKeyLifetime");
             if (!value) value = member_at(event, "data.after.maxKeyLifetime");
             if (member_at(event, "data.before.maxKeyLifetime")) lifetime.reset();
             if (value) lifetime = parse_duration(value->text);
         }
-        return std::optional<ExitCode>();
+        return ListStep::go_on;
     });
 }
 
 // The workspace's maxKeyLifetime at the time of the report.
-ExitCode read_max_lifetime(ReportRun& run, const std::string& slug,
+Called<> read_max_lifetime(ReportRun& run, const std::string& slug,
                            std::optional<Duration>& lifetime) {
     const Parameters as_of{{"asOf", run.source.as_of}};
     const std::string path = "/v1/workspaces/" + url_encoded(slug) + query_text(as_of);
-    const HttpAnswer answer = run.api.ask_patiently(run.api.call("GET", path));
+    const HttpAnswer answer = run.api.get(path);
     if (answer.status == 403) return max_lifetime_from_events(run, slug, lifetime);
-    const Understood workspace = run.api.understand(answer, {"slug"});
-    if (workspace.value) lifetime = parse_duration(text_at(*workspace.value, "maxKeyLifetime"));
-    return workspace.exit_code;
+    const JsonValue workspace = TRY(run.api.object_in(answer, {"slug"}));
+    lifetime = parse_duration(text_at(workspace, "maxKeyLifetime"));
+    return {};
+}
+
+// The slugs of the workspaces that there were then, or of the one that was asked for.
+Called<std::vector<std::string>> report_workspaces(ReportRun& run) {
+    if (run.source.workspace) return std::vector{*run.source.workspace};
+    std::vector<std::string> slugs;
+    const auto take = [&](const std::vector<JsonValue>& items) {
+        for (const JsonValue& item : items) slugs.push_back(text_at(item, "slug"));
+        return ListStep::go_on;
+    };
+    TRY(run.api.each_page("/v1/workspaces", {{"asOf", run.source.as_of}}, take));
+    return slugs;
 }
 
 using AccessRow = std::optional<JsonValue> (*)(const JsonValue& access,
                                                const std::string& workspace, bool was_asked_for);
 
 // Asks GET /v1/access about that time, for each workspace and scope.
-ExitCode add_access(ReportRun& run, ReportWriter& writer, const Parameters& time, AccessRow row) {
-    std::vector<std::string> slugs, scopes = run.source.scopes;
-    ExitCode code = report_workspaces(run, slugs);
+Called<> add_access(ReportRun& run, ReportWriter& writer, const Parameters& time, AccessRow row) {
+    std::vector<std::string> scopes = run.source.scopes;
+    const std::vector<std::string> slugs = TRY(report_workspaces(run));
     if (scopes.empty()) scopes.emplace_back();
     for (const std::string& slug : slugs) {
-        const auto take = [&](const std::vector<JsonValue>& items) {
-            std::optional<ExitCode> end;
+        const auto take = [&](const std::vector<JsonValue>& items) -> Called<ListStep> {
             for (const JsonValue& access : items) {
                 const auto item = row(access, slug, !run.source.scopes.empty());
-                if (item && !writer.add(*item)) end = ExitCode::error;
+                if (item) TRY(check_written(writer.add(*item)));
             }
             run.done += items.size();
             run.show_progress("scopes of keys");
-            return end;
+            return ListStep::go_on;
         };
         for (const std::string& scope : scopes) {
             Parameters parameters = time;
             parameters.emplace(parameters.begin(), "workspace", slug);
             if (!run.source.scopes.empty()) parameters.emplace_back("scope", scope);
-            // Only the server's own reports can rely on this filter, which older servers refuse.
-            if (row == privileged_item && scope.empty() && slug != system_slug && run.api.host())
+            if (row == privileged_item && scope.empty() && slug != system_slug &&
+                run.source.caller.has_newest_filters)
                 parameters.emplace_back("wildcards", "true");
-            if (code == ExitCode::success) code = run.api.pages("/v1/access", parameters, take);
+            TRY(run.api.each_page("/v1/access", parameters, take));
         }
     }
-    return code;
+    return {};
 }
 
 std::optional<JsonValue> access_period_item(const JsonValue& access, const std::string& workspace,
@@ -145,57 +155,46 @@ void ReportRun::show_progress(std::string_view things) {
     progress.show({.doing = "read", .done = done, .things = things});
 }
 
-ExitCode report_workspaces(ReportRun& run, std::vector<std::string>& slugs) {
-    if (run.source.workspace) {
-        slugs.push_back(*run.source.workspace);
-        return ExitCode::success;
-    }
-    const Parameters as_of{{"asOf", run.source.as_of}};
-    return run.api.pages("/v1/workspaces", as_of, [&](const auto& items) {
-        for (const JsonValue& item : items) slugs.push_back(text_at(item, "slug"));
-        return std::optional<ExitCode>();
-    });
-}
-
-ExitCode run_key_reports(ReportRun& run, std::span<const BegunReport> reports) {
-    std::vector<std::string> slugs;
-    ExitCode code = report_workspaces(run, slugs);
+Called<> run_key_reports(ReportRun& run, std::span<const BegunReport> reports) {
+    const std::vector<std::string> slugs = TRY(report_workspaces(run));
     const Parameters candidates = candidates_for(reports, run);
     const bool needs_lifetime = std::ranges::any_of(reports, [](const BegunReport& report) {
         return report.kind.report == Report::over_lifetime;
     });
     std::optional<Duration> max_lifetime;  // of the workspace that is being read
+    bool is_written = true;
     const auto take = [&](const JsonValue& key) {
-        std::optional<ExitCode> end;
-        for (const BegunReport& report : reports) {
-            if (!add_key(report, key, run.source, max_lifetime)) end = ExitCode::error;
-        }
+        for (const BegunReport& report : reports)
+            is_written = is_written && add_key(report, key, run.source, max_lifetime);
         if (++run.done % keys_per_progress == 0) run.show_progress("keys");
-        return end;
+    };
+    const auto after_page = [&](const std::vector<JsonValue>&) -> Called<ListStep> {
+        TRY(check_written(is_written));
+        return ListStep::go_on;
     };
     for (const std::string& slug : slugs) {
         max_lifetime.reset();
-        if (code == ExitCode::success && needs_lifetime)
-            code = read_max_lifetime(run, slug, max_lifetime);
+        if (needs_lifetime) TRY(read_max_lifetime(run, slug, max_lifetime));
         // No key can outlive a maximum that isn't set.
         if (needs_lifetime && !max_lifetime && reports.size() == 1) continue;
-        if (code == ExitCode::success) code = run.api.each_item(path_of(slug), candidates, take);
+        TRY(run.api.walk_list(path_of(slug), candidates, {after_page, take}));
     }
-    return code;
+    return {};
 }
 
-ExitCode run_privileged_report(ReportRun& run, ReportWriter& writer) {
+Called<> run_privileged_report(ReportRun& run, ReportWriter& writer) {
     return add_access(run, writer, {{"asOf", run.source.as_of}}, privileged_item);
 }
 
-ExitCode run_access_report(ReportRun& run, ReportWriter& writer) {
+Called<> run_access_report(ReportRun& run, ReportWriter& writer) {
     const Timestamp end = run.source.time + Duration(1);
     const Timestamp since = run.source.since.value_or(Timestamp{});
     const Timestamp until = std::min(run.source.until.value_or(end), end);
     if (since >= until)
-        return run.api.fail("the period must begin in the past, before its end", ExitCode::usage);
+        return call_failure("the period must begin in the past, before its end",
+                            FailureKind::usage);
     return add_access(run, writer, {{"since", to_rfc3339(since)}, {"until", to_rfc3339(until)}},
                       access_period_item);
 }
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

@@ -1,18 +1,17 @@
 // A key's whole history, held to its proof (declared in report_runs.hpp).
 
 #include "http/reports/event_reports.hpp"
+#include "http/reports/proof_download.hpp"
 #include "http/reports/proved_events.hpp"
+#include "http/reports/report_runs.hpp"
 #include "projections/export/event_json.hpp"
 #include "projections/integrity/key_proof.hpp"
-#include "tools/keyledger/report/proof_download.hpp"
-#include "tools/keyledger/report/report_runs.hpp"
-#include "tools/keyledger/report/verdict_code.hpp"
 
 #include <string>
 #include <utility>
 #include <vector>
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -21,31 +20,28 @@ public:
     KeyHistory(ReportRun& run, ReportWriter& writer, const std::string& key)
         : run_(run), writer_(writer), path_("/v1/keys/" + url_encoded(key) + "/events") {}
 
-    ExitCode run(JsonValue head, const std::string& key, ReportOutput* file) {
+    Called<> run(JsonValue head, const std::string& key, ProofFile* file) {
         const ProofRequest request{
             .key = key,
             .may_omit_uses = true,
             .file = file,
             .on_page = [this](const KeyProof& page) { proved_.add(page, run_.source.seq); }};
-        const auto [result, code] = download_key_proof(run_, request);
-        if (!result) return code;
+        const KeyProofResult result = TRY(download_key_proof(run_, request));
         // Of an id that no key has, which the proof shows too.
-        if (result->changes == 0) {
-            const std::string until = std::to_string(result->whole_until);
-            return run_.api.fail("the proof shows that this key did not exist up to event " + until,
-                                 ExitCode::not_found);
+        if (result.changes == 0) {
+            const std::string until = std::to_string(result.whole_until);
+            return call_failure("the proof shows that this key did not exist up to event " + until,
+                                FailureKind::not_found);
         }
-        with_uses_ = result->with_uses;
+        with_uses_ = result.with_uses;
         proved_.rewind();
-        if (!proved_.problem().empty()) return run_.api.fail(proved_.problem(), ExitCode::error);
-        add_proof(head, *result);
-        if (!writer_.begin(head)) return ExitCode::error;
+        if (!proved_.problem().empty()) return call_failure(proved_.problem());
+        add_proof(head, result);
+        TRY(check_written(writer_.begin(head)));
         return compare_events();
     }
 
 private:
-    ExitCode bad(const std::string& what) { return run_.api.fail(what, verdict_code(what)); }
-
     static void add_proof(JsonValue& head, const KeyProofResult& result) {
         JsonValue value = json_object();
         add_member(value, "keyId", json_text(to_text(result.key)));
@@ -82,32 +78,31 @@ private:
     }
 
     // Each event that the server shows is held to the proved bytes, and each proved one is shown.
-    ExitCode compare_events() {
+    Called<> compare_events() {
         Parameters parameters;
         if (with_uses_) parameters.emplace_back("uses", "true");
-        const ExitCode code = run_.api.pages(path_, parameters, [&](const auto& items) {
+        const auto take = [&](const std::vector<JsonValue>& items) -> Called<ListStep> {
             for (const JsonValue& event : items) {
                 const std::uint64_t seq = number_at(event, "seq").value_or(0);
-                if (seq > run_.source.seq) return std::optional(ExitCode::success);
-                if (!pass_unlisted(seq) || !add(event, seq)) return std::optional(ExitCode::error);
+                if (seq > run_.source.seq) return ListStep::stop;
+                TRY(check_written(pass_unlisted(seq) && add(event, seq)));
                 ++run_.done;
             }
             run_.show_progress("events");
-            return std::optional<ExitCode>();
-        });
-        if (code != ExitCode::success) return code;
-        if (!pass_unlisted(run_.source.seq + 1)) return ExitCode::error;
-        if (!proved_.problem().empty()) return run_.api.fail(proved_.problem(), ExitCode::error);
-        run_.has_findings = first_unlisted_ || first_wrong_;
+            return ListStep::go_on;
+        };
+        TRY(run_.api.each_page(path_, parameters, take));
+        TRY(check_written(pass_unlisted(run_.source.seq + 1)));
+        if (!proved_.problem().empty()) return call_failure(proved_.problem());
         if (first_unlisted_) {
-            return bad("event " + std::to_string(*first_unlisted_) +
-                       " is in the proof, but the server does not return it");
+            run_.finding = proof_failure("event " + std::to_string(*first_unlisted_) +
+                                         " is in the proof, but the server does not return it");
+        } else if (first_wrong_) {
+            run_.finding =
+                proof_failure("event " + std::to_string(*first_wrong_) +
+                              " from the server differs from the proof, or is missing there");
         }
-        if (first_wrong_) {
-            return bad("event " + std::to_string(*first_wrong_) +
-                       " from the server differs from the proof, or is missing there");
-        }
-        return ExitCode::success;
+        return {};
     }
 
     // Passes the proved events before `end` that the server has not listed. If a rule has removed
@@ -158,9 +153,9 @@ private:
 
 }  // namespace
 
-ExitCode run_key_history_report(ReportRun& run, ReportWriter& writer, JsonValue head,
-                                const std::string& key, ReportOutput* file) {
+Called<> run_key_history_report(ReportRun& run, ReportWriter& writer, JsonValue head,
+                                const std::string& key, ProofFile* file) {
     return KeyHistory(run, writer, key).run(std::move(head), key, file);
 }
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

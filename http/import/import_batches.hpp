@@ -3,9 +3,10 @@
 
 #include "http/client/http_call.hpp"
 #include "http/import/import_cutter.hpp"
+#include "http/import/import_journal.hpp"
+#include "http/import/import_options.hpp"
 #include "http/text/input_file.hpp"
 #include "ledger/base/sha256.hpp"
-#include "tools/keyledger/import/import_state.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -14,17 +15,7 @@
 #include <string>
 #include <vector>
 
-namespace keyledger { inline namespace tools {
-
-// What all requests of an import have in common.
-struct ImportOptions {
-    std::string workspace;
-    std::optional<std::string> reason;
-    bool force = false;
-    bool skips_existing = false;
-    bool waits = true;
-    std::string idempotency_prefix;
-};
+namespace keyledger { inline namespace http {
 
 struct ImportBatch {
     ImportPart part;
@@ -66,4 +57,4 @@ private:
     std::future<ImportBatch> pending_;  // last, since its destructor joins the thread
 };
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

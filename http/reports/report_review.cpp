@@ -1,15 +1,14 @@
 // Fetches and writes the report of an access review (declared in report_runs.hpp).
 
 #include "http/reports/audit_bundle.hpp"
+#include "http/reports/report_runs.hpp"
 #include "http/reports/review_report.hpp"
 #include "ledger/rules/review.hpp"
-#include "tools/keyledger/report/report_runs.hpp"
-#include "tools/keyledger/report/verdict_code.hpp"
 
 #include <algorithm>
 #include <utility>
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 namespace {
 
 bool write_review_report(ReportWriter& writer, const ReviewReport& report) {
@@ -29,7 +28,7 @@ bool fits_one_document(const ReviewReport& report) {
 // Tables and CSV are for reading. They name the checkpoint like other reports, without receipts.
 void make_head_readable(ReportRun& run, ReviewReport& report) {
     JsonValue head = json_object();
-    const JsonValue usual = report_head(run.api, run.source, *find_report("review"));
+    const JsonValue usual = report_head(run.source, *find_report("review"));
     copy_members(head, usual, {"name", "title"});
     copy_members(head, report.head, {"review"});
     copy_members(head, usual, {"checkpoint", "server", "askedBy", "askedAt", "program"});
@@ -38,33 +37,33 @@ void make_head_readable(ReportRun& run, ReviewReport& report) {
 
 }  // namespace
 
-ExitCode run_review_report(ReportRun& run, ReportWriter& writer, ReportForm form,
-                           const std::string& id, ReportOutput* file) {
+Called<> run_review_report(ReportRun& run, ReportWriter& writer, const std::string& id,
+                           ProofFile* file) {
     std::vector<JsonValue> receipts;
     const Parameters size{{"size", std::to_string(run.source.checkpoint.checkpoint.tree.size)}};
-    const ExitCode code =
-        run.api.pages("/v1/reviews/" + url_encoded(id) + "/receipts", size, [&](const auto& items) {
-            receipts.insert(receipts.end(), items.begin(), items.end());
-            run.done = receipts.size();
-            run.show_progress("events");
-            return std::optional<ExitCode>();
-        });
-    if (code != ExitCode::success) return code;
+    const auto take = [&](const std::vector<JsonValue>& items) {
+        receipts.insert(receipts.end(), items.begin(), items.end());
+        run.done = receipts.size();
+        run.show_progress("events");
+        return ListStep::go_on;
+    };
+    TRY(run.api.each_page("/v1/reviews/" + url_encoded(id) + "/receipts", size, take));
     auto made = make_review_report(run.source.note, std::move(receipts), run.source.keys);
     if (const auto* problem = std::get_if<std::string>(&made))
-        return run.api.fail("the server's proof fails: " + *problem, verdict_code(*problem));
+        return call_failure("the server's proof fails: " + *problem, proof_failure(*problem).kind);
     auto& report = std::get<ReviewReport>(made);
     if (parse_review_id(cell_text(member_at(report.head, "review.id"))) != parse_review_id(id))
-        return run.api.fail("the server sent the proof of another review", ExitCode::integrity);
+        return call_failure("the server sent the proof of another review", FailureKind::integrity);
+    const ReportForm form = writer.form();
     if (file) {
         ReportWriter proof(ReportForm::ndjson, {}, 0, [&](auto text) { return file->write(text); });
-        if (!write_review_report(proof, report) || !proof.end()) return ExitCode::error;
+        TRY(check_written(write_review_report(proof, report) && proof.end()));
     } else if (form == ReportForm::json && !fits_one_document(report)) {
-        return run.api.fail("the report is too large to verify as one document; use -o ndjson",
-                            ExitCode::usage);
+        return call_failure("the report is too large to verify as one document; use -o ndjson",
+                            FailureKind::usage);
     }
     if (form != ReportForm::json && form != ReportForm::ndjson) make_head_readable(run, report);
-    return write_review_report(writer, report) ? ExitCode::success : ExitCode::error;
+    return check_written(write_review_report(writer, report));
 }
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

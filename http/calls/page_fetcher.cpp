@@ -1,9 +1,9 @@
-#include "tools/keyledger/api/page_fetcher.hpp"
+#include "http/calls/page_fetcher.hpp"
 
 #include <cassert>
 #include <utility>
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 
 std::optional<std::string> peek_next_cursor(std::string_view page) {
     constexpr std::string_view before = R"(,"nextCursor":")", after = R"("})";
@@ -36,4 +36,4 @@ void PageFetcher::prefetch(HttpCall call) {
     pending_ = std::async([this, call = std::move(call)] { return send_(call); });
 }
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

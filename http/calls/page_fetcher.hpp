@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 
 // The cursor at the very end of a page, where keyledger writes it, found without parsing the page.
 // Only a hint: the page may turn out to be malformed.
@@ -39,4 +39,4 @@ private:
     std::future<HttpAnswer> pending_;
 };
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

@@ -1,14 +1,14 @@
-#include "tools/keyledger/import/import_batches.hpp"
+#include "http/import/import_batches.hpp"
 
 #include "http/import/import_credential.hpp"
+#include "http/import/import_existing.hpp"
 #include "http/text/json_build.hpp"
 #include "ledger/base/sha256.hpp"
-#include "tools/keyledger/import/import_existing.hpp"
 
 #include <numeric>
 #include <utility>
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 
 HttpCall import_call(const ImportOptions& options, const ImportBatch& batch) {
     std::string end = "]";
@@ -85,4 +85,4 @@ ImportBatch ImportBatches::prepare() {
     return batch;
 }
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

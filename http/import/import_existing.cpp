@@ -1,4 +1,4 @@
-#include "tools/keyledger/import/import_existing.hpp"
+#include "http/import/import_existing.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -31,7 +31,8 @@ std::optional<std::size_t> item_of(std::string_view pointer) {
 
 // Calls `take(place, item, key)` for each digest that has a key. False if the server can't be
 // asked.
-bool find_keys_of_digests(Api& api, const std::vector<std::string>& digests, const auto& take) {
+bool find_keys_of_digests(ApiCalls& api, const std::vector<std::string>& digests,
+                          const auto& take) {
     for (std::size_t place = 0; place < digests.size();) {
         const std::size_t end = std::min(place + digests_per_call, digests.size());
         const std::vector<std::string> asked(digests.data() + place, digests.data() + end);
@@ -71,7 +72,7 @@ std::vector<std::size_t> existing_in(const HttpAnswer& answer) {
     return places;
 }
 
-std::vector<std::size_t> existing_of(Api& api, const std::vector<std::string>& digests) {
+std::vector<std::size_t> existing_of(ApiCalls& api, const std::vector<std::string>& digests) {
     std::vector<std::size_t> places;
     const auto take = [&](std::size_t place, const JsonValue&, const JsonValue&) {
         places.push_back(place);
@@ -81,7 +82,7 @@ std::vector<std::size_t> existing_of(Api& api, const std::vector<std::string>& d
 }
 
 std::optional<std::multimap<std::uint64_t, std::string>> ended_keys_that_work(
-    Api& api, const ImportPlan& plan) {
+    ApiCalls& api, const ImportPlan& plan) {
     std::multimap<std::uint64_t, std::string> working;
     for (auto row = plan.ended().begin(); row != plan.ended().end();) {
         std::vector<std::string> digests;
@@ -129,4 +130,4 @@ void erase_at(std::vector<std::size_t>& items, const std::vector<std::size_t>& p
     items = std::move(left);
 }
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

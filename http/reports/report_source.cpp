@@ -1,17 +1,15 @@
-#include "tools/keyledger/report/report_source.hpp"
+#include "http/reports/report_source.hpp"
 
+#include "ledger/backup/backup_manifest.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/moment.hpp"
 #include "ledger/base/version.hpp"
-#include "tools/keyledger/api/api_host.hpp"
-#include "tools/keyledger/api/own_key.hpp"
-#include "tools/keyledger/cli/command_output.hpp"
 
 #include <chrono>
 #include <tuple>
 #include <utility>
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 
 namespace {
 
@@ -29,86 +27,80 @@ std::optional<std::uint64_t> seq_in(const HttpAnswer& answer) {
     return decimal_number(answer.header("X-Ledger-Seq"));
 }
 
-// Opens a source step by step: each step is a code that is no success where it fails.
+// Opens a source step by step.
 class Opening {
 public:
-    explicit Opening(Api& api) : api_(api) {}
+    Opening(ApiCalls& api, const ReportOptions& options, const ReportCaller& caller)
+        : api_(api), options_(options), newest_(caller.newest), date_(caller.now) {
+        source_.options = options;
+        source_.caller = caller;
+        source_.asked_at = now_here();
+        source_.workspace = options.workspace;
+    }
 
-    OpenedSource run() {
-        for (const auto step : {&Opening::ask_who, &Opening::settle_keys, &Opening::settle_as_of,
-                                &Opening::read_filters, &Opening::wait_for_checkpoint}) {
-            if (const ExitCode code = (this->*step)(); code != ExitCode::success) return {{}, code};
-        }
-        return {std::move(source_), ExitCode::success};
+    Called<ReportSource> run() {
+        if (const auto& bound = source_.caller.bound_workspace) TRY(keep_to(*bound));
+        TRY(settle_keys());
+        TRY(settle_as_of());
+        TRY(read_filters());
+        TRY(wait_for_checkpoint());
+        return std::move(source_);
     }
 
 private:
-    ExitCode wrong(const char* flag, const char* what) {
-        return api_.fail(std::string("--") + flag + ": " + what, ExitCode::usage);
+    static CallFailure wrong(const char* flag, const char* what) {
+        return call_failure(std::string("--") + flag + ": " + what, FailureKind::usage);
     }
 
-    ExitCode ask_who() {
-        if (const ApiHost* host = api_.host()) {
-            newest_ = host->order.newest;
-            date_ = host->order.now;
-            return settle_caller(host->order.caller, host->order.bound_workspace);
+    static std::vector<VerifierKey> read_keys(const std::string& flag,
+                                              const std::vector<std::string>& texts,
+                                              CallFailure& faults) {
+        std::vector<VerifierKey> keys;
+        for (const std::string& text : texts) {
+            const auto given = parse_verifier_keys(text);
+            if (!given) {
+                faults.lines.push_back(flag + " must be a verifier key, such as NAME+ID+BASE64");
+                break;
+            }
+            keys.insert(keys.end(), given->begin(), given->end());
         }
-        const HttpAnswer answer = api_.ask(api_.call("GET", "/v1/me"));
-        const OwnKey me = read_own_key(api_, answer);
-        if (me.exit_code != ExitCode::success) return me.exit_code;
-        const std::optional<std::uint64_t> newest = seq_in(answer);
-        const auto date = answer.date();
-        if (!newest || !date) {
-            return api_.fail("the server's response lacks the header X-Ledger-Seq or Date",
-                             ExitCode::error);
-        }
-        newest_ = *newest;
-        date_ = *date;
-        return settle_caller(me.id, me.bound_to);
-    }
-
-    ExitCode settle_caller(const std::string& id, const std::optional<std::string>& bound_to) {
-        is_bound_ = bound_to.has_value();
-        source_.asked_by = id;
-        source_.asked_at = now_here();
-        source_.workspace = api_.line().value("workspace");
-        return is_bound_ ? keep_to(*bound_to) : ExitCode::success;
+        return keys;
     }
 
     // Who is bound to a workspace sees nothing of others: a report of them would be empty, and look
     // complete.
-    ExitCode keep_to(const std::string& workspace) {
+    Called<> keep_to(const std::string& workspace) {
         if (source_.workspace && *source_.workspace != workspace)
-            return api_.fail("your key can only read workspace " + workspace,
-                             ExitCode::not_authorised);
+            return call_failure("your key can only read workspace " + workspace,
+                                FailureKind::not_authorised);
         source_.workspace = workspace;
-        return ExitCode::success;
+        return {};
     }
 
     // The log's own keys, where nobody gave others: they show nothing of who made them.
-    ExitCode settle_keys() {
-        std::optional<std::vector<VerifierKey>> given = keys_given(api_.line());
-        std::optional<std::vector<VerifierKey>> witnesses = keys_given(api_.line(), "witness");
-        if (!given || !witnesses) return ExitCode::usage;
-        source_.witnesses = std::move(*witnesses);
-        source_.keys_were_given = !given->empty();
-        source_.keys = std::move(*given);
-        if (source_.keys_were_given) return ExitCode::success;
-        HttpAnswer answer = api_.ask_patiently(api_.call("GET", "/v1/ledger/key"));
-        if (answer.status != 200) return api_.fail(answer);
+    Called<> settle_keys() {
+        CallFailure faults{.kind = FailureKind::usage};
+        source_.keys = read_keys("--key", options_.keys, faults);
+        source_.witnesses = read_keys("--witness", options_.witnesses, faults);
+        if (!faults.lines.empty()) return faults;
+        source_.keys_were_given = !source_.keys.empty();
+        if (source_.keys_were_given) return {};
+        HttpAnswer answer = api_.get("/v1/ledger/key");
+        if (answer.status != 200) return api_.refusal(answer);
         while (answer.body.ends_with('\n')) answer.body.pop_back();
         const std::optional<VerifierKey> key = parse_verifier_key(answer.body);
         if (!key)
-            return api_.fail("the server's response is not a verifier key", ExitCode::integrity);
+            return call_failure("the server's response is not a verifier key",
+                                FailureKind::integrity);
         source_.keys.push_back(*key);
-        return ExitCode::success;
+        return {};
     }
 
-    ExitCode settle_as_of() {
-        const std::optional<std::string> asked = api_.line().value("as-of");
-        // The server knows its exact time, so it has no second to wait out.
-        if (!asked && api_.host()) return settle_time_to_come(date_);
-        if (!asked && !is_bound_) return settle_seq(newest_);
+    Called<> settle_as_of() {
+        const std::optional<std::string>& asked = options_.as_of;
+        // An exact time leaves no second to wait out.
+        if (!asked && source_.caller.is_now_exact) return settle_time_to_come(date_);
+        if (!asked && !source_.caller.bound_workspace) return settle_seq(newest_);
         // Who is bound to a workspace can't read whichever event is the newest: as of the second
         // that runs.
         if (!asked) return settle_time(date_ + std::chrono::seconds(1));
@@ -118,61 +110,59 @@ private:
         if (const auto* time = std::get_if<Timestamp>(&*moment)) return settle_time(*time);
         const std::uint64_t seq = std::get<std::uint64_t>(*moment);
         if (seq <= newest_) return settle_seq(seq);
-        return api_.fail("--as-of: the newest event is " + std::to_string(newest_),
-                         ExitCode::not_found);
+        return call_failure("--as-of: the newest event is " + std::to_string(newest_),
+                            FailureKind::not_found);
     }
 
-    ExitCode settle_seq(std::uint64_t seq) {
-        HttpCall call = api_.call("GET", "/v1/ledger/entries/" + std::to_string(seq));
+    Called<> settle_seq(std::uint64_t seq) {
+        HttpCall call = api_.get_call("/v1/ledger/entries/" + std::to_string(seq));
         call.headers.push_back({"Accept", "application/json"});
         const HttpAnswer answer = api_.ask_patiently(call);
         // Of an event whose details were removed, the time is left.
-        Understood event{parse_answer(answer.body), ExitCode::success};
-        if (answer.status != 410 || !event.value) event = api_.understand(answer, {"time"});
-        if (!event.value) return event.exit_code;
-        const std::optional<Timestamp> time = time_at(*event.value, "time");
-        if (!time) return api_.fail("the server's event has no time", ExitCode::error);
+        std::optional<JsonValue> event = parse_answer(answer.body);
+        if (answer.status != 410 || !event) event = TRY(api_.object_in(answer, {"time"}));
+        const std::optional<Timestamp> time = time_at(*event, "time");
+        if (!time) return call_failure("the server's event has no time");
         source_.seq = seq;
         source_.time = *time;
         source_.as_of = std::to_string(seq);
-        return ExitCode::success;
+        return {};
     }
 
     // All that there is, as it will be then if nothing happens.
-    ExitCode settle_time_to_come(Timestamp time) {
+    Called<> settle_time_to_come(Timestamp time) {
         source_.seq = newest_;
         source_.time = time;
         source_.as_of = std::to_string(newest_) + "@" + to_rfc3339(time);
-        return ExitCode::success;
+        return {};
     }
 
     // The last event not later than that time, which must be past, so that no later one can be.
-    ExitCode settle_time(Timestamp time) {
+    Called<> settle_time(Timestamp time) {
         if (time - date_ > ahead_max) return settle_time_to_come(time);
         while (date_ <= time) {
-            api_.client().pause(report_pause);
-            const HttpAnswer answer = api_.ask_patiently(api_.call("GET", "/livez"));
-            if (answer.status == 0 || !answer.date()) return api_.fail(answer);
+            api_.pause(report_pause);
+            const HttpAnswer answer = api_.get("/livez");
+            if (answer.status == 0 || !answer.date()) return api_.refusal(answer);
             date_ = *answer.date();
             newest_ = seq_in(answer).value_or(newest_);
         }
         std::optional<std::uint64_t> first_after;
         const Parameters since{{"since", to_rfc3339(time + Duration(1))}};
-        const ExitCode code =
-            api_.pages("/v1/events", since, [&](const auto& items) -> std::optional<ExitCode> {
-                if (items.empty()) return std::nullopt;
-                first_after = number_at(items.front(), "seq");
-                return ExitCode::success;
-            });
-        if (code != ExitCode::success) return code;
+        const auto take = [&](const std::vector<JsonValue>& items) {
+            if (items.empty()) return ListStep::go_on;
+            first_after = number_at(items.front(), "seq");
+            return ListStep::stop;
+        };
+        TRY(api_.each_page("/v1/events", since, take));
         // To who is bound to a workspace, events of others do not show: then it is the last one
         // that could matter.
         if (first_after == 0)
-            return api_.fail("the ledger did not exist at that time", ExitCode::not_found);
+            return call_failure("the ledger did not exist at that time", FailureKind::not_found);
         source_.seq = first_after ? *first_after - 1 : newest_;
         source_.time = time;
         source_.as_of = to_rfc3339(time);
-        return ExitCode::success;
+        return {};
     }
 
     // A distance counts from the time that the report is as of.
@@ -180,62 +170,56 @@ private:
         return parse_time(text, source_.time, role);
     }
 
-    ExitCode read_filters() {
-        const CommandLine& line = api_.line();
-        for (const auto& [flag, value, role] :
-             {std::tuple{"since", &source_.since, TimeRole::past},
-              std::tuple{"until", &source_.until, TimeRole::range_end}}) {
-            const std::optional<std::string> text = line.value(flag);
+    Called<> read_filters() {
+        for (const auto& [flag, text, value, role] :
+             {std::tuple{"since", options_.since, &source_.since, TimeRole::past},
+              std::tuple{"until", options_.until, &source_.until, TimeRole::range_end}}) {
             if (text) *value = time_of(*text, role);
             if (text && !*value)
                 return wrong(flag, "must be a time, or a relative time such as -30d");
         }
-        const auto unused = time_of(
-            line.value("unused-since").value_or(std::string(unused_default)), TimeRole::past);
+        const auto unused =
+            time_of(options_.unused_since.value_or(std::string(unused_default)), TimeRole::past);
         if (!unused)
             return wrong("unused-since", "must be a time, or a relative time such as -90d");
-        const auto rotated = time_of(
-            line.value("rotated-before").value_or(std::string(rotated_default)), TimeRole::past);
+        const auto rotated =
+            time_of(options_.rotated_before.value_or(std::string(rotated_default)), TimeRole::past);
         if (!rotated)
             return wrong("rotated-before", "must be a time, or a relative time such as -365d");
         source_.unused_since = *unused;
         source_.rotated_before = *rotated;
-        if (const auto found = line.flags.find("scope"); found != line.flags.end()) {
-            for (const std::string& value : found->second) {
-                for (std::string& scope : listed(value)) source_.scopes.push_back(std::move(scope));
-            }
-        }
-        return ExitCode::success;
+        if (options_.scopes) source_.scopes = *options_.scopes;
+        return {};
     }
 
-    ExitCode wait_for_checkpoint() {
+    Called<> wait_for_checkpoint() {
         for (int look = 0; look < checkpoint_looks_max; ++look) {
-            if (look > 0) api_.client().pause(report_pause);
-            HttpAnswer answer = api_.ask_patiently(api_.call("GET", "/checkpoint"));
-            if (answer.status != 200) return api_.fail(answer);
+            if (look > 0) api_.pause(report_pause);
+            HttpAnswer answer = api_.get("/checkpoint");
+            if (answer.status != 200) return api_.refusal(answer);
             auto checkpoint = open_checkpoint(answer.body, source_.keys);
             if (!checkpoint) {
-                return api_.fail(
+                return call_failure(
                     "the checkpoint is not signed by " +
                         std::string(source_.keys_were_given ? "any key given with --key"
                                                             : "the key that the server published"),
-                    ExitCode::integrity);
+                    FailureKind::integrity);
             }
             if (checkpoint->checkpoint.tree.size <= source_.seq) continue;
             source_.note = std::move(answer.body);
             source_.checkpoint = std::move(*checkpoint);
-            return ExitCode::success;
+            return {};
         }
-        return api_.fail(
+        return call_failure(
             "no signed checkpoint covers event " + std::to_string(source_.seq) + " yet",
-            ExitCode::unavailable);
+            FailureKind::unavailable);
     }
 
-    Api& api_;
+    ApiCalls& api_;
+    const ReportOptions& options_;
     ReportSource source_;
     std::uint64_t newest_ = 0;
-    Timestamp date_{};  // by the server's clock, cut to a second
-    bool is_bound_ = false;
+    Timestamp date_{};  // by the server's clock
 };
 
 JsonValue checkpoint_of(const ReportSource& source) {
@@ -273,11 +257,12 @@ JsonValue filters_of(const ReportSource& source, Report report) {
 
 }  // namespace
 
-OpenedSource open_report_source(Api& api) {
-    return Opening(api).run();
+Called<ReportSource> open_report_source(ApiCalls& api, const ReportOptions& options,
+                                        const ReportCaller& caller) {
+    return Opening(api, options, caller).run();
 }
 
-JsonValue report_head(Api& api, const ReportSource& source, const ReportKind& kind) {
+JsonValue report_head(const ReportSource& source, const ReportKind& kind) {
     JsonValue head = json_object();
     add_member(head, "name", json_text(std::string(kind.name)));
     add_member(head, "title", json_text(std::string(kind.title)));
@@ -286,15 +271,12 @@ JsonValue report_head(Api& api, const ReportSource& source, const ReportKind& ki
     add_member(as_of, "time", json_time(source.time));
     add_member(head, "asOf", std::move(as_of));
     add_member(head, "checkpoint", checkpoint_of(source));
-    const ServerUrl& url = api.client().url();
-    const bool is_socket = url.scheme == UrlScheme::unix_socket;
-    const std::string server = is_socket ? "unix:" + url.path : base_url(url);
-    add_member(head, "server", json_text(api.host() ? api.host()->order.server : server));
-    add_member(head, "askedBy", json_text(source.asked_by));
+    add_member(head, "server", json_text(source.caller.server));
+    add_member(head, "askedBy", json_text(source.caller.id));
     add_member(head, "askedAt", json_time(source.asked_at));
     add_member(head, "program", json_text(std::string("keyledger ") + program_version()));
     add_member(head, "filters", filters_of(source, kind.report));
     return head;
 }
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

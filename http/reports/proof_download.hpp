@@ -1,14 +1,14 @@
 #pragma once
 // Fetches a key's proof from the server, and verifies each page while the next one arrives.
 
+#include "http/reports/report_runs.hpp"
 #include "projections/integrity/key_proof.hpp"
-#include "tools/keyledger/report/report_runs.hpp"
 
 #include <functional>
 #include <optional>
 #include <string>
 
-namespace keyledger { inline namespace tools {
+namespace keyledger { inline namespace http {
 
 struct ProofRequest {
     std::string key{};
@@ -16,18 +16,12 @@ struct ProofRequest {
     // Whether to do without the checks if an older server has too many for its one page.
     bool may_omit_uses = false;
     CheckTimes times{};
-    ReportOutput* file = nullptr;  // gets the pages, one a line
+    ProofFile* file = nullptr;  // gets the pages, one a line
     // Gets each page that has passed. If the proof expires, page 1 of a new one follows.
     std::function<void(const KeyProof&)> on_page{};
 };
 
-// Without a result, the problem has been reported.
-struct DownloadedProof {
-    std::optional<KeyProofResult> result;
-    ExitCode exit_code = ExitCode::success;
-};
-
 // The proof must be of the same ledger as the run's checkpoint, and cover the run's last event.
-DownloadedProof download_key_proof(ReportRun& run, const ProofRequest& request);
+Called<KeyProofResult> download_key_proof(ReportRun& run, const ProofRequest& request);
 
-}}  // namespace keyledger::tools
+}}  // namespace keyledger::http

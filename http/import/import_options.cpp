@@ -1,0 +1,52 @@
+#include "http/import/import_options.hpp"
+
+#include "ledger/base/bytes.hpp"
+#include "ledger/base/log_value.hpp"
+
+namespace keyledger { inline namespace http {
+
+Called<> choose_hash(ImportChoices& choices, const std::optional<std::string>& hash) {
+    choices.hash = hash.value_or("");
+    if (hash && !is_one_of(" sha256 sha512 sha512-unhex hmac-sha256 ", *hash)) {
+        return call_failure(
+            "--hash: must be sha256, sha512, sha512-unhex or hmac-sha256; bcrypt, PBKDF2, scrypt "
+            "and Argon2 are recognized without it",
+            FailureKind::usage);
+    }
+    if (choices.has_tokens && (hash || choices.hash_skips_prefix))
+        return call_failure("--tokens can't be combined with --hash or --hash-skips-prefix",
+                            FailureKind::usage);
+    return {};
+}
+
+Called<> choose_columns(ImportChoices& choices, const std::vector<MappedColumn>& mapped,
+                        std::span<const std::string> ignored) {
+    for (const auto& [field, name] : mapped) {
+        const std::optional<ColumnUse> use = parse_import_field(field);
+        const std::string shown = name ? field + "=" + *name : field;
+        if (!name || !use || !is_utf8(shown)) {
+            return call_failure(
+                "--column: must be FIELD=NAME, such as expiresAt=valid_through, not " +
+                    log_value(shown) + "; keyledger help keys import lists the fields",
+                FailureKind::usage);
+        }
+        choices.columns.emplace_back(*name, *use);
+    }
+    for (const std::string& name : ignored)
+        choices.columns.emplace_back(name, ColumnUse{ColumnKind::ignored});
+    std::set<std::string> named;
+    for (const auto& [name, use] : choices.columns) {
+        if (!named.insert(plain_word(name)).second)
+            return call_failure("--column and --ignore-column name " + log_value(name) + " twice",
+                                FailureKind::usage);
+    }
+    return {};
+}
+
+Called<> choose_encoding(ImportOptions& options, const std::optional<std::string>& name) {
+    options.encoding = parse_encoding(name.value_or(""));
+    if (!name || options.encoding) return {};
+    return call_failure("--encoding: must be one of " + names_of_encodings(), FailureKind::usage);
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,324 @@
+#include "http/import/run_import.hpp"
+
+#include "http/import/import_batches.hpp"
+#include "http/import/import_dry_run.hpp"
+#include "http/import/import_existing.hpp"
+#include "http/import/import_first_reading.hpp"
+#include "http/text/wording.hpp"
+#include "ledger/base/bytes.hpp"
+#include "ledger/base/log_value.hpp"
+
+#include <charconv>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+
+namespace {
+
+// A server from before plans and accounts answers 404.
+bool workspace_lacks(ApiCalls& api, const std::string& path) {
+    const HttpAnswer answer = api.ask(api.get_call(path));
+    if (answer.status != 200) return answer.status == 404;
+    const std::optional<JsonValue> list = parse_answer(answer.body);
+    return list && list->find("items") && items_at(*list, "items").empty();
+}
+
+ImportChoices completed_choices(ApiCalls& api, const ImportOptions& options) {
+    ImportChoices choices = options.choices;
+    if (options.environment)
+        add_member(choices.defaults, "environment", json_text(*options.environment));
+    if (options.scopes || options.allows_full_access)
+        add_member(choices.defaults, "scopes",
+                   json_array(options.scopes.value_or(std::vector<std::string>())));
+    const std::string path = "/v1/workspaces/" + url_encoded(options.workspace);
+    choices.lacks_plans = [&api, plans = path + "/plans"] { return workspace_lacks(api, plans); };
+    choices.lacks_accounts = [&api, accounts = path + "/accounts?limit=1"] {
+        return workspace_lacks(api, accounts);
+    };
+    return choices;
+}
+
+// One import from beginning to end. Its state is written after each call that was answered.
+class Import {
+public:
+    Import(ApiCalls& api, const ImportOptions& options, InputFile& file, ImportSink& sink,
+           ProgressView& progress)
+        : api_(api),
+          options_(options),
+          name_(options.file_name),
+          file_(file),
+          sink_(sink),
+          journal_(sink.journal()),
+          progress_(progress),
+          text_(file),
+          format_(completed_choices(api, options)) {
+        state_.workspace = options.workspace;
+    }
+
+    Called<> run() {
+        TRY(check());
+        if (options_.choices.is_dry_run)
+            return show_plan(rehearse_import(options_, text_, format_));
+        if (options_.resumes) TRY(resume());
+        ImportBatches batches(options_, file_, text_, format_, digest_, state_);
+        for (bool more = true; more;) {
+            ImportBatch batch = batches.next();
+            const ImportPart& part = batch.part;
+            if (!batch.read_problem.empty()) return fail("can't be read: " + batch.read_problem);
+            if (const Called<> sent = send(batch); !sent) return with_how_far(sent.error());
+            TRY(record(batch));
+            more = !part.is_last;
+        }
+        if (journal_) journal_->remove();
+        const bool is_shown = report();
+        TRY(check_ended_keys());
+        return check_written(is_shown);
+    }
+
+private:
+    // The plan helps most when the file has a problem, so it is shown then too.
+    Called<> show_plan(const Called<JsonValue>& summary) {
+        const bool is_shown =
+            sink_.show(with_import_plan(summary ? *summary : json_object(), format_.plan()));
+        if (!summary) return summary.error();
+        return check_written(is_shown);
+    }
+
+    // What can be refused before the first key is made.
+    Called<> check() {
+        if (!file_.problem().empty()) return fail("can't be read: " + file_.problem());
+        const FirstReading first = read_first(file_, text_, format_, options_.encoding);
+        if (!file_.problem().empty()) return fail("can't be read: " + file_.problem());
+        if (!first.notice.empty()) sink_.note(name_ + ": " + first.notice);
+        for (const std::string& notice : format_.plan().notices())
+            sink_.note(name_ + ": " + notice);
+        if (first.problem.empty()) return check_scopes(first.lacks_scopes);
+        CallFailure failure = call_failure(name_ + ":" + first.problem + " (nothing was imported)");
+        if (options_.choices.is_dry_run) return show_plan(failure);
+        return failure;
+    }
+
+    // `line` is that of a key without scopes, if there is one.
+    Called<> check_scopes(std::uint64_t line) {
+        if (line == 0 || options_.allows_full_access || none_means_none_) return {};
+        const std::string path = "/v1/workspaces/" + url_encoded(state_.workspace);
+        const HttpAnswer workspace = api_.get(path);
+        if (workspace.status != 200) progress_.clear();
+        if (workspace.status == 403 && options_.allows_unknown_access)
+            sink_.note(
+                "warning: could not check whether a key without scopes has full access here");
+        else if (workspace.status != 200)
+            return api_.refusal(workspace);
+        none_means_none_ = !none_means_all(workspace);
+        if (none_means_none_) return {};
+        return call_failure(name_ + ":" + std::to_string(line) +
+                                ": in this workspace, a key without scopes has full access; use "
+                                "--scopes, or --all to confirm",
+                            FailureKind::conflict);
+    }
+
+    // An import never revokes, so an earlier one may have left a key that has ended since.
+    Called<> check_ended_keys() {
+        const auto working = ended_keys_that_work(api_, format_.plan());
+        if (!working)
+            sink_.note(
+                "could not check whether a key that was left out works here; that needs keys:read");
+        if (!working || working->empty()) return {};
+        CallFailure failure = call_failure(
+            "the import is complete, but it never ends a key: revoke or suspend those above",
+            FailureKind::conflict);
+        for (const auto& [line, id] : *working)
+            failure.places.push_back(name_ + ":" + std::to_string(line) +
+                                     ": has ended, but works here as " + log_value(id));
+        return failure;
+    }
+
+    CallFailure fail(const std::string& what) const { return call_failure(name_ + ": " + what); }
+
+    // Takes up the state of an earlier run, if there is one and the file begins as it did then.
+    Called<> resume() {
+        if (!journal_) return call_failure("--resume needs --state FILE here");
+        const std::optional<ImportState> found = TRY(journal_->load());
+        if (!found) return {};
+        std::string beginning;
+        for (std::uint64_t left = found->offset; left > 0;) {
+            std::string bytes;
+            if (!text_.read(bytes, left)) break;
+            left -= bytes.size();
+            digest_.add(bytes);
+            if (beginning.size() < import_bytes_max) beginning += bytes;
+        }
+        // How the rest is to be read stands in the first record.
+        const auto source = [&](std::string& out) {
+            out += beginning;
+            return false;
+        };
+        ImportCutter(source, format_).next();
+        if (to_hex(view_of(digest_.so_far())) != found->sha256) {
+            return fail("the part already imported has changed since (" + journal_->name() +
+                        "); run without --resume to start from the beginning");
+        }
+        state_ = *found;
+        resumed_keys_ = found->keys + found->skipped;
+        return {};
+    }
+
+    Called<> send(ImportBatch& batch) {
+        if (!batch.part.problem.empty()) return call_failure(name_ + ":" + batch.part.problem);
+        TRY(check_scopes(batch.part.lacks_scopes));
+        return make(batch);
+    }
+
+    Called<> record(const ImportBatch& batch) {
+        const ImportPart& part = batch.part;
+        state_.offset = part.offset;
+        state_.lines = part.lines_end;
+        state_.ended += part.ended;
+        state_.keys += batch.left.size();
+        state_.skipped += part.lines.size() - batch.left.size();
+        progress_.show({.doing = "imported",
+                        .done = state_.keys + state_.skipped,
+                        .things = "keys",
+                        .bytes_done = state_.offset,
+                        .bytes_all = file_.bytes()});
+        if (!journal_ || part.is_last) return {};
+        state_.sha256 = batch.sha256;
+        return journal_->save(state_);
+    }
+
+    // Makes the keys of the items in `left`, all or none. What --skip-existing skips leaves it.
+    Called<> make(ImportBatch& batch) {
+        std::vector<std::size_t>& left = batch.left;
+        for (bool is_first = true; !left.empty(); is_first = false) {
+            if (!is_first) batch.call = import_call(options_, batch);
+            const HttpAnswer answer = api_.ask_patiently(batch.call);
+            if (answer.status / 100 == 2) return judge(answer, left.size());
+            const std::vector<std::size_t> existing = existing_in(answer);
+            const bool may_skip = !existing.empty() && existing.back() < left.size();
+            if (!may_skip || !options_.skips_existing) return refuse(answer, batch.part, left);
+            erase_at(left, existing);
+            // The answer may name one of many; a question names all at once.
+            if (is_first && !left.empty()) erase_at(left, existing_of(api_, digests_left(batch)));
+        }
+        return {};
+    }
+
+    Called<> judge(const HttpAnswer& answer, std::size_t keys) {
+        if (has_made_all(answer, keys)) {
+            if (!answer.header("Idempotent-Replayed").empty()) there_before_ += keys;
+            return {};
+        }
+        return call_failure(
+            "the server's response is not that of an import; check that the URL is that of a "
+            "keyledger server");
+    }
+
+    CallFailure refuse(const HttpAnswer& answer, const ImportPart& part,
+                       const std::vector<std::size_t>& left) {
+        CallFailure failure = api_.refusal(
+            answer, [&](std::string_view pointer) { return place_in_file(part, left, pointer); });
+        constexpr std::string_view force = R"("force": true)";
+        for (std::string& line : failure.lines)
+            if (const std::size_t at = line.find(force); at != line.npos)
+                line.replace(at, force.size(), "--force");
+        return failure;
+    }
+
+    // An answer of 2xx alone may be anybody's.
+    static bool has_made_all(const HttpAnswer& answer, std::size_t keys) {
+        const std::optional<JsonValue> body = parse_answer(answer.body);
+        const JsonValue* const items = body ? body->find("items") : nullptr;
+        return items && items->kind == JsonKind::array && items->items.size() == keys;
+    }
+
+    // "/items/17/name" -> "FILE:LINE: /name".
+    std::string place_in_file(const ImportPart& part, const std::vector<std::size_t>& left,
+                              std::string_view pointer) const {
+        constexpr std::string_view items = "/items/";
+        if (!pointer.starts_with(items)) return std::string(pointer);
+        pointer.remove_prefix(items.size());
+        std::size_t index = 0;
+        const auto [end, error] =
+            std::from_chars(pointer.data(), pointer.data() + pointer.size(), index);
+        if (error != std::errc() || index >= left.size()) return std::string(pointer);
+        pointer.remove_prefix(static_cast<std::size_t>(end - pointer.data()));
+        return name_ + ":" + std::to_string(part.lines[left[index]]) +
+               (pointer.empty()
+                    ? ""
+                    : ": " + std::string(pointer) + instead_of(pointer, part.item(left[index])));
+    }
+
+    // The flag that says for all keys what a table may have no column for.
+    std::string instead_of(std::string_view pointer, std::string_view item) const {
+        if (pointer == "/environment" && options_.environment) {
+            const std::string own =
+                text_at(parse_answer(item).value_or(JsonValue{}), "environment");
+            if (own != options_.environment)
+                return " (the file's " + log_value(own) + " overrides --environment)";
+        }
+        if (pointer == "/scopes" && !options_.scopes) return " (or --scopes)";
+        if (pointer == "/environment" && !options_.environment) return " (or --environment)";
+        return {};
+    }
+
+    CallFailure with_how_far(CallFailure failure) const {
+        std::string how_far = grouped(state_.keys + state_.skipped) + " keys from the first " +
+                              grouped(state_.lines) + " lines are imported";
+        if (state_.lines == 0) how_far = "0 keys are imported";
+        if (journal_ && state_.offset > 0) how_far += "; use --resume to continue";
+        failure.lines.push_back(std::move(how_far));
+        return failure;
+    }
+
+    bool report() {
+        progress_.clear();
+        JsonValue counts = json_object();
+        add_member(counts, "keys", json_number(state_.keys));
+        add_member(counts, "skipped", json_number(state_.skipped));
+        add_member(counts, "lines", json_number(state_.lines));
+        add_member(counts, "resumedAfter", json_number(resumed_keys_));
+        add_member(counts, "thereBefore", json_number(there_before_));
+        std::string columns;
+        for (const std::string& name : format_.plan().ignored())
+            columns += (columns.empty() ? "" : ", ") + log_value(name);
+        if (!columns.empty()) sink_.note("ignored columns: " + columns);
+        if (state_.ended == 1) {
+            sink_.note(
+                "1 key was left out, because the file marks it as revoked, disabled or suspended");
+        } else if (state_.ended > 1) {
+            sink_.note(grouped(state_.ended) +
+                       " keys were left out, because the file marks them as revoked, disabled or "
+                       "suspended");
+        }
+        return sink_.show(counts);
+    }
+
+    ApiCalls& api_;
+    const ImportOptions& options_;
+    const std::string& name_;
+    InputFile& file_;
+    ImportSink& sink_;
+    ImportJournal* journal_;  // may be null
+    ProgressView& progress_;
+    TextFile text_;
+    ImportFormat format_;
+    ImportState state_;
+    Sha256 digest_;
+    std::uint64_t resumed_keys_ = 0;  // by the runs before
+    std::uint64_t there_before_ = 0;  // calls of before that were answered again
+    bool none_means_none_ = false;    // keys without scopes may do nothing
+};
+
+}  // namespace
+
+bool none_means_all(const HttpAnswer& workspace) {
+    const auto document = parse_answer(workspace.body);
+    return workspace.status == 200 && document && text_at(*document, "emptyScopes") == "all";
+}
+
+Called<> run_import(ApiCalls& api, const ImportOptions& options, InputFile& file, ImportSink& sink,
+                    ProgressView& progress) {
+    return Import(api, options, file, sink, progress).run();
+}
+
+}}  // namespace keyledger::http

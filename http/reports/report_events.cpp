@@ -1,0 +1,75 @@
+// Reports that walk over events (declared in report_runs.hpp).
+
+#include "http/reports/event_reports.hpp"
+#include "http/reports/report_runs.hpp"
+
+#include <functional>
+
+namespace keyledger { inline namespace http {
+
+namespace {
+
+using TakeEvent = std::function<Called<>(const JsonValue& event)>;
+
+// Events in the order of time, up to the one that the report is as of.
+Called<> each_event(ReportRun& run, const Parameters& parameters, std::string_view things,
+                    const TakeEvent& take) {
+    return run.api.each_page("/v1/events", parameters, [&](const auto& items) -> Called<ListStep> {
+        for (const JsonValue& event : items) {
+            const std::optional<std::uint64_t> seq = number_at(event, "seq");
+            if (!seq) return call_failure("the server's response has an event without a seq");
+            if (*seq > run.source.seq) return ListStep::stop;
+            TRY(take(event));
+            ++run.done;
+        }
+        run.show_progress(things);
+        return ListStep::go_on;
+    });
+}
+
+Parameters of_type(const char* type, const ReportSource& source) {
+    Parameters parameters{{"type", type}};
+    if (source.since) parameters.emplace_back("since", to_rfc3339(*source.since));
+    if (source.until) parameters.emplace_back("until", to_rfc3339(*source.until));
+    return parameters;
+}
+
+// The key as it stood then.
+Called<JsonValue> key_then(ReportRun& run, const std::string& id) {
+    const Parameters as_of{{"asOf", run.source.as_of}};
+    const std::string path = "/v1/keys/" + url_encoded(id) + query_text(as_of);
+    return run.api.object_in(run.api.get(path), {"id"});
+}
+
+Called<> add_revocation(ReportRun& run, ReportWriter& writer, const JsonValue& event) {
+    RevocationFold fold(event);
+    const JsonValue key = TRY(key_then(run, fold.key()));
+    const Parameters uses{
+        {"type", "KeysUsed"}, {"key", fold.key()}, {"from", std::to_string(fold.seq())}};
+    const auto take = [&](const JsonValue& used) -> Called<> {
+        if (fold.take(used)) return {};
+        return call_failure("an event with checks has unknown rows");
+    };
+    TRY(each_event(run, uses, "events", take));
+    if (run.api.details_from() > fold.seq()) fold.miss_uses();
+    return check_written(writer.add(fold.item(key)));
+}
+
+}  // namespace
+
+Called<> run_revocations_report(ReportRun& run, ReportWriter& writer) {
+    Parameters parameters = of_type("KeyRevoked", run.source);
+    if (run.source.workspace) parameters.emplace_back("workspace", *run.source.workspace);
+    return each_event(run, parameters, "events",
+                      [&](const JsonValue& event) { return add_revocation(run, writer, event); });
+}
+
+Called<> run_access_log_report(ReportRun& run, ReportWriter& writer) {
+    const std::string workspace = run.source.workspace.value_or("");
+    return each_event(run, of_type("HistoryRead", run.source), "events", [&](const auto& event) {
+        const std::optional<JsonValue> item = access_log_item(event, workspace);
+        return check_written(!item || writer.add(*item));
+    });
+}
+
+}}  // namespace keyledger::http

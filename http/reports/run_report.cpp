@@ -1,0 +1,156 @@
+#include "http/reports/run_report.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace keyledger { inline namespace http {
+
+namespace {
+
+constexpr std::string_view all_name = "all";
+
+struct ReportOptionUse {
+    bool is_given;
+    std::string_view flag, parameter;
+    std::array<std::string_view, 3> reports;  // that take it; none: all do
+};
+
+std::vector<ReportOptionUse> option_uses(const ReportOptions& options) {
+    return {
+        {options.workspace.has_value(), "--workspace", "workspace", {}},
+        {options.as_of.has_value(), "--as-of", "asOf", {}},
+        {options.since.has_value(), "--since", "since", {"revocations", "access-log", "access"}},
+        {options.until.has_value(), "--until", "until", {"revocations", "access-log", "access"}},
+        {options.unused_since.has_value(), "--unused-since", "unusedSince", {"dormant"}},
+        {options.rotated_before.has_value(), "--rotated-before", "rotatedBefore", {"over-age"}},
+        {options.scopes.has_value(), "--scope", "scope", {"privileged", "access"}},
+        {options.checkpoint.has_value(), "--checkpoint", "checkpoint", {"integrity"}},
+        {!options.witnesses.empty(), "--witness", "witness", {"integrity"}},
+    };
+}
+
+std::string names_of_reports() {
+    std::string names;
+    for (const ReportKind& kind : report_kinds()) names += std::string(kind.name) + ", ";
+    return names + "or " + std::string(all_name);
+}
+
+Called<> remark_on_removed_reads(ReportRun& run, JsonValue& head) {
+    Parameters first{{"type", "HistoryRead"}, {"limit", "1"}};
+    if (run.source.since) first.emplace_back("since", to_rfc3339(*run.source.since));
+    const HttpAnswer page = run.api.get("/v1/events" + query_text(first));
+    if (page.status != 200) return run.api.refusal(page);
+    if (const auto seq = decimal_number(page.header("X-Ledger-Details-From"))) {
+        add_member(head, "remark",
+                   json_text("reads from before event " + std::to_string(*seq) +
+                             " were removed by the retention rule, and are missing here"));
+    }
+    return {};
+}
+
+Called<> run_one(ReportRun& run, const BegunReport& report) {
+    run.done = 0;
+    switch (report.kind.report) {
+        case Report::privileged:
+            return run_privileged_report(run, report.writer);
+        case Report::access:
+            return run_access_report(run, report.writer);
+        case Report::revocations:
+            return run_revocations_report(run, report.writer);
+        case Report::access_log:
+            return run_access_log_report(run, report.writer);
+        case Report::integrity:
+            return run_integrity_report(run, report.writer);
+        case Report::inventory:
+        case Report::dormant:
+        case Report::over_age:
+        case Report::no_expiry:
+        case Report::over_lifetime:
+        case Report::key_history:
+        case Report::review:
+            break;
+    }
+    return {};
+}
+
+Called<> run_lists(ReportRun& run, std::span<const BegunReport> reports) {
+    std::vector<BegunReport> of_keys;
+    for (const BegunReport& report : reports) {
+        JsonValue head = report_head(run.source, report.kind);
+        if (run.source.options.remarks_in_head && report.kind.report == Report::access_log)
+            TRY(remark_on_removed_reads(run, head));
+        TRY(check_written(report.writer.begin(head)));
+        if (report.kind.report <= Report::over_lifetime) of_keys.push_back(report);
+    }
+    if (!of_keys.empty()) TRY(run_key_reports(run, of_keys));
+    for (const BegunReport& report : reports) TRY(run_one(run, report));
+    return {};
+}
+
+Called<> run_with_proof(ReportRun& run, const BegunReport& report, ProofFile* file) {
+    const std::string& id = *run.source.options.subject;
+    if (report.kind.report == Report::review)
+        return run_review_report(run, report.writer, id, file);
+    return run_key_history_report(run, report.writer, report_head(run.source, report.kind), id,
+                                  file);
+}
+
+}  // namespace
+
+Called<std::vector<const ReportKind*>> choose_reports(const ReportOptions& options) {
+    const auto refused = [](const std::string& what) {
+        return call_failure(what, FailureKind::usage);
+    };
+    const std::string& name = options.name;
+    const bool is_all = name == all_name;
+    const ReportKind* const one = find_report(name);
+    if (!one && !is_all) return refused("unknown report; choose " + names_of_reports());
+    std::vector<const ReportKind*> chosen;
+    for (const ReportKind& kind : report_kinds()) {
+        const bool is_in_all = kind.subject.empty() && kind.report != Report::access;
+        const bool is_wanted = is_all ? is_in_all : &kind == one;
+        if (is_wanted) chosen.push_back(&kind);
+    }
+    const bool is_review = one && one->report == Report::review;
+    const bool has_subject = one && !one->subject.empty();
+    if (has_subject != options.subject.has_value()) {
+        if (!has_subject) return refused("only the reports `key` and `review` take an ID");
+        return refused("name the " + name + ": keyledger audit report " + name +
+                       (is_review ? " ID" : " KEY"));
+    }
+    if (is_review && (options.as_of || options.workspace))
+        return refused("--as-of and --workspace can't be used with the report review");
+    if (is_all && !options.allows_several)
+        return refused("`all` writes several files; give --to DIR");
+    for (const auto& [is_given, flag, parameter, reports] : option_uses(options)) {
+        const bool is_its = reports.front().empty() || std::ranges::count(reports, name) > 0;
+        if (is_given && !is_all && !is_its)
+            return refused(std::string(flag) + ": can't be used with the report " + name);
+    }
+    return chosen;
+}
+
+Called<WrittenReports> run_report(ApiCalls& api, const ReportOptions& options,
+                                  const ReportCaller& caller, ReportSink& sink,
+                                  ProgressView& progress) {
+    const std::vector<const ReportKind*> chosen = TRY(choose_reports(options));
+    const ReportSource source = TRY(open_report_source(api, options, caller));
+    std::vector<BegunReport> reports;
+    for (const ReportKind* kind : chosen) {
+        ReportWriter* const writer = TRY(sink.open(*kind));
+        reports.push_back({*kind, *writer});
+    }
+    ReportRun run{.api = api, .source = source, .progress = progress};
+    TRY(options.subject ? run_with_proof(run, reports.front(), sink.open_proof())
+                        : run_lists(run, reports));
+    return WrittenReports{source, run.finding};
+}
+
+std::string report_option_at(const ReportOptions& options, std::string_view parameter) {
+    for (const ReportOptionUse& use : option_uses(options))
+        if (use.is_given && use.parameter == parameter) return std::string(use.flag);
+    return std::string(parameter);
+}
+
+}}  // namespace keyledger::http

@@ -1,0 +1,51 @@
+#include "tools/keyledger/report/report_flags.hpp"
+
+#include "http/text/wording.hpp"
+#include "ledger/log/descriptor.hpp"
+#include "ledger/proof/signed_note.hpp"
+#include "tools/keyledger/api/own_key.hpp"
+
+#include <utility>
+
+namespace keyledger { inline namespace tools {
+
+ReportOptions read_report_flags(const CommandLine& line) {
+    const auto keys = line.values("key"), witnesses = line.values("witness");
+    ReportOptions options{.workspace = line.value("workspace"),
+                          .as_of = line.value("as-of"),
+                          .since = line.value("since"),
+                          .until = line.value("until"),
+                          .unused_since = line.value("unused-since"),
+                          .rotated_before = line.value("rotated-before"),
+                          .keys = {keys.begin(), keys.end()},
+                          .witnesses = {witnesses.begin(), witnesses.end()},
+                          .allows_several = line.has("to"),
+                          .allows_temporary_file = true};
+    if (line.has("scope")) options.scopes = listed(joined(line.flags.at("scope"), ","));
+    if (const auto file = line.value("checkpoint")) {
+        FileBytes read = read_regular_file(*file, note_bytes_max);
+        options.checkpoint = {*file, std::move(read.bytes)};
+        if (read.fault) options.checkpoint->note = call_failure(read.fault->what);
+    }
+    return options;
+}
+
+Result<ReportCaller, ExitCode> ask_report_caller(Api& api) {
+    const HttpAnswer answer = api.ask(api.call("GET", "/v1/me"));
+    const OwnKey me = read_own_key(api, answer);
+    if (me.exit_code != ExitCode::success) return me.exit_code;
+    const auto newest = decimal_number(answer.header("X-Ledger-Seq"));
+    const auto date = answer.date();
+    if (!newest || !date)
+        return api.fail("the server's response lacks the header X-Ledger-Seq or Date",
+                        ExitCode::error);
+    const ServerUrl& url = api.client().url();
+    const bool is_socket = url.scheme == UrlScheme::unix_socket;
+    return ReportCaller{.id = me.id,
+                        .bound_workspace = me.bound_to,
+                        .server = is_socket ? "unix:" + url.path : base_url(url),
+                        .newest = *newest,
+                        .now = *date};
+}
+
+}}  // namespace keyledger::tools
