@@ -45,23 +45,23 @@ BackupCopy::~BackupCopy() {
 Result<std::unique_ptr<BackupCopy>, LogFault> BackupCopy::make(const BackupRequest& request) {
     remove_backup_copy(request.directory);
     std::unique_ptr<BackupCopy> copy(new BackupCopy(request.directory));
-    if (auto fault = copy->fill(request)) return std::move(*fault);
+    TRY(copy->fill(request));
     return copy;
 }
 
 // What is in memory goes to files first, which takes long. The checkpoint is read only then, and
 // the copy made at once after it: it holds all that the checkpoint covers, and little more.
-std::optional<LogFault> BackupCopy::fill(const BackupRequest& request) {
+Result<void, LogFault> BackupCopy::fill(const BackupRequest& request) {
     const RocksdbLog& log = request.log;
     if (request.base.have.empty())
-        if (auto fault = log.write_out()) return fault;
-    if (auto fault = log.write_out_sparingly()) return fault;  // also lets compactions finish
+        if (auto fault = log.write_out()) return *fault;
+    if (auto fault = log.write_out_sparingly()) return *fault;  // also lets compactions finish
     std::string note = request.checkpoint();
     const auto checkpoint = open_checkpoint(note, request.keys);
     if (!checkpoint)
         return copy_fault(directory_, "there is no checkpoint signed by this ledger's key");
-    if (auto fault = log.copy_files(directory_)) return fault;
-    if (auto fault = look_inside(*checkpoint, request.base.after)) return fault;
+    if (auto fault = log.copy_files(directory_)) return *fault;
+    TRY(look_inside(*checkpoint, request.base.after));
 
     parts_.push_back({std::string(backup_checkpoint), {}, std::move(note)});
     parts_.push_back({std::string(backup_verifier_keys), {}, verifier_key_lines(request.keys)});
@@ -81,7 +81,7 @@ std::optional<LogFault> BackupCopy::fill(const BackupRequest& request) {
     if (parts_.size() > backup_files_max) return copy_fault(directory_, "too many files");
     std::ranges::sort(parts_, {}, &Part::name);
     mark_held(request.base.have);
-    return std::nullopt;
+    return {};
 }
 
 void BackupCopy::mark_held(const std::vector<HeldFile>& have) {
@@ -95,8 +95,8 @@ void BackupCopy::mark_held(const std::vector<HeldFile>& have) {
 }
 
 // A backup that can't be opened is none.
-std::optional<LogFault> BackupCopy::look_inside(const SignedCheckpoint& checkpoint,
-                                                const std::optional<TreeHead>& after) {
+Result<void, LogFault> BackupCopy::look_inside(const SignedCheckpoint& checkpoint,
+                                               const std::optional<TreeHead>& after) {
     OpenOptions options;
     options.directory = directory_;
     options.mode = OpenOptions::Mode::read_only;
@@ -113,7 +113,7 @@ std::optional<LogFault> BackupCopy::look_inside(const SignedCheckpoint& checkpoi
     lineage_ = {all ? all->root() : Digest{}, after && begins_with(*after)};
     if (!begins_with(checkpoint.checkpoint.tree))
         return copy_fault(directory_, "the events do not match the last checkpoint");
-    return std::nullopt;
+    return {};
 }
 
 }}  // namespace keyledger::ledger

@@ -64,9 +64,9 @@ public:
 private:
     explicit BackupCopy(std::string directory) : directory_(std::move(directory)) {}
 
-    std::optional<LogFault> fill(const BackupRequest& request);
-    std::optional<LogFault> look_inside(const SignedCheckpoint& checkpoint,
-                                        const std::optional<TreeHead>& after);
+    Result<void, LogFault> fill(const BackupRequest& request);
+    Result<void, LogFault> look_inside(const SignedCheckpoint& checkpoint,
+                                       const std::optional<TreeHead>& after);
     void mark_held(const std::vector<HeldFile>& have);
 
     std::string directory_;

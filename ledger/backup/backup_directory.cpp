@@ -22,24 +22,24 @@ constexpr mode_t file_mode = 0600;
 constexpr mode_t folder_mode = 0700;
 constexpr std::size_t read_bytes = 256 * 1024;
 
-std::optional<LogFault> write_all(const Descriptor& to, const std::string& file,
-                                  std::string_view bytes) {
+Result<void, LogFault> write_all(const Descriptor& to, const std::string& file,
+                                 std::string_view bytes) {
     while (!bytes.empty()) {
         const ssize_t written =
             uninterrupted([&] { return ::write(to.number(), bytes.data(), bytes.size()); });
         if (written < 0) return errno_fault("write", file);
         bytes.remove_prefix(static_cast<std::size_t>(written));
     }
-    return std::nullopt;
+    return {};
 }
 
-std::optional<LogFault> sync(const Descriptor& opened, const std::string& file) {
-    if (uninterrupted([&] { return ::fsync(opened.number()); }) == 0) return std::nullopt;
+Result<void, LogFault> sync(const Descriptor& opened, const std::string& file) {
+    if (uninterrupted([&] { return ::fsync(opened.number()); }) == 0) return {};
     return errno_fault("sync", file);
 }
 
-BackupCopied damaged(std::string problem) {
-    return {BackupFault::damaged, std::move(problem)};
+BackupFault damaged(std::string what) {
+    return {BackupFault::Kind::damaged, std::move(what)};
 }
 
 // Hands the bytes of an open file on as they are read, and hashes them.
@@ -54,13 +54,13 @@ Result<Digest, LogFault> read_through(const Descriptor& in, const std::string& f
         if (got == 0) return sha256.take();
         const std::string_view some(buffer.data(), static_cast<std::size_t>(got));
         sha256.add(some);
-        if (std::optional<LogFault> fault = take(some)) return std::move(*fault);
+        TRY(take(some));
     }
 }
 
 }  // namespace
 
-std::optional<LogFault> sync_directory(const std::string& directory) {
+Result<void, LogFault> sync_directory(const std::string& directory) {
     const Descriptor opened(directory, O_RDONLY | O_DIRECTORY);
     if (!opened.is_open()) return errno_fault("open", directory);
     return sync(opened, directory);
@@ -87,81 +87,84 @@ BackupDirectory::~BackupDirectory() {
     if (!finished_) fs::remove_all(unfinished_, ignored);
 }
 
-std::optional<LogFault> BackupDirectory::begin(const TarEntry& entry) {
+Result<void, LogFault> BackupDirectory::begin(const TarEntry& entry) {
     file_ = unfinished_ + "/" + entry.name;
     out_.emplace(file_, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, file_mode);
-    return out_->is_open() ? std::nullopt : std::optional(errno_fault("create", file_));
+    if (!out_->is_open()) return errno_fault("create", file_);
+    return {};
 }
 
-std::optional<LogFault> BackupDirectory::write(std::string_view bytes) {
+Result<void, LogFault> BackupDirectory::write(std::string_view bytes) {
     return write_all(*out_, file_, bytes);
 }
 
-std::optional<LogFault> BackupDirectory::end() {
+Result<void, LogFault> BackupDirectory::end() {
     out_.reset();
     files_.push_back(std::move(file_));
-    return std::nullopt;
+    return {};
 }
 
 bool BackupDirectory::link(const std::string& name, const std::string& existing) {
     return ::link(existing.c_str(), (unfinished_ + "/" + name).c_str()) == 0;
 }
 
-std::optional<LogFault> BackupDirectory::finish() {
+Result<void, LogFault> BackupDirectory::finish() {
     for (const std::string& file : files_) {
         const Descriptor written(file, O_RDONLY);
         if (!written.is_open()) return errno_fault("open", file);
-        if (auto fault = sync(written, file)) return fault;
+        TRY(sync(written, file));
     }
     for (const std::string& folder :
          {unfinished_ + "/" + std::string(backup_ledger_folder), unfinished_}) {
-        if (auto fault = sync_directory(folder)) return fault;
+        TRY(sync_directory(folder));
     }
     // An empty directory of that name gives way.
     if (::rename(unfinished_.c_str(), directory_.c_str()) != 0)
         return errno_fault("rename to", directory_);
     finished_ = true;
-    return sync_entry_of(directory_);
+    if (auto fault = sync_entry_of(directory_)) return *fault;
+    return {};
 }
 
-ReadBackupManifest read_backup_manifest(const std::string& directory) {
+Result<BackupManifest, BackupFault> read_backup_manifest(const std::string& directory) {
     const std::string file = (fs::path(directory) / backup_manifest).string();
     const FileBytes read = read_regular_file(file, backup_manifest_bytes_max);
     if (read.is_missing)
-        return {{},
-                BackupFault::no_backup,
-                directory + " is not a complete backup: it has no manifest"};
-    if (read.fault) return {{}, BackupFault::disk, read.fault->what};
+        return BackupFault{BackupFault::Kind::no_backup,
+                           directory + " is not a complete backup: it has no manifest"};
+    if (read.fault) return BackupFault::of_disk(*read.fault);
     auto manifest = parse_backup_manifest(read.bytes);
-    if (!manifest) return {{}, BackupFault::damaged, file + " is not a valid backup manifest"};
-    return {std::move(*manifest), BackupFault::none, {}};
+    if (!manifest) return damaged(file + " is not a valid backup manifest");
+    return std::move(*manifest);
 }
 
-BackupCopied copy_backup_file(const std::string& directory, const BackupFile& file,
-                              const std::string& to) {
+Result<void, BackupFault> copy_backup_file(const std::string& directory, const BackupFile& file,
+                                           const std::string& to) {
     const std::string from = (fs::path(directory) / file.name).string();
     const Descriptor in(from, O_RDONLY | O_NONBLOCK);
     if (!in.is_open() && errno == ENOENT) return damaged(from + " is missing");
     struct stat status {};
     if (!in.is_open() || ::fstat(in.number(), &status) != 0)
-        return {BackupFault::disk, errno_fault("open", from).what};
+        return BackupFault::of_disk(errno_fault("open", from));
     if (!S_ISREG(status.st_mode)) return damaged(from + " is not a regular file");
     std::optional<Descriptor> out;
     if (!to.empty()) {
         out.emplace(to, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, file_mode);
-        if (!out->is_open()) return {BackupFault::disk, errno_fault("create", to).what};
+        if (!out->is_open()) return BackupFault::of_disk(errno_fault("create", to));
         keep_for_owner(to);
     }
-    const auto read = read_through(in, from, [&](std::string_view some) {
-        return out ? write_all(*out, to, some) : std::nullopt;
-    });
-    std::optional<LogFault> fault;
-    if (!read) fault = read.error();
-    const bool is_same = !fault && *read == file.digest;
-    if (is_same && out) fault = sync(*out, to);
-    if (is_same && !fault) return {};
+    const auto copy = [&]() -> Result<bool, LogFault> {
+        const auto write = [&](std::string_view some) {
+            return out ? write_all(*out, to, some) : Result<void, LogFault>();
+        };
+        const Digest digest = TRY(read_through(in, from, write));
+        if (digest == file.digest && out) TRY(sync(*out, to));
+        return digest == file.digest;
+    };
+    const auto is_same = copy();
+    if (is_same && *is_same) return {};
     if (!to.empty()) ::unlink(to.c_str());
-    if (fault) return {BackupFault::disk, std::move(fault->what)};
+    if (!is_same) return BackupFault::of_disk(is_same.error());
     return damaged(from + " does not match the backup's manifest: it was damaged or changed");
 }
 

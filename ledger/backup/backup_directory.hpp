@@ -27,14 +27,14 @@ public:
     BackupDirectory(const BackupDirectory&) = delete;
     BackupDirectory& operator=(const BackupDirectory&) = delete;
 
-    std::optional<LogFault> begin(const TarEntry& entry) override;
-    std::optional<LogFault> write(std::string_view bytes) override;
-    std::optional<LogFault> end() override;
+    Result<void, LogFault> begin(const TarEntry& entry) override;
+    Result<void, LogFault> write(std::string_view bytes) override;
+    Result<void, LogFault> end() override;
     // Adds a file as a hard link. Returns false if the file system can't do that.
     bool link(const std::string& name, const std::string& existing);
 
     // All is there: it gets its name. Durable when it returns without a fault.
-    std::optional<LogFault> finish();
+    Result<void, LogFault> finish();
 
 private:
     explicit BackupDirectory(std::string directory)
@@ -47,27 +47,15 @@ private:
     bool finished_ = false;
 };
 
-// What is wrong with a backup, as against a fault of the disk.
-enum class BackupFault : std::uint8_t { none, no_backup, damaged, disk };
+Result<BackupManifest, BackupFault> read_backup_manifest(const std::string& directory);
 
-struct ReadBackupManifest {
-    BackupManifest manifest;
-    BackupFault kind = BackupFault::none;
-    std::string problem;
-};
-ReadBackupManifest read_backup_manifest(const std::string& directory);
-
-struct BackupCopied {
-    BackupFault kind = BackupFault::none;
-    std::string problem;
-};
 // Writes `file` of the backup in `directory` to `to`, which is not there: mode 0600, synced but for
 // its name. `damaged`, which names the file, if its bytes are not those of the manifest; what was
 // written then goes. With an empty `to` it is only compared.
-BackupCopied copy_backup_file(const std::string& directory, const BackupFile& file,
-                              const std::string& to);
+Result<void, BackupFault> copy_backup_file(const std::string& directory, const BackupFile& file,
+                                           const std::string& to);
 
 // Makes the names in a directory durable.
-std::optional<LogFault> sync_directory(const std::string& directory);
+Result<void, LogFault> sync_directory(const std::string& directory);
 
 }}  // namespace keyledger::ledger

@@ -21,7 +21,7 @@ BackupSpool::~BackupSpool() {
     if (descriptor_ >= 0) ::close(descriptor_);
 }
 
-std::optional<LogFault> BackupSpool::begin(const TarEntry& entry) {
+Result<void, LogFault> BackupSpool::begin(const TarEntry& entry) {
     if (descriptor_ < 0) {
         std::string path = spool_directory() + "/keyledger-backup-XXXXXX";
         descriptor_ = ::mkostemp(path.data(), O_CLOEXEC);
@@ -33,7 +33,7 @@ std::optional<LogFault> BackupSpool::begin(const TarEntry& entry) {
     return {};
 }
 
-std::optional<LogFault> BackupSpool::write(std::string_view bytes) {
+Result<void, LogFault> BackupSpool::write(std::string_view bytes) {
     current_->crc32c = crc32c(bytes, current_->crc32c);
     size_ += bytes.size();
     while (!bytes.empty()) {

@@ -25,9 +25,9 @@ public:
     BackupSpool(const BackupSpool&) = delete;
     BackupSpool& operator=(const BackupSpool&) = delete;
 
-    std::optional<LogFault> begin(const TarEntry& entry) override;
-    std::optional<LogFault> write(std::string_view bytes) override;
-    std::optional<LogFault> end() override { return {}; }
+    Result<void, LogFault> begin(const TarEntry& entry) override;
+    Result<void, LogFault> write(std::string_view bytes) override;
+    Result<void, LogFault> end() override { return {}; }
 
     // Returns null if the file wasn't sent.
     const File* find(std::string_view name) const;

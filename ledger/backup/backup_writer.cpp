@@ -18,11 +18,10 @@ BackupWriter::BackupWriter(std::unique_ptr<BackupCopy> copy, Timestamp made, Bac
     manifest_.events = copy_->events();
 }
 
-std::string BackupWriter::next() {
+Result<std::string, LogFault> BackupWriter::next() {
     do {
-        if (check_ && !fault_) check_on();
-        read_ahead();
-        if (fault_) return {};
+        if (check_) check_on();
+        TRY(read_ahead());
     } while (check_ && ahead_.empty());
     if (!check_) return std::exchange(ahead_, {});
     // At this rate, even the smallest archive lasts for thousands of calls.
@@ -40,28 +39,29 @@ void BackupWriter::check_on() {
     std::ranges::replace(manifest_.flaw, '\n', ' ');
 }
 
-void BackupWriter::read_ahead() {
+Result<void, LogFault> BackupWriter::read_ahead() {
     ahead_.reserve(backup_piece_bytes + 2 * tar_block_bytes);
-    while (!fault_ && !ended_ && ahead_.size() < backup_piece_bytes) {
+    while (!ended_ && ahead_.size() < backup_piece_bytes) {
         if (file_) {
-            read_on(ahead_);
+            TRY(read_on(ahead_));
         } else if (part_ < copy_->parts().size()) {
-            begin_part(ahead_);
+            TRY(begin_part(ahead_));
         } else if (check_) {
-            return;  // the manifest needs the verdict
+            return {};  // the manifest needs the verdict
         } else {
             add_manifest(ahead_);
         }
     }
+    return {};
 }
 
-void BackupWriter::begin_part(std::string& piece) {
+Result<void, LogFault> BackupWriter::begin_part(std::string& piece) {
     const BackupCopy::Part& part = copy_->parts()[part_];
     if (part.held) {
         manifest_.files.push_back({part.name, part.held->digest});
         manifest_.bytes += part.held->bytes;
         ++part_;
-        return;
+        return {};
     }
     size_ = part.bytes.size();
     if (part.file.empty()) {
@@ -72,19 +72,16 @@ void BackupWriter::begin_part(std::string& piece) {
     }
     file_.emplace(part.file, O_RDONLY | O_NOFOLLOW);
     struct stat status {};
-    if (!file_->is_open() || ::fstat(file_->number(), &status) != 0) {
-        fault_ = errno_fault("open", part.file);
-        return;
-    }
+    if (!file_->is_open() || ::fstat(file_->number(), &status) != 0)
+        return errno_fault("open", part.file);
     size_ = left_ = static_cast<std::uint64_t>(status.st_size);
-    if (!S_ISREG(status.st_mode) || size_ > tar_file_bytes_max) {
-        fault_ = LogFault{"read " + part.file + ": not a regular file, or 8 GiB or larger"};
-        return;
-    }
+    if (!S_ISREG(status.st_mode) || size_ > tar_file_bytes_max)
+        return LogFault{"read " + part.file + ": not a regular file, or 8 GiB or larger"};
     piece += tar_header({part.name, size_});
+    return {};
 }
 
-void BackupWriter::read_on(std::string& piece) {
+Result<void, LogFault> BackupWriter::read_on(std::string& piece) {
     const std::size_t begin = piece.size();
     const auto wanted =
         static_cast<std::size_t>(std::min<std::uint64_t>(left_, backup_piece_bytes - begin));
@@ -96,10 +93,8 @@ void BackupWriter::read_on(std::string& piece) {
         });
         if (got <= 0) {
             const std::string& file = copy_->parts()[part_].file;
-            fault_ = got < 0
-                         ? errno_fault("read", file)
-                         : LogFault{"read " + file + ": the file shrank while it was being read"};
-            return;
+            return got < 0 ? errno_fault("read", file)
+                           : LogFault{"read " + file + ": the file shrank while it was being read"};
         }
         filled += static_cast<std::size_t>(got);
     }
@@ -107,21 +102,21 @@ void BackupWriter::read_on(std::string& piece) {
     sha256_.add(read);
     crc32c_ = crc32c(read, crc32c_);
     left_ -= wanted;
-    if (left_ == 0) end_part(piece);
+    if (left_ == 0) return end_part(piece);
+    return {};
 }
 
-void BackupWriter::end_part(std::string& piece) {
+Result<void, LogFault> BackupWriter::end_part(std::string& piece) {
     const BackupCopy::Part& part = copy_->parts()[part_];
     const std::uint32_t read = std::exchange(crc32c_, 0);
-    if (part.crc32c.value_or(read) != read) {
-        fault_ = LogFault{"read " + part.file + ": it is damaged: file checksum mismatch"};
-        return;
-    }
+    if (part.crc32c.value_or(read) != read)
+        return LogFault{"read " + part.file + ": it is damaged: file checksum mismatch"};
     piece.append(tar_padding(size_), '\0');
     manifest_.files.push_back({part.name, sha256_.take()});
     manifest_.bytes += size_;
     file_.reset();
     ++part_;
+    return {};
 }
 
 void BackupWriter::add_manifest(std::string& piece) {

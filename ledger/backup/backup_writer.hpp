@@ -3,6 +3,7 @@
 
 #include "ledger/backup/backup_copy.hpp"
 #include "ledger/backup/backup_manifest.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/base/sha256.hpp"
 #include "ledger/log/descriptor.hpp"
 
@@ -29,10 +30,10 @@ public:
     // `made` stands in the manifest, and so does a flaw that `check` finds.
     BackupWriter(std::unique_ptr<BackupCopy> copy, Timestamp made, BackupCheck check = {});
 
-    // The next bytes, about backup_piece_bytes; empty when all has been given, or at a fault. Waits
-    // for the disk. While the check runs, the pieces are small: they keep a connection alive.
-    std::string next();
-    const std::optional<LogFault>& fault() const { return fault_; }
+    // The next bytes, about backup_piece_bytes; empty when all has been given. Waits for the disk.
+    // While the check runs, the pieces are small: they keep a connection alive. A fault ends the
+    // archive, so don't call this again after one.
+    Result<std::string, LogFault> next();
     const std::string& flaw() const { return manifest_.flaw; }
 
     std::uint64_t events() const { return copy_->events(); }
@@ -40,10 +41,10 @@ public:
 
 private:
     void check_on();
-    void read_ahead();
-    void begin_part(std::string& piece);
-    void read_on(std::string& piece);
-    void end_part(std::string& piece);
+    Result<void, LogFault> read_ahead();
+    Result<void, LogFault> begin_part(std::string& piece);
+    Result<void, LogFault> read_on(std::string& piece);
+    Result<void, LogFault> end_part(std::string& piece);
     void add_manifest(std::string& piece);
 
     std::unique_ptr<BackupCopy> copy_;
@@ -57,7 +58,6 @@ private:
     Sha256 sha256_;
     std::uint32_t crc32c_ = 0;
     bool ended_ = false;
-    std::optional<LogFault> fault_;
 };
 
 }}  // namespace keyledger::ledger

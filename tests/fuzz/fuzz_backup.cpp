@@ -18,7 +18,7 @@ namespace {
 // Holds the reader to what BackupFiles says.
 class CheckedFiles final : public BackupFiles {
 public:
-    std::optional<LogFault> begin(const TarEntry& entry) override {
+    Result<void, LogFault> begin(const TarEntry& entry) override {
         require(!is_open_ && is_backup_name(entry.name) && entry.name.find("..") != 0);
         require(name_.empty() || name_ < entry.name || entry.name == backup_manifest);
         require(name_ != backup_manifest);
@@ -27,12 +27,12 @@ public:
         is_open_ = true;
         return {};
     }
-    std::optional<LogFault> write(std::string_view bytes) override {
+    Result<void, LogFault> write(std::string_view bytes) override {
         require(is_open_ && bytes.size() <= left_);
         left_ -= bytes.size();
         return {};
     }
-    std::optional<LogFault> end() override {
+    Result<void, LogFault> end() override {
         require(is_open_ && left_ == 0);
         is_open_ = false;
         return {};
@@ -55,8 +55,8 @@ void check_archive(std::string_view input) {
     BackupReader reader(files);
     bool goes_on = true;
     for (std::size_t at = 0; goes_on && at < input.size(); at += piece)
-        goes_on = reader.take(input.substr(at, piece));
-    require(goes_on == reader.problem().empty());
+        goes_on = reader.take(input.substr(at, piece)).has_value();
+    require(goes_on == reader.take("").has_value());
     if (reader.is_whole()) require(files.ends_with_manifest());
 }
 

@@ -65,18 +65,18 @@ bool RunningBackup::make_copy(BackupBody asked, bool verifies, Timestamp now,
 }
 
 bool RunningBackup::read_on(std::string& piece) {
-    piece = held_->writer->next();
-    const std::optional<LogFault> fault = held_->writer->fault();
+    auto next = held_->writer->next();
+    piece = next ? std::move(*next) : std::string();
     const std::string flaw = held_->writer->flaw();
     if (!flaw.empty() && !std::exchange(has_flaw_, true))
         sources_.on_fault({"the backup can't be restored: " + flaw});
-    if (fault)
-        sources_.on_fault(*fault);
+    if (!next)
+        sources_.on_fault(next.error());
     else if (piece.empty() && !awaits_confirmation_ && !has_flaw_)
         sources_.on_done(std::nullopt);
     // Before the response ends, so that a client's next backup doesn't find this one running.
     if (piece.empty()) held_.reset();
-    return !fault && !(piece.empty() && has_flaw_);
+    return next && !(piece.empty() && has_flaw_);
 }
 
 bool BackupStream::is_too_slow() const {

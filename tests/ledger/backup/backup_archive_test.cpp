@@ -54,18 +54,18 @@ std::string archive_of(const Contents& files) {
 
 class KeptFiles final : public BackupFiles {
 public:
-    std::optional<LogFault> begin(const TarEntry& entry) override {
+    Result<void, LogFault> begin(const TarEntry& entry) override {
         if (files.contains(entry.name)) return LogFault{"twice: " + entry.name};
         name_ = entry.name;
         files[name_] = "";
         return {};
     }
-    std::optional<LogFault> write(std::string_view bytes) override {
+    Result<void, LogFault> write(std::string_view bytes) override {
         if (bytes == "the disk is full") return LogFault{"write " + name_ + ": no space"};
         files[name_].append(bytes);
         return {};
     }
-    std::optional<LogFault> end() override { return {}; }
+    Result<void, LogFault> end() override { return {}; }
 
     std::map<std::string, std::string> files;
 
@@ -77,9 +77,9 @@ private:
 std::string problem_of(std::string_view archive) {
     KeptFiles files;
     BackupReader reader(files);
-    reader.take(archive);
+    const auto taken = reader.take(archive);
     if (reader.is_whole()) return "";
-    return reader.problem().empty() ? "unfinished" : reader.problem();
+    return taken ? "unfinished" : taken.error().what;
 }
 
 }  // namespace
@@ -173,7 +173,7 @@ TEST_CASE("a backup is read whole, however it is cut into pieces") {
         BackupReader reader(files);
         for (std::size_t at = 0; at < archive.size(); at += piece) {
             CHECK_FALSE(reader.is_whole());
-            REQUIRE(reader.take(std::string_view(archive).substr(at, piece)));
+            REQUIRE(reader.take(std::string_view(archive).substr(at, piece)).has_value());
         }
         REQUIRE(reader.is_whole());
         CHECK(reader.manifest() == manifest_of(usual));
@@ -249,13 +249,12 @@ TEST_CASE("a manifest that lists other files than came is refused") {
 TEST_CASE("a fault of where the files go is told from one of what came") {
     KeptFiles files;
     BackupReader reader(files);
-    CHECK_FALSE(reader.take(entry_of("checkpoint", "the disk is full")));
-    CHECK(reader.problem() == "write checkpoint: no space");
-    CHECK(reader.is_fault_of_files());
-    CHECK_FALSE(reader.take("more"));
+    const BackupFault fault = reader.take(entry_of("checkpoint", "the disk is full")).error();
+    CHECK(fault.what == "write checkpoint: no space");
+    CHECK(fault.kind == BackupFault::Kind::disk);
+    CHECK(reader.take("more").has_error());
     BackupReader other(files);
-    CHECK_FALSE(other.take(std::string(tar_block_bytes, 'x')));
-    CHECK_FALSE(other.is_fault_of_files());
+    CHECK(other.take(std::string(tar_block_bytes, 'x')).error().kind == BackupFault::Kind::damaged);
 }
 
 }  // namespace keyledger

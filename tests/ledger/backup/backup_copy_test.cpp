@@ -77,11 +77,10 @@ std::unique_ptr<BackupDirectory> directory_at(const std::string& path) {
 BackupManifest back_up(BackupWriter& writer, const std::string& to) {
     const auto directory = directory_at(to);
     BackupReader reader(*directory);
-    for (std::string piece = writer.next(); !piece.empty(); piece = writer.next())
-        REQUIRE(reader.take(piece));
-    REQUIRE_FALSE(writer.fault());
+    for (std::string piece = *writer.next(); !piece.empty(); piece = *writer.next())
+        REQUIRE(reader.take(piece).has_value());
     REQUIRE(reader.is_whole());
-    REQUIRE_FALSE(directory->finish());
+    REQUIRE(directory->finish().has_value());
     return reader.manifest();
 }
 
@@ -132,9 +131,10 @@ TEST_CASE("a file that is not as the log wrote it makes no backup, and is named"
     REQUIRE_FALSE(file.empty());
 
     BackupWriter writer(source.copy(), made_at);
-    while (!writer.next().empty()) continue;
-    REQUIRE(writer.fault());
-    CHECK(writer.fault()->what.find(file.filename().string()) != std::string::npos);
+    auto piece = writer.next();
+    while (piece && !piece->empty()) piece = writer.next();
+    REQUIRE(piece.has_error());
+    CHECK(piece.error().what.find(file.filename().string()) != std::string::npos);
 }
 
 TEST_CASE("a backup's files are its owner's alone, and none is a link to the ledger's") {
@@ -257,29 +257,32 @@ TEST_CASE("a file of a backup is copied if it is what the manifest says, and nam
     const std::string from = source.directory.file("backup");
     BackupWriter writer(source.copy(), made_at);
     back_up(writer, from);
-    const ReadBackupManifest read = read_backup_manifest(from);
-    REQUIRE(read.kind == BackupFault::none);
+    const auto read = read_backup_manifest(from);
+    REQUIRE(read.has_value());
     const std::string to = source.directory.file("copied");
-    for (const BackupFile& file : read.manifest.files) {
+    for (const BackupFile& file : read->files) {
         INFO(file.name);
-        CHECK(copy_backup_file(from, file, "").kind == BackupFault::none);
-        CHECK(copy_backup_file(from, file, to).kind == BackupFault::none);
+        CHECK(copy_backup_file(from, file, "").has_value());
+        CHECK(copy_backup_file(from, file, to).has_value());
         CHECK(contents_of(to) == contents_of(from + "/" + file.name));
         CHECK(mode_of(to) == 0600);
-        CHECK(copy_backup_file(from, file, to).kind == BackupFault::disk);  // never over another
+        CHECK(copy_backup_file(from, file, to).error().kind ==
+              BackupFault::Kind::disk);  // never over another
         fs::remove(to);
 
         flip_byte(from + "/" + file.name, 3);
-        const BackupCopied damaged = copy_backup_file(from, file, to);
-        CHECK(damaged.kind == BackupFault::damaged);
-        CHECK(damaged.problem.find(file.name) != std::string::npos);
+        const BackupFault damaged = copy_backup_file(from, file, to).error();
+        CHECK(damaged.kind == BackupFault::Kind::damaged);
+        CHECK(damaged.what.find(file.name) != std::string::npos);
         CHECK_FALSE(fs::exists(to));
         fs::remove(from + "/" + file.name);
-        CHECK(copy_backup_file(from, file, to).problem.ends_with(file.name + " is missing"));
+        CHECK(copy_backup_file(from, file, to).error().what.ends_with(file.name + " is missing"));
     }
-    CHECK(read_backup_manifest(source.directory.path()).kind == BackupFault::no_backup);
+    const auto missing = read_backup_manifest(source.directory.path());
+    REQUIRE(missing.has_error());
+    CHECK(missing.error().kind == BackupFault::Kind::no_backup);
     flip_byte(from + "/manifest", 0);
-    CHECK(read_backup_manifest(from).kind == BackupFault::damaged);
+    CHECK(read_backup_manifest(from).error().kind == BackupFault::Kind::damaged);
 }
 
 TEST_CASE("copies that are made while the log grows hold what was signed before") {
@@ -317,7 +320,8 @@ TEST_CASE("an archive trickles while its events are verified, and then states th
     const auto files = directory_at(signed_log.directory.file("backup"));
     BackupReader reader(*files);
     int pieces = 0;
-    for (std::string piece; !(piece = writer.next()).empty(); ++pieces) REQUIRE(reader.take(piece));
+    for (std::string piece; !(piece = *writer.next()).empty(); ++pieces)
+        REQUIRE(reader.take(piece).has_value());
     CHECK(pieces >= 1000);
     REQUIRE(reader.is_whole());
     CHECK(reader.manifest().flaw == "a flaw");

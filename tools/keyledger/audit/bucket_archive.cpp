@@ -22,85 +22,71 @@ bool has_leaves(std::string_view bundle, std::span<const Digest> leaves) {
     return entries && std::ranges::equal(*entries, leaves, {}, hash);
 }
 
-// Each step returns false after it has set `failure_`.
 class ArchiveUploader {
 public:
     ArchiveUploader(Bucket& bucket, const ArchiveInput& input) : bucket_(bucket), input_(input) {}
 
     Result<ArchiveUpload, Failure> run() {
-        std::string checked;
-        if (!list_tiles() || !check_history() || !read(checked_file, checked)) return *failure_;
+        tiles_ = TRY(bucket_.list("tile/"));
+        TRY(check_history());
+        const std::string checked = TRY(read(checked_file));
         const bool is_unchanged = checked == digest_of_tiles(archived_);
         const std::uint64_t begin = is_unchanged ? archived_ - archived_ % tile_width_max : 0;
         // The events are first compared with the checkpoint, so that a damaged ledger never
         // overwrites a good archive.
-        if (!walk(begin, [](const ExportedTile&) { return true; }) ||
-            !update(export_key_file, export_key_lines(input_.keys)) ||
-            !walk(begin, [this](const ExportedTile& tile) { return store(tile); }) || !finish())
-            return *failure_;
+        TRY(walk(begin, [](const ExportedTile&) { return true; }));
+        TRY(update(export_key_file, export_key_lines(input_.keys)));
+        TRY(store_from(begin));
+        TRY(finish());
         return uploaded_;
     }
 
 private:
-    bool fail(Failure failure) {
-        failure_ = std::move(failure);
-        return false;
+    // Returns an empty text if the object is missing.
+    Result<std::string, Failure> read(std::string_view name) {
+        auto bytes = bucket_.get(name, export_bundle_bytes_max);
+        if (!bytes && bytes.error().exit_code == ExitCode::not_found) return std::string();
+        return bytes;
     }
 
-    template <class Value>
-    bool take(Result<Value, Failure> result, Value& value) {
-        if (!result) return fail(result.error());
-        value = std::move(*result);
-        return true;
-    }
-
-    bool list_tiles() { return take(bucket_.list("tile/"), tiles_); }
-
-    // Leaves `bytes` empty if the object is missing.
-    bool read(std::string_view name, std::string& bytes) {
-        auto result = bucket_.get(name, export_bundle_bytes_max);
-        return (!result && result.error().exit_code == ExitCode::not_found) ||
-               take(std::move(result), bytes);
-    }
-
-    bool put(std::string_view name, std::string_view bytes) {
-        if (const auto failure = bucket_.put(name, bytes)) return fail(*failure);
+    Result<void, Failure> put(std::string_view name, std::string_view bytes) {
+        TRY(bucket_.put(name, bytes));
         ++uploaded_.objects;
         uploaded_.bytes += bytes.size();
-        return true;
+        return {};
     }
 
-    bool update(std::string_view name, std::string_view bytes) {
-        std::string stored;
-        return read(name, stored) && (stored == bytes || put(name, bytes));
+    Result<void, Failure> update(std::string_view name, std::string_view bytes) {
+        const std::string stored = TRY(read(name));
+        if (stored == bytes) return {};
+        return put(name, bytes);
     }
 
-    bool check_history() {
-        std::string note;
-        if (!read(export_checkpoint_file, note)) return false;
-        if (note.empty()) return tiles_.empty() || check_key();
+    Result<void, Failure> check_history() {
+        const std::string note = TRY(read(export_checkpoint_file));
+        if (note.empty()) return check_key();
         const auto stored = unverified_checkpoint(note);
         const auto parsed = parse_note(note);
         if (!stored || (parsed && check_signatures(*parsed, input_.keys).verdict ==
                                       NoteVerdict::bad_signature)) {
-            return fail({bucket_.url_of(export_checkpoint_file) +
-                             " is not a valid checkpoint: delete it, and export again",
-                         ExitCode::integrity});
+            return Failure{bucket_.url_of(export_checkpoint_file) +
+                               " is not a valid checkpoint: delete it, and export again",
+                           ExitCode::integrity};
         }
         archived_ = stored->tree.size;
         const auto fault = why_not_earlier(bucket_.url_of(), stored->tree, input_.log, tree().size);
-        return !fault ||
-               fail({fault->what + "; check --data, or use another prefix", ExitCode::conflict});
+        if (!fault) return {};
+        return Failure{fault->what + "; check --data, or use another prefix", ExitCode::conflict};
     }
 
     // Until a first upload has finished, only its key says whose tiles these are.
-    bool check_key() {
-        std::string lines;
-        if (!read(export_key_file, lines)) return false;
+    Result<void, Failure> check_key() {
+        if (tiles_.empty()) return {};
+        const std::string lines = TRY(read(export_key_file));
         for (const VerifierKey& key : input_.keys)
-            if (lines.find(to_text(key)) != lines.npos) return true;
-        return fail({bucket_.url_of() + " has tiles of another ledger; use another prefix",
-                     ExitCode::conflict});
+            if (lines.find(to_text(key)) != lines.npos) return {};
+        return Failure{bucket_.url_of() + " has tiles of another ledger; use another prefix",
+                       ExitCode::conflict};
     }
 
     const ListedObject* find(const Tile& tile) const {
@@ -126,26 +112,37 @@ private:
         return to_hex(view_of(digest.take())) + "\n";
     }
 
-    bool walk(std::uint64_t begin, const TakeTile& take_tile) {
+    Result<void, Failure> walk(std::uint64_t begin, const TakeTile& take_tile) {
         if (const auto fault = for_each_tile(input_.log, begin, tree(), take_tile, input_.progress))
-            return fail({fault->what, ExitCode::integrity});
-        return !failure_;
+            return Failure{fault->what, ExitCode::integrity};
+        return {};
     }
 
-    bool store(const ExportedTile& exported) {
+    Result<void, Failure> store_from(std::uint64_t begin) {
+        Result<void, Failure> stored;
+        const auto take = [&](const ExportedTile& tile) {
+            if (stored) stored = store(tile);
+            return stored.has_value();
+        };
+        TRY(walk(begin, take));
+        return stored;
+    }
+
+    Result<void, Failure> store(const ExportedTile& exported) {
         if (exported.removed) return store_removed(exported);
         const ListedObject* const object = find(exported.tile);
         bool is_held = false;
-        if (object && !take(bucket_.holds(*object, exported.bytes), is_held)) return false;
-        return is_held || put_tile(exported.tile, exported.bytes);
+        if (object) is_held = TRY(bucket_.holds(*object, exported.bytes));
+        if (is_held) return {};
+        return put_tile(exported.tile, exported.bytes);
     }
 
     // The ledger still has the hashes of removed events, so their copies can be checked.
-    bool store_removed(const ExportedTile& exported) {
+    Result<void, Failure> store_removed(const ExportedTile& exported) {
         const Tile& tile = exported.tile;
         std::string stored;
-        if (find(tile) && !read(object_of(tile), stored)) return false;
-        if (has_leaves(stored, exported.leaves)) return true;
+        if (find(tile)) stored = TRY(read(object_of(tile)));
+        if (has_leaves(stored, exported.leaves)) return {};
         std::string advice = "use --archive with an earlier export, which has it";
         if (input_.earlier) {
             const FileBytes copy = read_export_tile(*input_.earlier, tile);
@@ -158,26 +155,26 @@ private:
                         std::to_string(*exported.removed) + " was removed by a rule: " + advice,
                     is_inside(tile, archived_) ? ExitCode::integrity : ExitCode::error};
         }
-        return true;
+        return {};
     }
 
-    bool put_tile(const Tile& tile, std::string_view bytes) {
+    Result<void, Failure> put_tile(const Tile& tile, std::string_view bytes) {
         if (find(tile) || is_inside(tile, archived_)) ++uploaded_.repaired;
         return put(object_of(tile), bytes);
     }
 
-    bool finish() {
-        if (gap_) return fail(*gap_);
-        if (uploaded_.objects > 0 && !list_tiles()) return false;
+    Result<void, Failure> finish() {
+        if (gap_) return *gap_;
+        if (uploaded_.objects > 0) tiles_ = TRY(bucket_.list("tile/"));
         const auto checked = digest_of_tiles(tree().size);
         if (!checked) {
-            return fail(
-                {"the store does not list all tiles that were uploaded to " + bucket_.url_of(),
-                 ExitCode::unavailable});
+            return Failure{
+                "the store does not list all tiles that were uploaded to " + bucket_.url_of(),
+                ExitCode::unavailable};
         }
-        return update(checked_file, *checked) &&
-               update(export_manifest_file, export_manifest(input_.checkpoint.checkpoint)) &&
-               update(export_checkpoint_file, to_text(input_.checkpoint.note));
+        TRY(update(checked_file, *checked));
+        TRY(update(export_manifest_file, export_manifest(input_.checkpoint.checkpoint)));
+        return update(export_checkpoint_file, to_text(input_.checkpoint.note));
     }
 
     const TreeHead& tree() const { return input_.checkpoint.checkpoint.tree; }
@@ -187,7 +184,7 @@ private:
     std::vector<ListedObject> tiles_;
     std::uint64_t archived_ = 0;  // the size of the bucket's checkpoint
     ArchiveUpload uploaded_;
-    std::optional<Failure> failure_, gap_;
+    std::optional<Failure> gap_;
 };
 
 }  // namespace

@@ -22,8 +22,7 @@ std::string backup_target(const CommandLine& line) {
     return line.value("to").value_or("");
 }
 
-// Returns an empty text if the flags fit together.
-std::string backup_flags_problem(const CommandLine& line) {
+Result<void, std::string> check_backup_flags(const CommandLine& line) {
     const bool to_bucket = is_bucket_url(backup_target(line));
     if (!line.has("data") && (line.has("with-log-key") || line.has("signing-key")))
         return "--with-log-key and --signing-key need --data: a server never sends its signing key";
@@ -99,12 +98,12 @@ ExitCode back_up_to_bucket(const CommandLine& line, BackupSource& source, HttpCl
 struct DiscardedFiles final : BackupFiles {
     bool has_manifest = false;
 
-    std::optional<LogFault> begin(const TarEntry& entry) override {
+    Result<void, LogFault> begin(const TarEntry& entry) override {
         has_manifest = entry.name == backup_manifest;
         return {};
     }
-    std::optional<LogFault> write(std::string_view) override { return {}; }
-    std::optional<LogFault> end() override { return {}; }
+    Result<void, LogFault> write(std::string_view) override { return {}; }
+    Result<void, LogFault> end() override { return {}; }
 };
 
 ExitCode back_up_to_output(const CommandLine& line, BackupSource& source) {
@@ -148,8 +147,8 @@ ExitCode back_up_server(Api& api) {
 }  // namespace
 
 ExitCode run_backup(const CommandLine& line) {
-    if (const std::string problem = backup_flags_problem(line); !problem.empty())
-        return say(line, problem, ExitCode::usage);
+    if (const auto checked = check_backup_flags(line); !checked)
+        return say(line, checked.error(), ExitCode::usage);
     if (!line.has("data")) return with_api(line, back_up_server);
     std::string beside = backup_target(line);
     if (beside == "-" || is_bucket_url(beside))

@@ -51,8 +51,7 @@ ExitCode run_backup_list(const CommandLine& line) {
     const auto opened = Bucket::open(line.value("from").value_or(""), line);
     if (!opened) return say(line, opened.error());
     BucketCatalog catalog(**opened);
-    if (const auto failure = catalog.find_some())
-        return say(line, failure->what, failure->exit_code);
+    if (const auto done = catalog.find_some(); !done) return say(line, done.error());
 
     ExitCode result = ExitCode::success;
     std::vector<JsonValue> items;

@@ -10,6 +10,7 @@
 #include "projections/history/past_erasures.hpp"
 #include "projections/indexes/use_tail.hpp"
 #include "projections/integrity/backup_check.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/backup/recovered_ledger.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/datadir/copied_ledger.hpp"
@@ -109,7 +110,7 @@ private:
     Api& api_;
 };
 
-// A data directory that is open for a backup, unless `exit_code` says otherwise.
+// A data directory that is open for a backup.
 struct StoppedLedger {
     std::unique_ptr<CopiedLedger> copied;  // outlives the ledger that was opened in it
     OpenedLedger ledger;
@@ -117,64 +118,59 @@ struct StoppedLedger {
     std::string checkpoint;
     std::vector<VerifierKey> keys;
     std::string signing_key;
-    ExitCode exit_code = ExitCode::success;
 };
 
 // A start would put the last events in their place, as a restoration does.
-std::optional<std::string> put_last_events_in_place(const std::string& data, OpenedLedger& ledger) {
+Result<void, Failure> put_last_events_in_place(const std::string& data, OpenedLedger& ledger) {
     ledger.log.reset();
-    TRY(leave_cluster(ledger_path(data)));
+    if (const auto left = leave_cluster(ledger_path(data)); !left)
+        return Failure{left.error().what, ExitCode::conflict};
     ledger = open_ledger(data, {});
-    return ledger.log ? std::nullopt : std::optional(ledger.problem);
+    if (!ledger.log) return Failure{ledger.problem, ExitCode::conflict};
+    return {};
 }
 
-StoppedLedger open_source(const CommandLine& line, const std::string& data,
-                          const std::string& scratch) {
+Result<StoppedLedger, Failure> open_source(const CommandLine& line, const std::string& data,
+                                           const std::string& scratch) {
     StoppedLedger source;
-    const auto refuse = [&](const std::string& what, ExitCode exit_code) {
-        source.exit_code = say(line, what, exit_code);
-        return std::move(source);
-    };
     // RocksDB writes where it makes a copy of one moment.
     const bool is_read_only = is_mounted_read_only(data);
     if (const auto failure = why_no_ledger(data, is_read_only ? Access::read : Access::write))
-        return refuse(failure->what, failure->exit_code);
+        return *failure;
     if (const std::optional<long> process = process_using(ledger_path(data))) {
-        return refuse(data + " is in use by process " + std::to_string(*process) +
-                          "; to back up a running server, use --url instead of --data",
-                      ExitCode::unavailable);
+        return Failure{data + " is in use by process " + std::to_string(*process) +
+                           "; to back up a running server, use --url instead of --data",
+                       ExitCode::unavailable};
     }
     std::string opened = data;
     if (is_read_only) {
         if (const auto irregular = irregular_in(data))
-            return refuse(*irregular, ExitCode::integrity);
-        auto made = CopiedLedger::make(data, scratch);
-        if (!made) return refuse(made.error().what, ExitCode::error);
-        source.copied = std::move(*made);
+            return Failure{*irregular, ExitCode::integrity};
+        source.copied = TRY(or_failure(CopiedLedger::make(data, scratch)));
         opened = source.copied->data();
     }
     source.copy_directory = backup_copy_path(opened);
     // Nobody writes to it, or makes another backup, as long as it is open.
     source.ledger = open_ledger(opened, {});
-    if (!source.ledger.log) return refuse(source.ledger.problem, source.ledger.exit_code);
+    if (!source.ledger.log) return Failure{source.ledger.problem, source.ledger.exit_code};
     DirectoryKeys own = known_keys(data, line.value("signing-key"));
-    if (own.keys.empty()) return refuse(own.problem, ExitCode::integrity);
+    if (own.keys.empty()) return Failure{own.problem, ExitCode::integrity};
     source.keys = std::move(own.keys);
     FileBytes read = read_regular_file(checkpoint_path(data), note_bytes_max);
     if (read.fault)
-        return refuse(read.fault->what + "; " + advice_on_checkpoint(data), ExitCode::integrity);
+        return Failure{read.fault->what + "; " + advice_on_checkpoint(data), ExitCode::integrity};
     source.checkpoint = as_signed(read.bytes);
     const auto newest = open_checkpoint(source.checkpoint, source.keys);
     if (newest)
         if (auto first = wants_a_start(data, *source.ledger.log, newest->checkpoint.tree)) {
-            if (source.copied) first = put_last_events_in_place(opened, source.ledger);
-            if (first) return refuse(*first, ExitCode::conflict);
+            if (!source.copied) return Failure{*first, ExitCode::conflict};
+            TRY(put_last_events_in_place(opened, source.ledger));
         }
     if (line.has("with-log-key")) {
         source.signing_key = line.value("signing-key").value_or(signing_key_path(data));
         if (own.came_with_events)
-            return refuse(why_no_signing_key(data, source.signing_key).value_or(""),
-                          ExitCode::not_found);
+            return Failure{why_no_signing_key(data, source.signing_key).value_or(""),
+                           ExitCode::not_found};
     }
     return source;
 }
@@ -185,8 +181,9 @@ public:
         : line_(line), scratch_(std::move(scratch)) {}
 
     ExitCode send(const TakeArchive& take, Increment* increment) override {
-        const StoppedLedger source = open_source(line_, line_.value("data").value_or(""), scratch_);
-        if (source.exit_code != ExitCode::success) return source.exit_code;
+        const auto opened = open_source(line_, line_.value("data").value_or(""), scratch_);
+        if (!opened) return say(line_, opened.error());
+        const StoppedLedger& source = *opened;
         auto made = BackupCopy::make({.log = *source.ledger.log,
                                       .directory = source.copy_directory,
                                       .checkpoint = [&source] { return source.checkpoint; },
@@ -208,11 +205,10 @@ public:
             increment->erasures = erasure_list(History(*source.ledger.log, no_uses));
         }
         for (;;) {
-            const std::string piece = writer.next();
-            if (piece.empty() || !take(piece)) break;
+            const auto piece = writer.next();
+            if (!piece) return say(line_, piece.error().what, exit_code_of(piece.error()));
+            if (piece->empty() || !take(*piece)) return ExitCode::success;
         }
-        const std::optional<LogFault>& fault = writer.fault();
-        return fault ? say(line_, fault->what, exit_code_of(*fault)) : ExitCode::success;
     }
 
 private:
@@ -238,6 +234,7 @@ Result<BackupManifest, ExitCode> receive_backup(const CommandLine& line, const S
                                                 BackupFiles& files,
                                                 std::span<const HeldFile> have) {
     BackupReader reader(files, have);
+    Result<void, BackupFault> taken;
     ProgressLine progress;
     const ExitCode sent = send([&](std::string_view piece) {
         progress.show({.doing = "copied",
@@ -245,14 +242,13 @@ Result<BackupManifest, ExitCode> receive_backup(const CommandLine& line, const S
                        .things = "bytes",
                        .bytes_done = reader.bytes_taken(),
                        .bytes_all = 0});
+        taken = reader.take(piece);
         // After an archive with a flaw, the server breaks the connection to alarm other clients.
-        return reader.take(piece) && !(reader.is_whole() && !reader.manifest().flaw.empty());
+        return taken && !(reader.is_whole() && !reader.manifest().flaw.empty());
     });
     progress.clear();
     if (sent != ExitCode::success) return sent;
-    if (!reader.problem().empty())
-        return say(line, reader.problem(),
-                   reader.is_fault_of_files() ? ExitCode::error : ExitCode::integrity);
+    if (!taken) return say(line, failure_of(taken.error()));
     if (!reader.is_whole())
         return say(line, "the backup was interrupted: its end is missing", ExitCode::unavailable);
     return reader.manifest();
@@ -269,7 +265,8 @@ Result<BackupManifest, ExitCode> receive_backup(const CommandLine& line, const S
     }
     BackupDirectory& files = **made;
     BackupManifest received = TRY(receive_backup(line, send, files));
-    if (const auto fault = files.finish()) return say(line, fault->what, ExitCode::error);
+    if (const auto finished = files.finish(); !finished)
+        return say(line, finished.error().what, ExitCode::error);
     return received;
 }
 

@@ -37,15 +37,14 @@ std::optional<Digest> file_of_piece(std::string_view object) {
     return file && piece && piece_object(*file, *piece) == object ? file : std::nullopt;
 }
 
-std::optional<Failure> put_new_object(Bucket& bucket, std::string_view name,
-                                      std::string_view bytes) {
-    auto failure = bucket.put(name, bytes);
-    if (failure) (void)bucket.remove(name);
-    return failure;
+Result<void, Failure> put_new_object(Bucket& bucket, std::string_view name,
+                                     std::string_view bytes) {
+    auto stored = bucket.put(name, bytes);
+    if (!stored) (void)bucket.remove(name);
+    return stored;
 }
 
-std::optional<Failure> BucketCatalog::look_for(const BackupName& name,
-                                               std::set<BackupName>& found) {
+Result<void, Failure> BucketCatalog::look_for(const BackupName& name, std::set<BackupName>& found) {
     if (found.contains(name)) return {};
     const auto text = bucket_.get(manifest_object(name), backup_manifest_bytes_max);
     if (!text && text.error().exit_code != ExitCode::not_found) return text.error();
@@ -53,7 +52,7 @@ std::optional<Failure> BucketCatalog::look_for(const BackupName& name,
     return {};
 }
 
-std::optional<Failure> BucketCatalog::refresh() {
+Result<void, Failure> BucketCatalog::refresh() {
     const auto listed = TRY(bucket_.list("backups/"));
     std::set<BackupName> found;
     for (const ListedObject& object : listed) {
@@ -68,14 +67,13 @@ std::optional<Failure> BucketCatalog::refresh() {
     } else if (const auto name = parse_backup_name(*newest)) {
         names_.insert(*name);
     }
-    for (const BackupName& name : names_)
-        if (auto failure = look_for(name, found)) return failure;
+    for (const BackupName& name : names_) TRY(look_for(name, found));
     names_ = std::move(found);
     return {};
 }
 
-std::optional<Failure> BucketCatalog::find_some() {
-    if (auto failure = refresh()) return failure;
+Result<void, Failure> BucketCatalog::find_some() {
+    TRY(refresh());
     if (names_.empty()) return Failure{bucket_.url_of() + " has no backups", ExitCode::not_found};
     return {};
 }
@@ -88,24 +86,23 @@ Result<BucketManifest, Failure> BucketCatalog::read(const BackupName& name) {
         return Failure{
             bucket_.url_of(object) + " is damaged, or needs a newer version of keyledger",
             ExitCode::integrity};
-    if (auto failure = look_for(manifest->previous, names_)) return *failure;
+    TRY(look_for(manifest->previous, names_));
     return *std::move(manifest);
 }
 
-std::optional<Failure> BucketCatalog::mark_unrestorable(const BackupName& name,
-                                                        const std::string& flaw) {
+Result<void, Failure> BucketCatalog::mark_unrestorable(const BackupName& name,
+                                                       const std::string& flaw) {
     return put_new_object(bucket_, unrestorable_object(name), flaw + '\n');
 }
 
-std::optional<Failure> BucketCatalog::add(const BucketManifest& manifest) {
-    if (auto failure = put_new_object(bucket_, manifest_object(manifest.name), to_text(manifest)))
-        return failure;
+Result<void, Failure> BucketCatalog::add(const BucketManifest& manifest) {
+    TRY(put_new_object(bucket_, manifest_object(manifest.name), to_text(manifest)));
     names_.insert(manifest.name);
     return bucket_.put(newest_object, to_text(manifest.name));
 }
 
-std::optional<Failure> BucketCatalog::remove(const BackupName& name) {
-    if (auto failure = bucket_.remove(manifest_object(name))) return failure;
+Result<void, Failure> BucketCatalog::remove(const BackupName& name) {
+    TRY(bucket_.remove(manifest_object(name)));
     names_.erase(name);
     if (unrestorable_.erase(name) > 0) return bucket_.remove(unrestorable_object(name));
     return {};

@@ -23,21 +23,21 @@ class BucketCatalog {
 public:
     explicit BucketCatalog(Bucket& bucket) : bucket_(bucket) {}
 
-    std::optional<Failure> refresh();
+    Result<void, Failure> refresh();
     // The same, but a prefix without backups is a failure.
-    std::optional<Failure> find_some();
+    Result<void, Failure> find_some();
     const std::set<BackupName>& names() const { return names_; }
 
     // May add the previous backup to names(). A damaged manifest fails with `integrity`.
     Result<BucketManifest, Failure> read(const BackupName& name);
     // Whether the backup failed verification when it was made, as of the last refresh.
     bool is_unrestorable(const BackupName& name) const { return unrestorable_.contains(name); }
-    std::optional<Failure> mark_unrestorable(const BackupName& name, const std::string& flaw);
-    std::optional<Failure> add(const BucketManifest& manifest);
-    std::optional<Failure> remove(const BackupName& name);
+    Result<void, Failure> mark_unrestorable(const BackupName& name, const std::string& flaw);
+    Result<void, Failure> add(const BucketManifest& manifest);
+    Result<void, Failure> remove(const BackupName& name);
 
 private:
-    std::optional<Failure> look_for(const BackupName& name, std::set<BackupName>& found);
+    Result<void, Failure> look_for(const BackupName& name, std::set<BackupName>& found);
 
     Bucket& bucket_;
     std::set<BackupName> names_, unrestorable_;
@@ -45,7 +45,6 @@ private:
 
 // Stores an object that doesn't exist yet. After a failure it tries to delete what may have
 // arrived.
-std::optional<Failure> put_new_object(Bucket& bucket, std::string_view name,
-                                      std::string_view bytes);
+Result<void, Failure> put_new_object(Bucket& bucket, std::string_view name, std::string_view bytes);
 
 }}  // namespace keyledger::tools

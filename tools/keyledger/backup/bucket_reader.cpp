@@ -3,6 +3,7 @@
 #include "ledger/backup/backup_directory.hpp"
 #include "ledger/base/lines.hpp"
 #include "tools/keyledger/backup/bucket_catalog.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/store/age.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
@@ -36,26 +37,27 @@ public:
 
     Result<FetchedBackup, Failure> fetch(const std::optional<Moment>& until,
                                          const std::string& room) {
-        if (auto failure = catalog_.find_some()) return *failure;
-        if (auto failure = choose(until)) return *failure;
+        TRY(catalog_.find_some());
+        TRY(choose(until));
         if (chosen_.is_encrypted && identities_.empty())
             return Failure{"the backup is encrypted; give the file from age-keygen with --identity",
                            ExitCode::usage};
         FetchedBackup fetched{room + "/chosen"};
         fetched.advice = advice();
-        if (auto failure = download(chosen_, fetched.directory)) return *failure;
-        auto failure = fetch_erasures(fetched.erasures);
-        if (!failure && chosen_.name != newest()) failure = fetch_newest(room + "/newest", fetched);
-        if (!failure) return fetched;
+        TRY(download(chosen_, fetched.directory));
+        auto later = fetch_erasures(fetched.erasures);
+        if (later && chosen_.name != newest()) later = fetch_newest(room + "/newest", fetched);
+        if (later) return fetched;
         // A damaged backup must not make the earlier ones useless.
-        if (!line_.has("backup") || failure->exit_code != ExitCode::integrity) return *failure;
-        say(line_, "warning: later revocations can't be listed: " + failure->what,
+        if (!line_.has("backup") || later.error().exit_code != ExitCode::integrity)
+            return later.error();
+        say(line_, "warning: later revocations can't be listed: " + later.error().what,
             ExitCode::success);
         return fetched;
     }
 
 private:
-    using TakePlain = std::function<std::optional<LogFault>(std::string_view)>;
+    using TakePlain = std::function<Result<void, LogFault>(std::string_view)>;
 
     const BackupName& newest() const { return *catalog_.names().rbegin(); }
 
@@ -70,28 +72,28 @@ private:
         return "; for the newest backup without a known flaw, use --backup " + to_text(*good);
     }
 
-    std::optional<Failure> read(const BackupName& name, BucketManifest& into) {
-        into = TRY(catalog_.read(name));
+    Result<void, Failure> choose_named(const BackupName& name) {
+        chosen_ = TRY(catalog_.read(name));
         return {};
     }
 
-    std::optional<Failure> choose(const std::optional<Moment>& until) {
+    Result<void, Failure> choose(const std::optional<Moment>& until) {
         if (const auto text = line_.value("backup")) {
-            if (const auto name = parse_backup_name(*text)) return read(*name, chosen_);
+            if (const auto name = parse_backup_name(*text)) return choose_named(*name);
             return Failure{"--backup must be a name from `keyledger backup list`", ExitCode::usage};
         }
-        if (auto failure = read(newest(), chosen_)) return failure;
+        TRY(choose_named(newest()));
         if (!until) return {};
         if (const auto* seq = std::get_if<std::uint64_t>(&*until)) return choose_by_seq(*seq);
         return choose_by_time(std::get<Timestamp>(*until));
     }
 
     // A seq means the event of the newest history.
-    std::optional<Failure> choose_by_seq(std::uint64_t seq) {
+    Result<void, Failure> choose_by_seq(std::uint64_t seq) {
         std::optional<BackupName> abandoned;
         for (const BackupName& name : catalog_.names()) {
             if (name.seq < seq) continue;
-            if (name >= chosen_.history) return read(name, chosen_);
+            if (name >= chosen_.history) return choose_named(name);
             abandoned = name;
         }
         if (!abandoned) return {};
@@ -102,10 +104,10 @@ private:
             ExitCode::conflict};
     }
 
-    std::optional<Failure> choose_by_time(Timestamp time) {
+    Result<void, Failure> choose_by_time(Timestamp time) {
         const std::set<BackupName>& names = catalog_.names();
         for (auto name = names.lower_bound({time, 0}); name != names.end(); ++name) {
-            if (auto failure = read(*name, chosen_)) return failure;
+            TRY(choose_named(*name));
             if (chosen_.made < time) continue;
             if (chosen_.history != *name || name == names.begin() || chosen_.made == time)
                 return {};
@@ -119,24 +121,19 @@ private:
 
     // Takes the last list of the chosen backup's history, and of each later one. A damaged
     // manifest is passed over, so that an earlier backup can still be restored.
-    std::optional<Failure> fetch_erasures(std::vector<std::string>& lists) {
+    Result<void, Failure> fetch_erasures(std::vector<std::string>& lists) {
         const std::set<BackupName>& names = catalog_.names();
         for (auto name = names.end(); name != names.begin() && *--name >= chosen_.name;) {
-            BucketManifest last;
-            std::string list;
-            auto failure = read(*name, last);
-            if (!failure)
-                failure = download(last.erasures, [&list](std::string_view piece) {
-                    list += piece;
-                    return std::nullopt;
-                });
-            if (!failure) {
-                lists.push_back(std::move(list));
-                name = names.lower_bound(last.history);
-            } else if (line_.has("backup") && failure->exit_code == ExitCode::integrity) {
-                say(line_, "warning: erased data may be back: " + failure->what, ExitCode::success);
+            const auto last = catalog_.read(*name);
+            auto list = last ? text_of(last->erasures) : last.error();
+            if (list) {
+                lists.push_back(std::move(*list));
+                name = names.lower_bound(last->history);
+            } else if (line_.has("backup") && list.error().exit_code == ExitCode::integrity) {
+                say(line_, "warning: erased data may be back: " + list.error().what,
+                    ExitCode::success);
             } else {
-                return failure;
+                return list.error();
             }
         }
         for (std::size_t i = 0; i + 1 < lists.size(); ++i)
@@ -144,15 +141,24 @@ private:
         return {};
     }
 
-    std::optional<Failure> fetch_newest(const std::string& directory, FetchedBackup& fetched) {
-        BucketManifest manifest;
-        if (auto failure = read(newest(), manifest)) return failure;
-        if (auto failure = download(manifest, directory)) return failure;
+    Result<std::string, Failure> text_of(const BucketFile& file) {
+        std::string text;
+        const auto append = [&text](std::string_view piece) -> Result<void, LogFault> {
+            text += piece;
+            return {};
+        };
+        TRY(download(file, append));
+        return text;
+    }
+
+    Result<void, Failure> fetch_newest(const std::string& directory, FetchedBackup& fetched) {
+        const BucketManifest manifest = TRY(catalog_.read(newest()));
+        TRY(download(manifest, directory));
         fetched.newest = directory;
         return {};
     }
 
-    std::optional<Failure> download(const BucketFile& file, const TakePlain& take) {
+    Result<void, Failure> download(const BucketFile& file, const TakePlain& take) {
         Sha256 hash;
         for (std::uint64_t piece = 0; piece < piece_count(file); ++piece) {
             const std::string object = piece_object(file.digest, piece);
@@ -171,7 +177,7 @@ private:
             const auto& plain = *bytes;
             hash.add(plain);
             downloaded_ += plain.size();
-            if (const auto fault = take(plain)) return Failure{fault->what};
+            TRY(or_failure(take(plain)));
         }
         if (hash.take() == file.digest) return {};
         return Failure{bucket_.url_of("files/" + to_hex(view_of(file.digest))) + " (" + file.name +
@@ -180,19 +186,17 @@ private:
     }
 
     // Files that an earlier call has downloaded are linked.
-    std::optional<Failure> download(const BucketManifest& manifest, const std::string& directory) {
-        const auto made = BackupDirectory::make(directory);
-        if (!made) return Failure{made.error().what};
-        BackupDirectory& files = **made;
+    Result<void, Failure> download(const BucketManifest& manifest, const std::string& directory) {
+        const auto made = TRY(or_failure(BackupDirectory::make(directory)));
+        BackupDirectory& files = *made;
         const auto write = [&files](std::string_view piece) { return files.write(piece); };
         ProgressLine progress;
         for (const BucketFile& file : manifest.files) {
             const auto path = paths_.find(file.digest);
             if (path != paths_.end() && files.link(file.name, path->second)) continue;
-            if (const auto fault = files.begin({file.name, file.bytes}))
-                return Failure{fault->what};
-            if (auto failure = download(file, write)) return failure;
-            if (const auto fault = files.end()) return Failure{fault->what};
+            TRY(or_failure(files.begin({file.name, file.bytes})));
+            TRY(download(file, write));
+            TRY(or_failure(files.end()));
             progress.show({.doing = "downloaded",
                            .done = downloaded_,
                            .things = "bytes",
@@ -200,11 +204,10 @@ private:
                            .bytes_all = 0});
         }
         const std::string text = to_text(manifest.unpacked());
-        auto fault = files.begin({std::string(backup_manifest), text.size()});
-        if (!fault) fault = files.write(text);
-        if (!fault) fault = files.end();
-        if (!fault) fault = files.finish();
-        if (fault) return Failure{fault->what};
+        TRY(or_failure(files.begin({std::string(backup_manifest), text.size()})));
+        TRY(or_failure(files.write(text)));
+        TRY(or_failure(files.end()));
+        TRY(or_failure(files.finish()));
         for (const BucketFile& file : manifest.files)
             paths_[file.digest] = directory + '/' + file.name;
         return {};

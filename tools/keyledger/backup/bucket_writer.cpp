@@ -4,6 +4,7 @@
 #include "ledger/base/clock.hpp"
 #include "ledger/base/lines.hpp"
 #include "projections/history/past_erasures.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/store/age.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
@@ -24,8 +25,8 @@ std::string first_line_in(std::string_view text) {
 }
 
 // Earlier backups need this piece, so it stays untouched if only the list was wrong.
-std::optional<Failure> replace_lost_piece(Bucket& bucket, const std::string& object,
-                                          const std::string& bytes) {
+Result<void, Failure> replace_lost_piece(Bucket& bucket, const std::string& object,
+                                         const std::string& bytes) {
     const auto stored = bucket.get(object, bytes.size());
     if (!stored) {
         const ExitCode code = stored.error().exit_code;
@@ -40,15 +41,14 @@ std::optional<Failure> replace_lost_piece(Bucket& bucket, const std::string& obj
 
 ExitCode BucketWriter::back_up(BackupSource& source) {
     is_unrestorable_ = false;
-    if (const auto failure = survey()) return say(line_, failure->what, failure->exit_code);
+    if (const auto done = survey(); !done) return say(line_, done.error());
     if (damage_) say(line_, "warning: " + damage_->what, ExitCode::success);
     Increment increment;
     increment.base = base();
     BackupSpool spool;
     const auto send = [&](const TakeArchive& take) { return source.send(take, &increment); };
     const auto sent = TRY(receive_backup(line_, send, spool, increment.base.have));
-    if (const auto failure = store(spool, sent, increment))
-        return say(line_, failure->what, failure->exit_code);
+    if (const auto done = store(spool, sent, increment); !done) return say(line_, done.error());
     if (increment.base.after && !increment.lineage.continues)
         say(line_,
             "warning: the ledger lacks events of the backup " + to_text(newest_.previous) +
@@ -62,17 +62,17 @@ ExitCode BucketWriter::back_up(BackupSource& source) {
                 "; uploaded " + grouped(uploaded_) + " bytes\n");
 }
 
-std::optional<Failure> BucketWriter::survey() {
-    if (auto failure = catalog_.refresh()) return failure;
+Result<void, Failure> BucketWriter::survey() {
+    TRY(catalog_.refresh());
     if (!catalog_.names().contains(newest_.name)) {  // somebody else has deleted backups
         read_.clear();
         known_.clear();
     }
-    if (auto failure = read_manifests(recent_backups)) return failure;
+    TRY(read_manifests(recent_backups));
     return list_pieces();
 }
 
-std::optional<Failure> BucketWriter::list_pieces() {
+Result<void, Failure> BucketWriter::list_pieces() {
     const auto listed = TRY(bucket_.list("files/"));
     pieces_.clear();
     for (const ListedObject& object : listed) pieces_.emplace(object.name, object.bytes);
@@ -81,7 +81,7 @@ std::optional<Failure> BucketWriter::list_pieces() {
 
 // Goes backwards, because a manifest may reveal an earlier one. A damaged manifest must not prevent
 // new backups.
-std::optional<Failure> BucketWriter::read_manifests(std::size_t newest) {
+Result<void, Failure> BucketWriter::read_manifests(std::size_t newest) {
     damage_.reset();
     const std::set<BackupName>& names = catalog_.names();
     for (auto name = names.end(); name != names.begin() && newest > 0; --newest) {
@@ -132,11 +132,11 @@ BackupBase BucketWriter::base() const {
 
 // Two ledgers can be given the same origin, so the ID of the first event counts too. Backups share
 // pieces, so they must all have the same recipients.
-std::optional<Failure> BucketWriter::claim_prefix(const BackupSpool& spool,
-                                                  const std::string& erasures) {
-    const auto checkpoint = spool.read(*spool.find(backup_checkpoint), 0, backup_text_bytes_max);
-    if (!checkpoint) return Failure{checkpoint.error().what};
-    const std::string identity = first_line_in(*checkpoint) + '\n' +
+Result<void, Failure> BucketWriter::claim_prefix(const BackupSpool& spool,
+                                                 const std::string& erasures) {
+    const auto checkpoint =
+        TRY(or_failure(spool.read(*spool.find(backup_checkpoint), 0, backup_text_bytes_max)));
+    const std::string identity = first_line_in(checkpoint) + '\n' +
                                  first_line_in(erasures).substr(erasure_list_head.size()) + '\n';
     std::string claim = identity;
     for (const AgeRecipient& recipient : policy_.recipients) claim += recipient.text() + '\n';
@@ -173,26 +173,25 @@ BucketManifest BucketWriter::next_manifest(const BackupManifest& sent,
     return manifest;
 }
 
-std::optional<Failure> BucketWriter::store(BackupSpool& spool, const BackupManifest& sent,
-                                           const Increment& increment) {
-    if (auto failure = claim_prefix(spool, increment.erasures)) return failure;
+Result<void, Failure> BucketWriter::store(BackupSpool& spool, const BackupManifest& sent,
+                                          const Increment& increment) {
+    TRY(claim_prefix(spool, increment.erasures));
     uploaded_ = 0;
     BucketManifest manifest = next_manifest(sent, increment.lineage);
     const BackupFile erasures{std::string(backup_erasures), sha256(increment.erasures)};
-    auto fault = spool.begin({erasures.name, increment.erasures.size()});
-    if (!fault) fault = spool.write(increment.erasures);
-    if (fault) return Failure{fault->what};
-    if (auto failure = store_file(spool, erasures, manifest.erasures)) return failure;
+    TRY(or_failure(spool.begin({erasures.name, increment.erasures.size()})));
+    TRY(or_failure(spool.write(increment.erasures)));
+    TRY(store_file(spool, erasures, manifest.erasures));
     ProgressLine progress;
     for (const BackupFile& file : sent.files) {
-        if (auto failure = store_file(spool, file, manifest.files.emplace_back())) return failure;
+        TRY(store_file(spool, file, manifest.files.emplace_back()));
         progress.show({.doing = "uploaded",
                        .done = uploaded_,
                        .things = "bytes",
                        .bytes_done = manifest.files.size(),
                        .bytes_all = sent.files.size()});
     }
-    if (auto failure = list_pieces()) return failure;
+    TRY(list_pieces());
     const auto is_there = [this](const BucketFile& file) { return is_stored(file); };
     if (!is_there(manifest.erasures) || !std::ranges::all_of(manifest.files, is_there))
         return Failure{bucket_.url_of() +
@@ -200,20 +199,19 @@ std::optional<Failure> BucketWriter::store(BackupSpool& spool, const BackupManif
                            "that nothing else deletes objects there",
                        ExitCode::integrity};
     // Before the manifest, so that an interruption can't leave the backup looking good.
-    if (!sent.flaw.empty())
-        if (auto failure = catalog_.mark_unrestorable(manifest.name, sent.flaw)) return failure;
-    if (auto failure = catalog_.add(manifest)) return failure;
+    if (!sent.flaw.empty()) TRY(catalog_.mark_unrestorable(manifest.name, sent.flaw));
+    TRY(catalog_.add(manifest));
     uploaded_ += to_text(manifest).size();
     remember(manifest);
     return {};
 }
 
-std::optional<Failure> BucketWriter::store_file(const BackupSpool& spool, const BackupFile& sent,
-                                                BucketFile& file) {
+Result<void, Failure> BucketWriter::store_file(const BackupSpool& spool, const BackupFile& sent,
+                                               BucketFile& file) {
     // A piece that an older backup needs must not be overwritten. One that a failed upload has left
     // must not be trusted.
     if (!known_.contains(sent.digest) && pieces_.contains(piece_object(sent.digest, 0)))
-        if (auto failure = read_manifests(all_backups)) return failure;
+        TRY(read_manifests(all_backups));
     const auto known = known_.find(sent.digest);
     if (known != known_.end() && is_stored(known->second.file)) {
         file = known->second.file;
@@ -224,14 +222,12 @@ std::optional<Failure> BucketWriter::store_file(const BackupSpool& spool, const 
     if (!spooled) return Failure{sent.name + " is missing", ExitCode::integrity};
     file = {{sent.name, spooled->bytes, spooled->crc32c, sent.digest}, 0};
     for (std::uint64_t piece = 0; piece < piece_count(file); ++piece) {
-        auto read = spool.read(*spooled, piece * bucket_piece_bytes, bucket_piece_bytes);
-        if (!read) return Failure{read.error().what};
-        auto& bytes = *read;
+        auto bytes =
+            TRY(or_failure(spool.read(*spooled, piece * bucket_piece_bytes, bucket_piece_bytes)));
         if (!policy_.recipients.empty()) bytes = age_encrypt(bytes, policy_.recipients);
         const std::string object = piece_object(file.digest, piece);
-        auto failure = known == known_.end() ? bucket_.put(object, bytes)
-                                             : replace_lost_piece(bucket_, object, bytes);
-        if (failure) return failure;
+        TRY(known == known_.end() ? bucket_.put(object, bytes)
+                                  : replace_lost_piece(bucket_, object, bytes));
         file.stored_bytes += bytes.size();
     }
     uploaded_ += file.stored_bytes;
@@ -242,32 +238,31 @@ std::optional<Failure> BucketWriter::store_file(const BackupSpool& spool, const 
 // Both clocks must agree that a backup is old.
 ExitCode BucketWriter::prune() {
     if (!policy_.keep) return ExitCode::success;
-    const auto failure =
-        delete_before(std::min(newest_.made, system_clock().now()) - *policy_.keep);
-    if (!failure) return ExitCode::success;
-    return say(line_, "the backup is stored, but pruning failed: " + failure->what,
-               failure->exit_code);
+    const auto pruned = delete_before(std::min(newest_.made, system_clock().now()) - *policy_.keep);
+    if (pruned) return ExitCode::success;
+    return say(line_, "the backup is stored, but pruning failed: " + pruned.error().what,
+               pruned.error().exit_code);
 }
 
-std::optional<Failure> BucketWriter::delete_before(Timestamp limit) {
-    if (auto failure = catalog_.refresh()) return failure;
+Result<void, Failure> BucketWriter::delete_before(Timestamp limit) {
+    TRY(catalog_.refresh());
     const std::set<BackupName>& names = catalog_.names();
     if (!names.contains(newest_.name))
         return Failure{"the store has lost its manifest", ExitCode::integrity};
     std::size_t backups = 0, objects = 0;
     for (; names.begin()->time < limit; ++backups) {
         const BackupName oldest = *names.begin();
-        if (auto failure = catalog_.remove(oldest)) return failure;
+        TRY(catalog_.remove(oldest));
         read_.erase(oldest);
     }
-    if (auto failure = read_manifests(all_backups)) return failure;
-    if (damage_) return damage_;
+    TRY(read_manifests(all_backups));
+    if (damage_) return *damage_;
     std::erase_if(known_,
                   [&](const auto& known) { return known.second.last_use < *names.begin(); });
     for (const auto& [object, bytes] : pieces_) {
         const auto file = file_of_piece(object);
         if (!file || known_.contains(*file)) continue;
-        if (auto failure = bucket_.remove(object)) return failure;
+        TRY(bucket_.remove(object));
         ++objects;
     }
     if (backups + objects > 0)

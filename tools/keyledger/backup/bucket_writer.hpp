@@ -3,6 +3,7 @@
 // them and deleted after it, so the process may be killed at any moment.
 
 #include "ledger/backup/backup_spool.hpp"
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/backup/backup_source.hpp"
 #include "tools/keyledger/backup/bucket_catalog.hpp"
 #include "tools/keyledger/store/age_keys.hpp"
@@ -36,20 +37,20 @@ private:
         BackupName last_use;  // backups are pruned oldest first, so earlier uses don't matter
     };
 
-    std::optional<Failure> survey();
-    std::optional<Failure> list_pieces();
-    std::optional<Failure> read_manifests(std::size_t newest);
+    Result<void, Failure> survey();
+    Result<void, Failure> list_pieces();
+    Result<void, Failure> read_manifests(std::size_t newest);
     void remember(const BucketManifest& manifest);
     bool is_stored(const BucketFile& file) const;
     BackupBase base() const;
 
-    std::optional<Failure> claim_prefix(const BackupSpool& spool, const std::string& erasures);
+    Result<void, Failure> claim_prefix(const BackupSpool& spool, const std::string& erasures);
     BucketManifest next_manifest(const BackupManifest& sent, const BackupLineage& lineage) const;
-    std::optional<Failure> store(BackupSpool& spool, const BackupManifest& sent,
-                                 const Increment& increment);
-    std::optional<Failure> store_file(const BackupSpool& spool, const BackupFile& sent,
-                                      BucketFile& file);
-    std::optional<Failure> delete_before(Timestamp limit);
+    Result<void, Failure> store(BackupSpool& spool, const BackupManifest& sent,
+                                const Increment& increment);
+    Result<void, Failure> store_file(const BackupSpool& spool, const BackupFile& sent,
+                                     BucketFile& file);
+    Result<void, Failure> delete_before(Timestamp limit);
 
     const CommandLine& line_;
     Bucket& bucket_;

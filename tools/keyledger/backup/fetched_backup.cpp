@@ -5,6 +5,7 @@
 #include "ledger/log/file_owner.hpp"
 #include "tools/keyledger/backup/backup_source.hpp"
 #include "tools/keyledger/backup/bucket_reader.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/backup/restore_target.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
@@ -37,19 +38,19 @@ Result<FetchedBackup, ExitCode> BackupFetcher::fetch(const std::optional<Moment>
     const bool is_archive =
         from == "-" || (fs::exists(from, error) && !fs::is_directory(from, error));
     if (!is_bucket && !is_archive) return FetchedBackup{from};
-    if (const auto failure = make_room()) return say(line_, failure->what, failure->exit_code);
+    if (const auto done = make_room(); !done) return say(line_, done.error());
     if (!is_bucket) return unpack(from);
     auto fetched = fetch_from_bucket(line_, until, room_);
     if (!fetched) return say(line_, fetched.error());
     return std::move(*fetched);
 }
 
-std::optional<Failure> BackupFetcher::make_room() {
-    if (auto failure = why_not_restored_to(data_)) return failure;
+Result<void, Failure> BackupFetcher::make_room() {
+    TRY(check_restore_target(data_));
     std::error_code error;
     has_made_data_ = !fs::exists(data_, error);
     for (const std::string& directory : {data_, room_})
-        if (const auto fault = make_private_directory(directory)) return Failure{fault->what};
+        TRY(or_failure(make_private_directory(directory)));
     if (!lock_.emplace(room_).is_held())
         return Failure{already_making(data_), ExitCode::unavailable};
     // A restore that was killed has left its files.

@@ -30,7 +30,7 @@ public:
     Result<FetchedBackup, ExitCode> fetch(const std::optional<Moment>& until);
 
 private:
-    std::optional<Failure> make_room();
+    Result<void, Failure> make_room();
     Result<FetchedBackup, ExitCode> unpack(const std::string& archive);
 
     const CommandLine& line_;

@@ -2,32 +2,16 @@
 
 #include "ledger/log/checkpoint_file.hpp"
 #include "ledger/log/descriptor.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 
 #include <filesystem>
 #include <utility>
 
 namespace keyledger { inline namespace tools {
-namespace {
-
-ExitCode exit_code_for(BackupFault kind) {
-    switch (kind) {
-        case BackupFault::none:
-            return ExitCode::success;
-        case BackupFault::no_backup:
-            return ExitCode::not_found;
-        case BackupFault::damaged:
-            return ExitCode::integrity;
-        case BackupFault::disk:
-            return ExitCode::error;
-    }
-    return ExitCode::error;
-}
-
-}  // namespace
 
 Result<KeptBackup, Failure> KeptBackup::read(const std::string& directory) {
     KeptBackup backup(directory);
-    if (auto failure = backup.read_all()) return std::move(*failure);
+    TRY(backup.read_all());
     return backup;
 }
 
@@ -35,19 +19,18 @@ std::string KeptBackup::path(std::string_view name) const {
     return (std::filesystem::path(directory_) / name).string();
 }
 
-std::optional<Failure> KeptBackup::copy(const BackupFile& file, const std::string& to) const {
-    BackupCopied copied = copy_backup_file(directory_, file, to);
-    if (copied.kind == BackupFault::none) return {};
-    return Failure{std::move(copied.problem), exit_code_for(copied.kind)};
+Result<void, Failure> KeptBackup::copy(const BackupFile& file, const std::string& to) const {
+    const auto copied = copy_backup_file(directory_, file, to);
+    if (!copied) return failure_of(copied.error());
+    return {};
 }
 
-std::optional<Failure> KeptBackup::read_all() {
-    ReadBackupManifest read = read_backup_manifest(directory_);
-    if (read.kind != BackupFault::none)
-        return Failure{std::move(read.problem), exit_code_for(read.kind)};
-    manifest_ = std::move(read.manifest);
+Result<void, Failure> KeptBackup::read_all() {
+    auto read = read_backup_manifest(directory_);
+    if (!read) return failure_of(read.error());
+    manifest_ = std::move(*read);
     for (const std::string_view name : {backup_verifier_keys, backup_checkpoint}) {
-        if (auto failure = check(*manifest_.find(name))) return failure;
+        TRY(check(*manifest_.find(name)));
     }
     const std::string keys_file = path(backup_verifier_keys);
     auto keys = parse_verifier_keys(read_regular_file(keys_file, backup_text_bytes_max).bytes);
@@ -62,9 +45,8 @@ std::optional<Failure> KeptBackup::read_all() {
     return {};
 }
 
-std::optional<Failure> KeptBackup::check_all() const {
-    for (const BackupFile& file : manifest_.files)
-        if (auto failure = check(file)) return failure;
+Result<void, Failure> KeptBackup::check_all() const {
+    for (const BackupFile& file : manifest_.files) TRY(check(file));
     std::error_code error;
     std::filesystem::directory_iterator files(path(backup_ledger_folder), error), end;
     for (; !error && files != end; files.increment(error)) {

@@ -28,15 +28,15 @@ public:
     std::string path(std::string_view name) const;
 
     // Compares a file with the manifest; with `to`, which is not there, also writes it there.
-    std::optional<Failure> check(const BackupFile& file) const { return copy(file, ""); }
-    std::optional<Failure> copy(const BackupFile& file, const std::string& to) const;
+    Result<void, Failure> check(const BackupFile& file) const { return copy(file, ""); }
+    Result<void, Failure> copy(const BackupFile& file, const std::string& to) const;
     // For a database that is opened where it lies: it would read whatever file of its own it finds.
-    std::optional<Failure> check_all() const;
+    Result<void, Failure> check_all() const;
 
 private:
     explicit KeptBackup(std::string directory) : directory_(std::move(directory)) {}
 
-    std::optional<Failure> read_all();
+    Result<void, Failure> read_all();
 
     std::string directory_;
     BackupManifest manifest_;

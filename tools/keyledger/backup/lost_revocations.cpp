@@ -2,6 +2,7 @@
 
 #include "http/text/wording.hpp"
 #include "ledger/stored/event_codec.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/compare/lost_changes.hpp"
 #include "tools/keyledger/compare/other_copy.hpp"
 
@@ -10,8 +11,8 @@
 namespace keyledger { inline namespace tools {
 
 // Compares keys instead of positions, because the backup may belong to another history.
-std::optional<Failure> list_lost_revocations(const EventLog& restored, const std::string& later,
-                                             std::string& told) {
+Result<void, Failure> list_lost_revocations(const EventLog& restored, const std::string& later,
+                                            std::string& told) {
     std::set<KeyId> unrevoked;
     const auto cursor = restored.scan(0);
     while (const auto item = cursor->next()) {
@@ -23,7 +24,7 @@ std::optional<Failure> list_lost_revocations(const EventLog& restored, const std
         if (std::holds_alternative<KeyCreated>(event->body)) unrevoked.insert(key);
         if (std::holds_alternative<KeyRevoked>(event->body)) unrevoked.erase(key);
     }
-    if (const auto fault = cursor->fault()) return Failure{fault->what, ExitCode::integrity};
+    TRY(or_failure(cursor->fault(), ExitCode::integrity));
 
     std::string lines;
     std::size_t count = 0;
@@ -41,7 +42,8 @@ std::optional<Failure> list_lost_revocations(const EventLog& restored, const std
     if (count > 0)
         told += "left out " + counted(count, "revocation", "revocations") +
                 "; revoke these keys again, unless that was the mistake:\n" + lines;
-    return failure;
+    if (failure) return *failure;
+    return {};
 }
 
 }}  // namespace keyledger::tools

@@ -12,6 +12,7 @@
 #include "replication/cluster/bootstrap.hpp"
 #include "replication/cluster/stopped_node.hpp"
 #include "replication/retention/values_eraser.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 
 #include <algorithm>
@@ -78,9 +79,9 @@ bool add_line(std::string_view line, std::uint64_t end, ListedErasures& listed) 
     return true;
 }
 
-// The same for a list, or several in a row. Returns what is wrong with it, if anything.
-std::string add_list(const std::string& list, const std::string& head, std::uint64_t end,
-                     ListedErasures& listed) {
+// The same for a list, or several in a row. The error has no subject.
+Result<void, std::string> add_list(const std::string& list, const std::string& head,
+                                   std::uint64_t end, ListedErasures& listed) {
     std::string_view rest = list;
     if (take_listed_line(rest) != head)
         return "is not a list of this ledger's erasures: its first line must be \"" + head + '"';
@@ -92,12 +93,13 @@ std::string add_list(const std::string& list, const std::string& head, std::uint
         return "is damaged: line " + std::to_string(number) +
                " is not \"SEQ KEY FROM UNTIL\" or \"SEQ NAME EVENT ROW TIME\"";
     }
-    return is_complete ? "" : "is cut off: its last line must be \"end\"";
+    if (is_complete) return {};
+    return "is cut off: its last line must be \"end\"";
 }
 
 // The first step of what a node does, after which no command shows the values. The others need a
 // running server.
-std::optional<LogFault> delete_values(EventLog& log, const Tables& tables) {
+Result<void, Failure> delete_values(EventLog& log, const Tables& tables) {
     std::optional<LogFault> fault;
     ValuesEraser eraser(log, tables,
                         {.write = [&fault](const auto& work) { fault = work(); },
@@ -106,7 +108,7 @@ std::optional<LogFault> delete_values(EventLog& log, const Tables& tables) {
                          .running_backup = {}});
     while (!fault && eraser.step()) {
     }
-    return fault ? fault : eraser.fault();
+    return or_failure(fault ? fault : eraser.fault());
 }
 
 // Keys and events that the ledger doesn't have are left out. A value that was outdated when it was
@@ -162,16 +164,16 @@ std::string head_of(const EventLog& log, const Tables& tables) {
            (first ? ledger::to_text(first->event.envelope.id) : std::string());
 }
 
-std::optional<Failure> erase_in(RocksdbLog& log, std::uint64_t events, const std::string& file,
-                                const std::vector<std::string>& lists, std::string& told) {
+Result<void, Failure> erase_in(RocksdbLog& log, std::uint64_t events, const std::string& file,
+                               const std::vector<std::string>& lists, std::string& told) {
     Tables tables;
     if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed)))
         return Failure{*problem, ExitCode::integrity};
     const std::string head = head_of(log, tables);
     ListedErasures listed;
     for (const std::string& list : lists)
-        if (const std::string wrong = add_list(list, head, events, listed); !wrong.empty())
-            return Failure{(file.empty() ? "the backup's list" : file) + ' ' + wrong,
+        if (const auto added = add_list(list, head, events, listed); !added)
+            return Failure{(file.empty() ? "the backup's list" : file) + ' ' + added.error(),
                            ExitCode::usage};
     std::set<WebhookId> without_url;
     EraseValues erase = repeated_erasure(log, tables, std::move(listed), without_url);
@@ -189,21 +191,20 @@ std::optional<Failure> erase_in(RocksdbLog& log, std::uint64_t events, const std
     for (const WebhookId& id : without_url)
         told += "removed the webhook " + to_text(id) + ", because its URL was erased\n";
     const std::uint32_t old_format = tables.formats()->agreed;
-    auto fault = state_erasures(log, tables, system_clock(), system_random(), std::move(erase),
-                                {without_url.begin(), without_url.end()});
+    TRY(or_failure(state_erasures(log, tables, system_clock(), system_random(), std::move(erase),
+                                  {without_url.begin(), without_url.end()})));
     if (const std::uint32_t format = tables.formats()->agreed; format > old_format)
         told += format_moved_text(format) + '\n';
-    if (!fault) fault = delete_values(log, tables);
-    if (!fault) fault = forget_cluster(log);
-    if (!fault) fault = log.write_out();
-    return fault ? std::optional(Failure{fault->what, ExitCode::error}) : std::nullopt;
+    TRY(delete_values(log, tables));
+    TRY(or_failure(forget_cluster(log)));
+    return or_failure(log.write_out());
 }
 
 }  // namespace
 
-std::optional<Failure> erase_again(const std::string& directory, std::uint64_t events,
-                                   const std::string& file, std::vector<std::string> lists,
-                                   const EventLog* original, std::string& told) {
+Result<void, Failure> erase_again(const std::string& directory, std::uint64_t events,
+                                  const std::string& file, std::vector<std::string> lists,
+                                  const EventLog* original, std::string& told) {
     if (file.empty())
         told = std::string("personal data that was erased after the ") +
                (lists.empty() ? "" : "newest ") + "backup is back: see --erasures\n";
@@ -219,9 +220,8 @@ std::optional<Failure> erase_again(const std::string& directory, std::uint64_t e
     OpenOptions options;
     options.directory = directory;
     options.mode = OpenOptions::Mode::existing;
-    const auto opened = RocksdbLog::open(std::move(options));
-    if (!opened) return Failure{opened.error().what, ExitCode::integrity};
-    return erase_in(**opened, events, file, lists, told);
+    const auto opened = TRY(or_failure(RocksdbLog::open(std::move(options)), ExitCode::integrity));
+    return erase_in(*opened, events, file, lists, told);
 }
 
 }}  // namespace keyledger::tools

@@ -1,11 +1,11 @@
 #pragma once
 // Erasures that a restored ledger lacks, because they came after its last event.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,8 +15,8 @@ namespace keyledger { inline namespace tools {
 // had erased, as `file` and `lists` say (past_erasures.hpp), and those that `original` has. Each
 // may be missing: an empty name, a null. Copies stay in the ledger's files until its
 // first start. `told` gets what the user should know about it, in lines.
-std::optional<Failure> erase_again(const std::string& directory, std::uint64_t events,
-                                   const std::string& file, std::vector<std::string> lists,
-                                   const EventLog* original, std::string& told);
+Result<void, Failure> erase_again(const std::string& directory, std::uint64_t events,
+                                  const std::string& file, std::vector<std::string> lists,
+                                  const EventLog* original, std::string& told);
 
 }}  // namespace keyledger::tools

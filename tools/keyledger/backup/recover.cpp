@@ -101,52 +101,46 @@ std::string told_of_damage(SalvagedLedger& left, const std::string& damage,
            "check the most recent changes, revocations first, and repeat them if needed\n";
 }
 
-ExitCode recover_before_damage(const CommandLine& line, const std::string& data,
-                               const std::string& origin, const LogBefore& before) {
+Result<std::string, Failure> recover_before_damage(const CommandLine& line, const std::string& data,
+                                                   const std::string& origin,
+                                                   const LogBefore& before) {
     if (const auto process = process_using(ledger_path(data)))
-        return say(line, data + " is in use by process " + std::to_string(*process),
-                   ExitCode::unavailable);
+        return Failure{data + " is in use by process " + std::to_string(*process),
+                       ExitCode::unavailable};
     const std::vector<TreeHead> trees = signed_trees(line, data, before);
     const TreeHead* const newest = newest_of(trees);
-    const auto damage = damage_of(data, before, newest);
-    if (!damage) return say(line, damage.error());
-    auto made = SalvagedLedger::make(data);
-    if (!made) return say(line, made.error());
-    SalvagedLedger& left = **made;
+    const auto damage = TRY(damage_of(data, before, newest));
+    auto made = TRY(SalvagedLedger::make(data));
+    SalvagedLedger& left = *made;
     if (is_one_of_several(left.log()) && !line.has("force-new-cluster"))
-        return say(line,
-                   "the other nodes have everything that this one lost: move " + data +
-                       " away and start the server with --join; only if those nodes are "
-                       "permanently lost, add --force-new-cluster",
-                   ExitCode::conflict);
-    const auto others = ask_before_leaving(line, left.log(), before.name);
-    if (!others) return say(line, others.error());
-    if (const auto wrong = wrong_with_rest(left.log(), trees))
-        return say(line,
-                   "the events before the damage do not match the signed checkpoint: " + *wrong,
-                   ExitCode::integrity);
-    std::string told = *others + told_of_damage(left, *damage, newest);
+        return Failure{"the other nodes have everything that this one lost: move " + data +
+                           " away and start the server with --join; only if those nodes are "
+                           "permanently lost, add --force-new-cluster",
+                       ExitCode::conflict};
+    const auto others = TRY(ask_before_leaving(line, left.log(), before.name));
+    if (const auto rest = check_rest(left.log(), trees); !rest)
+        return Failure{
+            "the events before the damage do not match the signed checkpoint: " + rest.error(),
+            ExitCode::integrity};
+    std::string told = others + told_of_damage(left, damage, newest);
     // What was signed and is lost will have others in its place: no log signs both.
     const bool is_other_log = !newest || newest->size > events_in(left.log()) ||
                               before.has_lost_key || line.has("force-new-cluster");
     std::optional<SignedNote> first;
     std::optional<VerifierKey> other;
     if (is_other_log) {
-        const SigningKeyFile key = key_of_recovery(data, origin);
-        if (!key.key) return say(line, key.fault->what, ExitCode::error);
+        const SignerKey key = TRY(key_of_recovery(data, origin));
         const auto recovered =
-            recover_ledger(left.log(), before.text(), key.key->verifier(),
-                           "continued with the events before damage to its files");
-        if (!recovered) return say(line, recovered.error(), ExitCode::error);
-        first = sign_checkpoint(recovered->tree, *key.key);
+            TRY(recover_ledger(left.log(), before.text(), key.verifier(),
+                               "continued with the events before damage to its files"));
+        first = sign_checkpoint(recovered.tree, key);
         told += "this is now a separate ledger; its signing key is in " + signing_key_path(data) +
-                ", and its verifier key is:\n" + to_text(key.key->verifier()) + "\n";
-        other = key.key->verifier();
+                ", and its verifier key is:\n" + to_text(key.verifier()) + "\n";
+        other = key.verifier();
     }
-    auto fault = left.take_place(before.keys);
-    if (!fault && first) fault = take_key_of_recovery(data, *first, *other);
-    if (fault) return say(line, fault->what, ExitCode::error);
-    return show(told + "the damaged files are in " + left.aside() + "\n");
+    TRY(left.take_place(before.keys));
+    if (first) TRY(take_key_of_recovery(data, *first, *other));
+    return told + "the damaged files are in " + left.aside() + "\n";
 }
 
 // Before the ledger is opened for writing, which changes files.
@@ -161,62 +155,61 @@ Result<std::string, Failure> ask_others(const CommandLine& line, const std::stri
     return ask_before_leaving(line, *ledger.log, origin);
 }
 
-ExitCode recover_alone(const CommandLine& line, const std::string& data, const std::string& origin,
-                       const LogBefore& before) {
-    const auto others = ask_others(line, data, before.name);
-    if (!others) return say(line, others.error());
+Result<std::string, Failure> recover_alone(const CommandLine& line, const std::string& data,
+                                           const std::string& origin, const LogBefore& before) {
+    const auto others = TRY(ask_others(line, data, before.name));
     const OpenedLedger ledger = open_ledger(data, {});
-    if (!ledger.log) return say(line, ledger.problem, ledger.exit_code);
+    if (!ledger.log) return Failure{ledger.problem, ledger.exit_code};
     EventLog& log = *ledger.log;
     // Alone it may be for want of a key that the others have rotated, and took with them.
     const bool needs_it = is_one_of_several(log) || !cluster_id(log) || is_half_recovered(data) ||
                           before.has_lost_key || other_key_than_stated(log, before.keys);
     if (!needs_it)
-        return say(line, "this node is the only one of its cluster; just start the server",
-                   ExitCode::conflict);
+        return Failure{"this node is the only one of its cluster; just start the server",
+                       ExitCode::conflict};
     const std::string lost = lost_here(data, log, before);
-    const SigningKeyFile key = key_of_recovery(data, origin);
-    if (!key.key) return say(line, key.fault->what, ExitCode::error);
-    const VerifierKey& verifier = key.key->verifier();
-    const auto made = recover_ledger(log, before.text(), verifier,
-                                     "recovered from one node after the other nodes were lost");
-    if (!made) return say(line, made.error(), ExitCode::error);
-    const auto& recovered = *made;
-    const SignedNote first = sign_checkpoint(recovered.tree, *key.key);
-    if (const auto fault = take_key_of_recovery(data, first, verifier))
-        return say(line, fault->what + "; fix this, then run the command again", ExitCode::error);
-    return show(lost + *others + summary(recovered, verifier));
+    const SignerKey key = TRY(key_of_recovery(data, origin));
+    const VerifierKey& verifier = key.verifier();
+    const auto recovered = TRY(recover_ledger(
+        log, before.text(), verifier, "recovered from one node after the other nodes were lost"));
+    const SignedNote first = sign_checkpoint(recovered.tree, key);
+    if (const auto taken = take_key_of_recovery(data, first, verifier); !taken)
+        return Failure{taken.error().what + "; fix this, then run the command again",
+                       ExitCode::error};
+    return lost + others + summary(recovered, verifier);
+}
+
+// Returns the text for standard output.
+Result<std::string, Failure> recover_as_asked(const CommandLine& line) {
+    const bool is_key_lost = line.has("lost-log-key"),
+               is_checkpoint_lost = line.has("lost-checkpoint");
+    if (!line.has("force-new-cluster") && !line.has("before-damage") && !is_key_lost &&
+        !is_checkpoint_lost)
+        return Failure{
+            "what is permanently lost? Use --force-new-cluster for the other nodes, "
+            "--before-damage for events after damage to the files, --lost-log-key for the "
+            "signing key, or --lost-checkpoint for the last checkpoint",
+            ExitCode::usage};
+    const std::string data = *line.value("data");
+    const std::string origin = line.value("origin").value_or(made_up_origin());
+    if (!is_key_name(origin))
+        return Failure{"--origin must be a name without spaces or '+'", ExitCode::usage};
+    if (const auto failure = why_no_ledger(data, Access::write)) return *failure;
+    const auto before = TRY(log_before(data, line.value("signing-key")));
+    // What was cut short may have named it already.
+    if (before.name == origin && !is_half_recovered(data))
+        return Failure{"--origin must differ from the current name of the ledger", ExitCode::usage};
+    if (line.has("before-damage")) return recover_before_damage(line, data, origin, before);
+    if (line.has("force-new-cluster")) return recover_alone(line, data, origin, before);
+    return is_key_lost ? recover_lost_key(line, data, origin, before)
+                       : recover_lost_checkpoint(line, data, origin, before);
 }
 
 }  // namespace
 
 ExitCode run_recover(const CommandLine& line) {
-    const bool is_key_lost = line.has("lost-log-key"),
-               is_checkpoint_lost = line.has("lost-checkpoint");
-    if (!line.has("force-new-cluster") && !line.has("before-damage") && !is_key_lost &&
-        !is_checkpoint_lost)
-        return say(line,
-                   "what is permanently lost? Use --force-new-cluster for the other nodes, "
-                   "--before-damage for events after damage to the files, --lost-log-key for the "
-                   "signing key, or --lost-checkpoint for the last checkpoint",
-                   ExitCode::usage);
-    const std::string data = *line.value("data");
-    const std::string origin = line.value("origin").value_or(made_up_origin());
-    if (!is_key_name(origin))
-        return say(line, "--origin must be a name without spaces or '+'", ExitCode::usage);
-    if (const auto failure = why_no_ledger(data, Access::write))
-        return say(line, failure->what, failure->exit_code);
-    const auto known = log_before(data, line.value("signing-key"));
-    if (!known) return say(line, known.error());
-    const auto& before = *known;
-    // What was cut short may have named it already.
-    if (before.name == origin && !is_half_recovered(data))
-        return say(line, "--origin must differ from the current name of the ledger",
-                   ExitCode::usage);
-    if (line.has("before-damage")) return recover_before_damage(line, data, origin, before);
-    if (line.has("force-new-cluster")) return recover_alone(line, data, origin, before);
-    return is_key_lost ? recover_lost_key(line, data, origin, before)
-                       : recover_lost_checkpoint(line, data, origin, before);
+    const auto told = recover_as_asked(line);
+    return told ? show(*told) : say(line, told.error());
 }
 
 }}  // namespace keyledger::tools

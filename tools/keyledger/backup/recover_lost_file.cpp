@@ -8,6 +8,7 @@
 #include "projections/tables/tables.hpp"
 #include "replication/cluster/bootstrap.hpp"
 #include "replication/raft/raft_disk.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/backup/recovered_ledger.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/datadir/checkpoint_age.hpp"
@@ -30,7 +31,7 @@ constexpr std::string_view not_proved =
     "checkpoint was missing. If the server ran after that time, some are missing\n";
 
 // That the ledger holds all that was signed, as far as checkpoints are left to tell.
-std::optional<Failure> why_not_whole(const EventLog& log, const std::vector<TreeHead>& trees) {
+Result<void, Failure> check_whole(const EventLog& log, const std::vector<TreeHead>& trees) {
     const TreeHead* const newest = newest_of(trees);
     if (newest && newest->size > events_in(log))
         return Failure{
@@ -38,8 +39,8 @@ std::optional<Failure> why_not_whole(const EventLog& log, const std::vector<Tree
                 grouped(events_in(log)) +
                 " exist; if no backup has more, use --before-damage to continue with them",
             ExitCode::integrity};
-    if (auto wrong = wrong_with_rest(log, trees))
-        return Failure{std::move(*wrong), ExitCode::integrity};
+    if (const auto rest = check_rest(log, trees); !rest)
+        return Failure{rest.error(), ExitCode::integrity};
     return {};
 }
 
@@ -57,15 +58,13 @@ struct OtherLog {
 Result<OtherLog, Failure> go_on_as_other_log(const std::string& data, EventLog& log,
                                              const std::string& origin, const LogBefore& before,
                                              const std::string& reason) {
-    const SigningKeyFile key = key_of_recovery(data, origin);
-    if (!key.key) return Failure{key.fault->what, ExitCode::error};
-    const VerifierKey& verifier = key.key->verifier();
-    const auto made = recover_ledger(log, before.text(), verifier, reason);
-    if (!made) return Failure{made.error(), ExitCode::error};
-    const auto& recovered = *made;
-    const SignedNote first = sign_checkpoint(recovered.tree, *key.key);
-    if (const auto fault = take_key_of_recovery(data, first, verifier))
-        return Failure{fault->what + "; fix this, then run the command again", ExitCode::error};
+    const SignerKey key = TRY(key_of_recovery(data, origin));
+    const VerifierKey& verifier = key.verifier();
+    const auto recovered = TRY(recover_ledger(log, before.text(), verifier, reason));
+    const SignedNote first = sign_checkpoint(recovered.tree, key);
+    if (const auto taken = take_key_of_recovery(data, first, verifier); !taken)
+        return Failure{taken.error().what + "; fix this, then run the command again",
+                       ExitCode::error};
     return OtherLog{recovered.events, verifier};
 }
 
@@ -94,7 +93,7 @@ std::string told_to_auditors(const std::string& data, const LogBefore& before,
 }
 
 // One of several is better served by the others.
-std::optional<Failure> why_others_first(const EventLog& log, const std::string& advice) {
+Result<void, Failure> check_alone(const EventLog& log, const std::string& advice) {
     if (!is_one_of_several(log)) return {};
     return Failure{
         advice + "; only if the other nodes are permanently lost, use --force-new-cluster",
@@ -109,108 +108,99 @@ bool is_good_checkpoint(const std::string& data, const EventLog& log, const LogB
 }
 
 // Says in the ledger that the same key goes on, and why, and signs all that it holds.
-std::optional<std::string> sign_anew(const CommandLine& line, const std::string& data,
-                                     EventLog& log) {
+Result<void, Failure> sign_anew(const CommandLine& line, const std::string& data, EventLog& log) {
     SigningKeyFile key =
         read_signing_key_file(line.value("signing-key").value_or(signing_key_path(data)));
-    if (!key.key) return key.fault->what;
+    if (!key.key) return Failure{key.fault->what};
     const SigningKeys keys{std::move(*key.key), std::move(key.previous)};
     const std::string current = to_text(keys.current.verifier());
     Tables tables;
-    if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed))) return problem;
+    if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed)))
+        return Failure{*problem};
     // A rotation that the ledger has not heard of is stated too.
     const bool is_unsaid = keys.previous && tables.log_key() != current;
     const LogKeyRotated stated{
         .before = is_unsaid ? to_text(keys.previous->key.verifier()) : current, .after = current};
-    if (const auto fault = state_other_key(log, tables, system_clock(), system_random(), stated,
-                                           "the last checkpoint was lost: nothing proves that no "
-                                           "events were removed from the end before this one"))
-        return fault->what;
+    TRY(or_failure(state_other_key(log, tables, system_clock(), system_random(), stated,
+                                   "the last checkpoint was lost: nothing proves that no "
+                                   "events were removed from the end before this one")));
     const auto range = stored_range(log, log.next_seq());
-    if (!range) return "the stored tree can't be read";
-    if (const auto fault = keep_checkpoint_before(data)) return fault->what;
+    if (!range) return Failure{"the stored tree can't be read"};
+    TRY(keep_checkpoint_before(data));
     const SignedNote note = sign_checkpoint(range->head(), keys, system_clock().now());
-    if (const auto fault = write_checkpoint_file(checkpoint_path(data), note)) return fault->what;
+    TRY(or_failure(write_checkpoint_file(checkpoint_path(data), note)));
     return {};
 }
 
 }  // namespace
 
-ExitCode recover_lost_key(const CommandLine& line, const std::string& data,
-                          const std::string& origin, const LogBefore& before) {
+Result<std::string, Failure> recover_lost_key(const CommandLine& line, const std::string& data,
+                                              const std::string& origin, const LogBefore& before) {
     if (!before.has_lost_key) {
         const OpenedLedger ledger = open_ledger_to_read(data, {});
         const auto replaced =
             ledger.log ? other_key_than_stated(*ledger.log, before.keys) : std::nullopt;
-        return say(line, replaced.value_or("the signing key exists and is valid; start the server"),
-                   ExitCode::conflict);
+        return Failure{replaced.value_or("the signing key exists and is valid; start the server"),
+                       ExitCode::conflict};
     }
     const OpenedLedger ledger = open_ledger(data, {});
-    if (!ledger.log) return say(line, ledger.problem, ledger.exit_code);
+    if (!ledger.log) return Failure{ledger.problem, ledger.exit_code};
     EventLog& log = *ledger.log;
-    if (const auto failure =
-            why_others_first(log,
-                             "the other nodes have the same key: start this one with its usual "
-                             "settings, and it receives the key from them"))
-        return say(line, failure->what, failure->exit_code);
+    TRY(check_alone(log,
+                    "the other nodes have the same key: start this one with its usual "
+                    "settings, and it receives the key from them"));
     const std::vector<TreeHead> trees =
         is_half_recovered(data) ? std::vector<TreeHead>() : signed_trees(line, data, before);
-    if (const auto failure = why_not_whole(log, trees))
-        return say(line, failure->what, failure->exit_code);
+    TRY(check_whole(log, trees));
     const std::string unproved = trees.empty()
                                      ? "the newest event before the recovery is from " +
                                            time_of_newest(log) + "\n" + std::string(not_proved)
                                      : std::string();
-    const auto made = go_on_as_other_log(
-        data, log, origin, before, "the signing key was lost; continued as a separate ledger");
-    if (!made) return say(line, made.error());
-    const auto& other = *made;
-    return show("recovered " + grouped(other.events) + " events\n" + unproved +
-                told_of(other, data) + told_to_auditors(data, before, newest_of(trees), other.key));
+    const auto other = TRY(go_on_as_other_log(
+        data, log, origin, before, "the signing key was lost; continued as a separate ledger"));
+    return "recovered " + grouped(other.events) + " events\n" + unproved + told_of(other, data) +
+           told_to_auditors(data, before, newest_of(trees), other.key);
 }
 
-ExitCode recover_lost_checkpoint(const CommandLine& line, const std::string& data,
-                                 const std::string& origin, const LogBefore& before) {
+Result<std::string, Failure> recover_lost_checkpoint(const CommandLine& line,
+                                                     const std::string& data,
+                                                     const std::string& origin,
+                                                     const LogBefore& before) {
     const OpenedLedger ledger = open_ledger(data, {});
-    if (!ledger.log) return say(line, ledger.problem, ledger.exit_code);
+    if (!ledger.log) return Failure{ledger.problem, ledger.exit_code};
     EventLog& log = *ledger.log;
     // A replaced key may have leaked: it must not sign again.
     const auto replaced =
         before.has_lost_key ? std::nullopt : other_key_than_stated(log, before.keys);
-    if (replaced) return say(line, *replaced, ExitCode::conflict);
-    if (const auto failure = why_others_first(
-            log, "the other nodes have everything that this one may have lost: move " + data +
-                     " away and start the server with --join"))
-        return say(line, failure->what, failure->exit_code);
+    if (replaced) return Failure{*replaced, ExitCode::conflict};
+    TRY(check_alone(log, "the other nodes have everything that this one may have lost: move " +
+                             data + " away and start the server with --join"));
     if (before.has_lost_key)
-        return say(line, "the signing key is missing too; use --lost-log-key", ExitCode::conflict);
+        return Failure{"the signing key is missing too; use --lost-log-key", ExitCode::conflict};
     const std::vector<TreeHead> trees = signed_trees(line, data, before);
-    if (const auto failure = why_not_whole(log, trees))
-        return say(line, failure->what, failure->exit_code);
+    TRY(check_whole(log, trees));
     if (is_good_checkpoint(data, log, before))
-        return say(line, checkpoint_path(data) + " exists and matches the ledger; start the server",
-                   ExitCode::conflict);
+        return Failure{checkpoint_path(data) + " exists and matches the ledger; start the server",
+                       ExitCode::conflict};
     const std::string newest = time_of_newest(log);
     if (can_ask() &&
         !ask("The newest event is from " + newest + ". Was the ledger unused after that?"))
-        return say(line, "nothing was changed; a backup may have more events", ExitCode::error);
+        return Failure{"nothing was changed; a backup may have more events", ExitCode::error};
     std::string told = "all " + grouped(log.next_seq()) +
                        " events are intact and in order, the newest from " + newest + "\n";
     if (line.has("origin")) {
         const auto made =
-            go_on_as_other_log(data, log, origin, before,
-                               "the last checkpoint was lost; continued as a separate ledger");
-        if (!made) return say(line, made.error());
-        told += told_of(*made, data);
-    } else if (const auto problem = sign_anew(line, data, log)) {
-        return say(line, *problem, ExitCode::error);
+            TRY(go_on_as_other_log(data, log, origin, before,
+                                   "the last checkpoint was lost; continued as a separate ledger"));
+        told += told_of(made, data);
     } else {
+        TRY(sign_anew(line, data, log));
         told += "the ledger keeps its name, with a new checkpoint that covers all of them\n";
     }
-    return show(told + std::string(not_proved) +
-                "anyone with a later checkpoint can check this (an auditor, `audit watch`, a "
-                "backup):\n  keyledger audit verify --data " +
-                data + " --checkpoint THEIRS\n");
+    return told + std::string(not_proved) +
+           "anyone with a later checkpoint can check this (an auditor, `audit watch`, a "
+           "backup):\n  keyledger audit verify --data " +
+           data + " --checkpoint THEIRS\n";
 }
 
 }}  // namespace keyledger::tools

@@ -9,6 +9,7 @@
 #include "replication/cluster/stopped_node.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_tail.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 
 #include <memory>
 #include <utility>
@@ -23,59 +24,58 @@ std::size_t members_of(const Tables& tables) {
 }
 
 // Some may have been answered. Tables take long, and are made only where there is something.
-std::optional<std::string> take_events_behind(EventLog& log) {
+Result<void, Failure> take_events_behind(EventLog& log) {
     if (events_behind(log).empty()) return {};
     Tables tables;
-    if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed))) return problem;
-    if (const auto fault = take_whole_raft_log(log, tables)) return fault->what;
+    if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed)))
+        return Failure{*problem};
+    TRY(or_failure(take_whole_raft_log(log, tables)));
     return {};
 }
 
-std::optional<LogFault> go_on_alone(EventLog& log, Tables& tables, RecoveredLedger& recovered) {
+Result<void, Failure> go_on_alone(EventLog& log, Tables& tables, RecoveredLedger& recovered) {
     const std::uint64_t events = log.next_seq();
     // Without an id an earlier try has forgotten the cluster, and taken all that there was.
-    if (cluster_id(log))
-        if (auto fault = take_whole_raft_log(log, tables)) return fault;
+    if (cluster_id(log)) TRY(or_failure(take_whole_raft_log(log, tables)));
     recovered.from_raft = log.next_seq() - events;
     recovered.newest = tables.ledger_time();
     const std::size_t members = members_of(tables);
-    if (auto fault = forget_cluster(log)) return fault;
-    auto fault = found_if_none(log, tables, system_clock(), system_random());
+    TRY(or_failure(forget_cluster(log)));
+    TRY(or_failure(found_if_none(log, tables, system_clock(), system_random())));
     recovered.nodes_removed = members - members_of(tables);
-    return fault;
+    return {};
 }
 
 }  // namespace
 
-Result<RecoveredLedger, std::string> recover_ledger(EventLog& log, const std::string& before,
-                                                    const VerifierKey& after,
-                                                    const std::string& reason) {
+Result<RecoveredLedger, Failure> recover_ledger(EventLog& log, const std::string& before,
+                                                const VerifierKey& after,
+                                                const std::string& reason) {
     Tables tables;
-    if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed))) return *problem;
+    if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed)))
+        return Failure{*problem};
     RecoveredLedger recovered;
-    if (const auto fault = go_on_alone(log, tables, recovered)) return fault->what;
+    TRY(go_on_alone(log, tables, recovered));
     const LogKeyRotated rotated{.before = before, .after = to_text(after)};
     if (tables.log_key() != rotated.after) {
-        const auto fault =
-            state_other_key(log, tables, system_clock(), system_random(), rotated, reason);
-        if (fault) return fault->what;
+        TRY(or_failure(
+            state_other_key(log, tables, system_clock(), system_random(), rotated, reason)));
     }
     const auto range = stored_range(log, log.next_seq());
-    if (!range) return "the stored tree can't be read";
+    if (!range) return Failure{"the stored tree can't be read"};
     recovered.events = log.next_seq();
     recovered.tree = range->head();
     return recovered;
 }
 
-Result<std::uint64_t, std::string> leave_cluster(const std::string& ledger_directory) {
+Result<std::uint64_t, Failure> leave_cluster(const std::string& ledger_directory) {
     OpenOptions options;
     options.directory = ledger_directory;
     options.mode = OpenOptions::Mode::existing;
-    const auto opened = RocksdbLog::open(std::move(options));
-    if (!opened) return opened.error().what;
-    EventLog& log = **opened;
-    if (auto problem = take_events_behind(log)) return std::move(*problem);
-    if (const auto fault = forget_cluster(log)) return fault->what;
+    const auto opened = TRY(or_failure(RocksdbLog::open(std::move(options))));
+    EventLog& log = *opened;
+    TRY(take_events_behind(log));
+    TRY(or_failure(forget_cluster(log)));
     return log.next_seq();
 }
 

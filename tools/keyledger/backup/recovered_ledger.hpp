@@ -5,6 +5,7 @@
 #include "ledger/base/time.hpp"
 #include "ledger/proof/merkle_tree.hpp"
 #include "ledger/proof/signed_note.hpp"
+#include "tools/keyledger/terminal/failure.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -26,12 +27,12 @@ struct RecoveredLedger {
 
 // No server has the log open; `before` (the key of the log that it was) and `reason` stand in the
 // ledger. Each step can be done again. Else what is wrong.
-Result<RecoveredLedger, std::string> recover_ledger(EventLog& log, const std::string& before,
-                                                    const VerifierKey& after,
-                                                    const std::string& reason);
+Result<RecoveredLedger, Failure> recover_ledger(EventLog& log, const std::string& before,
+                                                const VerifierKey& after,
+                                                const std::string& reason);
 
 // The ledger in this directory is a copy: the nodes of its cluster go on without it. Gives how many
 // events it holds, with those that only its Raft log held; or what is wrong.
-Result<std::uint64_t, std::string> leave_cluster(const std::string& ledger_directory);
+Result<std::uint64_t, Failure> leave_cluster(const std::string& ledger_directory);
 
 }}  // namespace keyledger::tools

@@ -6,6 +6,7 @@
 #include "projections/integrity/verify.hpp"
 #include "replication/raft/raft_tail.hpp"
 #include "tools/keyledger/audit/audit_verify.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
@@ -74,48 +75,48 @@ std::uint64_t events_in(const EventLog& log) {
     return log.next_seq() + events_behind(log).size();
 }
 
-std::optional<std::string> wrong_with_rest(const EventLog& log,
-                                           const std::vector<TreeHead>& trees) {
+Result<void, std::string> check_rest(const EventLog& log, const std::vector<TreeHead>& trees) {
     std::vector<TreeHead> held;
     for (const TreeHead& tree : trees) {
         if (tree.size <= log.next_seq())
             held.push_back(tree);
         else if (tree.size <= events_in(log))
-            if (auto wrong = contradiction_with_tail(log, tree)) return wrong;
+            if (auto wrong = contradiction_with_tail(log, tree)) return *wrong;
     }
     ProgressLine progress;
     const Verification found = verify_log(log, std::move(held), progress_on(progress));
     progress.clear();
-    return found.wrong ? std::optional(to_text(*found.wrong)) : std::nullopt;
+    if (found.wrong) return to_text(*found.wrong);
+    return {};
 }
 
-SigningKeyFile key_of_recovery(const std::string& data, const std::string& origin) {
+Result<SignerKey, Failure> key_of_recovery(const std::string& data, const std::string& origin) {
     const std::string file = recovery_key_path(data);
     if (!is_half_recovered(data)) {
         const SignerKey made = SignerKey::generate(origin, system_random());
-        if (auto fault = make_signing_key_file(file, made))
-            return {.key = {}, .previous = {}, .fault = std::move(fault)};
+        TRY(or_failure(make_signing_key_file(file, made)));
     }
-    return read_signing_key_file(file);
+    SigningKeyFile read = read_signing_key_file(file);
+    if (!read.key) return Failure{read.fault->what};
+    return std::move(*read.key);
 }
 
-std::optional<LogFault> take_key_of_recovery(const std::string& data, const SignedNote& first,
-                                             const VerifierKey& key) {
+Result<void, Failure> take_key_of_recovery(const std::string& data, const SignedNote& first,
+                                           const VerifierKey& key) {
     // After a try that was cut short here it is the new one.
-    if (name_by_checkpoint(data) != key.name)
-        if (auto fault = keep_checkpoint_before(data)) return fault;
-    if (auto fault = write_checkpoint_file(checkpoint_path(data), first)) return fault;
+    if (name_by_checkpoint(data) != key.name) TRY(keep_checkpoint_before(data));
+    TRY(or_failure(write_checkpoint_file(checkpoint_path(data), first)));
     std::error_code error;
     std::filesystem::rename(recovery_key_path(data), signing_key_path(data), error);
-    if (!error) return keep_public_half(data, std::span(&key, 1));
-    return LogFault{"rename to " + signing_key_path(data) + ": " + error.message()};
+    if (!error) return or_failure(keep_public_half(data, std::span(&key, 1)));
+    return Failure{"rename to " + signing_key_path(data) + ": " + error.message()};
 }
 
-std::optional<LogFault> keep_checkpoint_before(const std::string& data) {
+Result<void, Failure> keep_checkpoint_before(const std::string& data) {
     FileBytes read = read_regular_file(checkpoint_path(data), note_bytes_max);
     if (read.is_missing) return {};
-    if (read.fault) return std::move(read.fault);
-    return replace_private_file(checkpoint_before_path(data), read.bytes);
+    TRY(or_failure(read.fault));
+    return or_failure(replace_private_file(checkpoint_before_path(data), read.bytes));
 }
 
 }}  // namespace keyledger::tools

@@ -44,18 +44,18 @@ const TreeHead* newest_of(const std::vector<TreeHead>& trees);
 // With those that only the Raft log holds.
 std::uint64_t events_in(const EventLog& log);
 
-// Verifies all events. Why they can't be what was signed; a tree of more events than there are says
-// nothing here.
-std::optional<std::string> wrong_with_rest(const EventLog& log, const std::vector<TreeHead>& trees);
+// Verifies all events. Fails if they can't be what was signed; a tree of more events than there
+// are says nothing here.
+Result<void, std::string> check_rest(const EventLog& log, const std::vector<TreeHead>& trees);
 
 // The key of the log that goes on. It is in a file before anything else changes, so that a recovery
 // which is cut short can be run again.
-SigningKeyFile key_of_recovery(const std::string& data, const std::string& origin);
+Result<SignerKey, Failure> key_of_recovery(const std::string& data, const std::string& origin);
 // The last step: it becomes DIR/log.key, and `first` the checkpoint.
-std::optional<LogFault> take_key_of_recovery(const std::string& data, const SignedNote& first,
-                                             const VerifierKey& key);
+Result<void, Failure> take_key_of_recovery(const std::string& data, const SignedNote& first,
+                                           const VerifierKey& key);
 
 // The checkpoint that is about to be replaced stays beside it: it is evidence.
-std::optional<LogFault> keep_checkpoint_before(const std::string& data);
+Result<void, Failure> keep_checkpoint_before(const std::string& data);
 
 }}  // namespace keyledger::tools

@@ -50,8 +50,8 @@ std::string kept_text(Duration kept) {
 
 }  // namespace
 
-std::optional<std::string> why_too_short(const EventLog& log, const RemovalsByDetails& removals,
-                                         std::uint64_t end) {
+Result<void, Failure> check_long_enough(const EventLog& log, const RemovalsByDetails& removals,
+                                        std::uint64_t end) {
     const auto is_removed = [](const LeafLinks& links) { return links.is_removed; };
     const Removal& uses = removal_of(removals, Details::uses);
     const Removal& reads = removal_of(removals, Details::reads);
@@ -61,9 +61,11 @@ std::optional<std::string> why_too_short(const EventLog& log, const RemovalsByDe
     if (reads.events > 0 && (!earliest || earliest->seq < reads.until))
         earliest = first_event(log, reads.until, log.next_seq(), [](const auto&) { return true; });
     if (!earliest || end > earliest->seq || !first_event(log, 0, end, is_removed)) return {};
-    return "--until can't go back that far, because the retention rule has removed details; the "
-           "earliest event for --until is " +
-           std::to_string(earliest->seq) + ", at " + to_rfc3339(earliest->time);
+    return Failure{
+        "--until can't go back that far, because the retention rule has removed details; the "
+        "earliest event for --until is " +
+            std::to_string(earliest->seq) + ", at " + to_rfc3339(earliest->time),
+        ExitCode::conflict};
 }
 
 std::vector<DetailsRemoved> unsaid_removals(const RemovalsByDetails& removals, std::uint64_t end) {

@@ -12,6 +12,7 @@
 #include "tools/keyledger/backup/kept_backup.hpp"
 #include "tools/keyledger/backup/lost_revocations.hpp"
 #include "tools/keyledger/backup/missing_erasures.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/backup/other_log_key.hpp"
 #include "tools/keyledger/backup/recovered_ledger.hpp"
 #include "tools/keyledger/backup/removed_details.hpp"
@@ -36,18 +37,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-using MayFail = std::optional<Failure>;
+using MayFail = Result<void, Failure>;
 
 constexpr const char* key_was_rotated =
     "the signing key was rotated after this one; use the newest log.key";
-
-MayFail failed(std::string what, ExitCode exit_code) {
-    return Failure{std::move(what), exit_code};
-}
-
-MayFail unless_good(const std::optional<LogFault>& fault) {
-    return fault ? failed(fault->what, ExitCode::error) : std::nullopt;
-}
 
 // One restoration, step by step. The ledger is made as DIR/ledger.new and gets its name last, so
 // that what was cut short is no ledger, and is begun anew.
@@ -122,22 +115,22 @@ MayFail Restoration::run() {
          {&Restoration::look_at_target, &Restoration::look_at_events, &Restoration::choose_key,
           &Restoration::make_target, &Restoration::bring_events, &Restoration::bring_key,
           &Restoration::bring_checkpoint, &Restoration::give_name}) {
-        if (auto failure = (this->*step)()) return failure;
+        TRY((this->*step)());
     }
     return {};
 }
 
 MayFail Restoration::look_at_target() {
-    return why_not_restored_to(data_);
+    return check_restore_target(data_);
 }
 
 MayFail Restoration::look_at_events() {
     is_other_log_ = line_.has("origin") || line_.has("trial");
     if (!until_) return {};
-    if (auto failure = backup_.check_all()) return failure;
+    TRY(backup_.check_all());
     source_ = open_ledger_to_read(backup_.directory(), {});
-    if (!source_.log) return failed(source_.problem, source_.exit_code);
-    if (auto failure = verify(*source_.log)) return failure;
+    if (!source_.log) return Failure{source_.problem, source_.exit_code};
+    TRY(verify(*source_.log));
     know_cluster(*source_.log);
     return choose_end(*source_.log);
 }
@@ -145,13 +138,14 @@ MayFail Restoration::look_at_events() {
 // All of it, as `audit verify` does: a ledger that was altered is not made anew from what it says.
 MayFail Restoration::verify(const EventLog& log) {
     if (log.next_seq() != backup_.manifest().events)
-        return failed("the number of events does not match the manifest", ExitCode::integrity);
+        return Failure{"the number of events does not match the manifest", ExitCode::integrity};
     ProgressLine progress;
     const Verification found =
         verify_log(log, {backup_.checkpoint().checkpoint.tree}, progress_on(progress));
     removals_ = found.removals;
     told_of_seals_ = outdated_seal_lines(found.outdated_seals);
-    return found.wrong ? failed(to_text(*found.wrong), ExitCode::integrity) : std::nullopt;
+    if (found.wrong) return Failure{to_text(*found.wrong), ExitCode::integrity};
+    return {};
 }
 
 // At the ledger that was brought.
@@ -159,9 +153,8 @@ MayFail Restoration::look_into_it(const std::function<MayFail(EventLog&)>& look)
     OpenOptions options;
     options.directory = unfinished_;
     options.mode = OpenOptions::Mode::read_only;
-    const auto opened = RocksdbLog::open(std::move(options));
-    if (!opened) return failed(opened.error().what, ExitCode::integrity);
-    return look(**opened);
+    const auto opened = TRY(or_failure(RocksdbLog::open(std::move(options)), ExitCode::integrity));
+    return look(*opened);
 }
 
 // Before what is restored leaves it. For a warning alone, so that nothing depends on it.
@@ -174,15 +167,14 @@ void Restoration::know_cluster(EventLog& log) {
 MayFail Restoration::choose_end(const EventLog& log) {
     const KeptEvents kept = events_until(log, *until_);
     events_ = kept.in_place;
-    if (events_ == 0) return failed("the ledger did not exist at that time", ExitCode::usage);
-    if (auto why = why_too_short(log, removals_, events_))
-        return failed(std::move(*why), ExitCode::conflict);
+    if (events_ == 0) return Failure{"the ledger did not exist at that time", ExitCode::usage};
+    TRY(check_long_enough(log, removals_, events_));
     is_other_log_ = is_other_log_ || events_ < backup_.checkpoint().checkpoint.tree.size;
     if (kept.behind > 0 && kept.behind < kept.behind_all)
-        return failed("--until can't stop within the last " + std::to_string(kept.behind_all) +
-                          " events, which are still in the backup's Raft log; choose an earlier "
-                          "event, or omit --until",
-                      ExitCode::conflict);
+        return Failure{"--until can't stop within the last " + std::to_string(kept.behind_all) +
+                           " events, which are still in the backup's Raft log; choose an earlier "
+                           "event, or omit --until",
+                       ExitCode::conflict};
     // Nothing is left out.
     if (events_ == log.next_seq() && kept.behind == kept.behind_all) until_.reset();
     return {};
@@ -198,10 +190,10 @@ MayFail Restoration::choose_key() {
     if (!is_other_log_) return read_key();
     // A trial shows that the saved key would do, but must never sign with it.
     if (line_.has("trial") && line_.has("log-key")) {
-        if (auto failure = read_key()) return failure;
+        TRY(read_key());
         const std::vector<VerifierKey> given = signing_->verifiers();
         if (std::ranges::find(given, backup_.keys().front()) == given.end())
-            return failed(key_was_rotated, ExitCode::integrity);
+            return Failure{key_was_rotated, ExitCode::integrity};
     }
     return choose_other_key();
 }
@@ -211,47 +203,48 @@ MayFail Restoration::read_key() {
     const BackupFile* const in_backup = backup_.manifest().find(backup_signing_key);
     std::string file = line_.value("log-key").value_or("");
     if (file.empty() && in_backup) {
-        if (auto failure = backup_.check(*in_backup)) return failure;
+        TRY(backup_.check(*in_backup));
         file = backup_.path(backup_signing_key);
     }
     if (file.empty()) return {};
     SigningKeyFile read = read_signing_key_file(file);
-    if (!read.key) return failed(read.fault->what, ExitCode::error);
+    if (!read.key) return Failure{read.fault->what, ExitCode::error};
     if (!open_checkpoint(to_text(backup_.checkpoint().note), read.verifiers()))
-        return failed(file + " is not the key that signed the backup's checkpoint",
-                      ExitCode::integrity);
+        return Failure{file + " is not the key that signed the backup's checkpoint",
+                       ExitCode::integrity};
     signing_.emplace(SigningKeys{std::move(*read.key), std::move(read.previous)});
     return {};
 }
 
 MayFail Restoration::make_target() {
-    if (auto failure = unless_good(make_private_directory(data_))) return failure;
+    TRY(or_failure(make_private_directory(data_)));
     lock_.emplace(data_);
-    if (!lock_->is_held()) return failed(already_making(data_), ExitCode::unavailable);
+    if (!lock_->is_held()) return Failure{already_making(data_), ExitCode::unavailable};
     // Another may have been there between the first look and the lock.
-    if (auto failure = look_at_target()) return failure;
+    TRY(look_at_target());
     is_under_way_ = true;
     remove_unfinished();
     return {};
 }
 
 MayFail Restoration::bring_events() {
-    if (auto failure = until_ ? bring_some() : bring_all()) return failure;
+    TRY(until_ ? bring_some() : bring_all());
     if (until_ || !fetched_.newest.empty()) {
         const std::string& later = fetched_.newest.empty() ? fetched_.directory : fetched_.newest;
         const auto list = [&](const EventLog& log) {
             return list_lost_revocations(log, later, told_of_revocations_);
         };
         // The damage in a later backup may be the reason for this restore.
-        if (const auto failure = look_into_it(list))
-            told_of_revocations_ += "not all later revocations are known: " + failure->what + "\n";
+        if (const auto listed = look_into_it(list); !listed)
+            told_of_revocations_ +=
+                "not all later revocations are known: " + listed.error().what + "\n";
     }
     return erase_again(unfinished_, events_, line_.value("erasures").value_or(""),
                        fetched_.erasures, until_ ? source_.log.get() : nullptr, told_of_erasures_);
 }
 
 MayFail Restoration::bring_all() {
-    if (auto failure = unless_good(make_private_directory(unfinished_))) return failure;
+    TRY(or_failure(make_private_directory(unfinished_)));
     ProgressLine progress;
     std::uint64_t done = 0;
     for (const BackupFile& file : backup_.manifest().files) {
@@ -263,19 +256,17 @@ MayFail Restoration::bring_all() {
         ++done;
         if (!file.name.starts_with(backup_ledger_folder)) continue;
         const std::string name = file.name.substr(backup_ledger_folder.size());
-        if (auto failure = backup_.copy(file, unfinished_ + "/" + name)) return failure;
+        TRY(backup_.copy(file, unfinished_ + "/" + name));
     }
     progress.clear();
-    const auto look = [this](EventLog& log) {
-        auto failure = verify(log);
-        if (!failure) know_cluster(log);
-        return failure;
+    const auto look = [this](EventLog& log) -> MayFail {
+        TRY(verify(log));
+        know_cluster(log);
+        return {};
     };
-    if (auto failure = look_into_it(look)) return failure;
-    const auto alone = leave_cluster(unfinished_);
-    if (!alone) return failed(alone.error(), ExitCode::error);
-    events_ = *alone;
-    return std::nullopt;
+    TRY(look_into_it(look));
+    events_ = TRY(leave_cluster(unfinished_));
+    return {};
 }
 
 MayFail Restoration::bring_some() {
@@ -287,9 +278,8 @@ MayFail Restoration::bring_some() {
                        .bytes_done = done,
                        .bytes_all = total});
     };
-    const auto problem = make_shorter_ledger(
-        *source_.log, events_, unsaid_removals(removals_, events_), unfinished_, show_progress);
-    return problem ? failed(*problem, ExitCode::integrity) : std::nullopt;
+    return make_shorter_ledger(*source_.log, events_, unsaid_removals(removals_, events_),
+                               unfinished_, show_progress);
 }
 
 MayFail Restoration::bring_key() {
@@ -297,12 +287,12 @@ MayFail Restoration::bring_key() {
         return backup_.copy(*backup_.manifest().find(backup_verifier_keys),
                             verifier_keys_path(data_));
     // One from before a rotation has signed the backup's checkpoint too, for a while.
-    const auto is_newest = [this](const EventLog& log) {
-        if (is_other_log_ || !other_key_than_stated(log, signing_->verifiers())) return MayFail();
-        return failed(key_was_rotated, ExitCode::integrity);
+    const auto is_newest = [this](const EventLog& log) -> MayFail {
+        if (is_other_log_ || !other_key_than_stated(log, signing_->verifiers())) return {};
+        return Failure{key_was_rotated, ExitCode::integrity};
     };
-    if (auto failure = look_into_it(is_newest)) return failure;
-    return unless_good(replace_signing_key_file(signing_key_path(data_), *signing_));
+    TRY(look_into_it(is_newest));
+    return or_failure(replace_signing_key_file(signing_key_path(data_), *signing_));
 }
 
 // The backup's; of another log, its own over all that it holds.
@@ -310,25 +300,24 @@ MayFail Restoration::bring_checkpoint() {
     SignedNote note = backup_.checkpoint().note;
     if (is_other_log_) {
         const SignerKey& key = signing_->current;
-        const auto made = make_other_log(unfinished_, backup_.keys().front(), key.verifier());
-        if (!made) return failed(made.error(), ExitCode::integrity);
-        note = sign_checkpoint(*made, key);
+        const TreeHead tree =
+            TRY(make_other_log(unfinished_, backup_.keys().front(), key.verifier()));
+        note = sign_checkpoint(tree, key);
     }
-    return unless_good(write_checkpoint_file(checkpoint_path(data_), note));
+    return or_failure(write_checkpoint_file(checkpoint_path(data_), note));
 }
 
 MayFail Restoration::give_name() {
-    if (line_.has("trial"))
-        if (auto failure = unless_good(mark_as_trial_copy(data_))) return failure;
+    if (line_.has("trial")) TRY(or_failure(mark_as_trial_copy(data_)));
     for (const std::string& directory : {unfinished_, data_}) {
-        if (auto failure = unless_good(sync_directory(directory))) return failure;
+        TRY(or_failure(sync_directory(directory)));
     }
     std::error_code error;
     fs::rename(unfinished_, ledger_path(data_), error);
-    if (error) return failed(ledger_path(data_) + ": " + error.message(), ExitCode::error);
+    if (error) return Failure{ledger_path(data_) + ": " + error.message(), ExitCode::error};
     is_under_way_ = false;
-    if (auto failure = unless_good(sync_directory(data_))) return failure;
-    return unless_good(sync_entry_of(data_));
+    TRY(or_failure(sync_directory(data_)));
+    return or_failure(sync_entry_of(data_));
 }
 
 std::string Restoration::summary() const {
@@ -365,9 +354,10 @@ ExitCode run_restore(const CommandLine& line) {
     const auto read = KeptBackup::read(fetched.directory);
     if (!read) return say(line, read.error());
     Restoration restoration(line, fetched, *read, until);
-    if (const MayFail failure = restoration.run()) {
-        const bool is_flawed = failure->exit_code == ExitCode::integrity;
-        return say(line, failure->what + (is_flawed ? fetched.advice : ""), failure->exit_code);
+    if (const MayFail restored = restoration.run(); !restored) {
+        const Failure failure = restored.error();
+        const bool is_flawed = failure.exit_code == ExitCode::integrity;
+        return say(line, failure.what + (is_flawed ? fetched.advice : ""), failure.exit_code);
     }
     if (!line.has("trial")) warn_of_living_cluster(line, restoration.cluster());
     return show(restoration.summary());

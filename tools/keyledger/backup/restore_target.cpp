@@ -19,7 +19,7 @@ std::vector<std::string> files_beside_ledger(const std::string& data) {
             trial_mark_path(data)};
 }
 
-std::optional<Failure> why_not_restored_to(const std::string& data) {
+Result<void, Failure> check_restore_target(const std::string& data) {
     namespace fs = std::filesystem;
     if (auto problem = why_no_access(data, Access::write))
         return Failure{std::move(*problem), ExitCode::error};

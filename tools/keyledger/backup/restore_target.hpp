@@ -1,9 +1,9 @@
 #pragma once
 // The directory that a ledger is restored to.
 
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +14,6 @@ std::string unfinished_restore_path(const std::string& data);
 std::vector<std::string> files_beside_ledger(const std::string& data);
 
 // Fails if `data` has a ledger, or files that may belong to one.
-std::optional<Failure> why_not_restored_to(const std::string& data);
+Result<void, Failure> check_restore_target(const std::string& data);
 
 }}  // namespace keyledger::tools

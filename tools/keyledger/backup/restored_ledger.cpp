@@ -13,6 +13,7 @@
 #include "replication/cluster/stopped_node.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_tail.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
 
 #include <algorithm>
@@ -28,8 +29,8 @@ constexpr std::size_t batch_bytes = 4 * 1024 * 1024;
 const UseTail no_tail;
 
 // The events before `end`, byte for byte, and the id of the node that wrote them.
-std::optional<LogFault> copy_events(const EventLog& from, std::uint64_t end, EventLog& to,
-                                    const EventProgress& progress) {
+Result<void, LogFault> copy_events(const EventLog& from, std::uint64_t end, EventLog& to,
+                                   const EventProgress& progress) {
     const std::unique_ptr<EventCursor> cursor = from.scan(0);
     LogBatch batch;
     if (const auto node = from.row(Family::meta, node_id_row))
@@ -44,12 +45,12 @@ std::optional<LogFault> copy_events(const EventLog& from, std::uint64_t end, Eve
         batch.events.push_back({std::string(item->leaf), std::string(item->personal)});
         bytes += item->leaf.size() + item->personal.size();
         if (bytes < batch_bytes && seq + 1 < end) continue;
-        if (auto fault = to.append(batch)) return fault;
+        if (auto fault = to.append(batch)) return *fault;
         batch = {.first_seq = seq + 1, .events = {}, .rows = {}};
         bytes = 0;
         if (progress) progress(seq + 1, end);
     }
-    return std::nullopt;
+    return {};
 }
 
 }  // namespace
@@ -69,43 +70,43 @@ KeptEvents events_until(const EventLog& log, const Moment& until) {
     return kept;
 }
 
-std::optional<std::string> make_shorter_ledger(const EventLog& from, std::uint64_t end,
-                                               const std::vector<DetailsRemoved>& removals,
-                                               const std::string& directory,
-                                               const EventProgress& progress) {
-    auto made = open_in(directory, OpenOptions::Mode::create);
-    if (!made) return made.error().what;
-    RocksdbLog& log = **made;
-    if (const auto fault = copy_events(from, end, log, progress)) return fault->what;
+Result<void, Failure> make_shorter_ledger(const EventLog& from, std::uint64_t end,
+                                          const std::vector<DetailsRemoved>& removals,
+                                          const std::string& directory,
+                                          const EventProgress& progress) {
+    auto made = TRY(or_failure(open_in(directory, OpenOptions::Mode::create), ExitCode::integrity));
+    RocksdbLog& log = *made;
+    TRY(or_failure(copy_events(from, end, log, progress), ExitCode::integrity));
     // All rows beside the events, the tree too, come from the events alone.
     Tables tables;
     const RestoreResult restored = restore(log, tables, Rebuild::always, progress);
-    if (auto problem = problem_of(restored)) return problem;
+    if (auto problem = problem_of(restored)) return Failure{*problem, ExitCode::integrity};
     if (!removals.empty()) {
-        const auto fault = state_removals(log, tables, system_clock(), system_random(), removals);
-        if (fault) return fault->what;
+        TRY(or_failure(state_removals(log, tables, system_clock(), system_random(), removals),
+                       ExitCode::integrity));
     }
-    if (const auto fault = forget_cluster(log)) return fault->what;
-    if (const auto fault = log.write_out()) return fault->what;
-    return std::nullopt;
+    TRY(or_failure(forget_cluster(log), ExitCode::integrity));
+    TRY(or_failure(log.write_out(), ExitCode::integrity));
+    return {};
 }
 
-Result<TreeHead, std::string> make_other_log(const std::string& directory,
-                                             const VerifierKey& before, const VerifierKey& after) {
-    auto opened = open_in(directory, OpenOptions::Mode::existing);
-    if (!opened) return opened.error().what;
-    RocksdbLog& log = **opened;
+Result<TreeHead, Failure> make_other_log(const std::string& directory, const VerifierKey& before,
+                                         const VerifierKey& after) {
+    auto opened =
+        TRY(or_failure(open_in(directory, OpenOptions::Mode::existing), ExitCode::integrity));
+    RocksdbLog& log = *opened;
     Tables tables;
-    if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed))) return *problem;
-    if (!TreeWriter::open(log)) return "the stored tree does not match the events";
+    if (auto problem = problem_of(restore(log, tables, Rebuild::if_needed)))
+        return Failure{*problem, ExitCode::integrity};
+    if (!TreeWriter::open(log))
+        return Failure{"the stored tree does not match the events", ExitCode::integrity};
     const std::string reason = "restored from a backup as a separate ledger; the first " +
                                std::to_string(log.next_seq()) + " events come from " + before.name;
     const LogKeyRotated rotated{.before = to_text(before), .after = to_text(after)};
-    const auto fault =
-        state_other_key(log, tables, system_clock(), system_random(), rotated, reason);
-    if (fault) return fault->what;
+    TRY(or_failure(state_other_key(log, tables, system_clock(), system_random(), rotated, reason),
+                   ExitCode::integrity));
     const auto range = stored_range(log, log.next_seq());
-    if (!range) return "the stored tree can't be read";
+    if (!range) return Failure{"the stored tree can't be read", ExitCode::integrity};
     return range->head();
 }
 

@@ -7,6 +7,7 @@
 #include "ledger/log/directory.hpp"
 #include "ledger/log/file_owner.hpp"
 #include "ledger/stored/event_codec.hpp"
+#include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/datadir/copied_ledger.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
 
@@ -42,7 +43,7 @@ Result<std::unique_ptr<RocksdbLog>, LogFault> open(const std::string& directory,
 
 // In one step, where the file system can do that. Where it can't, a crash in between leaves a
 // directory without a ledger, whose key keeps `init` from making another.
-std::optional<LogFault> exchange(const std::string& one, const std::string& other) {
+Result<void, LogFault> exchange(const std::string& one, const std::string& other) {
     if (::renameat2(AT_FDCWD, one.c_str(), AT_FDCWD, other.c_str(), RENAME_EXCHANGE) == 0)
         return {};
     if (errno != EINVAL && errno != ENOSYS) return errno_fault("exchange with " + one, other);
@@ -66,8 +67,7 @@ SalvagedLedger::~SalvagedLedger() {
 
 Result<std::unique_ptr<SalvagedLedger>, Failure> SalvagedLedger::make(const std::string& data) {
     std::unique_ptr<SalvagedLedger> made(new SalvagedLedger(data));
-    if (const auto fault = copy_ledger(data, made->aside_))
-        return Failure{fault->what, ExitCode::error};
+    TRY(or_failure(copy_ledger(data, made->aside_)));
     auto opened = open(ledger_path(made->aside_), OpenOptions::Mode::existing,
                        OpenOptions::Damage::stop_before);
     if (!opened)
@@ -92,21 +92,20 @@ std::vector<Event> SalvagedLedger::lost_events() const {
     return lost;
 }
 
-std::optional<LogFault> SalvagedLedger::take_place(std::span<const VerifierKey> keys) {
-    if (auto fault = log_->write_out()) return fault;
+Result<void, Failure> SalvagedLedger::take_place(std::span<const VerifierKey> keys) {
+    TRY(or_failure(log_->write_out()));
     log_.reset();
     std::error_code error;
     if (fs::exists(checkpoint_path(data_), error))
         fs::copy_file(checkpoint_path(data_), checkpoint_path(aside_), error);
-    if (error) return LogFault{checkpoint_path(aside_) + ": " + error.message()};
+    if (error) return Failure{checkpoint_path(aside_) + ": " + error.message()};
     keep_for_owner(checkpoint_path(aside_));
     if (!keys.empty())
-        if (auto fault = replace_private_file(verifier_keys_path(aside_), verifier_key_lines(keys)))
-            return fault;
-    if (auto fault = exchange(ledger_path(aside_), ledger_path(data_))) return fault;
+        TRY(or_failure(replace_private_file(verifier_keys_path(aside_), verifier_key_lines(keys))));
+    TRY(or_failure(exchange(ledger_path(aside_), ledger_path(data_))));
     has_taken_place_ = true;
-    if (auto fault = sync_entry_of(ledger_path(aside_))) return fault;
-    return sync_entry_of(ledger_path(data_));
+    TRY(or_failure(sync_entry_of(ledger_path(aside_))));
+    return or_failure(sync_entry_of(ledger_path(data_)));
 }
 
 }}  // namespace keyledger::tools

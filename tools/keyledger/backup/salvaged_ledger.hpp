@@ -13,7 +13,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -37,7 +36,7 @@ public:
 
     // The ledger and the copy change places. The damaged one is then in `aside`, which is a data
     // directory of its own, with its checkpoint and the keys that this was signed by.
-    std::optional<LogFault> take_place(std::span<const VerifierKey> keys);
+    Result<void, Failure> take_place(std::span<const VerifierKey> keys);
     const std::string& aside() const { return aside_; }
 
 private:

@@ -46,8 +46,8 @@ Failure not_like_s3() {
             ExitCode::unavailable};
 }
 
-bool is_missing(const std::optional<Failure>& failure) {
-    return failure && failure->exit_code == ExitCode::not_found;
+bool is_missing(const Failure& failure) {
+    return failure.exit_code == ExitCode::not_found;
 }
 
 }  // namespace
@@ -81,8 +81,11 @@ Bucket::Outcome Bucket::retry(const char* verb, std::string_view name,
                               const std::function<Outcome()>& attempt) {
     bool has_renewed = false;
     unsigned failed = 0;
-    while (Outcome failure = attempt()) {
-        const ExitCode code = failure->exit_code;
+    for (;;) {
+        const Outcome outcome = attempt();
+        if (outcome) return {};
+        Failure failure = outcome.error();
+        const ExitCode code = failure.exit_code;
         if (interrupted()) {
             failure = {"interrupted", ExitCode::unavailable};
         } else if (code == ExitCode::not_authorised && !has_renewed && credentials_.discard()) {
@@ -92,68 +95,66 @@ Bucket::Outcome Bucket::retry(const char* verb, std::string_view name,
             client_.pause(pause_after(failed));
             continue;
         }
-        failure->what.insert(0, std::string("can't ") + verb + " " + url_of(name) + ": ");
-        if (failed > 1) failure->what += " (" + std::to_string(failed) + " attempts)";
+        failure.what.insert(0, std::string("can't ") + verb + " " + url_of(name) + ": ");
+        if (failed > 1) failure.what += " (" + std::to_string(failed) + " attempts)";
         return failure;
     }
-    return {};
 }
 
-Bucket::Outcome Bucket::send(HttpCall call, HttpAnswer& answer, const HttpClient::Take& take) {
+Result<HttpAnswer, Failure> Bucket::send(HttpCall call, const HttpClient::Take& take) {
     const auto credentials = TRY(credentials_.current(system_clock().now()));
     call.headers = s3_signed_headers(call, address_, credentials, system_clock().now());
-    answer = client_.stream(call, take, {xml_bytes_max, request_time_max});
-    if (answer.status / 100 == 2) return {};
+    HttpAnswer answer = client_.stream(call, take, {xml_bytes_max, request_time_max});
+    if (answer.status / 100 == 2) return answer;
     return s3_failure(answer, address_.region);
 }
 
-Bucket::Outcome Bucket::send_for(std::string_view name, HttpCall call, HttpAnswer& answer,
-                                 const HttpClient::Take& take) {
+Result<HttpAnswer, Failure> Bucket::send_for(std::string_view name, HttpCall call,
+                                             const HttpClient::Take& take) {
     if (!is_object_name(name)) return Failure{"this is not a valid name for an object"};
     call.target = address_.path_of(name);
-    return send(std::move(call), answer, take);
+    return send(std::move(call), take);
 }
 
 Bucket::Outcome Bucket::download(std::string_view name, const HttpClient::Take& take) {
-    HttpAnswer answer;
-    if (Outcome failure = send_for(name, {}, answer, take)) return failure;
+    const HttpAnswer answer = TRY(send_for(name, {}, take));
     if (answer.status != 200 || answer.header("ETag").empty()) return not_like_s3();
     return {};
 }
 
 // Asks for one byte. HEAD would not tell a missing object from a missing bucket or a wrong server.
-Bucket::Outcome Bucket::peek(std::string_view name, HttpAnswer& answer) {
-    return send_for(name, {"GET", {}, {{"range", "bytes=0-0"}}, {}}, answer,
+Result<HttpAnswer, Failure> Bucket::peek(std::string_view name) {
+    return send_for(name, {"GET", {}, {{"range", "bytes=0-0"}}, {}},
                     [](std::string_view piece) { return piece.size() == 1; });
 }
 
-Bucket::Outcome Bucket::compare(std::string_view name, std::string_view bytes, bool& is_same) {
-    is_same = true;
-    const Outcome failure = download(name, [&](std::string_view piece) {
+Result<bool, Failure> Bucket::compare(std::string_view name, std::string_view bytes) {
+    bool is_same = true;
+    const Outcome read = download(name, [&](std::string_view piece) {
         is_same = bytes.starts_with(piece);
         if (is_same) bytes.remove_prefix(piece.size());
         return is_same;
     });
-    is_same = is_same && bytes.empty() && !failure;
-    return is_missing(failure) ? std::nullopt : failure;
+    if (!read && !is_missing(read.error())) return read.error();
+    return read && is_same && bytes.empty();
 }
 
-std::optional<Failure> Bucket::put(std::string_view name, std::string_view bytes) {
+Result<void, Failure> Bucket::put(std::string_view name, std::string_view bytes) {
     const std::string md5 = md5_of(bytes), range = "bytes 0-0/" + std::to_string(bytes.size());
     std::vector<HttpHeader> headers{{"content-type", "application/octet-stream"}};
     // Some stores don't check the signed SHA-256 of the body, but they do check this.
     if (!md5.empty()) headers.push_back({"content-md5", to_base64(md5)});
     return retry("upload", name, [&]() -> Outcome {
-        HttpAnswer answer;
-        if (Outcome failure = send_for(name, {"PUT", {}, headers, std::string(bytes)}, answer))
-            return failure;
-        bool is_same = !peek(name, answer) && answer.header("Content-Range") == range &&
-                       is_etag_of(std::string(answer.header("ETag")), md5);
-        if (Outcome failure = is_same ? std::nullopt : compare(name, bytes, is_same)) {
-            failure->what.insert(0, "it can't be read back: ");
-            return failure;
-        }
-        if (is_same) return {};
+        TRY(send_for(name, {"PUT", {}, headers, std::string(bytes)}));
+        const auto first = peek(name);
+        if (first && first->header("Content-Range") == range &&
+            is_etag_of(std::string(first->header("ETag")), md5))
+            return {};
+        const auto is_same = compare(name, bytes);
+        if (!is_same)
+            return Failure{"it can't be read back: " + is_same.error().what,
+                           is_same.error().exit_code};
+        if (*is_same) return {};
         return Failure{"the store accepted it, but does not return it unchanged",
                        ExitCode::unavailable};
     });
@@ -161,35 +162,40 @@ std::optional<Failure> Bucket::put(std::string_view name, std::string_view bytes
 
 Result<std::string, Failure> Bucket::get(std::string_view name, std::size_t bytes_max) {
     std::string bytes;
-    const Outcome failure = retry("read", name, [&]() -> Outcome {
+    const auto take = [&](std::string_view piece) {
+        return bytes.append(piece).size() <= bytes_max;
+    };
+    const auto attempt = [&]() -> Outcome {
         bytes.clear();
-        Outcome failed = download(
-            name, [&](std::string_view piece) { return bytes.append(piece).size() <= bytes_max; });
-        if (failed || bytes.size() <= bytes_max) return failed;
+        TRY(download(name, take));
+        if (bytes.size() <= bytes_max) return {};
         return Failure{"it is longer than " + std::to_string(bytes_max) + " bytes",
                        ExitCode::integrity};
-    });
-    if (failure) return *failure;
+    };
+    TRY(retry("read", name, attempt));
     return bytes;
 }
 
 Result<bool, Failure> Bucket::holds(const ListedObject& object, std::string_view bytes) {
     bool is_same = object.bytes == bytes.size();
     if (!is_same || is_etag_of(object.etag, md5_of(bytes))) return is_same;
-    const Outcome failure =
-        retry("read", object.name, [&] { return compare(object.name, bytes, is_same); });
-    if (failure) return *failure;
+    const auto attempt = [&]() -> Outcome {
+        is_same = TRY(compare(object.name, bytes));
+        return {};
+    };
+    TRY(retry("read", object.name, attempt));
     return is_same;
 }
 
-std::optional<Failure> Bucket::remove(std::string_view name) {
+Result<void, Failure> Bucket::remove(std::string_view name) {
     return retry("delete", name, [&]() -> Outcome {
-        HttpAnswer answer;
-        Outcome failure = send_for(name, {"DELETE", {}, {}, {}}, answer);
-        if (!failure) failure = peek(name, answer);
-        if (is_missing(failure)) return {};
-        return failure.value_or(
-            Failure{"the store accepted that, but still has the object", ExitCode::unavailable});
+        auto answer = send_for(name, {"DELETE", {}, {}, {}});
+        if (answer) answer = peek(name);
+        if (answer)
+            return Failure{"the store accepted that, but still has the object",
+                           ExitCode::unavailable};
+        if (is_missing(answer.error())) return {};
+        return answer.error();
     });
 }
 
@@ -206,10 +212,9 @@ Result<std::vector<ListedObject>, Failure> Bucket::list(std::string_view under) 
         std::string target = address_.root.empty() ? "/?" : address_.root + "?";
         if (!token.empty()) target += "continuation-token=" + url_encoded(token) + "&";
         target += "list-type=2&prefix=" + url_encoded(prefix);
-        HttpAnswer answer;
-        if (Outcome failure = send({"GET", target, {}, {}}, answer))
-            return is_missing(failure) ? not_like_s3() : *failure;
-        auto page = parse_object_page(answer.body, prefix);
+        const auto answer = send({"GET", target, {}, {}});
+        if (!answer) return is_missing(answer.error()) ? not_like_s3() : answer.error();
+        auto page = parse_object_page(answer->body, prefix);
         if (!page) return not_like_s3();
         if (!tokens.insert(page->next).second || ++empty_pages > empty_pages_max)
             return Failure{"the store's list does not end", ExitCode::unavailable};
@@ -221,7 +226,7 @@ Result<std::vector<ListedObject>, Failure> Bucket::list(std::string_view under) 
         return {};
     };
     do {
-        if (const Outcome failure = retry("list", under, read_page)) return *failure;
+        TRY(retry("list", under, read_page));
     } while (!token.empty());
     std::vector<ListedObject> objects;
     objects.reserve(found.size());

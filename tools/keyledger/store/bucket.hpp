@@ -26,12 +26,12 @@ public:
     Bucket(BucketAddress address, S3CredentialSource credentials, unsigned attempts);
 
     // Succeeds only once a second request has shown that the store has these bytes.
-    std::optional<Failure> put(std::string_view name, std::string_view bytes);
+    Result<void, Failure> put(std::string_view name, std::string_view bytes);
     // Fails with `not_found` if the object is missing, and with `integrity` if it is too long.
     // The caller must verify the content.
     Result<std::string, Failure> get(std::string_view name, std::size_t bytes_max);
     // Succeeds only once a second request has shown that the object is gone.
-    std::optional<Failure> remove(std::string_view name);
+    Result<void, Failure> remove(std::string_view name);
     // Returns all objects whose names begin with `under`, sorted by name.
     Result<std::vector<ListedObject>, Failure> list(std::string_view under);
     // Whether a listed object has these bytes. Downloads it if size and ETag don't tell.
@@ -42,15 +42,15 @@ public:
     bool interrupted() const { return client_.interrupted(); }
 
 private:
-    using Outcome = std::optional<Failure>;
+    using Outcome = Result<void, Failure>;
 
     Outcome retry(const char* verb, std::string_view name, const std::function<Outcome()>& attempt);
-    Outcome send(HttpCall call, HttpAnswer& answer, const HttpClient::Take& take = {});
-    Outcome send_for(std::string_view name, HttpCall call, HttpAnswer& answer,
-                     const HttpClient::Take& take = {});
+    Result<HttpAnswer, Failure> send(HttpCall call, const HttpClient::Take& take = {});
+    Result<HttpAnswer, Failure> send_for(std::string_view name, HttpCall call,
+                                         const HttpClient::Take& take = {});
     Outcome download(std::string_view name, const HttpClient::Take& take);
-    Outcome peek(std::string_view name, HttpAnswer& answer);
-    Outcome compare(std::string_view name, std::string_view bytes, bool& is_same);
+    Result<HttpAnswer, Failure> peek(std::string_view name);
+    Result<bool, Failure> compare(std::string_view name, std::string_view bytes);
 
     BucketAddress address_;
     S3CredentialSource credentials_;

@@ -5,14 +5,13 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <optional>
 
 namespace keyledger { inline namespace tools {
 namespace {
 
 constexpr CharacterSet name_characters = letters_digits_and("-._");
 
-std::optional<Failure> read_bucket_url(std::string_view url, BucketAddress& address) {
+Result<void, Failure> read_bucket_url(std::string_view url, BucketAddress& address) {
     if (!url.starts_with("s3://") && !url.starts_with("S3://")) {
         return Failure{
             "a bucket is written s3://BUCKET/PREFIX; for a store other than Amazon's, "
@@ -38,7 +37,7 @@ std::optional<Failure> read_bucket_url(std::string_view url, BucketAddress& addr
     return {};
 }
 
-std::optional<Failure> find_server(const StoreVariables& variable, BucketAddress& address) {
+Result<void, Failure> find_server(const StoreVariables& variable, BucketAddress& address) {
     const auto wrong = [](const char* what) { return Failure{what, ExitCode::configuration}; };
     const auto either = [&](const char* first, const char* second) {
         return variable(variable(first).empty() ? second : first);
@@ -106,8 +105,8 @@ bool is_object_name(std::string_view name) {
 Result<BucketAddress, Failure> bucket_address(std::string_view url,
                                               const StoreVariables& variable) {
     BucketAddress address;
-    if (auto failure = read_bucket_url(url, address)) return *failure;
-    if (auto failure = find_server(variable, address)) return *failure;
+    TRY(read_bucket_url(url, address));
+    TRY(find_server(variable, address));
     return address;
 }
 
