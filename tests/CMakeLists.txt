@@ -86,6 +86,7 @@ if(KEYLEDGER_TESTS)
         ledger/rules/node_formats_test.cpp
         ledger/rules/outcome_test.cpp
         ledger/base/random_test.cpp
+        ledger/base/result_test.cpp
         ledger/decide/record_uses_test.cpp
         ledger/values/scope_test.cpp
         ledger/values/secret_test.cpp

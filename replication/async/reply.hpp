@@ -1,5 +1,5 @@
 #pragma once
-// The one way in which a coroutine waits for another thread or for a callback.
+// The one way in which a coroutine or a thread waits for another thread or for a callback.
 //
 // Cancelling a coroutine never ends its wait for work: it only marks the reply as abandoned. The
 // coroutine resumes when the work has replied or dropped the reply, so its frame and its request
@@ -24,7 +24,7 @@
 namespace keyledger { inline namespace replication {
 
 // The working side of a wait. Any thread may copy and call it, and the first call counts. If the
-// last copy is destroyed without a call, the waiting coroutine gets operation_aborted.
+// last copy is destroyed without a call, the waiting side gets operation_aborted.
 template <class T = std::monostate>
 class Reply {
 public:
@@ -95,5 +95,31 @@ boost::asio::awaitable<T> await_reply(Begin begin) {
 // `subscribe` must hand on nothing but the reply. The caller then checks its condition again.
 boost::asio::awaitable<void> await_signal(std::chrono::steady_clock::time_point deadline,
                                           const std::function<void(Reply<>)>& subscribe);
+
+// The waiting side for a thread that may block. It must not be the thread that does the work.
+// Work may borrow from that thread only if it waits without a time limit.
+template <class T = std::monostate>
+class BlockingWait {
+public:
+    BlockingWait() { state_->expect_thread(); }
+
+    // Call this once, before any wait.
+    Reply<T> reply() const { return Reply<T>(state_); }
+
+    // Both end when the work has replied, failed or dropped the reply.
+    void wait() const { state_->block(); }
+    bool wait_for(std::chrono::milliseconds time) const { return state_->block_for(time); }
+
+    // Waits, and then returns the result or throws like await_reply. Call this at most once.
+    T take() {
+        wait();
+        if (!state_->result) state_->throw_failure();
+        return std::move(*state_->result);
+    }
+
+private:
+    using State = typename Reply<T>::State;
+    std::shared_ptr<State> state_ = std::make_shared<State>();
+};
 
 }}  // namespace keyledger::replication

@@ -8,6 +8,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include <deque>
+#include <future>
 #include <mutex>
 #include <optional>
 #include <utility>
@@ -113,18 +114,41 @@ asio::awaitable<void> ReplyState::suspend(const std::function<void()>& start, On
                                                                        asio::use_awaitable);
 }
 
+struct ReplyState::Sleeper {
+    std::promise<void> alarm;
+    std::future<void> woken = alarm.get_future();
+};
+
+void ReplyState::expect_thread() {
+    sleeper_ = std::make_shared<Sleeper>();
+}
+
+void ReplyState::block() const {
+    sleeper_->woken.wait();
+}
+
+bool ReplyState::block_for(std::chrono::milliseconds time) const {
+    return sleeper_->woken.wait_for(time) == std::future_status::ready;
+}
+
 void ReplyState::throw_failure() const {
     if (thrown_) std::rethrow_exception(thrown_);
     throw boost::system::system_error(asio::error::operation_aborted);
 }
 
 void ReplyState::wake() {
+    if (sleeper_) return sleeper_->alarm.set_value();
     waiters_->wake(place_);
 }
 
 void ReplyState::wake_all(std::vector<std::shared_ptr<ReplyState>>& states) {
     while (!states.empty()) {
         const std::shared_ptr<Waiters> waiters = states.front()->waiters_;
+        if (!waiters) {
+            states.front()->wake();
+            states.erase(states.begin());
+            continue;
+        }
         std::vector<std::size_t> places;
         for (const auto& state : states)
             if (state->waiters_ == waiters) places.push_back(state->place_);

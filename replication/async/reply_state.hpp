@@ -4,6 +4,7 @@
 #include <boost/asio/awaitable.hpp>
 
 #include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <exception>
 #include <functional>
@@ -21,7 +22,12 @@ public:
     boost::asio::awaitable<void> suspend(const std::function<void()>& start, OnCancel on_cancel);
     [[noreturn]] void throw_failure() const;
 
-    // Returns true to the first caller only, who must then wake the coroutine.
+    // For a thread that blocks instead: `expect_thread` takes the place of `suspend`.
+    void expect_thread();
+    void block() const;
+    bool block_for(std::chrono::milliseconds time) const;
+
+    // Returns true to the first caller only, who must then wake the waiting side.
     bool claim() { return !is_claimed_.exchange(true); }
     void wake();
     static void wake_all(std::vector<std::shared_ptr<ReplyState>>& states);  // and clears them
@@ -35,9 +41,11 @@ public:
 private:
     class Waiters;
     class Service;
+    struct Sleeper;
 
     std::shared_ptr<Waiters> waiters_;
-    std::size_t place_ = 0;  // among the waiters
+    std::size_t place_ = 0;             // among the waiters
+    std::shared_ptr<Sleeper> sleeper_;  // instead of the waiters
     std::exception_ptr thrown_;
     std::atomic<std::size_t> senders_ = 0;
     std::atomic<bool> is_claimed_ = false, is_abandoned_ = false;

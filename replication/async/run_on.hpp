@@ -14,12 +14,12 @@
 namespace keyledger { inline namespace replication {
 
 // `work` always runs to its end. Its exception, if any, is thrown to the caller.
-template <class T>
-void spawn_for_reply(const boost::asio::any_io_executor& executor, boost::asio::awaitable<T> work,
-                     Reply<T> reply) {
-    auto ended = [reply = std::move(reply)](std::exception_ptr thrown, T result) {
+template <class Value, class T>
+void spawn_for_reply(const boost::asio::any_io_executor& executor,
+                     boost::asio::awaitable<Value> work, Reply<T> reply) {
+    auto ended = [reply = std::move(reply)](std::exception_ptr thrown, auto... result) {
         if (thrown) return reply.fail(std::move(thrown));
-        reply(std::move(result));
+        reply(std::move(result)...);
     };
     boost::asio::co_spawn(executor, std::move(work), std::move(ended));
 }

@@ -5,6 +5,7 @@
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/values/secret.hpp"  // wipe
 #include "replication/async/ledger_coroutines.hpp"
+#include "replication/async/reply.hpp"
 #include "replication/async/run_on.hpp"
 #include "replication/cluster/joining.hpp"
 #include "replication/cluster/membership.hpp"
@@ -22,7 +23,6 @@
 #include <chrono>
 #include <cstddef>
 #include <exception>
-#include <future>
 #include <utility>
 #include <vector>
 
@@ -289,13 +289,12 @@ Transferred ClusterMember::begin_transfer(NodeId to) {
 
 void ClusterMember::hand_over() {
     if (!network_ || !leads()) return;
-    // Shared: the other may take over after this has given up waiting.
-    const auto followed = std::make_shared<std::promise<void>>();
-    asio::post(context_, [this, followed] {
-        followed_ = [followed] { followed->set_value(); };
+    const BlockingWait followed;
+    asio::post(context_, [this, reply = followed.reply()] {
+        followed_ = reply;
         if (begin_transfer(no_node) != Transferred::done) std::exchange(followed_, nullptr)();
     });
-    followed->get_future().wait_for(handover_deadline);
+    followed.wait_for(handover_deadline);
 }
 
 void ClusterMember::return_lease() {

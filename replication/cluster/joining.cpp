@@ -2,6 +2,7 @@
 
 #include "ledger/base/bytes.hpp"
 #include "projections/replay/snapshot.hpp"
+#include "replication/async/reply.hpp"
 #include "replication/cluster/peer_events.hpp"
 #include "replication/commit/applied_signal.hpp"
 #include "replication/commit/applier.hpp"
@@ -12,7 +13,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <future>
 #include <limits>
 #include <memory>
 #include <thread>
@@ -70,9 +70,9 @@ public:
     Result<JoinBase, std::string> run(const Progress& progress);
 
 private:
-    std::future<PeerAnswer> ask(PeerSubject subject, const std::string& question);
+    BlockingWait<PeerAnswer> ask(PeerSubject subject, const std::string& question);
     // Waits for it. Nothing where none came: then another member is asked next.
-    std::optional<std::string> take(std::future<PeerAnswer> coming);
+    std::optional<std::string> take(BlockingWait<PeerAnswer> coming);
     // Appends what comes before `end`. False where a piece did not come, or is wrong.
     bool fetch_until(std::uint64_t end, const Progress& progress);
     std::optional<std::string> append(std::vector<StoredEvent> events);
@@ -92,18 +92,17 @@ private:
 };
 
 // Of the member that has answered last, or of the next one that is there.
-std::future<PeerAnswer> Joining::ask(PeerSubject subject, const std::string& question) {
+BlockingWait<PeerAnswer> Joining::ask(PeerSubject subject, const std::string& question) {
     const std::size_t members = settings_.members.size();
     const auto next = [&] { return settings_.members[asked_ % members].node; };
     for (std::size_t i = 0; i < members && !network_.is_linked(next()); ++i) ++asked_;
-    const auto came = std::make_shared<std::promise<PeerAnswer>>();
-    network_.ask_now(next(), subject, question, answer_deadline,
-                     [came](PeerAnswer answer) { came->set_value(std::move(answer)); });
-    return came->get_future();
+    BlockingWait<PeerAnswer> coming;
+    network_.ask_now(next(), subject, question, answer_deadline, coming.reply());
+    return coming;
 }
 
-std::optional<std::string> Joining::take(std::future<PeerAnswer> coming) {
-    PeerAnswer answer = coming.get();
+std::optional<std::string> Joining::take(BlockingWait<PeerAnswer> coming) {
+    PeerAnswer answer = coming.take();
     auto* bytes = std::get_if<std::string>(&answer);
     if (bytes && !bytes->empty()) return std::move(*bytes);
     ++asked_;

@@ -1,14 +1,13 @@
 #include "replication/notices/notice_raiser.hpp"
 
 #include "ledger/decide/decide_nodes.hpp"
+#include "replication/async/reply.hpp"
 
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <chrono>
-#include <future>
 #include <memory>
-#include <optional>
 #include <utility>
 
 namespace keyledger { inline namespace replication {
@@ -106,14 +105,14 @@ RecordedUntil NoticeRaiser::recorded_until(const std::string& workspace) const {
 
 // Refused if this node no longer leads. The next leader then finds the same notices.
 bool NoticeRaiser::commit(Command command) {
-    const auto committed = std::make_shared<std::promise<bool>>();
-    std::future<bool> answer = committed->get_future();
+    BlockingWait<bool> committed;
     Submission submission;
     submission.command = std::move(command);
-    sequencer_.submit_for_other(std::move(submission), [committed](const Submitted& submitted) {
-        committed->set_value(std::holds_alternative<Receipt>(submitted));
-    });
-    return answer.get();
+    sequencer_.submit_for_other(std::move(submission),
+                                [reply = committed.reply()](const Submitted& submitted) {
+                                    reply(std::holds_alternative<Receipt>(submitted));
+                                });
+    return committed.take();
 }
 
 }}  // namespace keyledger::replication

@@ -2,12 +2,12 @@
 
 #include "projections/history/history.hpp"
 #include "projections/usage/usage_index.hpp"
+#include "replication/async/reply.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/retention/retention_plan.hpp"
 
 #include <algorithm>
 #include <chrono>
-#include <future>
 #include <memory>
 #include <utility>
 #include <variant>
@@ -90,22 +90,21 @@ bool RetentionKeeper::remove(const RetentionState& state, Timestamp now, Timesta
 // Refused, like a client's command, where this node does not lead any more: it is decided anew
 // then.
 bool RetentionKeeper::submit(Command command) {
-    const auto made = std::make_shared<std::promise<bool>>();
-    std::future<bool> answer = made->get_future();
+    BlockingWait<bool> made;
     Submission said;
     said.command = std::move(command);
-    sequencer_.submit_for_other(std::move(said), [made](const Submitted& submitted) {
-        const auto* receipt = std::get_if<Receipt>(&submitted);
-        made->set_value(receipt && receipt->events > 0);
-    });
-    return answer.get();
+    sequencer_.submit_for_other(std::move(said),
+                                [reply = made.reply()](const Submitted& submitted) {
+                                    const auto* receipt = std::get_if<Receipt>(&submitted);
+                                    reply(receipt && receipt->events > 0);
+                                });
+    return made.take();
 }
 
 void RetentionKeeper::write(std::function<std::optional<LogFault>()> work) {
-    const auto done = std::make_shared<std::promise<void>>();
-    std::future<void> written = done->get_future();
-    sequencer_.write_beside(std::move(work), [done] { done->set_value(); });
-    written.get();
+    BlockingWait written;
+    sequencer_.write_beside(std::move(work), written.reply());
+    written.take();
 }
 
 ErasureHelp RetentionKeeper::erasure_help(std::function<std::string()> running_backup) {
@@ -119,10 +118,9 @@ ErasureHelp RetentionKeeper::erasure_help(std::function<std::string()> running_b
 }
 
 bool RetentionKeeper::forget_entries(std::uint64_t seq) {
-    const auto told = std::make_shared<std::promise<bool>>();
-    std::future<bool> answer = told->get_future();
-    forget_events_(seq, [told](bool is_forgotten) { told->set_value(is_forgotten); });
-    return answer.get();
+    BlockingWait<bool> told;
+    forget_events_(seq, told.reply());
+    return told.take();
 }
 
 // Whoever leads: the sequencer tells him, and says it again until it is in the ledger.

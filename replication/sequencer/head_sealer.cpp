@@ -1,10 +1,10 @@
 #include "replication/sequencer/head_sealer.hpp"
 
 #include "ledger/stored/event_codec.hpp"
+#include "replication/async/reply.hpp"
 
 #include <algorithm>
 #include <cstddef>
-#include <future>
 #include <span>
 #include <string>
 #include <utility>
@@ -59,16 +59,17 @@ std::optional<std::uint64_t> write_heads_seal(Sequencer& sequencer, const Sealed
                                               const std::function<bool()>& should_wait) {
     const StreamHeadsSealed event{
         .root = sealed.heads->root(), .keys = sealed.heads->keys(), .at_seq = sealed.at_seq};
-    const auto written = std::make_shared<std::promise<std::optional<std::uint64_t>>>();
-    auto seq = written->get_future();
+    BlockingWait<std::optional<std::uint64_t>> seq;
+    // Kept here too, so that a sequencer that drops the command causes no exception.
+    const auto written = seq.reply();
     sequencer.submit_own(SealStreamHeads{event}, [written](const Submitted& submitted) {
         const auto* receipt = std::get_if<Receipt>(&submitted);
-        written->set_value(receipt ? std::optional(receipt->seq) : std::nullopt);
+        written(receipt ? std::optional(receipt->seq) : std::nullopt);
     });
-    while (seq.wait_for(std::chrono::milliseconds(20)) != std::future_status::ready) {
+    while (!seq.wait_for(std::chrono::milliseconds(20))) {
         if (!should_wait()) return {};
     }
-    return seq.get();
+    return seq.take();
 }
 
 // Whether events that any proof may include show how recent the sealed state is.

@@ -2,9 +2,9 @@
 
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/log/expiry.hpp"
+#include "replication/async/reply.hpp"
 
 #include <chrono>
-#include <future>
 #include <memory>
 #include <utility>
 
@@ -67,15 +67,14 @@ bool IndexBuilder::store_rows() {
 // The rows follow their events in the write-ahead log, so no crash leaves the index ahead of them.
 // The sequencer reports a fault.
 bool IndexBuilder::write(const RowChanges& changes) {
-    const auto done = std::make_shared<std::promise<void>>();
-    const std::future<void> finished = done->get_future();
+    const BlockingWait finished;
     bool is_written = false;
     const auto work = [&] {
         std::optional<LogFault> fault = log_.change(changes, Durability::deferred);
         is_written = !fault;
         return fault;
     };
-    sequencer_.write_beside(work, [done] { done->set_value(); });
+    sequencer_.write_beside(work, finished.reply());
     finished.wait();
     return is_written;
 }

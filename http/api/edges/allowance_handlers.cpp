@@ -4,6 +4,7 @@
 #include "http/verify/verify_body.hpp"
 #include "ledger/values/scope.hpp"
 #include "replication/async/ledger_coroutines.hpp"
+#include "replication/async/reply.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -59,26 +60,22 @@ EdgeVerdict edge_verdict(const Submitted& submitted) {
 // Submits them in order and all at once, so that they share a commit.
 asio::awaitable<std::vector<Submitted>> submit_together(Sequencer& sequencer,
                                                         std::vector<Submission> submissions) {
-    struct Gathered {
-        asio::steady_timer done;
-        std::vector<Submitted> results{};
-        std::size_t count = 0;
-    };
+    std::vector<Submitted> results(submissions.size());
+    if (results.empty()) co_return results;
     const auto executor = co_await asio::this_coro::executor;
-    // Shared, because a server that stops destroys the coroutines in any order.
-    const auto all = std::make_shared<Gathered>(Gathered{asio::steady_timer(executor)});
-    all->done.expires_at(asio::steady_timer::time_point::max());
-    all->results.resize(submissions.size());
-    for (std::size_t i = 0; i < submissions.size(); ++i) {
-        asio::co_spawn(executor, sequencer.submit(std::move(submissions[i])),
-                       [all, i](const std::exception_ptr& thrown, Submitted result) {
-                           rethrow(thrown);
-                           all->results[i] = std::move(result);
-                           if (++all->count == all->results.size()) all->done.cancel();
-                       });
-    }
-    while (all->count < all->results.size()) co_await all->done.async_wait(as_tuple);
-    co_return std::move(all->results);
+    std::size_t missing = results.size();
+    const auto submit_all = [&](const Reply<>& reply) {
+        for (std::size_t i = 0; i < submissions.size(); ++i) {
+            asio::co_spawn(executor, sequencer.submit(std::move(submissions[i])),
+                           [&, reply, i](const std::exception_ptr& thrown, Submitted result) {
+                               rethrow(thrown);
+                               results[i] = std::move(result);
+                               if (--missing == 0) reply();
+                           });
+        }
+    };
+    co_await await_reply(submit_all);
+    co_return results;
 }
 
 }  // namespace

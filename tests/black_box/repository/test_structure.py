@@ -112,13 +112,14 @@ def own_ways_to_wait(tree):
     exempt = ("replication/async/", "http/server/session.cpp")
     wait = r"async_initiate|async_compose|awaitable_operators|cancellation_slot"
     wait += r"|co_spawn\([^;]*\b(?:use_awaitable|as_tuple|as_result|deferred)\b"
+    wait += r"|std::promise|packaged_task|use_future"
     for path in tree.ending_in(".cpp", ".hpp"):
         if path.startswith(PRODUCT) and not path.startswith(exempt):
             yield from (f"{path}: {found}" for found in re.findall(wait, tree.text(path)))
 
 
 class Repository(TreeCase):
-    def test_coroutines_wait_for_other_threads_only_with_a_reply(self):
+    def test_other_threads_are_awaited_only_with_a_reply(self):
         self.assert_none(own_ways_to_wait(Tree()))
 
     def test_no_files_import_each_other_in_a_circle(self):
@@ -136,6 +137,10 @@ class PlantedOffences(TreeCase):
     def test_an_awaited_spawn_is_found(self):
         text = "co_spawn(here, run(), rethrow); co_spawn(there, park(),\n asio::use_awaitable);"
         self.assertEqual(len(list(own_ways_to_wait(self.plant({"http/a.cpp": text})))), 1)
+
+    def test_a_blocking_wait_without_a_reply_is_found(self):
+        for text in ("std::promise<void> done;", "post(there, asio::use_future(work)).get();"):
+            self.assertEqual(len(list(own_ways_to_wait(self.plant({"http/a.cpp": text})))), 1)
 
     def test_a_circle_is_found_in_each_language(self):
         for texts in (

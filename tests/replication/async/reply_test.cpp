@@ -11,6 +11,7 @@
 
 #include <stdexcept>
 #include <string>
+#include <thread>
 
 namespace keyledger::reply_test {
 namespace {
@@ -177,6 +178,42 @@ TEST_CASE("an exception of the work is thrown to its caller") {
     Asker asker(lend(worker.get_executor(), ""));
     worker.run();
     CHECK(asker.poll() == "no text");
+}
+
+TEST_CASE("a blocked thread gets the first reply of another thread") {
+    BlockingWait<std::string> answer;
+    const std::jthread worker([reply = answer.reply()] {
+        reply("first");
+        reply("second");
+    });
+    CHECK(answer.take() == "first");
+}
+
+TEST_CASE("a blocked thread learns that the work has failed or was dropped") {
+    BlockingWait failed, dropped;
+    failed.reply().fail(std::make_exception_ptr(std::runtime_error("no text")));
+    CHECK_THROWS_WITH(failed.take(), "no text");
+    dropped.reply();
+    CHECK_THROWS_AS(dropped.take(), boost::system::system_error);
+}
+
+TEST_CASE("a reply may come after a blocked thread has given up") {
+    Kept kept;
+    {
+        const BlockingWait<std::string> answer;
+        kept = answer.reply();
+        CHECK_FALSE(answer.wait_for(std::chrono::milliseconds(1)));
+    }
+    (*kept)("late");
+}
+
+TEST_CASE("a batch wakes a blocked thread only when it is sent") {
+    BlockingWait<int> answer;
+    ReplyBatch batch;
+    batch.add(answer.reply(), 7);
+    CHECK_FALSE(answer.wait_for({}));
+    batch.send();
+    CHECK(answer.take() == 7);
 }
 
 }  // namespace keyledger::reply_test

@@ -6,6 +6,7 @@
 // HTTP, with ROWS checks in each round. Prints JSON lines.
 
 #include "ledger/base/thread_pace.hpp"
+#include "replication/async/reply.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_commit_log.hpp"
 #include "replication/sequencer/index_builder.hpp"
@@ -20,7 +21,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
-#include <future>
 #include <limits>
 #include <string>
 #include <thread>
@@ -73,7 +73,7 @@ public:
           indexer_(log, tables.use_tail(), abandon_on),
           usage_(log, tables) {
         commit_log_.start();
-        sequencer_.start([this] { started_.set_value(); });
+        sequencer_.start(started_.reply());
         indexer_.start();
         thread_ = std::thread([this] {
             run_beside_engines([this] {
@@ -81,7 +81,7 @@ public:
                 context_.run();
             });
         });
-        started_.get_future().wait();
+        started_.take();
         builder_.emplace(log, tables, usage_, sequencer_, [] { return ~std::uint64_t{0}; });
         poll_until([&] { return tables.event_index().end() > tables.applied(); }, "the index");
     }
@@ -126,7 +126,7 @@ private:
     UseIndexer indexer_;
     UsageIndex usage_;
     std::optional<IndexBuilder> builder_;
-    std::promise<void> started_;
+    BlockingWait<> started_;
     std::thread thread_;
 };
 

@@ -3,15 +3,14 @@
 #include "http/client/client_tls.hpp"
 #include "http/metrics_page.hpp"
 #include "ledger/base/thread_pace.hpp"
+#include "replication/async/run_on.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/server/serve_process.hpp"
 #include "tools/keyledger/server/serve_settings.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
-#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
-#include <boost/asio/use_future.hpp>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -23,7 +22,22 @@ namespace asio = boost::asio;
 
 // Also waits for the handlers that were queued before.
 void run_and_wait(asio::io_context& context, std::function<void()> work) {
-    asio::post(context, asio::use_future(std::move(work))).get();
+    BlockingWait ended;
+    asio::post(context, [work = std::move(work), reply = ended.reply()] {
+        try {
+            work();
+            reply();
+        } catch (...) {
+            reply.fail(std::current_exception());
+        }
+    });
+    ended.take();
+}
+
+BlockingWait<> begin_to_stop(asio::io_context& context, LightEdge& edge) {
+    BlockingWait stopped;
+    spawn_for_reply(context.get_executor(), edge.stop(), stopped.reply());
+    return stopped;
 }
 
 void wait_for_running_handlers(Server& server) {
@@ -64,7 +78,7 @@ RunningEdge::RunningEdge(const Settings& settings, EdgeSettings edge, spdlog::lo
 RunningEdge::~RunningEdge() {
     server_->stop();
     for (Run* const run : {serving_.get(), loading_.get()})
-        if (run) asio::co_spawn(context_, run->edge.stop(), asio::use_future).wait();
+        if (run) begin_to_stop(context_, run->edge).wait();
     context_.stop();
     upstream_thread_.join();
     // Calls of requests that the server has cut off must be destroyed before it and the runs.
@@ -122,7 +136,7 @@ std::optional<Failure> RunningEdge::load_next_run() {
 
 // No request may use the run any more. Its sockets and timers belong to the upstream thread.
 void RunningEdge::retire(std::unique_ptr<Run>& run) {
-    asio::co_spawn(context_, run->edge.stop(), asio::use_future).get();
+    begin_to_stop(context_, run->edge).take();
     run_and_wait(context_, [&run] { run.reset(); });
 }
 

@@ -8,6 +8,7 @@
 #include "ledger/base/version.hpp"
 #include "ledger/log/checkpoint_file.hpp"
 #include "projections/history/past_erasures.hpp"
+#include "replication/async/reply.hpp"
 #include "replication/cluster/cosigning.hpp"
 #include "replication/commit/closed_commit_log.hpp"
 #include "replication/raft/node_identity.hpp"
@@ -31,7 +32,6 @@
 #include <chrono>
 #include <cstdlib>
 #include <exception>
-#include <future>
 #include <string_view>
 #include <utility>
 
@@ -238,12 +238,12 @@ std::string RunningNode::begin(const std::vector<std::uint16_t>& ports) {
     if (std::string problem = member_->start(member_hooks()); !problem.empty()) return problem;
     // A node of several must not wait for the others before it answers them.
     const bool is_alone = member_->leads();
-    std::promise<void> begun;
+    BlockingWait begun;
     // What was left unsaid is said before this start is.
     sequencer_.start(
-        [this, &begun, is_alone] {
+        [this, reply = begun.reply()] {
             remove_unsaid_file(settings_.data);
-            if (is_alone) begun.set_value();
+            reply();
         },
         read_unsaid_file(settings_.data, logger_));
     state_rotation(ledger_.keys.signing.get(), *ledger_.opened.log, sequencer_);
@@ -255,7 +255,7 @@ std::string RunningNode::begin(const std::vector<std::uint16_t>& ports) {
                            [this] { return room_for_files(disk_.space()); });
     retention_.start();
     ledger_thread_ = std::thread([this] { run_beside_engines([this] { run_ledger_thread(); }); });
-    if (is_alone) begun.get_future().wait();
+    if (is_alone) begun.take();
     signer_.start();
     if (witnesses_) witnesses_->start();
     begin_notices();
@@ -349,14 +349,13 @@ void RunningNode::run_ledger_thread() {
 void RunningNode::make_wanted_root_key() {
     const auto wanted = wanted_root_key(settings_.data);
     if (!wanted || !member_) return;
-    const auto is_made = std::make_shared<std::promise<bool>>();
-    std::future<bool> answer = is_made->get_future();
-    boost::asio::post(ledger_context_, [this, wanted = *wanted, is_made] {
+    BlockingWait<bool> is_made;
+    boost::asio::post(ledger_context_, [this, wanted = *wanted, reply = is_made.reply()] {
         const bool is_there = tables_.find_key(wanted.key) != nullptr;
         if (!is_there && !asks_for_root_key_) ask_for_root_key(wanted);
-        is_made->set_value(is_there);
+        reply(is_there);
     });
-    if (!answer.get()) return;
+    if (!is_made.take()) return;
     forget_wanted_root_key(settings_.data);
     logger_.warn("root_key_recovered key={}", to_text(wanted->key));
 }
