@@ -66,7 +66,6 @@ endif()
 add_library(tools_datadir STATIC
     datadir/checkpoint_age.cpp
     datadir/copied_ledger.cpp
-    datadir/damaged_files.cpp
     datadir/data_directory.cpp
     datadir/directory_access.cpp
     datadir/directory_in_use.cpp
@@ -148,7 +147,6 @@ add_library(tools_commands STATIC
     apply/plan_kind.cpp
     apply/planner.cpp
     apply/retention_kind.cpp
-    apply/secret_file.cpp
     apply/webhook_kind.cpp
     apply/workspace_kind.cpp
     audit/audit.cpp
@@ -173,7 +171,6 @@ add_library(tools_commands STATIC
     backup/backup_list.cpp
     backup/backup_source.cpp
     backup/bucket_catalog.cpp
-    backup/bucket_reader.cpp
     backup/bucket_writer.cpp
     backup/fetched_backup.cpp
     backup/kept_backup.cpp
@@ -193,7 +190,6 @@ add_library(tools_commands STATIC
     compare/key_difference.cpp
     compare/keys_compare.cpp
     compare/lost_changes.cpp
-    compare/lost_events.cpp
     compare/narrowing.cpp
     compare/other_copy.cpp
     compare/repairs.cpp
@@ -205,7 +201,6 @@ add_library(tools_commands STATIC
     commands/erasures.cpp
     commands/event_delivery.cpp
     commands/events.cpp
-    commands/follow_state.cpp
     commands/otlp_sink.cpp
     commands/identities.cpp
     commands/incidents.cpp

@@ -4,15 +4,76 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/random.hpp"
+#include "ledger/log/descriptor.hpp"
+#include "ledger/log/directory.hpp"
 #include "tools/keyledger/apply/planner.hpp"
-#include "tools/keyledger/apply/secret_file.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <cstring>
+#include <string>
+#include <string_view>
 
 namespace keyledger { inline namespace tools {
 
 namespace {
+
+// The file in --secrets-to that receives a new object's secret. It is created empty before the
+// object is, so an empty file marks a secret that an interrupted run has lost.
+class NewSecretFile {
+public:
+    NewSecretFile(const std::string& directory, const ConfigChange& change);
+
+    const std::string& path() const { return path_; }
+    bool is_reserved() const;
+
+    // These return what went wrong, or an empty text. They never overwrite a secret.
+    std::string reserve() const { return save(""); }
+    std::string save(std::string_view text) const;
+    // Removes the file if it is empty.
+    void release() const;
+
+private:
+    std::string directory_, path_;
+};
+
+NewSecretFile::NewSecretFile(const std::string& directory, const ConfigChange& change)
+    : directory_(without_slash(directory)) {
+    std::string name = change.title() + "." + std::string(change.kind->secret);
+    std::ranges::replace(name, ' ', '-');
+    path_ = directory_ + "/" + name;
+}
+
+bool NewSecretFile::is_reserved() const {
+    struct stat status {};
+    return ::lstat(path_.c_str(), &status) == 0 && S_ISREG(status.st_mode) && status.st_size == 0;
+}
+
+void NewSecretFile::release() const {
+    if (is_reserved()) ::unlink(path_.c_str());
+}
+
+std::string NewSecretFile::save(std::string_view text) const {
+    const auto failure = [&] { return path_ + ": " + std::strerror(errno); };
+    if (::mkdir(directory_.c_str(), 0700) != 0 && errno != EEXIST) return failure();
+    // A new file has our owner and mode, and no other process has it open.
+    release();
+    const Descriptor file(path_, O_WRONLY | O_CREAT | O_EXCL, 0600);
+    if (!file.is_open())
+        return errno == EEXIST ? path_ + " exists, and may hold another secret; move it away"
+                               : failure();
+    while (!text.empty()) {
+        const ssize_t written =
+            uninterrupted([&] { return ::write(file.number(), text.data(), text.size()); });
+        if (written < 0) return failure();
+        text.remove_prefix(static_cast<std::size_t>(written));
+    }
+    return ::fsync(file.number()) != 0 || sync_entry_of(path_) ? failure() : "";
+}
 
 using ConfigChanges = std::vector<ConfigChange>;
 

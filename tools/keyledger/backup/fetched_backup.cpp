@@ -1,21 +1,259 @@
 #include "tools/keyledger/backup/fetched_backup.hpp"
 
 #include "http/text/input_file.hpp"
+#include "ledger/backup/backup_directory.hpp"
+#include "ledger/base/lines.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/log/checkpoint_file.hpp"
 #include "ledger/log/file_owner.hpp"
 #include "tools/keyledger/backup/backup_source.hpp"
-#include "tools/keyledger/backup/bucket_reader.hpp"
+#include "tools/keyledger/backup/bucket_catalog.hpp"
 #include "tools/keyledger/backup/or_failure.hpp"
 #include "tools/keyledger/backup/restore_target.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
+#include "tools/keyledger/store/age.hpp"
 #include "tools/keyledger/store/bucket.hpp"
+#include "tools/keyledger/terminal/progress.hpp"
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
+#include <map>
 
 namespace keyledger { inline namespace tools {
+namespace {
+
+// A restore repeats the erasures whose seq is after its last event. Another history has reused
+// those numbers, so its own erasures get a seq that is after every event.
+std::string as_later_erasures(std::string_view list, std::string_view own_history) {
+    std::set<std::string_view> shared;  // includes the first and the last line
+    while (const auto line = take_line(own_history)) shared.insert(*line);
+    std::string later;
+    while (auto line = take_line(list)) {
+        if (!shared.contains(*line)) {
+            later += std::to_string(UINT64_MAX);
+            line->remove_prefix(std::min(line->find(' '), line->size()));
+        }
+        later.append(*line) += '\n';
+    }
+    return later;
+}
+
+// Chooses a backup in a bucket, and downloads it.
+class BucketReader {
+public:
+    BucketReader(const CommandLine& line, Bucket& bucket, std::vector<AgeIdentity> identities)
+        : line_(line), bucket_(bucket), catalog_(bucket), identities_(std::move(identities)) {}
+
+    Result<FetchedBackup, Failure> fetch(const std::optional<Moment>& until,
+                                         const std::string& room) {
+        TRY(catalog_.find_some());
+        TRY(choose(until));
+        if (chosen_.is_encrypted && identities_.empty())
+            return Failure{"the backup is encrypted; give the file from age-keygen with --identity",
+                           ExitCode::usage};
+        FetchedBackup fetched{room + "/chosen"};
+        fetched.advice = advice();
+        TRY(download(chosen_, fetched.directory));
+        auto later = fetch_erasures(fetched.erasures);
+        if (later && chosen_.name != newest()) later = fetch_newest(room + "/newest", fetched);
+        if (later) return fetched;
+        // A damaged backup must not make the earlier ones useless.
+        if (!line_.has("backup") || later.error().exit_code != ExitCode::integrity)
+            return later.error();
+        say(line_, "warning: later revocations can't be listed: " + later.error().what,
+            ExitCode::success);
+        return fetched;
+    }
+
+private:
+    using TakePlain = std::function<Result<void, LogFault>(std::string_view)>;
+
+    const BackupName& newest() const { return *catalog_.names().rbegin(); }
+
+    // Choosing an older backup loses changes, so that is left to the operator.
+    std::string advice() const {
+        if (!catalog_.is_unrestorable(chosen_.name)) return {};
+        const std::set<BackupName>& names = catalog_.names();
+        const auto good = std::find_if(
+            names.rbegin(), names.rend(),
+            [this](const BackupName& name) { return !catalog_.is_unrestorable(name); });
+        if (good == names.rend()) return "; all backups under this prefix are unrestorable";
+        return "; for the newest backup without a known flaw, use --backup " + to_text(*good);
+    }
+
+    Result<void, Failure> choose_named(const BackupName& name) {
+        chosen_ = TRY(catalog_.read(name));
+        return {};
+    }
+
+    Result<void, Failure> choose(const std::optional<Moment>& until) {
+        if (const auto text = line_.value("backup")) {
+            if (const auto name = parse_backup_name(*text)) return choose_named(*name);
+            return Failure{"--backup must be a name from `keyledger backup list`", ExitCode::usage};
+        }
+        TRY(choose_named(newest()));
+        if (!until) return {};
+        if (const auto* seq = std::get_if<std::uint64_t>(&*until)) return choose_by_seq(*seq);
+        return choose_by_time(std::get<Timestamp>(*until));
+    }
+
+    // A seq means the event of the newest history.
+    Result<void, Failure> choose_by_seq(std::uint64_t seq) {
+        std::optional<BackupName> abandoned;
+        for (const BackupName& name : catalog_.names()) {
+            if (name.seq < seq) continue;
+            if (name >= chosen_.history) return choose_named(name);
+            abandoned = name;
+        }
+        if (!abandoned) return {};
+        return Failure{
+            "only backups from before a restore have that event; choose one, such as "
+            "--backup " +
+                to_text(*abandoned),
+            ExitCode::conflict};
+    }
+
+    Result<void, Failure> choose_by_time(Timestamp time) {
+        const std::set<BackupName>& names = catalog_.names();
+        for (auto name = names.lower_bound({time, 0}); name != names.end(); ++name) {
+            TRY(choose_named(*name));
+            if (chosen_.made < time) continue;
+            if (chosen_.history != *name || name == names.begin() || chosen_.made == time)
+                return {};
+            return Failure{"the ledger was restored around that time; add --backup " +
+                               to_text(*std::prev(name)) + " for the old history, or --backup " +
+                               to_text(*name) + " for the new one",
+                           ExitCode::conflict};
+        }
+        return {};
+    }
+
+    // Takes the last list of the chosen backup's history, and of each later one. A damaged
+    // manifest is passed over, so that an earlier backup can still be restored.
+    Result<void, Failure> fetch_erasures(std::vector<std::string>& lists) {
+        const std::set<BackupName>& names = catalog_.names();
+        for (auto name = names.end(); name != names.begin() && *--name >= chosen_.name;) {
+            const auto last = catalog_.read(*name);
+            auto list = last ? text_of(last->erasures) : last.error();
+            if (list) {
+                lists.push_back(std::move(*list));
+                name = names.lower_bound(last->history);
+            } else if (line_.has("backup") && list.error().exit_code == ExitCode::integrity) {
+                say(line_, "warning: erased data may be back: " + list.error().what,
+                    ExitCode::success);
+            } else {
+                return list.error();
+            }
+        }
+        for (std::size_t i = 0; i + 1 < lists.size(); ++i)
+            lists[i] = as_later_erasures(lists[i], lists.back());
+        return {};
+    }
+
+    Result<std::string, Failure> text_of(const BucketFile& file) {
+        std::string text;
+        const auto append = [&text](std::string_view piece) -> Result<void, LogFault> {
+            text += piece;
+            return {};
+        };
+        TRY(download(file, append));
+        return text;
+    }
+
+    Result<void, Failure> fetch_newest(const std::string& directory, FetchedBackup& fetched) {
+        const BucketManifest manifest = TRY(catalog_.read(newest()));
+        TRY(download(manifest, directory));
+        fetched.newest = directory;
+        return {};
+    }
+
+    Result<void, Failure> download(const BucketFile& file, const TakePlain& take) {
+        Sha256 hash;
+        for (std::uint64_t piece = 0; piece < piece_count(file); ++piece) {
+            const std::string object = piece_object(file.digest, piece);
+            auto bytes = bucket_.get(object, bucket_piece_bytes + age_overhead_max);
+            if (!bytes) {
+                Failure failure = bytes.error();
+                if (failure.exit_code == ExitCode::not_found)
+                    failure.exit_code = ExitCode::integrity;
+                return failure;
+            }
+            if (chosen_.is_encrypted) bytes = age_decrypt(*bytes, identities_);
+            // All pieces have the same recipients, so only the first can show a wrong identity.
+            if (!bytes)
+                return Failure{bucket_.url_of(object) + ' ' + bytes.error().what,
+                               downloaded_ == 0 ? bytes.error().exit_code : ExitCode::integrity};
+            const auto& plain = *bytes;
+            hash.add(plain);
+            downloaded_ += plain.size();
+            TRY(or_failure(take(plain)));
+        }
+        if (hash.take() == file.digest) return {};
+        return Failure{bucket_.url_of("files/" + to_hex(view_of(file.digest))) + " (" + file.name +
+                           ") does not match the backup's manifest",
+                       ExitCode::integrity};
+    }
+
+    // Files that an earlier call has downloaded are linked.
+    Result<void, Failure> download(const BucketManifest& manifest, const std::string& directory) {
+        const auto made = TRY(or_failure(BackupDirectory::make(directory)));
+        BackupDirectory& files = *made;
+        const auto write = [&files](std::string_view piece) { return files.write(piece); };
+        ProgressLine progress;
+        for (const BucketFile& file : manifest.files) {
+            const auto path = paths_.find(file.digest);
+            if (path != paths_.end() && files.link(file.name, path->second)) continue;
+            TRY(or_failure(files.begin({file.name, file.bytes})));
+            TRY(download(file, write));
+            TRY(or_failure(files.end()));
+            progress.show({.doing = "downloaded",
+                           .done = downloaded_,
+                           .things = "bytes",
+                           .bytes_done = downloaded_,
+                           .bytes_all = 0});
+        }
+        const std::string text = to_text(manifest.unpacked());
+        TRY(or_failure(files.begin({std::string(backup_manifest), text.size()})));
+        TRY(or_failure(files.write(text)));
+        TRY(or_failure(files.end()));
+        TRY(or_failure(files.finish()));
+        for (const BucketFile& file : manifest.files)
+            paths_[file.digest] = directory + '/' + file.name;
+        return {};
+    }
+
+    const CommandLine& line_;
+    Bucket& bucket_;
+    BucketCatalog catalog_;
+    std::vector<AgeIdentity> identities_;
+    BucketManifest chosen_;
+    std::map<Digest, std::string> paths_;
+    std::uint64_t downloaded_ = 0;
+};
+
+// Reads --from, --identity and --backup, and makes directories in `room`.
+Result<FetchedBackup, Failure> fetch_from_bucket(const CommandLine& line,
+                                                 const std::optional<Moment>& until,
+                                                 const std::string& room) {
+    std::vector<AgeIdentity> identities;
+    if (const auto file = line.value("identity")) {
+        auto read = read_age_identities(*file);
+        if (!read) return Failure{"--identity: " + read.error().what, read.error().exit_code};
+        identities = std::move(*read);
+    }
+    const auto opened = TRY(Bucket::open(line.value("from").value_or(""), line));
+    BucketReader reader(line, *opened, std::move(identities));
+    auto fetched = reader.fetch(until, room);
+    if (fetched || fetched.error().exit_code != ExitCode::integrity) return fetched;
+    return Failure{
+        fetched.error().what + "; --backup chooses another one from `keyledger backup list`",
+        ExitCode::integrity};
+}
+
+}  // namespace
 
 namespace fs = std::filesystem;
 

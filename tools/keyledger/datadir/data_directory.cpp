@@ -9,13 +9,13 @@
 #include "ledger/log/file_owner.hpp"
 #include "ledger/log/tree_rows.hpp"
 #include "ledger/proof/saved_note.hpp"
+#include "ledger/rocksdb/rocksdb_log.hpp"
 #include "projections/indexes/index_rows.hpp"
 #include "projections/replay/replay.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_disk.hpp"
 #include "replication/raft/raft_tail.hpp"
 #include "tools/keyledger/datadir/checkpoint_age.hpp"
-#include "tools/keyledger/datadir/damaged_files.hpp"
 #include "tools/keyledger/datadir/directory_in_use.hpp"
 #include "tools/keyledger/datadir/last_events.hpp"
 #include "tools/keyledger/datadir/regular_files.hpp"
@@ -24,12 +24,33 @@
 
 #include <array>
 #include <filesystem>
+#include <iterator>
 #include <memory>
+#include <string>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 namespace keyledger { inline namespace tools {
 namespace {
+
+// What a rebuild makes anew, without a look at what was there.
+std::vector<Family> families_made_anew() {
+    std::vector<Family> families(std::begin(derived_families), std::end(derived_families));
+    families.push_back(Family::snapshots);
+    families.push_back(Family::index);
+    return families;
+}
+
+// What is wrong with a file, for a start that `rebuilds` or one that does not; empty: nothing.
+// Takes as long as the disk does.
+std::string wrong_with_files(const RocksdbLog& log, bool rebuilds) {
+    const auto fault = rebuilds ? log.check_files(families_made_anew()) : log.check_files();
+    if (!fault) return {};
+    const bool can_be_rebuilt = !rebuilds && !log.check_files(families_made_anew());
+    return fault->what +
+           (can_be_rebuilt ? "; `keyledger serve --rebuild` recreates this file" : "");
+}
 
 OpenedLedger opened(OpenOptions options) {
     auto result = RocksdbLog::open(std::move(options));
