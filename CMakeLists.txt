@@ -29,7 +29,6 @@ find_package(simdjson CONFIG REQUIRED)
 find_package(prometheus-cpp CONFIG REQUIRED)
 find_package(tomlplusplus CONFIG REQUIRED)
 find_package(CLI11 CONFIG REQUIRED)
-find_package(yaml-cpp CONFIG REQUIRED)
 find_package(pugixml CONFIG REQUIRED)
 find_package(absl CONFIG REQUIRED)
 find_package(PkgConfig REQUIRED)
@@ -92,6 +91,13 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
 function(compile_alone)
     set_source_files_properties(${ARGN} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endfunction()
+
+# What lower layers need from tools/, which they don't name themselves.
+set(recipes_folder ${PROJECT_SOURCE_DIR}/tools)
+file(GLOB_RECURSE recipe_files CONFIGURE_DEPENDS ${recipes_folder}/gateways/*)
+foreach(example go/example/main.go python/example.py typescript/example.mjs)
+    list(APPEND recipe_files ${recipes_folder}/clients/${example})
+endforeach()
 
 # In the order of the layers: each may use those before it.
 add_subdirectory(ledger)

@@ -210,7 +210,7 @@ target_link_libraries(http_passed
 
 # The description of all routes is written as YAML and served as JSON.
 add_executable(openapi_to_json openapi_to_json.cpp)
-target_link_libraries(openapi_to_json PRIVATE project_options yaml-cpp)
+target_link_libraries(openapi_to_json PRIVATE project_options PkgConfig::yaml)
 set(openapi_source ${PROJECT_BINARY_DIR}/generated/http/openapi.cpp)
 add_custom_command(
     OUTPUT ${openapi_source}

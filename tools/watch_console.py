@@ -17,7 +17,8 @@ import subprocess
 import tempfile
 import urllib.parse
 
-WEB = pathlib.Path(__file__).resolve().parents[1] / "http/console/web"
+TOOLS = pathlib.Path(__file__).resolve().parent
+WEB = TOOLS.parent / "http/console/web"
 PAGE = re.compile(r"/(console|portal/[^/?]+)/(\?.*)?$")
 LOOPBACK = ("127.0.0.1", "localhost", "::1")
 VERSION_PATH = "/watch-console/version"
@@ -47,7 +48,7 @@ def bundle(page: str) -> dict[str, bytes]:
     with tempfile.TemporaryDirectory() as folder:
         command = ["esbuild", str(WEB / f"{page}.tsx"), "--bundle", f"--outdir={folder}"]
         command += ["--charset=utf8", "--target=es2022", "--log-level=warning"]
-        command += ['--define:process.env.NODE_ENV="production"']
+        command += ['--define:process.env.NODE_ENV="production"', f"--alias:recipes={TOOLS}"]
         command += (WEB.parent / "text_loaders.txt").read_text().split()
         environment = {"NODE_PATH": "/usr/share/nodejs", **os.environ}
         done = subprocess.run(command, env=environment, capture_output=True, check=False)

@@ -10,11 +10,9 @@ else()
     set(KEYLEDGER_NODE_PATH /usr/share/nodejs CACHE PATH "The folder that holds react and react-dom")
     set(bundle ${CMAKE_CURRENT_BINARY_DIR}/bundle)
     file(GLOB_RECURSE web_sources CONFIGURE_DEPENDS web/*.ts web/*.tsx web/*.css)
-    # The Connect screen imports the gateways' recipes and the libraries' examples as text.
-    set(tools ${PROJECT_SOURCE_DIR}/tools)
-    file(GLOB_RECURSE recipes CONFIGURE_DEPENDS ${tools}/gateways/*)
-    list(APPEND web_sources ${recipes} ${tools}/clients/go/example/main.go
-         ${tools}/clients/python/example.py ${tools}/clients/typescript/example.mjs)
+    # The Connect screen imports the gateways' recipes and the libraries' examples as text, from
+    # `recipes/`. The top CMakeLists.txt hands in that folder and its files.
+    list(APPEND web_sources ${recipe_files})
     file(STRINGS text_loaders.txt text_loaders)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS text_loaders.txt)
     add_executable(pack_console pack_console.cpp)
@@ -24,7 +22,7 @@ else()
     set(esbuild ${CMAKE_COMMAND} -E env NODE_PATH=${KEYLEDGER_NODE_PATH} ${ESBUILD}
         --minify --charset=utf8 --target=es2022 --log-level=warning)
     set(make_bundle ${esbuild} --bundle "--define:process.env.NODE_ENV=\"production\""
-        --outdir=${bundle} ${text_loaders})
+        --outdir=${bundle} --alias:recipes=${recipes_folder} ${text_loaders})
     set(web ${CMAKE_CURRENT_SOURCE_DIR}/web)
 
     set(portal_commands COMMAND ${make_bundle} ${web}/portal.tsx)

@@ -1,8 +1,8 @@
 // Fills in the example program of each client library.
 
-import goExample from '../../../../tools/clients/go/example/main.go';
-import pythonExample from '../../../../tools/clients/python/example.py';
-import nodeExample from '../../../../tools/clients/typescript/example.mjs';
+import goExample from 'recipes/clients/go/example/main.go';
+import pythonExample from 'recipes/clients/python/example.py';
+import nodeExample from 'recipes/clients/typescript/example.mjs';
 import { edit } from './edit';
 import { hostOf, portOf, type Recipe } from './recipe';
 

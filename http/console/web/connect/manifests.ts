@@ -1,12 +1,12 @@
 // Fills in the recipes that have a block of YAML for each route.
 
-import apisixMain from '../../../../tools/gateways/apisix/apisix.yaml';
-import envoyGatewayMain from '../../../../tools/gateways/envoy-gateway/gateway.yaml';
-import envoyGatewayRoutes from '../../../../tools/gateways/envoy-gateway/routes.yaml';
-import envoyMain from '../../../../tools/gateways/envoy/envoy.yaml';
-import istioMain from '../../../../tools/gateways/istio/gateway.yaml';
-import istioValues from '../../../../tools/gateways/istio/istiod-values.yaml';
-import istioRoutes from '../../../../tools/gateways/istio/routes.yaml';
+import apisixMain from 'recipes/gateways/apisix/apisix.yaml';
+import envoyGatewayMain from 'recipes/gateways/envoy-gateway/gateway.yaml';
+import envoyGatewayRoutes from 'recipes/gateways/envoy-gateway/routes.yaml';
+import envoyMain from 'recipes/gateways/envoy/envoy.yaml';
+import istioMain from 'recipes/gateways/istio/gateway.yaml';
+import istioValues from 'recipes/gateways/istio/istiod-values.yaml';
+import istioRoutes from 'recipes/gateways/istio/routes.yaml';
 import { pathsOf, patternOf, prefixOf, type ApiRoute } from './api_routes';
 import { after, between, each, edit, type Edit } from './edit';
 import { errorBody, errorType } from './own_errors';

@@ -1,16 +1,16 @@
 // Fills in the recipes that list their routes in one table.
 
-import caddyfile from '../../../../tools/gateways/caddy/Caddyfile';
-import haproxyMain from '../../../../tools/gateways/haproxy/haproxy.cfg';
-import haproxyScript from '../../../../tools/gateways/haproxy/keyledger.lua';
-import nginxServer from '../../../../tools/gateways/nginx/conf.d/hostreach.conf';
-import nginxUpstreams from '../../../../tools/gateways/nginx/conf.d/keyledger.conf';
-import nginxMain from '../../../../tools/gateways/nginx/nginx.conf';
-import nginxCheck from '../../../../tools/gateways/nginx/snippets/keyledger-check.conf';
-import nginxLocations from '../../../../tools/gateways/nginx/snippets/keyledger-locations.conf';
-import nginxPath from '../../../../tools/gateways/nginx/snippets/keyledger-path.conf';
-import traefikRoutes from '../../../../tools/gateways/traefik/dynamic.yaml';
-import traefikMain from '../../../../tools/gateways/traefik/traefik.yaml';
+import caddyfile from 'recipes/gateways/caddy/Caddyfile';
+import haproxyMain from 'recipes/gateways/haproxy/haproxy.cfg';
+import haproxyScript from 'recipes/gateways/haproxy/keyledger.lua';
+import nginxServer from 'recipes/gateways/nginx/conf.d/hostreach.conf';
+import nginxUpstreams from 'recipes/gateways/nginx/conf.d/keyledger.conf';
+import nginxMain from 'recipes/gateways/nginx/nginx.conf';
+import nginxCheck from 'recipes/gateways/nginx/snippets/keyledger-check.conf';
+import nginxLocations from 'recipes/gateways/nginx/snippets/keyledger-locations.conf';
+import nginxPath from 'recipes/gateways/nginx/snippets/keyledger-path.conf';
+import traefikRoutes from 'recipes/gateways/traefik/dynamic.yaml';
+import traefikMain from 'recipes/gateways/traefik/traefik.yaml';
 import { pathsOf, patternOf, type ApiRoute } from './api_routes';
 import { after, between, each } from './edit';
 import { fill, hostOf, nameOf, portOf, routeName, type Recipe, type Setup } from './recipe';

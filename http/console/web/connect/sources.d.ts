@@ -1,41 +1,7 @@
-// The build imports these files as text. http/console/text_loaders.txt tells esbuild so.
+// The gateways' recipes and the libraries' examples. The build says where they are, and
+// http/console/text_loaders.txt tells esbuild to import them as text.
 
-declare module '*.conf' {
-  const source: string;
-  export default source;
-}
-
-declare module '*.cfg' {
-  const source: string;
-  export default source;
-}
-
-declare module '*.lua' {
-  const source: string;
-  export default source;
-}
-
-declare module '*.yaml' {
-  const source: string;
-  export default source;
-}
-
-declare module '*.py' {
-  const source: string;
-  export default source;
-}
-
-declare module '*.go' {
-  const source: string;
-  export default source;
-}
-
-declare module '*.mjs' {
-  const source: string;
-  export default source;
-}
-
-declare module '*/Caddyfile' {
+declare module 'recipes/*' {
   const source: string;
   export default source;
 }
