@@ -93,6 +93,8 @@ function(compile_alone)
 endfunction()
 
 # What lower layers need from tools/, which they don't name themselves.
+set(KEYLEDGER_GO ${PROJECT_SOURCE_DIR}/tools/run-go CACHE FILEPATH "The Go for the Raft engine")
+set(go_pins ${PROJECT_SOURCE_DIR}/tools/packages/build-go.txt)
 set(recipes_folder ${PROJECT_SOURCE_DIR}/tools)
 file(GLOB_RECURSE recipe_files CONFIGURE_DEPENDS ${recipes_folder}/gateways/*)
 foreach(example go/example/main.go python/example.py typescript/example.mjs)

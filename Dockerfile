@@ -11,6 +11,8 @@ COPY tools/common.sh tools/install-packages tools/
 COPY tools/packages/build.txt tools/packages/package.txt tools/packages/
 RUN tools/install-packages build package && apt-get clean
 COPY . .
+# A mirror for the Go toolchain and the Raft library. Empty means Go's default.
+ARG GOPROXY=""
 # The path of a program in the context, to package it instead of compiling one.
 ARG PROGRAM=""
 RUN CCACHE_DISABLE=1 tools/package rootfs ${PROGRAM:+--binary "$PROGRAM"} \

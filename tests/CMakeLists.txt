@@ -398,6 +398,7 @@ if(KEYLEDGER_TESTS)
         replication/raft/raft_damage_test.cpp
         replication/raft/raft_disk_test.cpp
         replication/raft/raft_engine_test.cpp
+        replication/raft/raft_library_test.cpp
         replication/raft/raft_members_test.cpp
         replication/raft/raft_reads_test.cpp
         replication/raft/raft_signals_test.cpp

@@ -10,17 +10,18 @@ void engine_call_body(engine_body body, void* context);
 import "C"
 
 import (
+	cryptorand "crypto/rand"
 	"fmt"
-	"io/ioutil"
+	"io"
 	"log"
 	"math/rand"
 	"runtime/cgo"
-	"sync"
 	"unsafe"
 
-	"go.etcd.io/etcd/raft"
-	pb "go.etcd.io/etcd/raft/raftpb"
-	"go.etcd.io/etcd/raft/tracker"
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+	"go.etcd.io/raft/v3/tracker"
+	"google.golang.org/protobuf/proto"
 )
 
 type engine struct {
@@ -30,16 +31,22 @@ type engine struct {
 	storage       *storage
 	ready         *raft.Ready      // under way: taken, and not yet advanced
 	blocks        []unsafe.Pointer // what the ready under way points to
-	durable       pb.HardState     // of the last ready that was advanced
-	snapshotCame  bool             // and may be in the next ready
+	durable       *pb.HardState    // of the last ready that was advanced
 	timeoutNow    *pb.Message      // from the leader; waits until all that is committed is applied
+	snapshot      *pb.Message      // from the leader; waits until the ready under way is advanced
 	standsBack    uint32           // leaves elections to others for so many ticks without a leader
 	leaderless    uint32           // ticks since a leader was heard, or was this node
-	readSerial    uint64           // the last one given to a read's context
+	now           raft.BasicStatus // as the last call left it; asking the library allocates
 	status        *C.engine_status // the caller's, for it to look at
-	// The last change that was proposed here: where, and in which term.
-	changeIndex, changeTerm uint64
-	failure                 string
+	led           leadership
+	failure       string
+}
+
+// The last term that this node led. The library doesn't tell where it puts a proposal.
+type leadership struct {
+	term        uint64
+	lastIndex   uint64 // of the log, stored or not
+	changeIndex uint64 // of the last change of members that was proposed
 }
 
 // Runs a call for an engine, and shows what is so then. A panic of the library breaks the engine for
@@ -57,16 +64,34 @@ func call(handle C.uint64_t, body func(*engine) C.int32_t) (answer C.int32_t) {
 		}
 	}()
 	answer = body(e)
+	e.look()
+	if e.timeoutNow != nil {
+		e.standIfApplied()
+	}
+	if e.onlyVoter() == e.id {
+		e.answerItself()
+	}
 	e.show()
 	return answer
 }
 
+func (e *engine) look() {
+	e.now = e.node.BasicStatus()
+	if e.leads() && e.led.term != e.now.GetTerm() {
+		// A new leader matches the log that it was elected with, and has appended an empty entry.
+		e.led = leadership{term: e.now.GetTerm(), lastIndex: e.node.Status().Progress[e.id].Match + 1}
+	}
+}
+
+func (e *engine) leads() bool {
+	return e.now.RaftState == raft.StateLeader
+}
+
 func (e *engine) show() {
-	status := e.node.BasicStatus()
-	*e.status = C.engine_status{term: C.uint64_t(status.Term), leader: C.uint64_t(status.Lead),
-		commit: C.uint64_t(status.Commit), applied: C.uint64_t(status.Applied),
-		transferring_to: C.uint64_t(status.LeadTransferee), role: C.uint32_t(status.RaftState)}
-	if e.appliedTerm() == status.Term {
+	*e.status = C.engine_status{term: C.uint64_t(e.now.GetTerm()), leader: C.uint64_t(e.now.Lead),
+		commit: C.uint64_t(e.now.GetCommit()), applied: C.uint64_t(e.now.Applied),
+		transferring_to: C.uint64_t(e.now.LeadTransferee), role: C.uint32_t(e.now.RaftState)}
+	if e.appliedTerm() == e.now.GetTerm() {
 		e.status.applied_own_term = 1
 	}
 	if e.ready == nil && e.node.HasReady() {
@@ -86,17 +111,6 @@ func tell(text string, to *C.char, size C.size_t) {
 	room[copy(room[:size-1], text)] = 0
 }
 
-// The library's own source of randomness, which it has no other way to give a seed to. It points to a
-// lockedRand, of this form in the version that is built with.
-//
-//go:linkname globalRand go.etcd.io/etcd/raft.globalRand
-var globalRand unsafe.Pointer
-
-type lockedRand struct {
-	mutex sync.Mutex
-	rand  *rand.Rand
-}
-
 //export engine_run
 func engine_run(body C.engine_body, context unsafe.Pointer) {
 	ended := make(chan struct{})
@@ -107,12 +121,12 @@ func engine_run(body C.engine_body, context unsafe.Pointer) {
 	<-ended
 }
 
+// The library draws its timeouts from crypto/rand.Reader, under a lock of its own. Only tests replace
+// that reader, and no secret is made in Go.
+//
 //export engine_seed
 func engine_seed(seed C.uint64_t) {
-	source := (*lockedRand)(globalRand)
-	source.mutex.Lock()
-	defer source.mutex.Unlock()
-	source.rand = rand.New(rand.NewSource(int64(seed)))
+	cryptorand.Reader = rand.New(rand.NewSource(int64(seed)))
 }
 
 //export engine_create
@@ -143,8 +157,10 @@ func engine_create(config C.engine_config, stored C.engine_stored, status *C.eng
 		PreVote:                   true,
 		ReadOnlyOption:            raft.ReadOnlySafe,
 		DisableProposalForwarding: true,
+		// With 0 the library would panic, instead of applying one entry at a time.
+		MaxCommittedSizePerReady: max(uint64(config.message_entries_bytes_max), 1),
 		// What it would say is not heard; what it panics with is.
-		Logger: &raft.DefaultLogger{Logger: log.New(ioutil.Discard, "", 0)},
+		Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	})
 	if err != nil {
 		tell(err.Error(), why, whySize)
@@ -152,6 +168,7 @@ func engine_create(config C.engine_config, stored C.engine_stored, status *C.eng
 	}
 	e := &engine{node: node, id: uint64(config.node), entryBytesMax: uint64(config.entry_bytes_max),
 		storage: storage, durable: storage.hardState, status: status}
+	e.look()
 	e.show()
 	*made = C.uint64_t(cgo.NewHandle(e))
 	return C.engine_done
@@ -172,10 +189,10 @@ func engine_failure(handle C.uint64_t, why *C.char, size C.size_t) {
 func engine_tick(handle C.uint64_t) C.int32_t {
 	return call(handle, func(e *engine) C.int32_t {
 		e.leaderless++
-		if e.node.BasicStatus().RaftState == raft.StateLeader {
+		if e.leads() {
 			e.leaderless = 0
 		}
-		if e.takesSnapshot() || (e.leaderless > 0 && e.leaderless <= e.standsBack) {
+		if e.leaderless > 0 && e.leaderless <= e.standsBack {
 			e.node.TickQuiesced() // counts the time; the next tick acts on it
 		} else {
 			e.node.Tick()
@@ -195,87 +212,84 @@ func engine_stand_back(handle C.uint64_t, ticks C.uint32_t) C.int32_t {
 //export engine_campaign
 func engine_campaign(handle C.uint64_t) C.int32_t {
 	return call(handle, func(e *engine) C.int32_t {
-		if !e.takesSnapshot() {
-			_ = e.node.Campaign()
-		}
+		_ = e.node.Campaign()
 		return C.engine_done
 	})
-}
-
-// While a snapshot has come and is not yet advanced, a timeout would make the library look for entries
-// between what is applied and the snapshot, and panic.
-func (e *engine) takesSnapshot() bool {
-	return e.snapshotCame || (e.ready != nil && !raft.IsEmptySnap(e.ready.Snapshot))
 }
 
 //export engine_step
 func engine_step(handle C.uint64_t, bytes C.engine_bytes) C.int32_t {
 	return call(handle, func(e *engine) C.int32_t {
 		var message pb.Message
-		if message.Unmarshal(bytesOf(bytes)) != nil || !e.takes(&message) {
+		if proto.Unmarshal(bytesOf(bytes), &message) != nil || !e.takes(&message) {
 			return C.engine_refused
 		}
-		if isFromLeader(&message) && message.Term >= e.node.BasicStatus().Term {
+		if isFromLeader(&message) && message.GetTerm() >= e.now.GetTerm() {
 			e.leaderless = 0
 		}
-		if message.Type == pb.MsgTimeoutNow {
+		if message.GetType() == pb.MsgTimeoutNow {
 			if e.standsBack > 0 {
 				return C.engine_done // the leader leads on
 			}
 			e.timeoutNow = &message
-			e.standIfToldAndApplied()
 			return C.engine_done
 		}
-		if message.Type == pb.MsgReadIndex && e.leadsAnotherOnlyVoter() {
+		// The library takes a snapshot's members at once. A change in the ready under way is older,
+		// and would be applied on top of them.
+		if message.GetType() == pb.MsgSnap && e.appliesChange() {
+			e.snapshot = &message
 			return C.engine_done
 		}
-		if carriesRead(&message) {
-			message.Entries[0].Data = e.withSerial(message.Entries[0].Data)
+		if message.GetType() == pb.MsgReadIndex && e.leadsAnotherOnlyVoter() {
+			return C.engine_done
 		}
-		e.snapshotCame = e.snapshotCame || message.Type == pb.MsgSnap
 		// What is left to say no to comes from a node that is no member, and changes nothing.
-		_ = e.node.Step(message)
+		_ = e.node.Step(&message)
 		return C.engine_done
 	})
 }
 
 func isFromLeader(message *pb.Message) bool {
-	return message.Type == pb.MsgApp || message.Type == pb.MsgHeartbeat || message.Type == pb.MsgSnap
+	kind := message.GetType()
+	return kind == pb.MsgApp || kind == pb.MsgHeartbeat || kind == pb.MsgSnap
 }
 
-// The library stands for election on a MsgTimeoutNow even while it has committed changes of members to
-// apply, and would count votes by the members of before. A leader sends the message right behind the
-// commit of its last entries, so it waits here until they are applied: if it was dropped, most transfers
-// would fail.
-func (e *engine) standIfToldAndApplied() {
-	status := e.node.BasicStatus()
-	switch {
-	case e.timeoutNow == nil:
-	case e.takesSnapshot():
+// The library drops a MsgTimeoutNow while it has committed changes of members to apply. A leader sends
+// the message right behind the commit of its last entries, such as its own removal, so it waits here
+// until they are applied.
+func (e *engine) standIfApplied() {
+	if e.now.GetCommit() == e.now.Applied {
+		_ = e.node.Step(e.timeoutNow)
 		e.timeoutNow = nil
-	case status.Commit == status.Applied:
-		message := *e.timeoutNow
-		e.timeoutNow = nil
-		_ = e.node.Step(message)
+		e.look()
 	}
 }
 
 // The library trusts its messages; one that it would take wrongly, or panic at, is kept from it. A
 // proposal is never passed on: who proposes knows the next seq only while it leads.
 func (e *engine) takes(message *pb.Message) bool {
-	if message.To != e.id || message.From == raft.None || message.From == e.id ||
-		raft.IsLocalMsg(message.Type) || message.Type == pb.MsgProp {
+	kind, from := message.GetType(), message.GetFrom()
+	if message.GetTo() != e.id || from == raft.None || raft.IsLocalMsgTarget(from) ||
+		kind < 0 || kind > pb.MsgPreVoteResp || raft.IsLocalMsg(kind) || kind == pb.MsgProp {
 		return false
 	}
-	if carriesRead(message) {
-		return len(message.Entries) == 1
+	// A former leader passes a read on in the name of the node that asked, which may lead by now.
+	if from == e.id && kind != pb.MsgReadIndex {
+		return false
 	}
-	for i := range message.Entries {
-		if message.Entries[i].Index != message.Index+1+uint64(i) {
+	if kind == pb.MsgReadIndex || kind == pb.MsgReadIndexResp {
+		return len(message.Entries) == 1 // the read's context
+	}
+	// The library takes the number of a read from there.
+	if size := len(message.Context); kind == pb.MsgHeartbeatResp && size > 0 && size < 8 {
+		return false
+	}
+	for i, entry := range message.Entries {
+		if entry.GetIndex() != message.GetIndex()+1+uint64(i) {
 			return false
 		}
 	}
-	return message.Type <= pb.MsgPreVoteResp
+	return true
 }
 
 //export engine_propose
@@ -284,12 +298,13 @@ func engine_propose(handle C.uint64_t, data C.engine_bytes) C.int32_t {
 		if data.size == 0 || uint64(data.size) > e.entryBytesMax {
 			return C.engine_refused
 		}
-		if e.node.BasicStatus().RaftState != raft.StateLeader {
+		if !e.leads() {
 			return C.engine_not_leader
 		}
 		if e.node.Propose(bytesOf(data)) != nil {
 			return C.engine_busy
 		}
+		e.led.lastIndex++
 		return C.engine_done
 	})
 }
@@ -297,13 +312,11 @@ func engine_propose(handle C.uint64_t, data C.engine_bytes) C.int32_t {
 //export engine_propose_change
 func engine_propose_change(handle C.uint64_t, kind C.uint32_t, node C.uint64_t) C.int32_t {
 	return call(handle, func(e *engine) C.int32_t {
-		status := e.node.BasicStatus()
-		if status.RaftState != raft.StateLeader {
+		if !e.leads() {
 			return C.engine_not_leader
 		}
 		// Where the library finds a change under way it commits an empty entry in silence.
-		pending := e.changeTerm == status.Term && e.changeIndex > status.Applied
-		if pending || e.appliedTerm() != status.Term {
+		if e.led.changeIndex > e.now.Applied || e.appliedTerm() != e.now.GetTerm() {
 			return C.engine_busy
 		}
 		types := map[C.uint32_t]pb.ConfChangeType{C.engine_add_voter: pb.ConfChangeAddNode,
@@ -312,15 +325,13 @@ func engine_propose_change(handle C.uint64_t, kind C.uint32_t, node C.uint64_t) 
 		if !known || !e.mayChange(change, uint64(node)) {
 			return C.engine_refused
 		}
-		if e.node.ProposeConfChange(pb.ConfChange{Type: change, NodeID: uint64(node)}) != nil {
+		// The id is unused, but part of the stored form.
+		proposal := &pb.ConfChange{Id: new(uint64(0)), Type: &change, NodeId: new(uint64(node))}
+		if e.node.ProposeConfChange(proposal) != nil {
 			return C.engine_busy
 		}
-		e.changeTerm = status.Term
-		e.node.WithProgress(func(id uint64, _ raft.ProgressType, progress tracker.Progress) {
-			if id == e.id {
-				e.changeIndex = progress.Match
-			}
-		})
+		e.led.lastIndex++
+		e.led.changeIndex = e.led.lastIndex
 		return C.engine_done
 	})
 }
@@ -353,10 +364,10 @@ func engine_read_index(handle C.uint64_t, context C.engine_bytes) C.int32_t {
 		if context.size == 0 || context.size > C.ENGINE_READ_CONTEXT_BYTES_MAX {
 			return C.engine_refused
 		}
-		if e.node.BasicStatus().Lead == raft.None || e.leadsAnotherOnlyVoter() {
+		if e.now.Lead == raft.None || e.leadsAnotherOnlyVoter() {
 			return C.engine_no_leader
 		}
-		e.node.ReadIndex(e.withSerial(bytesOf(context)))
+		e.node.ReadIndex(bytesOf(context))
 		return C.engine_done
 	})
 }
@@ -364,7 +375,7 @@ func engine_read_index(handle C.uint64_t, context C.engine_bytes) C.int32_t {
 //export engine_transfer
 func engine_transfer(handle C.uint64_t, to C.uint64_t) C.int32_t {
 	return call(handle, func(e *engine) C.int32_t {
-		if e.node.BasicStatus().RaftState != raft.StateLeader {
+		if !e.leads() {
 			return C.engine_not_leader
 		}
 		answer := C.int32_t(C.engine_refused)
@@ -402,7 +413,7 @@ func engine_report_snapshot(handle C.uint64_t, node C.uint64_t, arrived C.int32_
 
 // The term of the last entry that is applied.
 func (e *engine) appliedTerm() uint64 {
-	term, err := e.storage.Term(e.node.BasicStatus().Applied)
+	term, err := e.storage.Term(e.now.Applied)
 	if err != nil {
 		panic(err)
 	}

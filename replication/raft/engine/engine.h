@@ -152,7 +152,8 @@ void engine_start(void);
 typedef void (*engine_body)(void* context);
 void engine_run(engine_body body, void* context);
 
-/* Makes the choice of election timeouts repeatable; one source for all engines of the process. */
+/* For tests: makes the choice of election timeouts repeatable; one source for all engines of the
+ * process. Not while another thread calls an engine. */
 void engine_seed(uint64_t seed);
 
 /* engine_done and a new engine, or engine_refused and why, ended by a zero byte. `status` lasts until

@@ -7,10 +7,12 @@ package main
 import "C"
 
 import (
+	"slices"
 	"unsafe"
 
-	"go.etcd.io/etcd/raft"
-	pb "go.etcd.io/etcd/raft/raftpb"
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 )
 
 //export engine_take_ready
@@ -20,30 +22,30 @@ func engine_take_ready(handle C.uint64_t, out *C.engine_ready) C.int32_t {
 			return C.engine_refused
 		}
 		ready := e.node.Ready()
-		e.ready, e.snapshotCame = &ready, false
+		e.ready = &ready
 		*out = C.engine_ready{}
 		if ready.MustSync || !raft.IsEmptySnap(ready.Snapshot) {
 			out.must_sync = 1
 		}
 		if !raft.IsEmptyHardState(ready.HardState) {
 			out.has_hard_state = 1
-			out.hard_state = C.engine_hard_state{term: C.uint64_t(ready.Term),
-				vote: C.uint64_t(ready.Vote), commit: C.uint64_t(ready.Commit)}
+			out.hard_state = C.engine_hard_state{term: C.uint64_t(ready.GetTerm()),
+				vote: C.uint64_t(ready.GetVote()), commit: C.uint64_t(ready.GetCommit())}
 		}
 		if !raft.IsEmptySnap(ready.Snapshot) {
-			of := &ready.Snapshot.Metadata
+			of := ready.Snapshot.GetMetadata()
 			out.has_snapshot = 1
-			out.snapshot = C.engine_snapshot{index: C.uint64_t(of.Index), term: C.uint64_t(of.Term),
-				voters: e.nodes(of.ConfState.Voters), learners: e.nodes(of.ConfState.Learners)}
+			out.snapshot = C.engine_snapshot{index: C.uint64_t(of.GetIndex()), term: C.uint64_t(of.GetTerm()),
+				voters: e.nodes(of.ConfState.GetVoters()), learners: e.nodes(of.ConfState.GetLearners())}
 		}
 		out.entries, out.entries_count = e.entries(ready.Entries), C.size_t(len(ready.Entries))
 		out.committed = e.entries(ready.CommittedEntries)
 		out.committed_count = C.size_t(len(ready.CommittedEntries))
 		committed := unsafe.Slice(out.committed, len(ready.CommittedEntries))
 		for i := range ready.CommittedEntries {
-			if change, is := changeIn(&ready.CommittedEntries[i]); is {
-				committed[i].change = kindOf(change.Type)
-				committed[i].change_node = C.uint64_t(change.NodeID)
+			if change, is := changeIn(ready.CommittedEntries[i]); is {
+				committed[i].change = kindOf(change.GetType())
+				committed[i].change_node = C.uint64_t(change.GetNodeId())
 			}
 		}
 		out.messages, out.messages_count = e.messages(&ready), C.size_t(len(ready.Messages))
@@ -62,27 +64,30 @@ func engine_advance(handle C.uint64_t) C.int32_t {
 		e.ready = nil
 		e.free()
 		storage.applying = true
-		if of := ready.Snapshot.Metadata; of.Index > 0 {
+		if of := ready.Snapshot.GetMetadata(); of.GetIndex() > 0 {
 			if err := storage.ApplySnapshot(ready.Snapshot); err != nil {
 				panic(err)
 			}
-			storage.members, storage.applied = of.ConfState, of.Index
+			storage.members, storage.applied = of.ConfState, of.GetIndex()
 		}
 		if err := storage.Append(ready.Entries); err != nil {
 			panic(err)
 		}
 		for i := range ready.CommittedEntries {
-			if change, is := changeIn(&ready.CommittedEntries[i]); is {
-				storage.members = *e.node.ApplyConfChange(change)
+			if change, is := changeIn(ready.CommittedEntries[i]); is {
+				storage.members = e.node.ApplyConfChange(change)
 			}
-			storage.applied = ready.CommittedEntries[i].Index
+			storage.applied = ready.CommittedEntries[i].GetIndex()
 		}
 		e.node.Advance(ready)
 		storage.applying = false
 		if !raft.IsEmptyHardState(ready.HardState) {
 			e.durable = ready.HardState
 		}
-		e.standIfToldAndApplied()
+		if e.snapshot != nil {
+			_ = e.node.Step(e.snapshot)
+			e.snapshot = nil
+		}
 		return C.engine_done
 	})
 }
@@ -108,14 +113,21 @@ func engine_compact(handle C.uint64_t, through C.uint64_t) C.int32_t {
 }
 
 // Changes are proposed one at a time, and so have one form.
-func changeIn(entry *pb.Entry) (change pb.ConfChange, is bool) {
-	if entry.Type == pb.EntryNormal {
-		return change, false
+func changeIn(entry *pb.Entry) (change *pb.ConfChange, is bool) {
+	if entry.GetType() == pb.EntryNormal {
+		return nil, false
 	}
-	if entry.Type != pb.EntryConfChange || change.Unmarshal(entry.Data) != nil {
+	change = &pb.ConfChange{}
+	if entry.GetType() != pb.EntryConfChange || proto.Unmarshal(entry.Data, change) != nil {
 		panic("an entry is no change that was proposed here")
 	}
 	return change, true
+}
+
+func (e *engine) appliesChange() bool {
+	return e.ready != nil && slices.ContainsFunc(e.ready.CommittedEntries, func(entry *pb.Entry) bool {
+		return entry.GetType() != pb.EntryNormal
+	})
 }
 
 func kindOf(change pb.ConfChangeType) C.uint32_t {
@@ -133,12 +145,12 @@ func kindOf(change pb.ConfChangeType) C.uint32_t {
 // disk has them; nor if an only voter counts as committed what its disk does not have yet.
 func (e *engine) afterSync(message *pb.Message, ready *raft.Ready) bool {
 	if state := ready.HardState; !raft.IsEmptyHardState(state) &&
-		(state.Term != e.durable.Term || state.Vote != e.durable.Vote) {
+		(state.GetTerm() != e.durable.GetTerm() || state.GetVote() != e.durable.GetVote()) {
 		return true
 	}
-	switch message.Type {
+	switch message.GetType() {
 	case pb.MsgApp, pb.MsgHeartbeat:
-		return len(ready.Entries) > 0 && message.Commit >= ready.Entries[0].Index
+		return len(ready.Entries) > 0 && e.now.GetCommit() >= ready.Entries[0].GetIndex()
 	case pb.MsgSnap, pb.MsgTimeoutNow:
 		return false
 	}
@@ -174,12 +186,12 @@ func (e *engine) nodes(ids []uint64) C.engine_nodes {
 	return C.engine_nodes{ids: block, count: C.size_t(len(ids))}
 }
 
-func (e *engine) entries(from []pb.Entry) *C.engine_entry {
+func (e *engine) entries(from []*pb.Entry) *C.engine_entry {
 	block := (*C.engine_entry)(e.block(len(from) * C.sizeof_engine_entry))
 	to := unsafe.Slice(block, len(from))
 	for i := range from {
-		to[i] = C.engine_entry{index: C.uint64_t(from[i].Index), term: C.uint64_t(from[i].Term),
-			kind: C.uint32_t(from[i].Type), data: e.bytes(from[i].Data)}
+		to[i] = C.engine_entry{index: C.uint64_t(from[i].GetIndex()), term: C.uint64_t(from[i].GetTerm()),
+			kind: C.uint32_t(from[i].GetType()), data: e.bytes(from[i].Data)}
 	}
 	return block
 }
@@ -189,18 +201,14 @@ func (e *engine) messages(ready *raft.Ready) *C.engine_message {
 	block := (*C.engine_message)(e.block(len(from) * C.sizeof_engine_message))
 	to := unsafe.Slice(block, len(from))
 	for i := range from {
-		if carriesRead(&from[i]) {
-			from[i].Entries = []pb.Entry{{Data: withoutSerial(from[i].Entries[0].Data)}}
-		}
-		size := from[i].Size()
-		bytes := (*C.uint8_t)(e.block(size))
-		if _, err := from[i].MarshalTo(unsafe.Slice((*byte)(bytes), size)); err != nil {
+		bytes, err := proto.Marshal(from[i])
+		if err != nil {
 			panic(err)
 		}
-		to[i] = C.engine_message{to: C.uint64_t(from[i].To),
-			snapshot_index: C.uint64_t(from[i].Snapshot.Metadata.Index),
-			bytes:          C.engine_bytes{data: bytes, size: C.size_t(size)}}
-		if e.afterSync(&from[i], ready) {
+		to[i] = C.engine_message{to: C.uint64_t(from[i].GetTo()),
+			snapshot_index: C.uint64_t(from[i].Snapshot.GetMetadata().GetIndex()),
+			bytes:          e.bytes(bytes)}
+		if e.afterSync(from[i], ready) {
 			to[i].after_sync = 1
 		}
 	}
@@ -211,7 +219,7 @@ func (e *engine) reads(from []raft.ReadState) *C.engine_read {
 	block := (*C.engine_read)(e.block(len(from) * C.sizeof_engine_read))
 	to := unsafe.Slice(block, len(from))
 	for i := range from {
-		to[i] = C.engine_read{context: e.bytes(withoutSerial(from[i].RequestCtx)),
+		to[i] = C.engine_read{context: e.bytes(from[i].RequestCtx),
 			index: C.uint64_t(from[i].Index)}
 	}
 	return block

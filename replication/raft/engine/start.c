@@ -1,3 +1,6 @@
+// CMake compiles this file, so Go must not:
+//go:build ignore
+
 /*
  * Starts the Go runtime, which is behind the engine.
  *

@@ -7,55 +7,54 @@ import (
 	"fmt"
 	"unsafe"
 
-	"go.etcd.io/etcd/raft"
-	pb "go.etcd.io/etcd/raft/raftpb"
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
 )
 
 // The tail of the log in memory, as the library reads it. It holds what is durable: entries come in at
 // the start and at each advance, and go at a compaction.
 type storage struct {
 	*raft.MemoryStorage
-	hardState pb.HardState // at the start
-	members   pb.ConfState // as of `applied`, but while `applying`
+	hardState *pb.HardState // at the start
+	members   *pb.ConfState // as of `applied`, but while `applying`
 	applied   uint64
 	applying  bool
 }
 
 func newStorage(stored C.engine_stored) (*storage, error) {
+	state := stored.hard_state
 	s := &storage{
 		MemoryStorage: raft.NewMemoryStorage(),
-		hardState: pb.HardState{Term: uint64(stored.hard_state.term),
-			Vote: uint64(stored.hard_state.vote), Commit: uint64(stored.hard_state.commit)},
-		members: pb.ConfState{Voters: idsOf(stored.base.voters),
-			Learners: idsOf(stored.base.learners)},
+		// What is applied was committed, though only a later write would have said so.
+		hardState: &pb.HardState{Term: new(uint64(state.term)), Vote: new(uint64(state.vote)),
+			Commit: new(uint64(max(state.commit, stored.applied)))},
+		members: pb.EnsureConfState(&pb.ConfState{Voters: idsOf(stored.base.voters),
+			Learners: idsOf(stored.base.learners)}),
 		applied: uint64(stored.applied),
 	}
-	base := pb.SnapshotMetadata{Index: uint64(stored.base.index), Term: uint64(stored.base.term)}
-	last, term := base.Index, base.Term
-	entries := make([]pb.Entry, int(stored.entries_count))
+	base := stored.base
+	last, term := base.index, base.term
+	entries := make([]*pb.Entry, int(stored.entries_count))
 	for i, entry := range unsafe.Slice(stored.entries, int(stored.entries_count)) {
-		entries[i] = pb.Entry{Index: uint64(entry.index), Term: uint64(entry.term),
-			Type: pb.EntryType(entry.kind), Data: bytesOf(entry.data)}
-		if entries[i].Index != last+1 || entries[i].Term < term {
+		if entry.index != last+1 || entry.term < term {
 			return nil, fmt.Errorf("entry %d of term %d follows entry %d of term %d",
-				entries[i].Index, entries[i].Term, last, term)
+				entry.index, entry.term, last, term)
 		}
-		last, term = entries[i].Index, entries[i].Term
+		entries[i] = &pb.Entry{Index: new(uint64(entry.index)), Term: new(uint64(entry.term)),
+			Type: new(pb.EntryType(entry.kind)), Data: bytesOf(entry.data)}
+		last, term = entry.index, entry.term
 	}
-	if s.applied < base.Index || s.applied > last {
+	if stored.applied < base.index || stored.applied > last {
 		return nil, fmt.Errorf("%d is applied, and the log has entries from %d to %d", s.applied,
-			base.Index+1, last)
+			base.index+1, last)
 	}
-	if s.hardState.Commit > last || s.hardState.Term < term {
+	if state.commit > last || state.term < term {
 		return nil, fmt.Errorf("commit is %d in term %d, and the log ends with entry %d of term %d",
-			s.hardState.Commit, s.hardState.Term, last, term)
+			state.commit, state.term, last, term)
 	}
-	// What is applied was committed, though only a later write would have said so.
-	if s.hardState.Commit < s.applied {
-		s.hardState.Commit = s.applied
-	}
-	if base.Index > 0 {
-		if err := s.ApplySnapshot(pb.Snapshot{Metadata: base}); err != nil {
+	if base.index > 0 {
+		of := &pb.SnapshotMetadata{Index: new(uint64(base.index)), Term: new(uint64(base.term))}
+		if err := s.ApplySnapshot(&pb.Snapshot{Metadata: of}); err != nil {
 			return nil, err
 		}
 	}
@@ -70,20 +69,20 @@ func idsOf(nodes C.engine_nodes) []uint64 {
 	return ids
 }
 
-func (s *storage) InitialState() (pb.HardState, pb.ConfState, error) {
+func (s *storage) InitialState() (*pb.HardState, *pb.ConfState, error) {
 	return s.hardState, s.members, nil
 }
 
 // Made at the moment it is sent, and so with its receiver among the members: a node that does not find
 // itself there drops it without a word, and would be sent it for ever.
-func (s *storage) Snapshot() (pb.Snapshot, error) {
+func (s *storage) Snapshot() (*pb.Snapshot, error) {
 	if s.applying {
-		return pb.Snapshot{}, raft.ErrSnapshotTemporarilyUnavailable
+		return nil, raft.ErrSnapshotTemporarilyUnavailable
 	}
 	term, err := s.Term(s.applied)
 	if err != nil {
-		return pb.Snapshot{}, err
+		return nil, err
 	}
-	return pb.Snapshot{Metadata: pb.SnapshotMetadata{Index: s.applied, Term: term,
+	return &pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: new(s.applied), Term: &term,
 		ConfState: s.members}}, nil
 }

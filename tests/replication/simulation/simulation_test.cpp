@@ -58,7 +58,7 @@ TEST_CASE("the same seed gives the same life") {
 TEST_CASE("a simulation notices what is broken on purpose") {
     // About one life in a hundred shows a forgotten vote, so the search starts at one that does.
     const auto [mutation, first] = GENERATE(table<Mutation, std::uint64_t>(
-        {{Mutation::no_wait_for_the_disk, 1}, {Mutation::hard_state_not_kept, 116}}));
+        {{Mutation::no_wait_for_the_disk, 1}, {Mutation::hard_state_not_kept, 134}}));
     constexpr std::uint64_t lives_at_most = 500;
     std::string violation;
     std::uint64_t seed = first;

@@ -1,0 +1,46 @@
+package main
+
+import (
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+)
+
+// The id of the cluster's only voter, or raft.None.
+func (e *engine) onlyVoter() uint64 {
+	if voters := e.storage.members.GetVoters(); len(voters) == 1 {
+		return voters[0]
+	}
+	return raft.None
+}
+
+// The library counts a node's own vote and entries through responses that the node sends to itself,
+// and delivers them when their ready is advanced. An only voter gets them at once, so that one ready
+// both stores and commits an entry, and the caller needs one write instead of two. That is safe
+// because nothing of such a ready is applied or sent before it is durable (see afterSync). The
+// library's own responses follow as duplicates.
+//
+// Reads depend on it too: the library answers an only voter's reads with its commit index even before
+// it has committed in its term, and after a crash that index may be too low.
+func (e *engine) answerItself() {
+	answer := func(kind pb.MessageType, term, index uint64) {
+		_ = e.node.Step(&pb.Message{Type: &kind, From: new(e.id), To: new(e.id), Term: &term,
+			Index: &index})
+		e.look()
+	}
+	if e.now.RaftState == raft.StatePreCandidate {
+		answer(pb.MsgPreVoteResp, e.now.GetTerm()+1, 0)
+	}
+	if e.now.RaftState == raft.StateCandidate {
+		answer(pb.MsgVoteResp, e.now.GetTerm(), 0)
+	}
+	if e.leads() && e.now.GetCommit() < e.led.lastIndex {
+		answer(pb.MsgAppResp, e.now.GetTerm(), e.led.lastIndex)
+	}
+}
+
+// With a single voter the library confirms reads without asking anyone, even on a leader that was
+// removed and that this voter may have replaced already.
+func (e *engine) leadsAnotherOnlyVoter() bool {
+	voter := e.onlyVoter()
+	return voter != raft.None && voter != e.id && e.leads()
+}
