@@ -27,9 +27,11 @@ add_library(ledger STATIC
     backup/bucket_manifest.cpp
     backup/tar.cpp
     base/base62.cpp
+    base/byte_reader.cpp
     base/bytes.cpp
     base/clock.cpp
     base/crc.cpp
+    base/fields.cpp
     base/filled_lines.cpp
     base/json_writer.cpp
     base/keyed_hash.cpp

@@ -22,7 +22,6 @@ add_library(projections STATIC
     export/value_json.cpp
     tables/grants.cpp
     tables/edge_table.cpp
-    tables/feed_record.cpp
     history/forged_keys.cpp
     history/history.cpp
     history/pinned_uses.cpp
@@ -62,8 +61,7 @@ add_library(projections STATIC
     history/refusal_cause.cpp
     history/refusal_search.cpp
     replay/snapshot.cpp
-    replay/snapshot_edges.cpp
-    replay/snapshot_reviews.cpp
+    replay/base_chunk.cpp
     export/review_json.cpp
     history/review_search.cpp
     history/stored_review.cpp

@@ -77,6 +77,7 @@ if(KEYLEDGER_TESTS)
         ledger/log/file_checksum_test.cpp
         ledger/values/identifiers_test.cpp
         ledger/base/enum_table_test.cpp
+        ledger/base/fields_test.cpp
         ledger/base/json_writer_test.cpp
         ledger/base/keyed_hash_test.cpp
         ledger/rules/judge_test.cpp
@@ -176,6 +177,7 @@ if(KEYLEDGER_TESTS)
         tools/command_line_test.cpp
         tools/completion_test.cpp
         tools/curl_test.cpp
+        tools/golden_records_test.cpp
         tools/heads_file_test.cpp
         tools/http_client_test.cpp
         tools/import_batches_test.cpp

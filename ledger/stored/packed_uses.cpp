@@ -72,7 +72,7 @@ void append_keys(std::string& packed, const std::vector<UseNumbers>& rows, KeyNu
     packed += rest;
 }
 
-bool read_keys(PackedReader& in, std::vector<UseNumbers>& rows, KeyNumbers* numbers) {
+bool read_keys(ByteReader& in, std::vector<UseNumbers>& rows, KeyNumbers* numbers) {
     std::vector<std::uint64_t> codes(rows.size());
     for (std::uint64_t& code : codes) code = in.number();
     std::uint64_t number = 0, time = 0;
@@ -128,7 +128,7 @@ private:
 
 class ColumnsReader {
 public:
-    explicit ColumnsReader(PackedReader& in) : in_(in), varying_(in.number()) {}
+    explicit ColumnsReader(ByteReader& in) : in_(in), varying_(in.number()) {}
 
     template <class Take>
     void next(std::size_t rows, Take take) {
@@ -139,7 +139,7 @@ public:
     }
 
 private:
-    PackedReader& in_;
+    ByteReader& in_;
     std::uint64_t varying_;
 };
 
@@ -211,7 +211,7 @@ void write_numbers(std::string& leaf, const UseRowsPlace& place,
     }
 }
 
-std::vector<std::string_view> read_texts(PackedReader& in) {
+std::vector<std::string_view> read_texts(ByteReader& in) {
     std::vector<std::string_view> texts;
     for (std::uint64_t left = in.number(); left > 0 && !in.failed(); --left)
         texts.push_back(in.bytes(in.number()));
@@ -273,11 +273,12 @@ std::optional<std::string> pack_uses(std::string_view leaf, KeyNumbers* numbers)
 
 std::optional<std::string> unpack_uses(std::string_view packed, KeyNumbers* numbers) {
     if (!is_packed(packed)) return {};
-    PackedReader in(packed.substr(packed_frame.size()));
+    ByteReader in(packed.substr(packed_frame.size()));
     const std::uint64_t head = in.number();
     if (head <= leaf_kinds_word + 1 || head > leaf_words_max) return {};
     std::string leaf(head * leaf_word_bytes, '\0');
-    for (std::size_t i = 0; i < head; ++i) store_word(leaf, i * leaf_word_bytes, in.word());
+    for (std::size_t i = 0; i < head; ++i)
+        store_word(leaf, i * leaf_word_bytes, read_packed_word(in));
     const auto place = use_rows_behind(pointer_in(leaf, head - 1));
     if (in.failed() || !place) return {};
     std::vector<UseNumbers> rows(place->count);

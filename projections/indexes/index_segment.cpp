@@ -1,5 +1,6 @@
 #include "projections/indexes/index_segment.hpp"
 
+#include "ledger/base/byte_reader.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/varint.hpp"
 #include "ledger/log/expiry.hpp"
@@ -202,14 +203,15 @@ std::vector<std::uint64_t> listed_events(std::string_view key, std::string_view 
     const SeqRange segment = segment_of_row(key);
     std::vector<std::uint64_t> seqs;
     seqs.reserve(value.size());
-    for (std::uint64_t seq = segment.from; !value.empty() || seqs.empty();) {
-        const std::optional<std::uint64_t> distance = take_varint(value);
-        if (!distance || *distance >= segment.until - seq) {
+    ByteReader in(value);
+    for (std::uint64_t seq = segment.from; !in.at_end() || seqs.empty();) {
+        const std::uint64_t distance = in.number();
+        if (in.failed() || distance >= segment.until - seq) {
             seqs.resize(segment.until - segment.from);
             std::iota(seqs.begin(), seqs.end(), segment.from);
             break;
         }
-        seqs.push_back(seq += *distance);
+        seqs.push_back(seq += distance);
     }
     return seqs;
 }
@@ -220,9 +222,9 @@ std::optional<std::uint64_t> first_stored_after(const EventLog& log, Timestamp t
     log.rows(Family::index, times_row_key(asked + 1, 0), times_row_key(~std::uint64_t{0}, 0),
              [&](std::string_view key, std::string_view value) {
                  std::uint64_t seq = segment_of_row(key).from, reached = 0;
-                 while (const std::optional<std::uint64_t> distance = take_varint(value)) {
-                     reached += *distance;
-                     if (reached > asked) break;
+                 for (ByteReader in(value); !in.at_end();) {
+                     reached += in.number();
+                     if (in.failed() || reached > asked) break;
                      ++seq;
                  }
                  found = seq;

@@ -1,5 +1,6 @@
 #include "projections/indexes/use_list.hpp"
 
+#include "ledger/base/byte_reader.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/varint.hpp"
 #include "ledger/log/format_row.hpp"
@@ -48,10 +49,10 @@ std::optional<std::vector<std::uint64_t>> listed_uses(std::string_view row_key,
     const std::uint64_t last = load_u64(row_key.substr(key_bytes));
     if (last < use_lists_begin) return {};
     std::vector<std::uint64_t> seqs{last - use_lists_begin};
-    for (std::string_view rest = value.substr(1); !rest.empty();) {
-        const auto distance = take_varint(rest);
-        if (!distance || *distance == 0 || *distance > seqs.back()) return {};
-        seqs.push_back(seqs.back() - *distance);
+    for (ByteReader in(value.substr(1)); !in.at_end();) {
+        const std::uint64_t distance = in.number(seqs.back());
+        if (in.failed() || distance == 0) return {};
+        seqs.push_back(seqs.back() - distance);
     }
     return seqs;
 }

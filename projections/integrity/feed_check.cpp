@@ -59,32 +59,26 @@ FeedCheck FeedCheck::without_system_keys() {
     return check;
 }
 
+template <class Io, class Check>
+void FeedCheck::saved_fields(Io& io, Check& check) {
+    io(check.knows_system_keys_, check.unknown_before_, check.unverified_seals_, check.feeds_);
+    if constexpr (Io::is_reading)
+        for (const auto& [id, feed] : check.feeds_.groups) check.recent_.try_emplace(id);
+    for (auto& [id, recent] : check.recent_) io(recent.heads);
+}
+
 std::string FeedCheck::to_bytes() const {
-    std::string out;
-    append_number(out, knows_system_keys_ ? 1 : 0);
-    append_number(out, unknown_before_);
-    append_number(out, unverified_seals_);
-    append_feed_heads(out, feeds_);
-    for (const auto& [id, recent] : recent_) {
-        append_number(out, recent.heads.size());
-        for (const FeedHead& head : recent.heads) append_feed_head(out, head);
-    }
-    return out;
+    std::string bytes;
+    FieldWriter out(bytes);
+    saved_fields(out, *this);
+    return bytes;
 }
 
 std::optional<FeedCheck> FeedCheck::from_bytes(std::string_view bytes) {
-    RecordReader in(bytes);
+    FieldReader in(bytes);
     FeedCheck check;
-    check.knows_system_keys_ = in.number(1) != 0;
-    check.unknown_before_ = in.number();
-    check.unverified_seals_ = in.number();
-    check.feeds_ = read_feed_heads(in);
-    for (const auto& [id, feed] : check.feeds_.groups) {
-        std::deque<FeedHead>& heads = check.recent_[id].heads;
-        heads.resize(in.count());
-        for (FeedHead& head : heads) head = read_feed_head(in);
-    }
-    if (in.failed() || !in.at_end()) return {};
+    saved_fields(in, check);
+    if (!in.is_complete()) return {};
     return check;
 }
 

@@ -27,6 +27,8 @@ public:
     static std::optional<FeedCheck> from_bytes(std::string_view bytes);
 
 private:
+    template <class Io, class Check>
+    static void saved_fields(Io& io, Check& check);
     const char* compare(const FeedSealed& sealed, std::uint64_t seq);
     void note_heads(std::uint64_t seq);
 

@@ -10,7 +10,6 @@
 #include "ledger/proof/merkle_tree.hpp"
 #include "ledger/stored/leaf_links.hpp"
 #include "projections/integrity/chains.hpp"
-#include "projections/integrity/stream_tip.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -22,6 +21,15 @@
 #include <vector>
 
 namespace keyledger { inline namespace projections {
+
+// What a key's stream has come to: one leaf of the tree over all of them.
+struct StreamTip {
+    KeyId key;
+    std::uint64_t revision = 0;  // its life-cycle events
+    std::uint64_t last_seq = 0;  // its newest event of any kind
+    std::uint64_t total = 0;     // how many checks of it were counted
+    friend bool operator==(const StreamTip&, const StreamTip&) = default;
+};
 
 std::string entry_of(const StreamTip& tip);
 

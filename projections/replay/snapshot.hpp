@@ -57,9 +57,6 @@ private:
     bool ended_ = false;
 };
 
-std::string base_chunk(const Tables::Base& base);
-std::optional<Tables::Base> read_base_chunk(std::string_view chunk);
-
 // A key's record, as a view into its chunk, where its length precedes it.
 struct ChunkRecord {
     KeyId id;

@@ -7,6 +7,13 @@
 #include <utility>
 
 namespace keyledger { inline namespace projections {
+
+// `snapshot` is in the row's key.
+void fields(auto& io, MaybeConst<EndChunk> auto& end) {
+    io.literal("e");
+    io(end.chunks, end.until, end.writing);
+}
+
 namespace {
 
 constexpr std::size_t row_key_bytes = 12;
@@ -22,9 +29,9 @@ std::uint32_t crc_of(std::string_view chunk, const std::string& row_key, std::ui
 std::optional<EndChunk> parse_end(std::string_view key, std::string_view row) {
     if (key.size() != row_key_bytes || load_u32(key.substr(8)) != end_chunk) return {};
     const auto chunk = unsealed(row, std::string(key), 0);
-    if (!chunk || chunk->size() != 1 + 4 + 8 + 8 || chunk->front() != 'e') return {};
-    return EndChunk{load_u64(key), load_u32(chunk->substr(1)), load_u64(chunk->substr(5)),
-                    load_u64(chunk->substr(13))};
+    auto end = decode_fields<EndChunk>(chunk.value_or(""), fixed_integers);
+    if (end) end->snapshot = load_u64(key);
+    return end;
 }
 
 }  // namespace
@@ -50,10 +57,7 @@ std::optional<std::string_view> unsealed(std::string_view row, const std::string
 }
 
 Row end_row(const EndChunk& end) {
-    std::string chunk = "e";
-    append_u32(chunk, end.chunks);
-    append_u64(chunk, end.until);
-    append_u64(chunk, end.writing);
+    std::string chunk = encode_fields(end, fixed_integers);
     const std::string key = snapshot_row_key(end.snapshot, end_chunk);
     return {Family::snapshots, key, sealed(std::move(chunk), key, 0)};
 }
@@ -100,7 +104,7 @@ std::vector<FoundSnapshot> all_snapshots(const EventLog& log) {
 
 bool is_usable(const EventLog& log, const EndChunk& end) {
     const auto base = log.row(Family::snapshots, snapshot_row_key(end.snapshot, 0));
-    RecordReader reader(base && base->size() > 1 ? std::string_view(*base).substr(1) : "");
+    ByteReader reader(base && base->size() > 1 ? std::string_view(*base).substr(1) : "");
     return reader.number() == record_format_version && reader.number() == end.snapshot &&
            end.until <= log.next_seq();
 }

@@ -1,7 +1,8 @@
 #include "projections/replay/snapshot_scrubber.hpp"
 
+#include "ledger/base/fields.hpp"
+#include "projections/replay/base_chunk.hpp"
 #include "projections/replay/snapshot.hpp"
-#include "projections/tables/record_codec.hpp"
 
 #include <utility>
 
@@ -116,10 +117,10 @@ std::optional<std::string> SnapshotScrubber::scrubbed_keys(std::string_view chun
         const auto bytes = KeyRecord::scrubbed(record.bytes, entry->state().settings);
         if (!bytes) return {};
         std::string length;
-        append_number(length, record.bytes.size());
+        append_varint(length, record.bytes.size());
         const auto at = static_cast<std::size_t>(record.bytes.data() - chunk.data());
         scrubbed += chunk.substr(0, at - length.size());
-        append_text(scrubbed, *bytes);
+        FieldWriter{scrubbed}(*bytes);
         chunk.remove_prefix(at + record.bytes.size());
     }
     scrubbed += chunk;

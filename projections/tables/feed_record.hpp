@@ -1,33 +1,29 @@
 #pragma once
-// The heads of the edges' feeds as bytes, for snapshots and for the state of `audit watch`.
+// The heads of the edges' feeds as bytes, for messages, snapshots and the state of `audit watch`.
 
+#include "ledger/base/fields.hpp"
 #include "ledger/log/feed_heads.hpp"
-#include "projections/tables/record_codec.hpp"
-
-#include <algorithm>
-#include <array>
-#include <cstddef>
-#include <cstdint>
-#include <string>
 
 namespace keyledger { inline namespace projections {
 
-// For a digest or a UUID.
-template <std::size_t Size>
-void append_fixed(std::string& out, const std::array<std::uint8_t, Size>& bytes) {
-    out.append(bytes.begin(), bytes.end());
-}
-template <class Array>
-Array read_fixed(RecordReader& in) {
-    Array bytes{};
-    std::ranges::copy(in.bytes(bytes.size()), bytes.begin());
-    return bytes;
+void fields(auto& io, MaybeConst<FeedHead> auto& head) {
+    io(head.seq, head.hash);
 }
 
-void append_feed_head(std::string& out, const FeedHead& head);
-FeedHead read_feed_head(RecordReader& in);
+void fields(auto& io, MaybeConst<FeedScope> auto& scope) {
+    io(scope.workspaces, scope.disclose);
+}
 
-void append_feed_heads(std::string& out, const FeedHeads& feeds);
-FeedHeads read_feed_heads(RecordReader& in);
+void fields(auto& io, MaybeConst<GroupFeed> auto& feed) {
+    io(feed.scope, feed.since, feed.head, feed.seal_seq, feed.sealed_head);
+}
+
+void fields(auto& io, MaybeConst<SystemKeyReach> auto& reach) {
+    io(reach.only_verifies, reach.workspace);
+}
+
+void fields(auto& io, MaybeConst<FeedHeads> auto& feeds) {
+    io(feeds.groups, feeds.system_keys);
+}
 
 }}  // namespace keyledger::projections

@@ -47,7 +47,7 @@ void append_secrets(RecordBuffer& out, const std::vector<Secret>& secrets, Times
     }
 }
 
-void read_secrets(RecordReader& in, std::vector<Secret>& secrets, std::string_view current,
+void read_secrets(ByteReader& in, std::vector<Secret>& secrets, std::string_view current,
                   Timestamp key_made) {
     secrets.resize(in.count());
     for (Secret& secret : secrets) {
@@ -68,7 +68,7 @@ void append_grant(RecordBuffer& out, const KeyState& key) {
     for (const std::string& scope : key.scopes) out.text(scope);
 }
 
-[[gnu::flatten]] void read_grant(RecordReader& in, KeyState& key) {
+[[gnu::flatten]] void read_grant(ByteReader& in, KeyState& key) {
     in.text(key.environment);
     key.scopes.resize(in.count());
     for (std::string& scope : key.scopes) in.text(scope);
@@ -77,7 +77,7 @@ void append_grant(RecordBuffer& out, const KeyState& key) {
 // Whether all of it was there, and nothing more. But for environment and scopes where it names a
 // grant: `grant` is that one's number, else 0. Every check runs this, so its calls are inlined.
 [[gnu::flatten]] bool read_all(std::string_view bytes, KeyState& key, std::uint64_t& grant) {
-    RecordReader in(bytes);
+    ByteReader in(bytes);
     const std::string_view digest = in.bytes(digest_bytes);
     key.head = digest_from_bytes(in.bytes(digest_bytes)).value_or(Digest{});
     key.revision = in.number();
@@ -119,11 +119,11 @@ std::string_view encode_record(const KeyState& key, std::uint64_t grant) {
     return record.view();
 }
 
-void pass_text(RecordReader& in) {
+void pass_text(ByteReader& in) {
     in.bytes(in.number());
 }
 
-void pass_grant(RecordReader& in) {
+void pass_grant(ByteReader& in) {
     pass_text(in);
     for (std::size_t scopes = in.count(); scopes > 0; --scopes) pass_text(in);
 }
@@ -131,7 +131,7 @@ void pass_grant(RecordReader& in) {
 // The same of a plain key with one secret, without reading more than it must: nearly all are. False
 // says nothing.
 bool is_plain(std::string_view bytes, std::uint64_t& grant) {
-    RecordReader in(bytes);
+    ByteReader in(bytes);
     in.bytes(2 * digest_bytes);
     in.number();
     in.number();
@@ -199,7 +199,7 @@ std::optional<std::string> KeyRecord::scrubbed(std::string_view bytes, const Key
 }
 
 bool KeyRecord::is_grant(std::string_view bytes) {
-    RecordReader in(bytes);
+    ByteReader in(bytes);
     KeyState key;
     read_grant(in, key);
     return !in.failed() && in.at_end();
@@ -210,18 +210,18 @@ void KeyRecord::read(KeyState& key, const Grants& grants) const {
     [[maybe_unused]] const bool whole = read_all(bytes(), key, grant);
     assert(whole && "its bytes were looked at when it was made");
     if (grant == 0) return;
-    RecordReader in(grants[grant]);
+    ByteReader in(grants[grant]);
     read_grant(in, key);
 }
 
 KeyRecord::Head KeyRecord::head() const {
-    RecordReader in(bytes().substr(2 * digest_bytes));
+    ByteReader in(bytes().substr(2 * digest_bytes));
     const std::uint64_t revision = in.number();
     return {revision, in.number(), *digest_from_bytes(bytes().substr(digest_bytes, digest_bytes))};
 }
 
 KeyRecord::Creation KeyRecord::creation(const KeyId& id) const {
-    RecordReader in(bytes().substr(2 * digest_bytes));
+    ByteReader in(bytes().substr(2 * digest_bytes));
     in.number();
     const std::uint64_t seq = in.number();
     in.number();
@@ -230,7 +230,7 @@ KeyRecord::Creation KeyRecord::creation(const KeyId& id) const {
 }
 
 std::uint64_t KeyRecord::flags() const {
-    RecordReader in(bytes().substr(2 * digest_bytes));
+    ByteReader in(bytes().substr(2 * digest_bytes));
     in.number();
     in.number();
     return in.number();

@@ -1,5 +1,5 @@
 #pragma once
-// Writes the numbers and texts of record_codec.hpp inline, for the record that every new or changed
+// Writes the numbers and texts of byte_reader.hpp inline, for the record that every new or changed
 // key needs: appending them to a std::string took a quarter of the time of applying an event.
 
 #include <cstddef>

@@ -74,7 +74,7 @@ inline std::uint64_t append_flagged(std::string& out, const KeyState& key) {
 
 // Reads what append_setting() wrote.
 struct FlaggedReader {
-    RecordReader& in;
+    ByteReader& in;
     std::uint64_t flags;
 
     void read(std::string& text) { in.text(text); }
@@ -155,7 +155,7 @@ struct ReaderWithout {
     }
 };
 
-inline void read_flagged(RecordReader& in, std::uint64_t flags, KeyState& key) {
+inline void read_flagged(ByteReader& in, std::uint64_t flags, KeyState& key) {
     FlaggedReader reader{in, flags};
     if ((flags & rare_values) == 0) [[likely]]
         for_each_flagged(key, ReaderWithout<rare_values>{reader});

@@ -1,6 +1,7 @@
 #include "projections/tables/tables.hpp"
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/base/keyed_hash.hpp"
 #include "ledger/base/sha256.hpp"
 #include "ledger/decide/decide.hpp"
 #include "ledger/rules/erasure.hpp"
@@ -9,7 +10,6 @@
 #include "ledger/rules/overloaded.hpp"
 #include "projections/tables/record_codec.hpp"
 #include "projections/tables/session_spill.hpp"
-#include "projections/tables/table_hashes.hpp"
 
 #include <algorithm>
 #include <array>
@@ -24,6 +24,17 @@
 
 namespace keyledger { inline namespace projections {
 namespace {
+
+// Digests and slugs are chosen by clients, who must not be able to choose where they collide.
+std::uint64_t hash_of(const Digest& digest) {
+    return keyed_hash(digest);
+}
+std::uint64_t hash_of(const KeyId& id) {
+    return KeyIdHash{}(id);
+}
+std::uint64_t hash_of(std::string_view slug) {
+    return keyed_hash(slug);
+}
 
 // Until a key is used, its life is all that any event says of it: that needs no room of its own.
 KeyUse unused(const KeyRecord& record) {
@@ -792,12 +803,12 @@ std::string Tables::digest() const {
         keys_[i].read(state);
         record.clear();
         append_facts(record, state);
-        append_use(record, digested_part(keys_[i].use()));
+        FieldWriter{record}(digested_part(keys_[i].use()));
         all = sum(all, hash128(record));
     }
     for (std::size_t i = 0; i < workspaces_.size(); ++i) {
         record.clear();
-        append_workspace_record(record, *workspaces_[i].state.load());
+        FieldWriter{record}(*workspaces_[i].state.load());
         all = sum(all, hash128(record));
     }
     std::string bytes;

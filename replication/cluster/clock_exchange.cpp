@@ -2,6 +2,7 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/clock.hpp"
+#include "ledger/base/fields.hpp"
 #include "replication/cluster/way_back.hpp"
 
 #include <spdlog/spdlog.h>
@@ -13,41 +14,19 @@
 namespace keyledger { inline namespace replication {
 namespace {
 
-constexpr std::size_t reading_bytes = 16, agreed_reading_bytes = 32;
 constexpr std::chrono::seconds clock_told_after{1};
 
-void append_milliseconds(std::string& bytes, Duration time) {
-    append_u64(bytes, static_cast<std::uint64_t>(time.count()));
-}
-
-Duration load_milliseconds(std::string_view bytes) {
-    return Duration(static_cast<std::int64_t>(load_u64(bytes)));
-}
+}  // namespace
 
 //   wall:u64 boot:u64 [agreed_wall:u64 agreed_age:u64 rest]
 //
 // In milliseconds; `rest` is what later programs may add, and is passed over.
-std::string encode_reading(const ClockReading& reading) {
-    std::string bytes;
-    append_milliseconds(bytes, reading.wall.time_since_epoch());
-    append_milliseconds(bytes, reading.boot);
-    if (!reading.agreed) return bytes;
-    append_milliseconds(bytes, reading.agreed->wall.time_since_epoch());
-    append_milliseconds(bytes, reading.agreed->age);
-    return bytes;
+void fields(auto& io, MaybeConst<ClockReading> auto& reading) {
+    io(reading.wall, reading.boot);
+    if (!io.has_more(2 * u64_bytes, reading.agreed.has_value())) return;
+    auto& agreed = io.present(reading.agreed);
+    io(agreed.wall, agreed.age);
 }
-
-std::optional<ClockReading> decode_reading(std::string_view bytes) {
-    if (bytes.size() < reading_bytes) return {};
-    ClockReading reading{.wall = Timestamp(load_milliseconds(bytes)),
-                         .boot = load_milliseconds(bytes.substr(8))};
-    if (bytes.size() < agreed_reading_bytes) return reading;
-    reading.agreed = ClockReading::Agreed{.wall = Timestamp(load_milliseconds(bytes.substr(16))),
-                                          .age = load_milliseconds(bytes.substr(24))};
-    return reading;
-}
-
-}  // namespace
 
 void ClockExchange::tick(const MemberNodes& nodes, Timestamp ledger_time) {
     tell_clocks_if_due(nodes);
@@ -58,7 +37,7 @@ void ClockExchange::tick(const MemberNodes& nodes, Timestamp ledger_time) {
 }
 
 void ClockExchange::tell_clocks(NodeId to) {
-    network_->say(to, PeerSubject::clocks, encode_reading(clocks_.reading()));
+    network_->say(to, PeerSubject::clocks, encode_fields(clocks_.reading(), fixed_integers));
 }
 
 // Whoever votes, to all others: each judges its own clock by theirs.
@@ -73,7 +52,8 @@ void ClockExchange::tell_clocks_if_due(const MemberNodes& nodes) {
 }
 
 void ClockExchange::hear_clocks(NodeId from, std::string_view told) {
-    if (const auto reading = decode_reading(told)) clocks_.heard(from, *reading);
+    if (const auto reading = decode_leading_fields<ClockReading>(told, fixed_integers))
+        clocks_.heard(from, *reading);
     trips_.heard(from, system_boot_clock().now());
 }
 

@@ -1,6 +1,6 @@
 #include "replication/cluster/joining.hpp"
 
-#include "ledger/base/bytes.hpp"
+#include "ledger/base/fields.hpp"
 #include "projections/replay/snapshot.hpp"
 #include "replication/async/reply.hpp"
 #include "replication/cluster/peer_events.hpp"
@@ -29,20 +29,6 @@ constexpr std::chrono::seconds answer_deadline{10};
 constexpr std::chrono::milliseconds join_retried_after{50};
 // Events that a leader sends in one piece without anybody noticing.
 constexpr std::uint64_t missing_worth_asking = 1000;
-
-void append_bytes(std::string& out, std::string_view bytes) {
-    append_u32(out, static_cast<std::uint32_t>(bytes.size()));
-    out += bytes;
-}
-
-std::optional<std::string> take_bytes(std::string_view& in) {
-    if (in.size() < 4) return {};
-    const std::uint32_t size = load_u32(in);
-    if (in.size() - 4 < size) return {};
-    std::string bytes(in.substr(4, size));
-    in.remove_prefix(4 + size);
-    return bytes;
-}
 
 // Has nothing to say while it joins.
 class Deaf final : public PeerReceiver {
@@ -185,32 +171,20 @@ Result<JoinBase, std::string> Joining::run(const Progress& progress) {
 
 }  // namespace
 
+void fields(auto& io, MaybeConst<JoinBase> auto& base) {
+    std::string members = members_row(base.place.members, base.place.index).value;
+    io(base.next_seq, base.place.index, base.place.term, members, base.log_key, base.checkpoint);
+    const auto known = decode_members(members);
+    io.require(known.has_value());
+    if (known) io.derive(base.place.members, known->members);
+}
+
 std::string encode(const JoinBase& base) {
-    std::string bytes;
-    for (const std::uint64_t number : {base.next_seq, base.place.index, base.place.term})
-        append_u64(bytes, number);
-    append_bytes(bytes, members_row(base.place.members, base.place.index).value);
-    append_bytes(bytes, base.log_key);
-    append_bytes(bytes, base.checkpoint);
-    return bytes;
+    return encode_fields(base, fixed_integers);
 }
 
 std::optional<JoinBase> decode_join_base(std::string_view bytes) {
-    if (bytes.size() < 24) return {};
-    JoinBase base;
-    base.next_seq = load_u64(bytes);
-    base.place.index = load_u64(bytes.substr(8));
-    base.place.term = load_u64(bytes.substr(16));
-    bytes.remove_prefix(24);
-    const auto members = take_bytes(bytes);
-    const auto known = members ? decode_members(*members) : std::nullopt;
-    auto log_key = take_bytes(bytes);
-    auto checkpoint = take_bytes(bytes);
-    if (!known || !log_key || !checkpoint || !bytes.empty()) return {};
-    base.place.members = known->members;
-    base.log_key = std::move(*log_key);
-    base.checkpoint = std::move(*checkpoint);
-    return base;
+    return decode_fields<JoinBase>(bytes, fixed_integers);
 }
 
 Result<JoinBase, std::string> join(

@@ -1,20 +1,20 @@
 #include "replication/cluster/peer_events.hpp"
 
-#include "ledger/base/bytes.hpp"
+#include "ledger/base/fields.hpp"
 #include "replication/raft/entry_codec.hpp"
 
 namespace keyledger { inline namespace replication {
 
+void fields(auto& io, MaybeConst<EventsWanted> auto& wanted) {
+    io(wanted.from, wanted.until);
+}
+
 std::string encode_wanted(const EventsWanted& wanted) {
-    std::string bytes;
-    append_u64(bytes, wanted.from);
-    append_u64(bytes, wanted.until);
-    return bytes;
+    return encode_fields(wanted, fixed_integers);
 }
 
 std::optional<EventsWanted> decode_wanted(std::string_view bytes) {
-    if (bytes.size() != 16) return {};
-    return EventsWanted{.from = load_u64(bytes), .until = load_u64(bytes.substr(8))};
+    return decode_fields<EventsWanted>(bytes, fixed_integers);
 }
 
 std::string read_piece(const EventLog& log, const EventsWanted& wanted) {

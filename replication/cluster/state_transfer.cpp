@@ -1,6 +1,6 @@
 #include "replication/cluster/state_transfer.hpp"
 
-#include "ledger/base/bytes.hpp"
+#include "ledger/base/fields.hpp"
 #include "replication/async/ledger_coroutines.hpp"
 #include "replication/async/reply.hpp"
 #include "replication/cluster/peer_events.hpp"
@@ -32,18 +32,13 @@ struct StateOffer {
     std::string message;
 };
 
-std::string encode(const StateOffer& offer) {
-    std::string bytes;
-    append_u64(bytes, offer.index);
-    append_u64(bytes, offer.next_seq);
-    return bytes + offer.message;
+void fields(auto& io, MaybeConst<StateOffer> auto& offer) {
+    io(offer.index, offer.next_seq);
+    io.rest(offer.message);
 }
 
-std::optional<StateOffer> decode_offer(std::string_view bytes) {
-    if (bytes.size() < 16) return {};
-    return StateOffer{.index = load_u64(bytes),
-                      .next_seq = load_u64(bytes.substr(8)),
-                      .message = std::string(bytes.substr(16))};
+std::string encode(const StateOffer& offer) {
+    return encode_fields(offer, fixed_integers);
 }
 
 }  // namespace
@@ -78,7 +73,7 @@ void StateTransfer::send_state(RaftMessage message) {
 // there.
 asio::awaitable<void> StateTransfer::take_state(NodeId from, std::string question,
                                                 std::function<void(std::string)> answered) {
-    const auto offer = decode_offer(question);
+    const auto offer = decode_fields<StateOffer>(question, fixed_integers);
     if (!offer) co_return answered({});
     // The next leader offers again and again, until this one's is taken or is none any more.
     if (taking_state_) {

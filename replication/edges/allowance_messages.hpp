@@ -80,7 +80,7 @@ struct LimitsAnswer {
 
 // Both are defined for AllowanceRequest, EdgeCheckRequest and LimitsAnswer.
 template <class Message>
-std::string encode_limits(Message message);
+std::string encode_limits(const Message& message);
 template <class Message>
 std::optional<Message> decode_limits(std::string_view bytes);
 

@@ -1,6 +1,7 @@
 #pragma once
 // The messages of an edge's feed, and their signed frames. README.md describes the bytes.
 
+#include "ledger/base/fields.hpp"
 #include "ledger/log/feed_heads.hpp"
 #include "replication/edges/upstream_keys.hpp"
 
@@ -48,8 +49,19 @@ struct SnapshotPart {
     Timestamp ledger_time{};
     std::uint64_t keys_total = 0;  // without those of `system`; for reserving room
     std::vector<std::string> workspaces{}, grants{};
-    std::string keys{};  // (id:16 workspace:number record:text rate_bits:number)*
+    std::string keys{};  // each a FeedKey
 };
+
+struct FeedKey {
+    KeyId id{};
+    std::uint64_t workspace = 0;  // its position in the snapshot
+    std::string_view record{};
+    std::uint64_t rate_bits = 0;
+};
+
+void fields(auto& io, MaybeConst<FeedKey> auto& key) {
+    io(key.id, key.workspace, key.record, key.rate_bits);
+}
 
 struct FeedLeaf {
     std::string leaf{}, personal{};

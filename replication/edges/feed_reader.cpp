@@ -3,7 +3,7 @@
 #include "ledger/proof/receipt.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "projections/replay/plausible.hpp"
-#include "projections/tables/feed_record.hpp"
+#include "projections/tables/record_codec.hpp"
 
 #include <algorithm>
 #include <span>
@@ -167,9 +167,10 @@ FeedReader::Verdict FeedReader::take_message(const SnapshotPart& part) {
 }
 
 bool FeedReader::load_workspace(std::string_view record) {
-    RecordReader in(record);
-    WorkspaceState state = in.workspace();
-    if (in.failed() || !in.at_end() || tables_.find_workspace(state.document.slug)) return false;
+    FieldReader in(record);
+    WorkspaceState state;
+    in(state);
+    if (!in.is_complete() || tables_.find_workspace(state.document.slug)) return false;
     newest_record_ = std::max(newest_record_, state.seq);
     for (const Plan& plan : state.plans.all()) newest_record_ = std::max(newest_record_, plan.seq);
     tables_.load_workspace(std::move(state));
@@ -178,12 +179,14 @@ bool FeedReader::load_workspace(std::string_view record) {
 
 bool FeedReader::load_keys(std::string_view records) {
     std::vector<Tables::LoadedKey> keys;
-    for (RecordReader in(records); !in.at_end();) {
+    for (FieldReader in(records); !in.at_end();) {
+        FeedKey sent;
+        in(sent);
         Tables::LoadedKey& key = keys.emplace_back();
-        key.id = {read_fixed<Uuid>(in)};
-        key.workspace = in.number();
-        if (!key.take(in.bytes(in.number()))) return false;
-        key.rate_bits = in.number();
+        key.id = sent.id;
+        key.workspace = sent.workspace;
+        key.rate_bits = sent.rate_bits;
+        if (in.failed() || !key.take(sent.record)) return false;
         // The tables skip the events that a record already includes.
         key.seq = key.use.last_seq = key.record->head().seq;
         newest_record_ = std::max(newest_record_, key.seq);

@@ -1,6 +1,6 @@
 #include "replication/edges/feed_snapshot.hpp"
 
-#include "projections/tables/feed_record.hpp"
+#include "projections/tables/record_codec.hpp"
 
 #include <memory>
 #include <utility>
@@ -29,8 +29,8 @@ SnapshotPart FeedSnapshot::next_part() {
     std::size_t other_bytes = 0;
     const auto has_room = [&] { return other_bytes + part.keys.size() < feed_message_bytes; };
     for (; workspaces_sent_ < sources_.size() && has_room(); ++workspaces_sent_) {
-        append_workspace_record(part.workspaces.emplace_back(),
-                                *sources_[workspaces_sent_].workspace->state.load());
+        part.workspaces.push_back(
+            encode_fields(*sources_[workspaces_sent_].workspace->state.load()));
         other_bytes += part.workspaces.back().size();
     }
     while (source_ < sources_.size() && has_room()) {
@@ -54,10 +54,7 @@ void FeedSnapshot::append_key(std::string& out, const KeyEntry& entry, std::uint
     if (state_.workspace == system_slug && !feed_.scope->has_system_key(reach_of(state_))) return;
     assign_settings(state_.settings, nothing, withheld);
     const std::unique_ptr<const KeyRecord> record(KeyRecord::make(state_, grants_));
-    append_fixed(out, entry.id.uuid);
-    append_number(out, source_);
-    append_text(out, record->bytes());
-    append_number(out, entry.rate.bits());
+    FieldWriter{out}(FeedKey{entry.id, source_, record->bytes(), entry.rate.bits()});
 }
 
 }}  // namespace keyledger::replication

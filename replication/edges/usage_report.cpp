@@ -1,16 +1,14 @@
 #include "replication/edges/usage_report.hpp"
 
+#include "ledger/base/fields.hpp"
 #include "ledger/base/sha256.hpp"
 #include "ledger/base/thread_pace.hpp"
-#include "ledger/base/varint.hpp"
 #include "ledger/decide/decide_reports.hpp"
 #include "ledger/decide/decide_uses.hpp"
-#include "ledger/stored/packed_bytes.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <limits>
 #include <unordered_map>
 
 namespace keyledger { inline namespace replication {
@@ -37,12 +35,31 @@ Timestamp report_time(std::uint64_t milliseconds) {
     return Timestamp(Duration(static_cast<std::int64_t>(milliseconds)));
 }
 
-void append_report_bytes(std::string& out, std::span<const std::uint8_t> bytes) {
-    out.append(reinterpret_cast<const char*>(bytes.data()), bytes.size());
+// `parts` is only for the writer. The reader's `row` holds the previous row.
+void report_row_fields(auto& io, auto& row, std::uint64_t parts, std::uint64_t from, auto text) {
+    io.up_to(parts, all_row_parts);
+    if ((parts & row_key) != 0) io(row.key);
+    if ((parts & row_kind) != 0) {
+        io(row.secret_version);
+        io.up_to(row.outcome, static_cast<Outcome>(outcomes_count - 1));
+        text(row.scope);
+        text(row.resource);
+    }
+    if ((parts & row_counts) != 0) io(row.count, row.spent, row.cost);
+    if ((parts & row_address) != 0) text(row.address.value);
+    std::uint64_t offset = zigzag(report_milliseconds(row.first) - from);
+    std::uint64_t length = report_milliseconds(row.last) - report_milliseconds(row.first);
+    io(offset, length);
+    io.derive(row.first, report_time(from + unzigzag(offset)));
+    io.derive(row.last, report_time(from + unzigzag(offset) + length));
 }
 
-void read_report_bytes(PackedReader& in, std::span<std::uint8_t> bytes) {
-    in.bytes(bytes.size()).copy(reinterpret_cast<char*>(bytes.data()), bytes.size());
+void signed_report_fields(auto& io, ReportHeader& header, std::string_view& rows) {
+    io.literal(report_frame);
+    io(header.edge, header.boot, header.number);
+    io.unsigned_time(header.from);
+    io.unsigned_time(header.until);
+    io(header.checks, header.rows, header.signature, rows);
 }
 
 // The rows that it is given must outlive it.
@@ -51,22 +68,17 @@ public:
     RowPacker(Timestamp from, Random& salts) : from_(report_milliseconds(from)) {
         std::array<std::uint8_t, report_salt_bytes> salt{};
         salts.fill(salt);
-        append_report_bytes(bytes_, salt);
+        bytes_ = encode_fields(salt);
     }
 
     void add(const UseRow& row) {
         const unsigned parts = previous_ != nullptr ? differences(*previous_, row) : all_row_parts;
-        numbers(parts);
-        if ((parts & row_key) != 0) append_report_bytes(bytes_, row.key.uuid);
-        if ((parts & row_kind) != 0) {
-            numbers(row.secret_version, static_cast<std::uint8_t>(row.outcome));
-            text(row.scope);
-            text(row.resource);
-        }
-        if ((parts & row_counts) != 0) numbers(row.count, row.spent, row.cost);
-        if ((parts & row_address) != 0) text(row.address.value);
-        const std::uint64_t first = report_milliseconds(row.first);
-        numbers(zigzag(first - from_), report_milliseconds(row.last) - first);
+        FieldWriter out(bytes_);
+        report_row_fields(out, row, parts, from_, [&](std::string_view text) {
+            const auto [place, is_new] = texts_.try_emplace(text, texts_.size());
+            out(place->second);
+            if (is_new) out(text);
+        });
         stored_ += stored_bytes(row) + row.address.value.size();
         previous_ = &row;
     }
@@ -89,16 +101,6 @@ private:
         return parts;
     }
 
-    void numbers(auto... values) { (append_varint(bytes_, values), ...); }
-
-    void text(std::string_view value) {
-        const auto [place, is_new] = texts_.try_emplace(value, texts_.size());
-        numbers(place->second);
-        if (!is_new) return;
-        numbers(value.size());
-        bytes_ += value;
-    }
-
     std::uint64_t from_;
     std::string bytes_;
     std::size_t stored_ = 0;
@@ -106,72 +108,12 @@ private:
     std::unordered_map<std::string_view, std::size_t> texts_;
 };
 
-class RowUnpacker {
-public:
-    explicit RowUnpacker(const PackedReport& report)
-        : in_(report.rows), from_(report_milliseconds(report.header.from)) {
-        in_.bytes(report_salt_bytes);
-    }
-
-    // `row` holds the previous row.
-    void read(UseRow& row) {
-        const std::uint64_t parts = number_up_to(all_row_parts);
-        if ((parts & row_key) != 0) read_report_bytes(in_, row.key.uuid);
-        if ((parts & row_kind) != 0) {
-            row.secret_version = small_number();
-            row.outcome = static_cast<Outcome>(number_up_to(outcomes_count - 1));
-            row.scope = text();
-            row.resource = text();
-        }
-        if ((parts & row_counts) != 0) {
-            row.count = small_number();
-            row.spent = small_number();
-            row.cost = in_.number();
-        }
-        if ((parts & row_address) != 0) row.address.value = text();
-        const std::uint64_t first = from_ + unzigzag(in_.number());
-        row.first = report_time(first);
-        row.last = report_time(first + in_.number());
-    }
-
-    bool at_end() const { return in_.at_end(); }
-    bool failed() const { return is_out_of_range_ || in_.failed(); }
-
-private:
-    std::uint64_t number_up_to(std::uint64_t most) {
-        const std::uint64_t value = in_.number();
-        if (value > most) is_out_of_range_ = true;
-        return std::min(value, most);
-    }
-
-    std::uint32_t small_number() {
-        return static_cast<std::uint32_t>(number_up_to(std::numeric_limits<std::uint32_t>::max()));
-    }
-
-    std::string_view text() {
-        const std::uint64_t place = number_up_to(texts_.size());
-        if (place == texts_.size()) texts_.push_back(in_.bytes(in_.number()));
-        return texts_[place];
-    }
-
-    PackedReader in_;
-    std::uint64_t from_;
-    std::vector<std::string_view> texts_;
-    bool is_out_of_range_ = false;
-};
-
 void append_signed_report(std::string& out, ReportHeader header, std::string_view rows,
                           const SignerKey& key) {
     header.rows = sha256(rows);
-    out += report_frame;
-    for (const std::uint64_t number :
-         {header.edge, header.boot, header.number, report_milliseconds(header.from),
-          report_milliseconds(header.until), header.checks})
-        append_varint(out, number);
-    out += view_of(header.rows);
-    out += key.sign(signed_text(header)).bytes;
-    append_varint(out, rows.size());
-    out += rows;
+    std::ranges::copy(key.sign(signed_text(header)).bytes, header.signature.begin());
+    FieldWriter writer(out);
+    signed_report_fields(writer, header, rows);
 }
 
 }  // namespace
@@ -201,19 +143,9 @@ std::string encode_reports(std::span<const UseRow> rows, ReportHeader& header, c
 }
 
 std::optional<PackedReport> take_report(std::string_view& from) {
-    PackedReader in(from);
-    if (in.bytes(report_frame.size()) != report_frame) return {};
+    FieldReader in(from);
     PackedReport report;
-    ReportHeader& header = report.header;
-    header.edge = in.number();
-    header.boot = in.number();
-    header.number = in.number();
-    header.from = report_time(in.number());
-    header.until = report_time(in.number());
-    header.checks = in.number();
-    read_report_bytes(in, header.rows);
-    read_report_bytes(in, header.signature);
-    report.rows = in.bytes(in.number());
+    signed_report_fields(in, report.header, report.rows);
     if (in.failed()) return {};
     report.bytes = {from.data(), report.rows.data() + report.rows.size()};
     from.remove_prefix(report.bytes.size());
@@ -221,17 +153,24 @@ std::optional<PackedReport> take_report(std::string_view& from) {
 }
 
 std::optional<std::vector<UseRow>> unpack_rows(const PackedReport& report) {
-    RowUnpacker unpacker(report);
+    FieldReader in(report.rows);
+    in.bytes(report_salt_bytes);
+    std::vector<std::string_view> texts;
+    const auto read_text = [&](std::string& text) {
+        const std::uint64_t place = in.number(texts.size());
+        if (place == texts.size()) texts.push_back(in.text());
+        text = texts[place];
+    };
     std::vector<UseRow> rows;
     UseRow row;
     std::size_t stored = 0;
-    while (!unpacker.at_end() && !unpacker.failed()) {
+    while (!in.at_end()) {
         if (stored >= report_stored_bytes) return {};
-        unpacker.read(row);
+        report_row_fields(in, row, 0, report_milliseconds(report.header.from), read_text);
         stored += stored_bytes(row) + row.address.value.size();
         rows.push_back(row);
     }
-    if (unpacker.failed()) return {};
+    if (in.failed()) return {};
     return rows;
 }
 

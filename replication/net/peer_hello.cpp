@@ -1,8 +1,7 @@
 #include "replication/net/peer_hello.hpp"
 
-#include "ledger/base/bytes.hpp"
+#include "ledger/base/fields.hpp"
 
-#include <algorithm>
 #include <cassert>
 
 namespace keyledger { inline namespace replication {
@@ -10,66 +9,42 @@ namespace keyledger { inline namespace replication {
 namespace {
 
 constexpr std::string_view magic = "KLPEER";
-constexpr std::size_t fixed_fields_bytes = 17;  // those before the cluster's id
-constexpr std::size_t ledger_format_bytes = 4;
-constexpr std::size_t address_size_bytes = 2;
-
-std::size_t load_u16(std::string_view bytes) {
-    return std::size_t{static_cast<unsigned char>(bytes[0])} << 8 |
-           static_cast<unsigned char>(bytes[1]);
-}
-
-void append_u16(std::string& bytes, std::size_t number) {
-    bytes.push_back(static_cast<char>(number >> 8));
-    bytes.push_back(static_cast<char>(number & 0xff));
-}
 
 }  // namespace
+
+void fields(auto& io, MaybeConst<PeerHello> auto& hello) {
+    auto node = static_cast<std::uint64_t>(hello.node);
+    auto cluster_id_bytes = static_cast<std::uint8_t>(hello.cluster_id.size());
+    io(hello.format_min, hello.format_max, node, cluster_id_bytes);
+    io.derive(hello.node, NodeId{node});
+    io.require(hello.node != no_node);
+    io.sized(hello.cluster_id, cluster_id_bytes);
+    if (!io.has_more(sizeof hello.ledger_format)) return;
+    io(hello.ledger_format);
+    auto address_bytes = static_cast<std::uint16_t>(hello.address.size());
+    if (!io.has_more(sizeof address_bytes)) return;
+    io(address_bytes);
+    if (address_bytes <= peer_address_bytes_max && io.has_more(address_bytes))
+        io.sized(hello.address, address_bytes);
+}
 
 std::string encode_hello(const PeerHello& hello) {
     assert(hello.cluster_id.size() <= cluster_id_bytes_max);
     assert(hello.address.size() <= peer_address_bytes_max);
-    std::string bytes(magic);
-    append_u16(bytes, fixed_fields_bytes + hello.cluster_id.size() + ledger_format_bytes +
-                          address_size_bytes + hello.address.size());
-    append_u32(bytes, hello.format_min);
-    append_u32(bytes, hello.format_max);
-    append_u64(bytes, static_cast<std::uint64_t>(hello.node));
-    bytes.push_back(static_cast<char>(hello.cluster_id.size()));
-    bytes += hello.cluster_id;
-    append_u32(bytes, hello.ledger_format);
-    append_u16(bytes, hello.address.size());
-    bytes += hello.address;
-    return bytes;
+    const std::string body = encode_fields(hello, fixed_integers);
+    const auto size = static_cast<std::uint16_t>(body.size());
+    return std::string(magic) + encode_fields(size, fixed_integers) + body;
 }
 
 std::optional<std::size_t> decode_hello_head(std::string_view head) {
     if (head.size() != peer_hello_head_bytes || !head.starts_with(magic)) return std::nullopt;
-    const std::size_t fields_bytes = load_u16(head.substr(magic.size()));
+    const std::size_t fields_bytes = ByteReader(head.substr(magic.size())).big_endian(2);
     if (fields_bytes > peer_hello_fields_bytes_max) return std::nullopt;
     return fields_bytes;
 }
 
 std::optional<PeerHello> decode_hello_fields(std::string_view fields) {
-    if (fields.size() < fixed_fields_bytes) return std::nullopt;
-    PeerHello hello{.format_min = load_u32(fields),
-                    .format_max = load_u32(fields.substr(4)),
-                    .node = NodeId{load_u64(fields.substr(8))},
-                    .cluster_id = {}};
-    const std::size_t cluster_id_bytes = static_cast<unsigned char>(fields[fixed_fields_bytes - 1]);
-    fields.remove_prefix(fixed_fields_bytes);
-    if (fields.size() < cluster_id_bytes || hello.node == no_node) return std::nullopt;
-    hello.cluster_id = fields.substr(0, cluster_id_bytes);
-    fields.remove_prefix(cluster_id_bytes);
-    if (fields.size() < ledger_format_bytes) return hello;
-    hello.ledger_format = load_u32(fields);
-    fields.remove_prefix(ledger_format_bytes);
-    if (fields.size() < address_size_bytes) return hello;
-    const std::size_t address_bytes = load_u16(fields);
-    fields.remove_prefix(address_size_bytes);
-    if (address_bytes <= std::min(fields.size(), peer_address_bytes_max))
-        hello.address = fields.substr(0, address_bytes);
-    return hello;
+    return decode_leading_fields<PeerHello>(fields, fixed_integers);
 }
 
 bool is_left_behind(const PeerHello& one, const PeerHello& other) {

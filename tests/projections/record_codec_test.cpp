@@ -22,21 +22,27 @@ struct Records {
 
     explicit Records(std::mt19937_64& engine)
         : use(random_key_use(engine)), workspace(random_workspace_state(engine)) {
-        append_use(bytes, use);
-        append_workspace_record(bytes, workspace);
+        FieldWriter{bytes}(use, workspace);
     }
 };
 
+template <class Value>
+Value next_record(FieldReader& reader) {
+    Value value;
+    reader(value);
+    return value;
+}
+
 // Reads both; what it reads must not be looked at any further once it has failed.
-bool reads(RecordReader& reader) {
-    static_cast<void>(reader.use());
-    static_cast<void>(reader.workspace());
+bool reads(FieldReader& reader) {
+    static_cast<void>(next_record<KeyUse>(reader));
+    static_cast<void>(next_record<WorkspaceState>(reader));
     return !reader.failed();
 }
 
 std::string varint(std::uint64_t number) {
     std::string bytes;
-    append_number(bytes, number);
+    append_varint(bytes, number);
     return bytes;
 }
 
@@ -48,9 +54,9 @@ TEST_CASE("a record reads as it was written") {
     std::mt19937_64 engine(seed);
     for (int i = 0; i < rounds; ++i) {
         const Records records(engine);
-        RecordReader reader(records.bytes);
-        REQUIRE(reader.use() == records.use);
-        REQUIRE(reader.workspace() == records.workspace);
+        FieldReader reader(records.bytes);
+        REQUIRE(next_record<KeyUse>(reader) == records.use);
+        REQUIRE(next_record<WorkspaceState>(reader) == records.workspace);
         REQUIRE_FALSE(reader.failed());
         REQUIRE(reader.at_end());
     }
@@ -63,7 +69,7 @@ TEST_CASE("a record that is cut anywhere is said to be, and reads no further") {
     for (int i = 0; i < 20; ++i) {
         const Records records(engine);
         for (std::size_t size = 0; size < records.bytes.size(); ++size) {
-            RecordReader reader(std::string_view(records.bytes).substr(0, size));
+            FieldReader reader(std::string_view(records.bytes).substr(0, size));
             REQUIRE_FALSE(reads(reader));
             REQUIRE(reader.at_end());
             REQUIRE(reader.number() == 0);
@@ -78,27 +84,27 @@ TEST_CASE("bytes of no kind do no harm") {
     std::mt19937_64 engine(seed);
     for (int i = 0; i < 2000; ++i) {
         const std::string bytes = draw_bytes(engine, draw<std::size_t>(engine, 0, 300));
-        RecordReader reader(bytes);
+        FieldReader reader(bytes);
         if (!reads(reader)) REQUIRE(reader.at_end());
-        RecordReader workspaces(bytes);
-        static_cast<void>(workspaces.workspace());
+        FieldReader workspaces(bytes);
+        static_cast<void>(next_record<WorkspaceState>(workspaces));
         if (workspaces.failed()) REQUIRE(workspaces.at_end());
     }
 }
 
 TEST_CASE("a count of more things than there are bytes is refused before room is made for them") {
     const std::string too_many = varint(std::numeric_limits<std::uint64_t>::max()) + "abc";
-    RecordReader reader(too_many);
+    FieldReader reader(too_many);
     CHECK(reader.count() == 0);
     CHECK(reader.failed());
     const std::string too_long = varint(4) + "abc";
-    RecordReader counted(too_long), text(too_long);
+    FieldReader counted(too_long), text(too_long);
     CHECK(counted.count() == 0);
     CHECK(counted.failed());
     CHECK(text.text().empty());
     CHECK(text.failed());
     const std::string right = varint(3) + "abc";
-    RecordReader fits(right);
+    FieldReader fits(right);
     CHECK(fits.count() == 3);
     CHECK_FALSE(fits.failed());
 }
@@ -108,7 +114,7 @@ TEST_CASE("numbers read as they were written, to their ends") {
     for (const std::uint64_t number :
          {std::uint64_t{0}, std::uint64_t{127}, std::uint64_t{128}, most / 2, most - 1, most}) {
         const std::string bytes = varint(number);
-        RecordReader reader(bytes);
+        FieldReader reader(bytes);
         CHECK(reader.number() == number);
         CHECK(reader.at_end());
         CHECK_FALSE(reader.failed());
@@ -117,8 +123,8 @@ TEST_CASE("numbers read as they were written, to their ends") {
          {std::int64_t{0}, std::int64_t{-1}, std::int64_t{63}, std::int64_t{-64},
           std::numeric_limits<std::int64_t>::max(), std::numeric_limits<std::int64_t>::min()}) {
         std::string bytes;
-        append_signed(bytes, number);
-        RecordReader reader(bytes);
+        FieldWriter{bytes}(number);
+        FieldReader reader(bytes);
         CHECK(reader.signed_number() == number);
         CHECK(reader.at_end());
     }
@@ -128,13 +134,13 @@ TEST_CASE("numbers read as they were written, to their ends") {
 
 TEST_CASE("a number of more than 64 bits, or more than its most, is refused") {
     const auto refuses = [](const std::string& bytes) {
-        RecordReader reader(bytes);
+        FieldReader reader(bytes);
         return reader.number() == 0 && reader.failed() && reader.at_end();
     };
     CHECK(refuses(std::string(9, '\xff') + '\x02'));
     CHECK(refuses(std::string(10, '\x80') + '\x01'));
     const std::string bytes = varint(300);
-    RecordReader within(bytes), beyond(bytes);
+    FieldReader within(bytes), beyond(bytes);
     CHECK(within.number(300) == 300);
     CHECK(beyond.number(299) == 0);
     CHECK(beyond.failed());
