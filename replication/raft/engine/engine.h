@@ -146,9 +146,9 @@ typedef struct {
  * as often as one likes. No signal's disposition is changed, and its threads take none. */
 void engine_start(void);
 
-/* Runs `body` on a thread of the runtime's own, and returns when it has ended. There a call costs some
- * 0.4 us; any other thread is made one of the runtime's for each call, which costs 5. `body` throws
- * nothing. What is thread-local there may outlive it. */
+/* Runs `body` on a thread of the runtime's own, and returns when it has ended. Any other thread
+ * has to be made one of the runtime's before it can call. `body` throws nothing.
+ * What is thread-local there may outlive it. */
 typedef void (*engine_body)(void* context);
 void engine_run(engine_body body, void* context);
 
