@@ -2,6 +2,7 @@
 // directions, so a round trip alone wouldn't notice a field that has moved.
 
 #include "ledger/log/idempotency_row.hpp"
+#include "ledger/stored/event_codec.hpp"
 #include "projections/replay/base_chunk.hpp"
 #include "projections/tables/record_codec.hpp"
 #include "replication/cluster/joining.hpp"
@@ -246,6 +247,15 @@ TEST_CASE("an idempotency row keeps its bytes") {
     check_golden(
         "idempotency", IdempotencyRow{instant(1), {2}, 3, 4},
         [](const IdempotencyRow& row) { return encode(row); }, decode_idempotency_row);
+}
+
+TEST_CASE("a receiver that is gone is stored as the last entry of `aside`") {
+    Event marked, gone;
+    marked.body = DeliveriesStated{{{1}}, 2, 3, {4, 9'007'199'254'740'991}, {}};
+    gone.body = DeliveriesStated{{{1}}, 2, 3, {4}, {}, true};
+    const std::string leaf = encode_leaf(marked);
+    CHECK(encode_leaf(gone) == leaf);
+    CHECK((decode(leaf, {}).value().body == gone.body));
 }
 
 TEST_CASE("the state of audit watch keeps its bytes") {
