@@ -236,17 +236,17 @@ TEST_CASE("a backup is not finished unless each of its files is synced") {
         const std::string to = parent.file("backup");
         const auto directory = directory_at(to);
         for (const std::string& name : names) {
-            REQUIRE_FALSE(directory->begin({.name = name, .bytes = 1}));
-            REQUIRE_FALSE(directory->write("a"));
-            REQUIRE_FALSE(directory->end());
+            REQUIRE(directory->begin({.name = name, .bytes = 1}).has_value());
+            REQUIRE(directory->write("a").has_value());
+            REQUIRE(directory->end().has_value());
         }
         // /dev/null can be opened, but not synced.
         const std::string file = to + ".partial/" + failing;
         REQUIRE(fs::remove(file));
         fs::create_symlink("/dev/null", file);
-        const auto fault = directory->finish();
-        REQUIRE(fault);
-        CHECK(fault->what.starts_with("sync " + file));
+        const auto finished = directory->finish();
+        REQUIRE(finished.has_error());
+        CHECK(finished.error().what.starts_with("sync " + file));
         CHECK_FALSE(fs::exists(to));
     }
 }
