@@ -25,14 +25,15 @@ bool has_control(std::string_view text) {
 
 }  // namespace
 
-std::string request_text(const ServerUrl& url, const HttpCall& call, std::string& problem) {
+Result<std::string, HeaderFault> request_text(const ServerUrl& url, const HttpCall& call) {
+    const auto bad = std::ranges::find_if(call.headers.rbegin(), call.headers.rend(), has_control,
+                                          &HttpHeader::value);
+    if (bad != call.headers.rend())
+        return HeaderFault{bad->name + ": contains a control character"};
     std::string out =
         call.method + " " + url.prefix + call.target + " HTTP/1.1\r\nHost: " + host_header(url);
     out.append("\r\nUser-Agent: keyledger/").append(program_version()).append("\r\n");
-    for (const HttpHeader& header : call.headers) {
-        if (has_control(header.value)) problem = header.name + ": contains a control character";
-        out += header.name + ": " + header.value + "\r\n";
-    }
+    for (const HttpHeader& header : call.headers) out += header.name + ": " + header.value + "\r\n";
     const bool has_body = !call.body.empty() || call.method != "GET";
     if (has_body) out += "Content-Length: " + std::to_string(call.body.size()) + "\r\n";
     out.append("\r\n").append(call.body);

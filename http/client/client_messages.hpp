@@ -3,6 +3,7 @@
 
 #include "http/client/http_call.hpp"
 #include "http/client/server_url.hpp"
+#include "ledger/base/result.hpp"
 
 #include <cstddef>
 #include <functional>
@@ -12,8 +13,12 @@
 
 namespace keyledger { inline namespace http {
 
-// The bytes of a request, or a problem: a value that would end its line.
-std::string request_text(const ServerUrl& url, const HttpCall& call, std::string& problem);
+struct HeaderFault {
+    std::string what;
+};
+
+// The bytes of a request. Fails for a header's value that would end its line.
+Result<std::string, HeaderFault> request_text(const ServerUrl& url, const HttpCall& call);
 
 // Takes an answer out of the bytes as they come. Interim answers (1xx) are skipped.
 class AnswerReader {

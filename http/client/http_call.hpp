@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace keyledger { inline namespace http {
@@ -36,5 +37,9 @@ struct HttpAnswer {
     // When it was begun by the server's clock, cut to seconds; nothing if it does not say.
     std::optional<std::chrono::sys_seconds> date() const;
 };
+
+inline HttpAnswer failed_answer(std::string problem, bool interrupted = false) {
+    return {0, {}, {}, std::move(problem), interrupted};
+}
 
 }}  // namespace keyledger::http

@@ -151,7 +151,7 @@ void HttpClient::pause(std::chrono::milliseconds length) {
     waits_->run_until(has_ended, [&timer] { timer.cancel(); });
 }
 
-std::string HttpClient::connect() {
+Result<void, std::string> HttpClient::connect() {
     TlsLoaded tls;
     if (url_.scheme == UrlScheme::https) {
         tls = client_tls(authority_, trusts_system_);
@@ -179,7 +179,7 @@ std::string HttpClient::connect() {
 }
 
 // The timeout applies to each piece, because a large body may take minutes on a slow line.
-std::string HttpClient::write(std::string_view bytes) {
+Result<void, std::string> HttpClient::write(std::string_view bytes) {
     constexpr std::size_t piece_bytes = 256 * 1024;
     for (std::size_t at = 0; at < bytes.size(); at += piece_bytes) {
         const auto error = waits_->finish(*link_, waits_->after(quiet_timeout),
@@ -191,9 +191,13 @@ std::string HttpClient::write(std::string_view bytes) {
 
 HttpAnswer HttpClient::attempt(const std::string& request, const Take& take,
                                std::size_t body_bytes_max, bool& nothing_came) {
+    if (!link_) {
+        const auto connected = connect();
+        if (!connected) return failed_answer(connected.error(), interrupted());
+    }
     AnswerReader reader(take, body_bytes_max);
     HttpAnswer failed;
-    failed.problem = write(request);
+    if (const auto written = write(request); !written) failed.problem = written.error();
     // A server that refuses a body may answer before it has all of it.
     bool may_read = true;
     while (may_read && !reader.done()) {
@@ -226,21 +230,16 @@ HttpAnswer HttpClient::call(const HttpCall& call, const CallLimits& limits) {
 
 HttpAnswer HttpClient::stream(const HttpCall& call, const Take& take, const CallLimits& limits) {
     waits_->deadline = limits.time ? Waits::Time::clock::now() + *limits.time : Waits::Time::max();
-    HttpAnswer refused;
-    const std::string request = request_text(url_, call, refused.problem);
-    if (!refused.problem.empty()) return refused;
+    const auto request = request_text(url_, call);
+    if (!request) return failed_answer(request.error().what);
     if (link_ && !link_->is_quiet()) link_.reset();
     const bool kept = link_ != nullptr;
-    if (!kept) refused.problem = connect();
-    refused.interrupted = interrupted();
-    if (!link_) return refused;
     bool nothing_came = true;
-    HttpAnswer answer = attempt(request, take, limits.body_bytes, nothing_came);
+    HttpAnswer answer = attempt(*request, take, limits.body_bytes, nothing_came);
     const bool closed_meanwhile = answer.status == 0 && kept && nothing_came;
     if (!closed_meanwhile || interrupted() || !twice_is_as_once(call)) return answer;
     if (Waits::Time::clock::now() >= waits_->deadline) return answer;
-    refused.problem = connect();
-    return link_ ? attempt(request, take, limits.body_bytes, nothing_came) : refused;
+    return attempt(*request, take, limits.body_bytes, nothing_came);
 }
 
 }}  // namespace keyledger::http

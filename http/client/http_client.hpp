@@ -3,6 +3,7 @@
 
 #include "http/client/http_call.hpp"
 #include "http/client/server_url.hpp"
+#include "ledger/base/result.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -63,8 +64,8 @@ private:
 
     HttpAnswer attempt(const std::string& request, const Take& take, std::size_t body_bytes_max,
                        bool& nothing_came);
-    std::string connect();
-    std::string write(std::string_view bytes);
+    Result<void, std::string> connect();
+    Result<void, std::string> write(std::string_view bytes);
 
     ServerUrl url_;
     std::string authority_;

@@ -24,11 +24,12 @@ constexpr std::chrono::seconds upstream_idle_max{45};
 constexpr std::size_t upstream_idle_links_max = 32;
 constexpr std::size_t upstream_answer_bytes_max = std::size_t{8} * 1024 * 1024;
 
-// Returns the problem, or an empty text. With `silence_max`, each piece of the response moves the
-// deadline that far ahead.
-asio::awaitable<std::string> ask_upstream(ClientConnection& link, const std::string& request,
-                                          AnswerReader& reader,
-                                          std::optional<Duration> silence_max) {
+using UpstreamStep = Result<void, std::string>;
+
+// With `silence_max`, each piece of the response moves the deadline that far ahead.
+asio::awaitable<UpstreamStep> ask_upstream(ClientConnection& link, const std::string& request,
+                                           AnswerReader& reader,
+                                           std::optional<Duration> silence_max) {
     co_await link.write(request);
     const std::size_t piece_bytes = std::size_t{silence_max ? 64U : 4U} * 1024;
     while (!reader.done()) {
@@ -39,7 +40,7 @@ asio::awaitable<std::string> ask_upstream(ClientConnection& link, const std::str
         if (!reader.put(*read)) co_return "the response is not HTTP, or too long";
         if (silence_max) link.close_at(steady_clock::now() + *silence_max);
     }
-    co_return std::string();
+    co_return UpstreamStep();
 }
 
 }  // namespace
@@ -48,9 +49,9 @@ asio::awaitable<std::string> ask_upstream(ClientConnection& link, const std::str
 struct UpstreamClient::Target {
     explicit Target(ServerUrl server) : url(std::move(server)) {}
 
-    // Returns the problem, or an empty text. The link keeps `end` as its deadline.
-    asio::awaitable<std::string> open(const SharedConnection& link, const TlsContext& tls,
-                                      steady_clock::time_point end, UpstreamCancel& cancel) {
+    // The link keeps `end` as its deadline.
+    asio::awaitable<UpstreamStep> open(const SharedConnection& link, const TlsContext& tls,
+                                       steady_clock::time_point end, UpstreamCancel& cancel) {
         const std::size_t first = failures;
         const HostAddresses found = co_await resolver.resolve(url.host, end, &cancel.on_cancel);
         if (cancel.is_cancelled || found.error == asio::error::operation_aborted)
@@ -61,7 +62,7 @@ struct UpstreamClient::Target {
         ClientConnection::Error error = co_await link->connect(paths);
         if (error) co_return link->text_of(error);
         if (url.scheme == UrlScheme::https) error = co_await link->shake_hands(tls);
-        if (!error) co_return std::string();
+        if (!error) co_return UpstreamStep();
         if (error == asio::error::invalid_argument) co_return link->cause_of_tls_failure(error);
         std::string why = link->why_distrusted("--upstream-ca");
         if (why.empty()) why = "the TLS handshake failed: " + link->text_of(error);
@@ -146,9 +147,8 @@ asio::awaitable<HttpAnswer> UpstreamClient::stream(HttpCall request, Take take, 
 
 asio::awaitable<HttpAnswer> UpstreamClient::attempt(const std::shared_ptr<Target>& server,
                                                     Call& call) {
-    HttpAnswer failed;
-    const std::string text = request_text(server->url, call.request, failed.problem);
-    if (!failed.problem.empty()) co_return failed;
+    const auto text = request_text(server->url, call.request);
+    if (!text) co_return failed_answer(text.error().what);
     const TlsContext tls = credentials_.load()->tls;
     SharedConnection link = server->idle.take();
     const bool is_new = !link;
@@ -156,8 +156,8 @@ asio::awaitable<HttpAnswer> UpstreamClient::attempt(const std::shared_ptr<Target
     if (is_new) {
         link = std::make_shared<ClientConnection>(executor_);
         const auto end = std::min(call.end, steady_clock::now() + upstream_connect_max);
-        failed.problem = co_await server->open(link, tls, end, call.cancel);
-        if (!failed.problem.empty()) co_return failed;
+        const UpstreamStep opened = co_await server->open(link, tls, end, call.cancel);
+        if (!opened) co_return failed_answer(opened.error());
     }
     call.cancel.on_cancel = [link] { link->close(); };
     if (server->idle.count() == 0 && !std::exchange(server->is_opening_spare, true))
@@ -166,14 +166,15 @@ asio::awaitable<HttpAnswer> UpstreamClient::attempt(const std::shared_ptr<Target
     link->close_at(call.end);
     AnswerReader reader(call.take, upstream_answer_bytes_max);
     const auto silence_max = call.take ? std::optional(call.deadline) : std::nullopt;
-    failed.problem = co_await ask_upstream(*link, text, reader, silence_max);
-    if (failed.problem.empty()) {
+    const UpstreamStep asked = co_await ask_upstream(*link, *text, reader, silence_max);
+    if (asked) {
         // Behind one name or load balancer, only another connection can reach another server.
         if (reader.keeps_connection() && reader.answer().status < 500) server->keep(link);
         co_return std::move(reader.answer());
     }
     const bool has_begun = reader.answer().status != 0;
     call.may_try_again = !has_begun && (call.request.may_repeat || call.request.method == "GET");
+    HttpAnswer failed = failed_answer(asked.error());
     if (is_new && !has_begun && link->is_open() && server->url.scheme == UrlScheme::http)
         failed.problem += " (does it expect https?)";
     co_return failed;
@@ -185,13 +186,13 @@ asio::awaitable<void> UpstreamClient::open_spare(std::shared_ptr<Target> server,
     const auto link = std::make_shared<ClientConnection>(executor);
     const auto end = steady_clock::now() + 2 * upstream_connect_max;
     UpstreamCancel never;
-    std::string problem = co_await server->open(link, tls, end, never);
+    UpstreamStep step = co_await server->open(link, tls, end, never);
     HttpCall probe;
     probe.target = "/livez";
-    const std::string text = request_text(server->url, probe, problem);
+    const auto text = request_text(server->url, probe);
     AnswerReader reader({}, upstream_answer_bytes_max);
-    if (problem.empty()) problem = co_await ask_upstream(*link, text, reader, std::nullopt);
-    if (problem.empty() && reader.keeps_connection()) server->keep(link);
+    if (step && text) step = co_await ask_upstream(*link, *text, reader, std::nullopt);
+    if (step && reader.keeps_connection()) server->keep(link);
     server->is_opening_spare = false;
 }
 

@@ -14,7 +14,8 @@ namespace {
 
 constexpr std::chrono::seconds attempt_time_max{15};
 
-std::string signed_request(const Parcel& parcel, const WebhookUrl& url, Timestamp now) {
+Result<std::string, HeaderFault> signed_request(const Parcel& parcel, const WebhookUrl& url,
+                                                Timestamp now) {
     HttpCall call;
     call.method = "POST";
     call.target = url.target;
@@ -22,8 +23,7 @@ std::string signed_request(const Parcel& parcel, const WebhookUrl& url, Timestam
     call.headers.push_back({"Content-Type", "application/json"});
     for (const HttpHeader& header : parcel.credentials.headers) call.headers.push_back(header);
     call.body = parcel.body;
-    std::string problem;  // the user's headers were checked when they were set
-    return request_text(url.server, call, problem);
+    return request_text(url.server, call);
 }
 
 }  // namespace
@@ -46,8 +46,9 @@ asio::awaitable<Connector::Outcome> Courier::deliver(const Parcel& parcel) {
     }
     const std::optional<WebhookUrl> url = parse_webhook_url(without_headers(parcel.url));
     if (!url) co_return outcome;
-    const std::string request = signed_request(parcel, *url, clock_.now());
-    outcome = co_await client_.call(*url, request, deadline);
+    const auto request = signed_request(parcel, *url, clock_.now());
+    // The user's headers were checked when they were set.
+    if (request) outcome = co_await client_.call(*url, *request, deadline);
     co_return outcome;
 }
 

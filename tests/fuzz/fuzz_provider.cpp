@@ -37,8 +37,8 @@ void check_messages(std::string_view text) {
     if (const auto code = parse_sign_on_code(text))
         if (code->verifier.find('&') != text.npos) std::abort();
     if (const auto json = parse_strict_object(text)) {
-        std::string problem;
-        read_discovery(*json, fuzzed_issuer, problem);
+        const auto endpoints = read_discovery(*json, fuzzed_issuer);
+        const std::string problem = endpoints ? "" : endpoints.error().detail;
         // Both end up between quotes in the log.
         if ((problem + provider_error_code(*json)).find_first_of("\"\n") != text.npos) std::abort();
     }

@@ -20,6 +20,12 @@ bool happened_within(Duration span, Timestamp time) {
     return std::chrono::abs(system_clock().now() - time) < span;
 }
 
+Result<ProviderEndpoints, ProviderProblem> endpoints_of_reply(const ProviderReply& reply,
+                                                              const std::string& issuer) {
+    if (!reply) return reply.error();
+    return read_discovery(*reply, issuer);
+}
+
 }  // namespace
 
 struct IssuerCache::Entry {
@@ -77,18 +83,19 @@ asio::awaitable<void> IssuerCache::fetch(std::shared_ptr<Entry> entry) {
     const HttpCall call;
     const std::string url = discovery_url(entry->issuer);
     ProviderReply reply = co_await call_provider(client_, url, call, deadline);
-    ProviderEndpoints endpoints;
-    if (reply.problem.empty()) endpoints = read_discovery(reply.json, entry->issuer, reply.problem);
-    const bool is_discovered = reply.problem.empty();
-    if (is_discovered) reply = co_await call_provider(client_, endpoints.keys, call, deadline);
+    auto endpoints = endpoints_of_reply(reply, entry->issuer);
+    if (endpoints)
+        reply = co_await call_provider(client_, endpoints->keys, call, deadline);
+    else
+        reply = endpoints.error();
 
     KnownIssuer& known = entry->known;
-    known.discovery_failed = !is_discovered;
-    known.problem = reply.problem;
-    if (known.problem.empty()) {
+    known.discovery_failed = !endpoints;
+    known.problem = reply.error().detail;
+    if (reply) {
         // Even an empty set replaces the old one: the issuer may have withdrawn a stolen key.
-        known.endpoints = std::move(endpoints);
-        known.keys = ProviderKeys(reply.json);
+        known.endpoints = std::move(*endpoints);
+        known.keys = ProviderKeys(*reply);
         entry->fetched_at = system_clock().now();
         if (!known.is_usable()) known.problem = no_signing_key_problem;
     }

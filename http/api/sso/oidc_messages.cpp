@@ -44,11 +44,12 @@ std::string discovery_url(std::string_view issuer) {
     return std::string(issuer) + "/.well-known/openid-configuration";
 }
 
-ProviderEndpoints read_discovery(const JsonValue& document, std::string_view issuer,
-                                 std::string& problem) {
+Result<ProviderEndpoints, ProviderProblem> read_discovery(const JsonValue& document,
+                                                          std::string_view issuer) {
     const bool needs_tls = !issuer.starts_with("http://");
     const auto unusable = [](const std::string& name) {
-        return "The discovery document has no usable " + name + ". It must be an https URL.";
+        return ProviderProblem{"The discovery document has no usable " + name +
+                               ". It must be an https URL."};
     };
     ProviderEndpoints endpoints;
     endpoints.keys = endpoint_in(document, "jwks_uri", needs_tls);
@@ -63,14 +64,13 @@ ProviderEndpoints read_discovery(const JsonValue& document, std::string_view iss
 
     if (string_claim(document, "issuer") != issuer) {
         const std::string named = endpoint_in(document, "issuer", false);
-        problem = "The discovery document names " +
-                  (named.empty() ? "no issuer" : "the issuer " + named) +
-                  ", but the configuration has " + std::string(issuer) + ".";
-    } else if (endpoints.keys.empty()) {
-        problem = unusable("jwks_uri");
-    } else if (endpoints.userinfo.empty() && !string_claim(document, "userinfo_endpoint").empty()) {
-        problem = unusable("userinfo_endpoint");
+        return ProviderProblem{"The discovery document names " +
+                               (named.empty() ? "no issuer" : "the issuer " + named) +
+                               ", but the configuration has " + std::string(issuer) + "."};
     }
+    if (endpoints.keys.empty()) return unusable("jwks_uri");
+    if (endpoints.userinfo.empty() && !string_claim(document, "userinfo_endpoint").empty())
+        return unusable("userinfo_endpoint");
     return endpoints;
 }
 

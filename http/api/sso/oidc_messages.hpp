@@ -1,6 +1,7 @@
 #pragma once
 // The messages of OpenID Connect's discovery and code flow, without the network.
 
+#include "http/api/sso/provider_problem.hpp"
 #include "http/client/http_call.hpp"
 #include "http/json/json_document.hpp"
 #include "ledger/rules/identity.hpp"
@@ -18,9 +19,9 @@ struct ProviderEndpoints {
 };
 
 std::string discovery_url(std::string_view issuer);
-// Sets `problem` if the document can't be used for this issuer.
-ProviderEndpoints read_discovery(const JsonValue& document, std::string_view issuer,
-                                 std::string& problem);
+// Fails if the document can't be used for this issuer.
+Result<ProviderEndpoints, ProviderProblem> read_discovery(const JsonValue& document,
+                                                          std::string_view issuer);
 
 std::string redirect_uri(const IdentityDocument& identity);
 // The S256 challenge of PKCE. It is also the nonce, so no node has to remember a sign-in.

@@ -40,29 +40,30 @@ std::string why_call_failed(const Connector::Outcome& outcome, const JsonValue& 
     return "did not answer with HTTP";
 }
 
+ProviderReply failed_reply(std::string detail, std::string code = {}) {
+    return ProviderProblem{std::move(detail), std::move(code)};
+}
+
 }  // namespace
 
 boost::asio::awaitable<ProviderReply> call_provider(
     GuardedClient& client, const std::string& url, const HttpCall& call,
     std::chrono::steady_clock::time_point deadline) {
-    ProviderReply reply;
     const std::optional<WebhookUrl> parsed = parse_webhook_url(url);
-    if (!parsed) {
-        reply.problem = "The provider's URL is malformed.";
-        co_return reply;
-    }
+    if (!parsed) co_return failed_reply("The provider's URL is malformed.");
     HttpCall sent = call;
     sent.target = parsed->target;
     sent.headers.push_back({"Accept", "application/json"});
     // A request that fails on a reused connection is sent again, but a code works only once.
     sent.headers.push_back({"Connection", "close"});
-    const std::string request = request_text(parsed->server, sent, reply.problem);
-    if (!reply.problem.empty()) co_return reply;
-    const Connector::Outcome outcome = co_await client.call(*parsed, request, deadline);
-    reply.json = parse_strict_object(outcome.body.value_or("")).value_or(JsonValue());
-    if (outcome.error != SendError::none || reply.json.kind != JsonKind::object)
-        reply.problem = url + " " + why_call_failed(outcome, reply.json) + ".";
-    co_return reply;
+    const auto request = request_text(parsed->server, sent);
+    if (!request) co_return failed_reply(request.error().what);
+    const Connector::Outcome outcome = co_await client.call(*parsed, *request, deadline);
+    JsonValue json = parse_strict_object(outcome.body.value_or("")).value_or(JsonValue());
+    if (outcome.error == SendError::none && json.kind == JsonKind::object)
+        co_return std::move(json);
+    co_return failed_reply(url + " " + why_call_failed(outcome, json) + ".",
+                           provider_error_code(json));
 }
 
 }}  // namespace keyledger::http

@@ -14,7 +14,7 @@ namespace {
 // Each takes a socket, and anyone can start one.
 constexpr std::size_t redemptions_max = 128;
 
-VerifiedClaims provider_problem(const std::string& detail) {
+ProviderProblem provider_problem(const std::string& detail) {
     return ProviderProblem{detail};
 }
 
@@ -25,8 +25,13 @@ KnownIssuer issuer_with_keys(const std::string& key_set) {
     return known;
 }
 
+// Some providers send their errors with status 200.
+std::string error_code_in(const ProviderReply& reply) {
+    return reply ? provider_error_code(*reply) : reply.error().code;
+}
+
 bool refuses_code(const ProviderReply& reply) {
-    return provider_error_code(reply.json) == "invalid_grant";
+    return error_code_in(reply) == "invalid_grant";
 }
 
 void add_issuer_findings(std::vector<ProviderFinding>& findings, const TrustedIssuer& issuer,
@@ -66,8 +71,8 @@ asio::awaitable<VerifiedClaims> RelyingParty::verify_person(Identity identity, S
 
     const ProviderReply tokens = co_await redeem(endpoints, identity->document, code);
     if (refuses_code(tokens)) co_return TokenCheck::code;
-    if (!tokens.problem.empty()) co_return provider_problem(tokens.problem);
-    const std::string id_token(string_claim(tokens.json, "id_token"));
+    if (!tokens) co_return tokens.error();
+    const std::string id_token(string_claim(*tokens, "id_token"));
     if (id_token.empty()) co_return provider_problem("The token endpoint returned no id_token.");
     auto verifying =
         verify_token({sso.issuer, ""}, id_token, {sso.client_id, pkce_challenge(code.verifier)});
@@ -77,30 +82,33 @@ asio::awaitable<VerifiedClaims> RelyingParty::verify_person(Identity identity, S
 
     // Going on without these claims could take away the person's role, or pick a different one.
     HttpCall call;
-    const std::string access_token(string_claim(tokens.json, "access_token"));
+    const std::string access_token(string_claim(*tokens, "access_token"));
     call.headers.push_back({"Authorization", "Bearer " + access_token});
     ProviderReply more =
         co_await call_provider(client_, endpoints.userinfo, call, provider_deadline());
-    if (!more.problem.empty()) co_return provider_problem(more.problem);
-    if (!add_userinfo(*claims, std::move(more.json))) co_return TokenCheck::userinfo;
+    if (!more) co_return more.error();
+    if (!add_userinfo(*claims, std::move(*more))) co_return TokenCheck::userinfo;
     co_return verified;
 }
 
 asio::awaitable<ProviderReply> RelyingParty::redeem(const ProviderEndpoints& endpoints,
                                                     const IdentityDocument& identity,
                                                     const SignOnCode& code) {
-    ProviderReply reply;
-    const std::string secret = read_secret_(identity.sso->issuer, reply.problem);
-    if (redemptions_ >= redemptions_max) reply.problem = "Too many sign-ins are waiting for it.";
-    if (!reply.problem.empty()) co_return reply;
-    const HttpCall call = code_redemption(endpoints, identity, code, secret);
+    if (redemptions_ >= redemptions_max)
+        co_return provider_problem("Too many sign-ins are waiting for it.");
+    const auto secret = read_secret_(identity.sso->issuer);
+    if (!secret) co_return secret.error();
+    const HttpCall call = code_redemption(endpoints, identity, code, *secret);
     ++redemptions_;
-    reply = co_await call_provider(client_, endpoints.token, call, provider_deadline());
+    ProviderReply reply =
+        co_await call_provider(client_, endpoints.token, call, provider_deadline());
     --redemptions_;
-    const std::string error = provider_error_code(reply.json);
+    const std::string error = error_code_in(reply);
     if (error == "invalid_client" || error == "unauthorized_client" || error == "invalid_request") {
-        reply.problem += " Check sso.clientId and identity.client_secret_file";
-        reply.problem += secret.empty() ? ", which is not set on the leader." : ".";
+        ProviderProblem problem = reply.error();
+        problem.detail += " Check sso.clientId and identity.client_secret_file";
+        problem.detail += secret->empty() ? ", which is not set on the leader." : ".";
+        co_return problem;
     }
     co_return reply;
 }
@@ -159,8 +167,9 @@ asio::awaitable<ProviderFinding> RelyingParty::test_client(const Identity& ident
     const SignOnCode made_up{"keyledger-test", pkce_challenge("keyledger-test")};
     const ProviderReply reply = co_await redeem(provider.endpoints, identity->document, made_up);
     result.is_ok = refuses_code(reply);
-    result.detail = result.is_ok ? "The token endpoint did not refuse the client." : reply.problem;
-    if (result.detail.empty()) result.detail = "The token endpoint accepted a made-up code.";
+    result.detail = "The token endpoint accepted a made-up code.";
+    if (!reply) result.detail = reply.error().detail;
+    if (result.is_ok) result.detail = "The token endpoint did not refuse the client.";
     co_return result;
 }
 

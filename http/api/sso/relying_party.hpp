@@ -13,9 +13,6 @@
 
 namespace keyledger { inline namespace http {
 
-struct ProviderProblem {
-    std::string detail;
-};
 // The problem comes first, so that a default value is never taken for verified claims.
 using VerifiedClaims = std::variant<ProviderProblem, TokenCheck, JsonValue>;
 
@@ -25,10 +22,6 @@ struct ProviderFinding {
     bool is_ok = false;
     std::string detail;
 };
-
-// Returns the client's secret for this issuer, or sets `problem`. A public client's is empty.
-using ReadClientSecret =
-    std::function<std::string(const std::string& issuer, std::string& problem)>;
 
 // Its coroutines run on the ProviderThread. They own their arguments, which come from other
 // threads.

@@ -1,6 +1,7 @@
 #pragma once
 // The routes /v1/sso*, and the token-exchange grant of /v1/token.
 
+#include "http/api/sso/provider_problem.hpp"
 #include "http/api/sso/sign_on_counts.hpp"
 #include "http/api/sso/sign_on_limit.hpp"
 #include "http/client/guarded_client.hpp"
@@ -22,7 +23,7 @@ struct TokenRequest;
 struct ProviderAccess {
     CallRules rules;
     std::string authority;  // a PEM file, or empty
-    std::function<std::string(const std::string& issuer, std::string& problem)> read_secret;
+    ReadClientSecret read_secret;
 };
 
 // One instance serves all HTTP threads.

@@ -103,15 +103,14 @@ std::vector<OwnListener> listeners_here(const Settings& settings,
 }
 
 // An administrator can change the issuer through the API, but not this file.
-std::string read_client_secret(const std::string& path, const std::string& issuer,
-                               std::string& problem) {
-    if (path.empty()) return {};
+Result<std::string, ProviderProblem> read_client_secret(const std::string& path,
+                                                        const std::string& issuer) {
+    if (path.empty()) return std::string();
     ClientSecretFile file = read_client_secret_file(path);
     if (!file.issuer.empty() && !issuer.empty() && file.issuer != issuer)
         file.problem = "names an issuer that differs from sso.issuer";
     if (file.problem.empty()) return file.secret;
-    problem = "identity.client_secret_file " + file.problem + ".";
-    return {};
+    return ProviderProblem{"identity.client_secret_file " + file.problem + "."};
 }
 
 }  // namespace
@@ -542,10 +541,9 @@ std::string RunningNode::prepare_sign_on(CallRules rules) {
     rules.allowed_networks = identity.allowed_networks;
     const auto read_secret = std::bind_front(read_client_secret, identity.client_secret_file);
     // A follower would otherwise hide this mistake until it leads. Checks must start regardless.
-    std::string problem;
     const auto current = tables_.identity();
-    read_secret(current->document.sso ? current->document.sso->issuer : "", problem);
-    if (!problem.empty()) logger_.warn("provider_unavailable what=\"{}\"", problem);
+    const auto secret = read_secret(current->document.sso ? current->document.sso->issuer : "");
+    if (!secret) logger_.warn("provider_unavailable what=\"{}\"", secret.error().detail);
     return application_.sso().prepare({std::move(rules), identity.ca, read_secret}, logger_);
 }
 
