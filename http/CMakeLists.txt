@@ -121,13 +121,11 @@ add_library(http_import STATIC
     import/import_credential.cpp
     import/import_cutter.cpp
     import/import_digest.cpp
-    import/import_dry_run.cpp
     import/import_existing.cpp
     import/import_first_reading.cpp
     import/import_format.cpp
     import/import_harmless.cpp
     import/import_item.cpp
-    import/import_json.cpp
     import/import_labels.cpp
     import/import_limits.cpp
     import/import_lists.cpp
@@ -189,8 +187,7 @@ add_library(http_oidc STATIC
     api/sso/oidc_messages.cpp
     api/sso/provider_keys.cpp
     api/sso/provider_token.cpp
-    api/sso/sign_on_limit.cpp
-    api/sso/token_check.cpp)
+    api/sso/sign_on_limit.cpp)
 target_link_libraries(http_oidc
     PUBLIC http_client http_documents
     PRIVATE OpenSSL::Crypto PkgConfig::cjose)
@@ -325,7 +322,6 @@ add_library(http STATIC
     forward/leader.cpp
     metrics_page.cpp
     forward/follower_requests.cpp
-    jobs/job_channel.cpp
     jobs/job_handlers.cpp
     jobs/job_stream.cpp
     api/leaks/leak_handlers.cpp
@@ -335,7 +331,6 @@ add_library(http STATIC
     notices/webhook_sender.cpp
     api/sso/issuer_cache.cpp
     api/sso/provider_calls.cpp
-    api/sso/provider_thread.cpp
     api/sso/relying_party.cpp
     api/sso/sso_handlers.cpp
     ${openapi_source})

@@ -1,16 +1,44 @@
 #pragma once
 // Reads a provider's JWT and checks its claims. provider_keys.hpp checks the signature.
 
-#include "http/api/sso/token_check.hpp"
 #include "http/json/json_document.hpp"
 #include "ledger/base/time.hpp"
+#include "ledger/rules/workspace.hpp"
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
 
 namespace keyledger { inline namespace http {
+
+// The checks that a provider's token can fail, with their names and messages.
+enum class TokenCheck : std::uint8_t {
+    code,
+    size,
+    format,
+    algorithm,
+    issuer,
+    key,
+    signature,
+    audience,
+    authorized_party,
+    times,
+    expired,
+    not_yet_valid,
+    nonce,
+    subject,
+    userinfo,
+};
+
+// The messages repeat nothing from the token or the configuration, because anyone can read them.
+struct TokenCheckText {
+    std::string_view name, english, spanish;
+
+    std::string_view in(Locale locale) const { return locale == Locale::es ? spanish : english; }
+};
+TokenCheckText describe_check(TokenCheck check);
 
 // Nothing unless the text is a JSON object. Duplicate members are refused, because two parsers
 // might each pick a different one.

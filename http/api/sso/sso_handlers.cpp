@@ -3,14 +3,20 @@
 #include "http/api/identity/verified_sign_in.hpp"
 #include "http/api/oauth/oauth_answers.hpp"
 #include "http/api/oauth/token_form.hpp"
-#include "http/api/sso/provider_thread.hpp"
+#include "http/api/sso/relying_party.hpp"
 #include "http/responses/messages.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/log_value.hpp"
+#include "ledger/base/thread_pace.hpp"
+#include "replication/async/run_on.hpp"
 
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/post.hpp>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <memory>
+#include <thread>
 #include <utility>
 
 namespace keyledger { inline namespace http {
@@ -73,6 +79,57 @@ void answer_workload_sign_in(Exchange& exchange, const WorkloadSignIn& result) {
 }
 
 }  // namespace
+
+// The thread that calls identity providers and verifies their tokens, so that checks never wait.
+class ProviderThread {
+public:
+    ProviderThread(std::unique_ptr<Connector> connector, CallRules rules,
+                   ReadClientSecret read_secret, IssuerCache::OnFailure on_failed_fetch);
+    ~ProviderThread();
+    ProviderThread(const ProviderThread&) = delete;
+    ProviderThread& operator=(const ProviderThread&) = delete;
+
+    // Runs a method of the RelyingParty on this thread, and resumes on the caller's.
+    template <class Method, class... Arguments>
+    auto run(Method method, const Arguments&... arguments) {
+        return run_on(context_.get_executor(), (party_.*method)(arguments...));
+    }
+
+    // Fails all calls to providers, including later ones.
+    void cancel();
+
+private:
+    boost::asio::io_context context_{1};
+    boost::asio::executor_work_guard<boost::asio::io_context::executor_type> guard_;
+    std::unique_ptr<Connector> connector_;
+    GuardedClient client_;
+    IssuerCache issuers_;
+    RelyingParty party_;
+    std::thread thread_;
+};
+
+ProviderThread::ProviderThread(std::unique_ptr<Connector> connector, CallRules rules,
+                               ReadClientSecret read_secret, IssuerCache::OnFailure on_failed_fetch)
+    : guard_(context_.get_executor()),
+      connector_(std::move(connector)),
+      client_(*connector_, std::move(rules)),
+      issuers_(context_, client_, std::move(on_failed_fetch)),
+      party_(client_, issuers_, std::move(read_secret)),
+      thread_([this] {
+          begin_thread("identity", Pace::busy);
+          context_.run();
+      }) {}
+
+// NOLINTNEXTLINE(bugprone-exception-escape): a thread that can't be stopped must end the process
+ProviderThread::~ProviderThread() {
+    cancel();
+    guard_.reset();
+    thread_.join();
+}
+
+void ProviderThread::cancel() {
+    boost::asio::post(context_, [this] { client_.cancel(); });
+}
 
 SsoHandlers::SsoHandlers(AdminDoor& door) : door_(door) {}
 
