@@ -4,6 +4,7 @@
 #include "http/requests/common_fields.hpp"
 #include "http/requests/query.hpp"
 #include "ledger/base/bytes.hpp"
+#include "ledger/base/clock.hpp"
 
 #include <algorithm>
 #include <array>
@@ -48,8 +49,8 @@ void read_table_options(Members& members, Timestamp now, TableUpload& upload) {
     if (const auto units = members.optional("unitsPerDollar").whole_number(1, 1'000'000'000))
         choices.units_per_dollar = *units;
     const auto exported = members.optional("exportedAt").time(now, TimeRole::past);
-    // A browser's clock may be ahead of this one.
-    choices.exported_at = std::min(exported.value_or(now), now);
+    // A browser's clock may be ahead of the real time, and so may the ledger's.
+    choices.exported_at = std::min(exported.value_or(Timestamp::max()), system_clock().now());
 }
 
 }  // namespace
