@@ -1,6 +1,7 @@
 #include "http/api/sso/issuer_cache.hpp"
 
 #include "http/api/sso/provider_calls.hpp"
+#include "ledger/base/clock.hpp"
 #include "replication/async/ledger_coroutines.hpp"
 
 #include <boost/asio/co_spawn.hpp>

@@ -1,6 +1,7 @@
 #include "http/api/sso/relying_party.hpp"
 
 #include "http/api/identity/verified_sign_in.hpp"
+#include "ledger/base/clock.hpp"
 
 #include <algorithm>
 #include <utility>
