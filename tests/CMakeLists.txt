@@ -263,6 +263,7 @@ if(KEYLEDGER_TESTS)
         http/cluster_test.cpp
         http/followers_test.cpp
         http/front_door_test.cpp
+        http/hash_pool_test.cpp
         http/request_id_test.cpp
         http/retention_test.cpp
         http/revocation_test.cpp
@@ -272,6 +273,8 @@ if(KEYLEDGER_TESTS)
         support/net/test_node.cpp)
     target_link_libraries(http_cluster_tests
         PRIVATE test_support http spdlog::spdlog Catch2::Catch2WithMain)
+    target_compile_options(http_cluster_tests PRIVATE
+        $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
     add_threaded_test_files(http_cluster_tests)
 
     # Histories are made by the sequencer's own batches, so these link more than what they test.

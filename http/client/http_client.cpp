@@ -238,6 +238,7 @@ HttpAnswer HttpClient::stream(const HttpCall& call, const Take& take, const Call
     HttpAnswer answer = attempt(*request, take, limits.body_bytes, nothing_came);
     const bool closed_meanwhile = answer.status == 0 && kept && nothing_came;
     if (!closed_meanwhile || interrupted() || !twice_is_as_once(call)) return answer;
+    // The server would do the work again, and nobody would wait for its answer.
     if (Waits::Time::clock::now() >= waits_->deadline) return answer;
     return attempt(*request, take, limits.body_bytes, nothing_came);
 }

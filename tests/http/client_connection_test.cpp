@@ -14,7 +14,6 @@
 
 #include <atomic>
 #include <future>
-#include <thread>
 
 namespace keyledger { namespace {
 
@@ -221,13 +220,18 @@ TEST_CASE_METHOD(GatedNames, "a wait for a name can end before its look-up") {
 }
 
 TEST_CASE_METHOD(GatedNames, "a look-up may outlive its resolver, its caller and their context") {
+    std::future<void> ended;
     {
+        // The thread holds the last copy, and so breaks the promise after it has replied.
+        const auto alive = std::make_shared<std::promise<void>>();
+        ended = alive->get_future();
         ClientLoop loop;
-        HostResolver resolver({}, look_up());
+        HostResolver resolver(
+            {}, [alive, gated = look_up()](const std::string& host) { return gated(host); });
         loop.start(resolver.resolve(slow));
     }
     gate.set_value();
-    while (asked.use_count() > 1) std::this_thread::sleep_for(1ms);
+    REQUIRE(ended.wait_for(30s) == std::future_status::ready);
     CHECK(*asked == 1);
 }
 

@@ -68,6 +68,7 @@ private:
         const std::lock_guard lock(mutex_);
         requests_.push_back(request);
         const std::string answer = next_ < answers_.size() ? answers_[next_++] : "";
+        if (answer == "silence") return true;
         // A byte at a time: whoever reads sees every beginning of it.
         for (const char byte : answer) {
             if (::send(peer, &byte, 1, MSG_NOSIGNAL) != 1) return false;
@@ -231,6 +232,15 @@ TEST_CASE("an answer that takes longer, or has more bytes, than the call may tak
     const HttpAnswer late = client.call(get("/"), {.time = std::chrono::milliseconds(100)});
     CHECK(late.status == 0);
     CHECK(late.problem == "timed out");
+}
+
+TEST_CASE("a call is not sent again after its time limit") {
+    ScriptedServer server({with_length(200, "first"), "silence", with_length(200, "third")});
+    HttpClient client(server.url(), "");
+    CHECK(client.call(get("/")).body == "first");
+    CHECK(client.call(get("/"), {.time = std::chrono::milliseconds(500)}).problem == "timed out");
+    CHECK(client.call(get("/")).body == "third");
+    CHECK(server.connections() == 2);
 }
 
 }  // namespace

@@ -132,6 +132,20 @@ class HangUps(unittest.TestCase):
                     self.hang_up(node, get(KEYS, self.root, **{"X-Ledger-At-Least": seq}))
             self.wait_until_cancelled()
 
+    def test_while_a_voter_waits_for_the_commit_of_a_light_edges_check(self):
+        def checks_sent():
+            return sum(link.sent.count(b"POST /v1/edge/check ") for link in self.fleet.edge_links)
+
+        before, call = checks_sent(), verify(self.customers[0])
+        with self.fleet.peers_stalled(self.leader):
+            connection = self.begin(self.edge, call)
+            eventually(lambda: checks_sent() > before, 10, "the edge's request")
+            self.edge.get("/livez")  # a link records bytes just before it passes them on
+            for link in self.fleet.edge_links:
+                link.reset()
+            self.wait_until_cancelled()
+        self.assertEqual(connection.answer().status, 503)
+
     def test_while_a_job_waits_for_a_commit(self):
         table = f"digest,name,environment,scopes\nsha256:{64 * 'a'},old,live,a:read"
         body = {"file": base64.b64encode(table.encode()).decode()}
