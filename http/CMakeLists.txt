@@ -317,6 +317,7 @@ add_library(http STATIC
     verify/portal_sessions.cpp
     verify/check_reader.cpp
     responses/exchange.cpp
+    responses/request_problem.cpp
     responses/transport_answer.cpp
     front_door.cpp
     forward/leader.cpp

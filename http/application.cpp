@@ -294,7 +294,8 @@ asio::awaitable<void> Application::run(const Route& row, Exchange& exchange) {
     if (!room && !row.dispatch.if_outcome_unknown)
         co_return answer_transport_fault(exchange, TransportFault::no_room_for_body);
     const HandlerCall call{handlers_, exchange, caller ? &*caller : nullptr};
-    if (!row.admits(call)) co_return;
+    const OrProblem<void> admitted = row.admits(call);
+    if (!admitted) co_return answer_request_problem(exchange, admitted.error());
     Later later = row.handler(call);
     if (later) co_await std::move(*later);
 }

@@ -93,6 +93,11 @@ template <class Return, class Part, class... Parameters>
 HandlerSignature<Return, Part&, Parameters...> handler_signature(Return (Part::*)(Parameters...)
                                                                      const);
 
+// These write the response to the problem that a handler has returned, if there is one.
+Service::Later conclude_request(Exchange& exchange, const Handled& handled);
+boost::asio::awaitable<void> conclude_request(Exchange& exchange,
+                                              boost::asio::awaitable<Handled> handling);
+
 // A function, or a method of a part of Handlers, that a row names. It takes what it needs of the
 // Exchange, the Caller, the KeyId in the path and the parts of Handlers.
 template <class Return>
@@ -106,7 +111,7 @@ public:
         made.needs_caller =
             Signature::template has<const Caller&> || std::is_same_v<Returned, ChangeOrProblem>;
         made.needs_key = Signature::template has<KeyId>;
-        made.may_wait = !std::is_void_v<Returned>;
+        made.may_wait = !std::is_void_v<Returned> && !std::is_same_v<Returned, Handled>;
         return made;
     }
 
@@ -121,12 +126,17 @@ private:
     template <auto function, class Signature>
     static Return adapted(const HandlerCall& call) {
         constexpr auto invoke = &Signature::template invoke<function>;
-        if constexpr (std::is_void_v<typename Signature::Returned>) {
+        using Returned = typename Signature::Returned;
+        if constexpr (std::is_void_v<Returned>) {
             invoke(call);
             return std::nullopt;
-        } else if constexpr (std::is_same_v<typename Signature::Returned, ChangeOrProblem>) {
-            return submit_change(call.all.door, call.exchange, *call.caller,
-                                 std::bind_front(invoke, call));
+        } else if constexpr (std::is_same_v<Returned, ChangeOrProblem>) {
+            return conclude_request(call.exchange,
+                                    submit_change(call.all.door, call.exchange, *call.caller,
+                                                  std::bind_front(invoke, call)));
+        } else if constexpr (std::is_same_v<Returned, Handled> ||
+                             std::is_same_v<Returned, boost::asio::awaitable<Handled>>) {
+            return conclude_request(call.exchange, invoke(call));
         } else {
             return invoke(call);
         }
@@ -135,9 +145,9 @@ private:
     Function function_;
 };
 
-// Returns void or an awaitable if it answers by itself, and otherwise a ChangeOrProblem.
+// Returns a ChangeOrProblem, Handled, or an awaitable of Handled. Void takes the place of Handled
+// if the handler never refuses, or writes its refusals itself, as OAuth requires.
 using Handler = RouteFunction<Service::Later>;
-// Returns false if it has answered with a refusal.
-using RouteGuard = RouteFunction<bool>;
+using RouteGuard = RouteFunction<OrProblem<void>>;
 
 }}  // namespace keyledger::http

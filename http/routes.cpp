@@ -94,11 +94,11 @@ constexpr Dispatch sign_on{To::leader, 3 * leader_deadline};
 constexpr Dispatch node_removal{.to = To::leader, .if_outcome_unknown = run<await_node_removal>};
 
 template <Listed listed>
-awaitable<void> list_of(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+awaitable<Handled> list_of(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     return list_keys(door, exchange, caller, listed);
 }
 
-awaitable<void> key_history(Handlers& all, Exchange& exchange, const Caller& caller) {
+awaitable<Handled> key_history(Handlers& all, Exchange& exchange, const Caller& caller) {
     if (!asks_for_proof(exchange.request)) return all.audit.key_events(exchange, caller);
     return prove_key(all.door, all.proofs.sources(), exchange, caller);
 }
@@ -328,13 +328,25 @@ static_assert(std::ranges::all_of(rows, skips_nothing), "at_once can neither che
 
 }}  // namespace route_table
 
-bool Route::admits(const HandlerCall& call) const {
-    const auto& [all, exchange, caller] = call;
-    if (input.refuses_query && !has_no_query(exchange)) return false;
-    if (names_workspace() && !all.door.workspace_in_path(exchange, *caller)) return false;
-    if (names_key() && !all.door.key_in_path(exchange, *caller)) return false;
-    if (input.guard && !(*input.guard)(call)) return false;
-    return has_type(exchange, input.type);
+OrProblem<void> Route::admits(const HandlerCall& call) const {
+    const Exchange& exchange = call.exchange;
+    if (input.refuses_query) TRY(require_no_query(exchange.request));
+    if (names_workspace()) TRY(call.all.door.workspace_in_path(exchange, *call.caller));
+    if (names_key()) TRY(call.all.door.key_in_path(exchange, *call.caller));
+    if (input.guard) TRY((*input.guard)(call));
+    if (!has_type(exchange.request, input.type)) return ApiError::unsupported_media_type;
+    return {};
+}
+
+Service::Later conclude_request(Exchange& exchange, const Handled& handled) {
+    if (!handled) answer_request_problem(exchange, handled.error());
+    return std::nullopt;
+}
+
+boost::asio::awaitable<void> conclude_request(Exchange& exchange,
+                                              boost::asio::awaitable<Handled> handling) {
+    const Handled handled = co_await std::move(handling);
+    conclude_request(exchange, handled);
 }
 
 std::span<const Route> all_routes() {

@@ -80,9 +80,8 @@ struct Route {
     }
     constexpr bool names_key() const { return pattern.starts_with("/v1/keys/{key}"); }
 
-    // Checks the query, the path, the guard and the media type, in this order. Returns false if it
-    // has answered with a refusal.
-    bool admits(const HandlerCall& call) const;
+    // Checks the query, the path, the guard and the media type, in this order.
+    OrProblem<void> admits(const HandlerCall& call) const;
 };
 
 std::span<const Route> all_routes();

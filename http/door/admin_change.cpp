@@ -10,12 +10,6 @@ namespace {
 
 constexpr std::chrono::seconds merging_max{5};
 
-void answer_request_problem(Exchange& exchange, const RequestProblem& problem) {
-    const auto* error = std::get_if<ApiError>(&problem);
-    if (error && status_of(*error) == 503) return answer_unavailable(exchange, *error);
-    std::visit([&](const auto& one) { answer_problem(exchange, one); }, problem);
-}
-
 }  // namespace
 
 bool is_conditional(const Request& request, std::optional<std::uint64_t> revision_in_body) {
@@ -29,34 +23,30 @@ std::optional<std::uint64_t> required_revision(const Request& request, const Adm
     return change.current_revision;
 }
 
-boost::asio::awaitable<void> submit_change(AdminDoor& door, Exchange& exchange,
-                                           const Caller& caller,
-                                           std::function<ChangeOrProblem()> handler) {
+boost::asio::awaitable<Handled> submit_change(AdminDoor& door, Exchange& exchange,
+                                              const Caller& caller,
+                                              std::function<ChangeOrProblem()> handler) {
     const auto merged_until = std::chrono::steady_clock::now() + merging_max;
     for (;;) {
         ChangeOrProblem change = handler();
-        if (!change) co_return answer_request_problem(exchange, change.error());
+        if (!change) co_return change.error();
         if (change->prepare) co_await change->prepare();
         const auto revision = required_revision(exchange.request, *change);
-        auto submitting = door.try_submit(exchange, caller, std::move(change->command),
-                                          std::move(change->remarks), revision);
-        const auto outcome = co_await std::move(submitting);
-        if (const auto* receipt = std::get_if<Receipt>(&outcome)) {
-            if (change->answer.later)
-                co_await change->answer.later(*receipt);
-            else if (change->answer.now)
-                change->answer.now(*receipt);
-            else
-                exchange.response.status = 204;
+        auto submitting = door.submit(exchange, caller, std::move(change->command),
+                                      std::move(change->remarks), revision);
+        const auto receipt = co_await std::move(submitting);
+        if (receipt) {
+            if (change->answer.later) co_return co_await change->answer.later(*receipt);
+            if (change->answer.now) co_return change->answer.now(*receipt);
+            exchange.response.status = 204;
+            co_return Responded{};
         }
-        const auto* rejection = std::get_if<Rejection>(&outcome);
-        if (!rejection) co_return;
-        if (rejection->refusal == Refusal::stale_revision && change->if_stale != IfStale::refuse) {
+        if (change->if_stale != IfStale::refuse &&
+            is_refusal(receipt.error(), Refusal::stale_revision)) {
             if (std::chrono::steady_clock::now() < merged_until) continue;
-            if (change->if_stale == IfStale::merge_again)
-                co_return answer_unavailable(exchange, ApiError::unavailable);
+            if (change->if_stale == IfStale::merge_again) co_return ApiError::unavailable;
         }
-        co_return answer_problem(exchange, *rejection);
+        co_return receipt.error();
     }
 }
 

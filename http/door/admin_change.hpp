@@ -9,25 +9,23 @@
 #include <optional>
 #include <type_traits>
 #include <utility>
-#include <variant>
-#include <vector>
 
 namespace keyledger { inline namespace http {
 
-// Answers a committed change, with a function that takes the receipt and returns void or an
-// awaitable. Without a function, the response is 204.
+// Answers a committed change, with a function that takes the receipt and returns Handled or an
+// awaitable of it. Without a function, the response is 204.
 struct ChangeAnswer {
     ChangeAnswer() = default;
     template <std::invocable<const Receipt&> Function>
     ChangeAnswer(Function function) {
-        if constexpr (std::is_void_v<std::invoke_result_t<Function, const Receipt&>>)
+        if constexpr (std::is_invocable_r_v<Handled, Function, const Receipt&>)
             now = std::move(function);
         else
             later = std::move(function);
     }
 
-    std::function<void(const Receipt&)> now;
-    std::function<boost::asio::awaitable<void>(const Receipt&)> later;
+    std::function<Handled(const Receipt&)> now;
+    std::function<boost::asio::awaitable<Handled>(const Receipt&)> later;
 };
 
 // What happens if the record has changed since the handler read it.
@@ -49,17 +47,16 @@ struct AdminChange {
     ChangeAnswer answer{};
 };
 
-using RequestProblem = std::variant<ApiError, Rejection, std::vector<FieldFault>>;
-using ChangeOrProblem = Result<AdminChange, RequestProblem>;
+using ChangeOrProblem = OrProblem<AdminChange>;
 
 // Whether the client has named a revision, in the body or in If-Match.
 bool is_conditional(const Request& request, std::optional<std::uint64_t> revision_in_body);
 // The revision that the change is held to, before the door compares it with If-Match.
 std::optional<std::uint64_t> required_revision(const Request& request, const AdminChange& change);
 
-// Submits the change that `handler` returns, and answers the request in every case.
-boost::asio::awaitable<void> submit_change(AdminDoor& door, Exchange& exchange,
-                                           const Caller& caller,
-                                           std::function<ChangeOrProblem()> handler);
+// Submits the change that `handler` returns.
+boost::asio::awaitable<Handled> submit_change(AdminDoor& door, Exchange& exchange,
+                                              const Caller& caller,
+                                              std::function<ChangeOrProblem()> handler);
 
 }}  // namespace keyledger::http

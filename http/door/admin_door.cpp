@@ -143,14 +143,10 @@ std::unique_ptr<Submission> submission_of(const Exchange& exchange, const Caller
 
 }  // namespace
 
-bool answer_faults(Exchange& exchange, const QueryReader& query) {
-    if (query.faults().empty()) return false;
-    answer_problem(exchange, query.faults());
-    return true;
-}
-
-bool has_no_query(Exchange& exchange) {
-    return !answer_faults(exchange, QueryReader(exchange.request.query, {}));
+OrProblem<void> require_no_query(const Request& request) {
+    const QueryReader query(request.query, {});
+    if (query.has_faults()) return query.faults();
+    return {};
 }
 
 bool is_bound_elsewhere(const Caller& caller, std::string_view workspace) {
@@ -163,31 +159,21 @@ std::string etag_of(std::uint64_t revision) {
     return '"' + std::to_string(revision) + '"';
 }
 
-bool has_type(Exchange& exchange, BodyType type) {
+bool has_type(const Request& request, BodyType type) {
     if (type == BodyType::any) return true;
-    const Request& request = exchange.request;
     if (request.body.empty() || has_body_type(request, json_content_type)) return true;
-    if (type == BodyType::merge_patch && has_body_type(request, "application/merge-patch+json")) {
-        return true;
-    }
-    answer_problem(exchange, ApiError::unsupported_media_type);
-    return false;
+    return type == BodyType::merge_patch && has_body_type(request, "application/merge-patch+json");
 }
 
-bool AdminDoor::read_if_match(Exchange& exchange, std::optional<std::uint64_t>& revision) const {
+OrProblem<void> AdminDoor::read_if_match(const Exchange& exchange,
+                                         std::optional<std::uint64_t>& revision) const {
     const std::optional<IfMatch> condition = parse_if_match(exchange.request);
-    if (!condition) {
-        answer_bad_header(exchange, "If-Match", FieldProblem::not_a_revision);
-        return false;
-    }
-    if (condition->any) return true;
+    if (!condition) return header_problem("If-Match", FieldProblem::not_a_revision);
+    if (condition->any) return {};
     const bool contradicts = revision && !condition->allows(*revision);
-    if (condition->revisions.empty() || contradicts) {
-        answer_problem(exchange, Rejection{Refusal::stale_revision});
-        return false;
-    }
+    if (condition->revisions.empty() || contradicts) return ImpossibleMatch{};
     if (!revision) revision = condition->revision_for(revision_in_path(exchange));
-    return true;
+    return {};
 }
 
 std::optional<std::uint64_t> AdminDoor::revision_in_path(const Exchange& exchange) const {
@@ -200,20 +186,19 @@ std::optional<std::uint64_t> AdminDoor::revision_in_path(const Exchange& exchang
     return workspace ? std::optional(workspace->state.load()->revision) : std::nullopt;
 }
 
-std::unique_ptr<Submission> AdminDoor::submission(Exchange& exchange, const Caller& caller,
-                                                  Command&& command, Remarks remarks,
-                                                  std::optional<std::uint64_t> revision) const {
+OrProblem<std::unique_ptr<Submission>> AdminDoor::submission(
+    const Exchange& exchange, const Caller& caller, Command&& command, Remarks remarks,
+    std::optional<std::uint64_t> revision) const {
     std::unique_ptr<Submission> submission = submission_of(exchange, caller, std::move(command));
     submission->reason = reason_of(caller, std::move(remarks.reason));
     submission->force = remarks.force;
     submission->if_match = revision;
-    if (!read_if_match(exchange, submission->if_match)) return {};
+    TRY(read_if_match(exchange, submission->if_match));
     if (!header(exchange.request, "Idempotency-Key")) return submission;
     submission->idempotency =
         exchange.idempotency ? exchange.idempotency : idempotency_of(exchange.request, caller);
     if (submission->idempotency) return submission;
-    answer_bad_header(exchange, "Idempotency-Key", FieldProblem::malformed_header);
-    return {};
+    return header_problem("Idempotency-Key", FieldProblem::malformed_header);
 }
 
 std::optional<Idempotency> AdminDoor::idempotency_of(const Request& request,
@@ -256,24 +241,18 @@ asio::awaitable<void> AdminDoor::wait_until_everywhere(Exchange& exchange,
                                                 *tables_.edges(), stale_answers, now());
 }
 
-asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::try_submit(
-    Exchange& exchange, const Caller& caller, Command&& command, Remarks remarks,
-    std::optional<std::uint64_t> revision) {
+PendingReceipt AdminDoor::submit(Exchange& exchange, const Caller& caller, Command&& command,
+                                 Remarks remarks, std::optional<std::uint64_t> revision) {
     return commit(exchange,
                   submission(exchange, caller, std::move(command), std::move(remarks), revision));
 }
 
-asio::awaitable<bool> AdminDoor::submit_plain(Exchange& exchange, const Caller& caller,
-                                              Command command) {
-    auto committing = commit(exchange, submission_of(exchange, caller, std::move(command)));
-    const auto outcome = co_await std::move(committing);
-    if (const auto* rejection = std::get_if<Rejection>(&outcome))
-        answer_problem(exchange, *rejection);
-    co_return std::holds_alternative<Receipt>(outcome);
+PendingReceipt AdminDoor::submit_plain(Exchange& exchange, const Caller& caller,
+                                       Command&& command) {
+    return commit(exchange, submission_of(exchange, caller, std::move(command)));
 }
 
-asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::submit_sign_in(
-    Exchange& exchange, Command&& command) {
+PendingReceipt AdminDoor::submit_sign_in(Exchange& exchange, Command&& command) {
     auto asked = std::make_unique<Submission>();
     asked->command = std::move(command);
     asked->request_id = exchange.request_id;
@@ -283,28 +262,24 @@ asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::sub
 }
 
 // Without the caller's address, which no erasure would take.
-asio::awaitable<std::optional<Receipt>> AdminDoor::submit_for_stranger(Exchange& exchange,
-                                                                       Command command,
-                                                                       Awaited awaited) {
+PendingReceipt AdminDoor::submit_for_stranger(Exchange& exchange, Command&& command,
+                                              Awaited awaited) {
     auto asked = std::make_unique<Submission>();
     asked->command = std::move(command);
     asked->request_id = exchange.request_id;
-    auto committing = commit(exchange, std::move(asked), awaited);
-    auto outcome = co_await std::move(committing);
-    if (auto* receipt = std::get_if<Receipt>(&outcome)) co_return std::move(*receipt);
-    if (const auto* refused = std::get_if<Rejection>(&outcome)) answer_problem(exchange, *refused);
-    co_return std::nullopt;
+    return commit(exchange, std::move(asked), awaited);
 }
 
-asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::commit(
-    Exchange& exchange, std::unique_ptr<const Submission> asked, Awaited awaited) {
-    if (!asked) co_return std::monostate{};
+PendingReceipt AdminDoor::commit(Exchange& exchange, OrProblem<std::unique_ptr<Submission>> made,
+                                 Awaited awaited) {
+    if (!made) co_return made.error();
+    std::unique_ptr<const Submission> asked = std::move(*made);
     const bool takes_away = awaited == Awaited::every_node && may_take_away(asked->command);
     std::optional<Duration> widening = widening_deadline(asked->command);
     if (widening) {
         QueryReader query(exchange.request.query, {"wait"}, QueryReader::Unknown::ignored);
         if (!query.boolean("wait").value_or(true)) widening.reset();
-        if (answer_faults(exchange, query)) co_return std::monostate{};
+        if (query.has_faults()) co_return query.faults();
     }
     const bool stale_answers =
         (takes_away || widening) && concerns_stale_answers(tables_, asked->command);
@@ -334,52 +309,34 @@ asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> AdminDoor::com
         co_return std::move(*receipt);
     }
     if (auto* rejection = std::get_if<Rejection>(&submitted)) co_return std::move(*rejection);
-    answer_unavailable(exchange, std::get<Unavailable>(submitted));
-    co_return std::monostate{};
+    co_return std::get<Unavailable>(submitted);
 }
 
-asio::awaitable<std::optional<Receipt>> AdminDoor::submit(Exchange& exchange, const Caller& caller,
-                                                          Command command, Remarks remarks,
-                                                          std::optional<std::uint64_t> revision) {
-    auto outcome =
-        co_await try_submit(exchange, caller, std::move(command), std::move(remarks), revision);
-    if (auto* receipt = std::get_if<Receipt>(&outcome)) co_return std::move(*receipt);
-    if (const auto* rejection = std::get_if<Rejection>(&outcome))
-        answer_problem(exchange, *rejection);
-    co_return std::nullopt;
-}
-
-std::optional<KeyId> AdminDoor::key_in_path(Exchange& exchange, const Caller& caller) const {
+Result<KeyId> AdminDoor::key_in_path(const Exchange& exchange, const Caller& caller) const {
     const std::optional<KeyId> id = parse_key_id(exchange.captures.front());
     // What is no id may be a token by mistake: it is not repeated.
-    if (!id) answer_problem(exchange, Rejection{Refusal::key_not_found});
-    return id && may_see(exchange, caller, *id) ? id : std::nullopt;
+    if (!id) return Rejection{Refusal::key_not_found};
+    TRY(may_see(caller, *id));
+    return *id;
 }
 
-bool AdminDoor::may_see(Exchange& exchange, const Caller& caller, const KeyId& id) const {
+Result<void> AdminDoor::may_see(const Caller& caller, const KeyId& id) const {
     const ReadGuard reading = tables_.read();
     const KeyEntry* entry = tables_.find_key(id);
     const Sight sight =
         entry ? sight_of(caller.authority, entry->workspace.state.load()->document, entry->state())
               : Sight::hidden;
-    if (sight == Sight::hidden)
-        answer_problem(exchange, Rejection{Refusal::key_not_found, "", {to_text(id)}});
-    if (sight == Sight::forbidden) answer_problem(exchange, Rejection{Refusal::beyond_authority});
-    return sight == Sight::visible;
+    if (sight == Sight::visible) return {};
+    if (sight == Sight::forbidden) return Rejection{Refusal::beyond_authority};
+    return Rejection{Refusal::key_not_found, "", {to_text(id)}};
 }
 
-bool AdminDoor::workspace_in_path(Exchange& exchange, const Caller& caller) const {
+Result<void> AdminDoor::workspace_in_path(const Exchange& exchange, const Caller& caller) const {
     const std::string& slug = exchange.captures.front();
     const ReadGuard reading = tables_.read();
-    if (!tables_.find_workspace(slug)) {
-        answer_unknown_workspace(exchange, slug);
-        return false;
-    }
-    if (is_bound_elsewhere(caller, slug)) {
-        answer_problem(exchange, Rejection{Refusal::beyond_authority});
-        return false;
-    }
-    return true;
+    if (!tables_.find_workspace(slug)) return no_such_workspace(slug);
+    if (is_bound_elsewhere(caller, slug)) return Rejection{Refusal::beyond_authority};
+    return {};
 }
 
 void AdminDoor::note_read(const Caller& caller, const QueryReader& query, HistoryView view) const {

@@ -7,7 +7,7 @@
 #include "http/door/reads.hpp"
 #include "http/requests/bodies.hpp"
 #include "http/requests/query.hpp"
-#include "http/responses/exchange.hpp"
+#include "http/responses/request_problem.hpp"
 #include "http/verify/authenticate.hpp"
 #include "http/verify/key_document.hpp"
 #include "ledger/base/clock.hpp"
@@ -23,13 +23,14 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 
 namespace keyledger { inline namespace http {
 
 struct OldHashes;
 
 enum class BodyType : std::uint8_t { any, json, merge_patch };
+
+using PendingReceipt = boost::asio::awaitable<OrProblem<Receipt>>;
 
 // One for all HTTP threads. All outlive it.
 class AdminDoor {
@@ -46,43 +47,31 @@ public:
           random_(random),
           old_hashes_(old_hashes) {}
 
-    // A write: the caller, the body's remarks and the request's headers become the circumstances. A
-    // refusal is answered, and there is no receipt. Raises the exchange's seq to the command's own.
-    boost::asio::awaitable<std::optional<Receipt>> submit(
-        Exchange& exchange, const Caller& caller, Command command, Remarks remarks,
-        std::optional<std::uint64_t> revision = {});
-    // The same, with the refusal handed back (for a patch that merges again).
-    boost::asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> try_submit(
-        Exchange& exchange, const Caller& caller, Command&& command, Remarks remarks,
-        std::optional<std::uint64_t> revision = {});
+    // A write: the caller, the body's remarks and the request's headers become the circumstances.
+    // Raises the exchange's seq to the command's own.
+    PendingReceipt submit(Exchange& exchange, const Caller& caller, Command&& command,
+                          Remarks remarks, std::optional<std::uint64_t> revision = {});
+    // The same for signing in and out, where If-Match and Idempotency-Key mean nothing.
+    PendingReceipt submit_plain(Exchange& exchange, const Caller& caller, Command&& command);
 
     // What makes the request's Idempotency-Key known again; nothing without a well-formed one. It
     // hashes the body, so do it ahead for a long one: see Exchange::idempotency. Any thread.
     std::optional<Idempotency> idempotency_of(const Request& request, const Caller& caller) const;
 
-    // The same for signing in and out, where If-Match and Idempotency-Key mean nothing. False if a
-    // refusal was answered.
-    boost::asio::awaitable<bool> submit_plain(Exchange& exchange, const Caller& caller,
-                                              Command command);
-
     // Submits a command for an unauthenticated caller who has presented a leaked token.
-    // Nothing if a refusal was answered.
     enum class Awaited : std::uint8_t { commit, every_node };
-    boost::asio::awaitable<std::optional<Receipt>> submit_for_stranger(Exchange& exchange,
-                                                                       Command command,
-                                                                       Awaited awaited);
+    PendingReceipt submit_for_stranger(Exchange& exchange, Command&& command, Awaited awaited);
 
-    // Submits the sign-in of a person or workload, and hands a refusal back.
-    boost::asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> submit_sign_in(
-        Exchange& exchange, Command&& command);
+    // Submits the sign-in of a person or workload.
+    PendingReceipt submit_sign_in(Exchange& exchange, Command&& command);
 
-    // The key whose id the path names, or 404 is answered, to a customer for another's too; 403 if
-    // it is outside the caller's bounds.
-    std::optional<KeyId> key_in_path(Exchange& exchange, const Caller& caller) const;
-    // The same for any key. False if a refusal was answered.
-    bool may_see(Exchange& exchange, const Caller& caller, const KeyId& id) const;
+    // The key whose id the path names, or 404, to a customer for another's too; 403 if it is
+    // outside the caller's bounds.
+    Result<KeyId> key_in_path(const Exchange& exchange, const Caller& caller) const;
+    // The same for any key.
+    Result<void> may_see(const Caller& caller, const KeyId& id) const;
     // The same for a workspace's slug.
-    bool workspace_in_path(Exchange& exchange, const Caller& caller) const;
+    Result<void> workspace_in_path(const Exchange& exchange, const Caller& caller) const;
 
     // The history was read: an event will say so.
     void note_read(const Caller& caller, const QueryReader& query, HistoryView view) const;
@@ -114,24 +103,23 @@ public:
     Timestamp now() const { return checker_.now(); }
 
 private:
-    boost::asio::awaitable<std::variant<Receipt, Rejection, std::monostate>> commit(
-        Exchange& exchange, std::unique_ptr<const Submission> asked,
-        Awaited awaited = Awaited::every_node);
+    PendingReceipt commit(Exchange& exchange, OrProblem<std::unique_ptr<Submission>> made,
+                          Awaited awaited = Awaited::every_node);
 
     // `stale_answers`: nodes that are not reached may go on giving some.
     boost::asio::awaitable<void> wait_until_everywhere(Exchange& exchange,
                                                        std::string_view workspace,
                                                        bool stale_answers) const;
     // The revision that If-Match allows, or one of them; a `revision` that is there already stays.
-    // False, and that is answered, if If-Match is malformed, can match none, or does not allow that
-    // one.
-    bool read_if_match(Exchange& exchange, std::optional<std::uint64_t>& revision) const;
+    // Fails if If-Match is malformed, can match none, or does not allow that one.
+    OrProblem<void> read_if_match(const Exchange& exchange,
+                                  std::optional<std::uint64_t>& revision) const;
     // Of the key or workspace that the path names, as it is shown now.
     std::optional<std::uint64_t> revision_in_path(const Exchange& exchange) const;
-    // Null if a refusal was answered.
-    std::unique_ptr<Submission> submission(Exchange& exchange, const Caller& caller,
-                                           Command&& command, Remarks remarks,
-                                           std::optional<std::uint64_t> revision) const;
+    OrProblem<std::unique_ptr<Submission>> submission(const Exchange& exchange,
+                                                      const Caller& caller, Command&& command,
+                                                      Remarks remarks,
+                                                      std::optional<std::uint64_t> revision) const;
     // By which a repeat is known, and another request with the same key.
     Digest hash_of_body(const Request& request, std::string_view key, const Digest& slot) const;
 
@@ -145,17 +133,9 @@ private:
     OldHashes& old_hashes_;
 };
 
-// These return true if the query or body has faults, which they have then answered.
-bool answer_faults(Exchange& exchange, const QueryReader& query);
-template <class Body>
-bool answer_faults(Exchange& exchange, const Parsed<Body>& body) {
-    if (!body) answer_problem(exchange, body.faults());
-    return !body;
-}
-// Returns false, and answers 400, if the request has any query parameter.
-bool has_no_query(Exchange& exchange);
-// False, and 415 is answered, unless the body is of that type; an empty one may be of any.
-bool has_type(Exchange& exchange, BodyType type);
+OrProblem<void> require_no_query(const Request& request);
+// An empty body may be of any type.
+bool has_type(const Request& request, BodyType type);
 
 bool is_bound_elsewhere(const Caller& caller, std::string_view workspace);
 std::string etag_of(std::uint64_t revision);

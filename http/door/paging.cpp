@@ -37,19 +37,19 @@ std::optional<std::string> read_cursor_text(QueryReader& query, std::size_t byte
     return is_empty ? std::nullopt : query.text("cursor", bytes_max);
 }
 
-void write_next_cursor(JsonWriter& writer, const std::optional<std::uint64_t>& position) {
-    writer.key("nextCursor");
-    if (!position) {
-        writer.value(nullptr);
-        return;
-    }
+JsonWriter& ListWriter::next_cursor(const std::optional<std::uint64_t>& position) {
+    if (!position) return members().field("nextCursor", nullptr);
     std::string bytes(1, cursor_version);
     append_u64(bytes, *position);
-    writer.value(std::string_view(to_base64url(bytes)));
+    return members().field("nextCursor", to_base64url(bytes));
+}
+
+JsonWriter& ListWriter::items() {
+    return std::exchange(are_items_begun_, true) ? writer_ : writer_.key("items").begin_array();
 }
 
 JsonWriter& ListWriter::members() {
-    return std::exchange(are_items_ended_, true) ? writer_ : writer_.end_array();
+    return std::exchange(are_items_ended_, true) ? writer_ : items().end_array();
 }
 
 std::string ListWriter::finish() {
@@ -58,7 +58,7 @@ std::string ListWriter::finish() {
 }
 
 std::string ListWriter::finish_page(const std::optional<std::uint64_t>& next) {
-    write_next_cursor(members(), next);
+    next_cursor(next);
     return finish();
 }
 

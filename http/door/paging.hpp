@@ -31,30 +31,33 @@ Page read_page(QueryReader& query, std::uint64_t limit_default = page_limit_defa
 // any other.
 std::optional<std::string> read_cursor_text(QueryReader& query, std::size_t bytes_max);
 
-// The member `nextCursor`: opaque to clients, null at the end.
-void write_next_cursor(JsonWriter& writer, const std::optional<std::uint64_t>& position);
-
 // Writes a list: {"items": [...]}.
 class ListWriter {
 public:
-    ListWriter() { writer_.begin_object().key("items").begin_array(); }
+    ListWriter() { writer_.begin_object(); }
     ListWriter(const ListWriter&) = delete;
     ListWriter& operator=(const ListWriter&) = delete;
     ~ListWriter() = default;
 
-    JsonWriter& items() { return writer_; }
+    // For members that come before the items.
+    JsonWriter& head() { return writer_; }
+    JsonWriter& items();
     // Ends the items, for members that follow them.
     JsonWriter& members();
+    // Adds `nextCursor`, for the position at which the next page begins: opaque to clients, null at
+    // the end.
+    JsonWriter& next_cursor(const std::optional<std::uint64_t>& position);
+    // What is written so far, to reserve room or to append in place.
+    std::string& text() { return body_; }
     std::size_t bytes() const { return body_.size(); }
 
     std::string finish();
-    // Adds `nextCursor`, for the position at which the next page begins.
     std::string finish_page(const std::optional<std::uint64_t>& next);
 
 private:
     std::string body_;
     JsonWriter writer_{body_};
-    bool are_items_ended_ = false;
+    bool are_items_begun_ = false, are_items_ended_ = false;
 };
 
 }}  // namespace keyledger::http

@@ -119,7 +119,7 @@ asio::awaitable<void> JobHandlers::report(Exchange& exchange, const Caller& call
     // Reports of events would be empty for a misspelled workspace, and look complete.
     if (const auto& slug = asked.workspace;
         slug && (is_bound_elsewhere(caller, *slug) || !door_.workspace_now(*slug)))
-        co_return answer_unknown_workspace(exchange, *slug);
+        co_return answer_problem(exchange, no_such_workspace(*slug));
     co_await run(exchange, caller, asked.job, asked.content_type);
 }
 
@@ -130,7 +130,7 @@ asio::awaitable<void> JobHandlers::import_table(Exchange& exchange, const Caller
             parse_import_order(exchange.captures.front(), exchange.request.body, door_.now()));
     };
     co_await door_.work_on_body(exchange, parse);
-    if (answer_faults(exchange, *order)) co_return;
+    if (!*order) co_return answer_problem(exchange, order->faults());
     co_await run(exchange, caller, **order, json_content_type);
 }
 

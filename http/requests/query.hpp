@@ -80,6 +80,7 @@ public:
     // For what a handler itself finds wrong.
     void add_fault(std::string_view name, FieldProblem problem,
                    std::vector<std::string> arguments = {});
+    bool has_faults() const { return !faults_.empty(); }
     const std::vector<FieldFault>& faults() const { return faults_.all(); }
 
 private:

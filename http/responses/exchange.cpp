@@ -131,10 +131,10 @@ void answer_bad_header(Exchange& exchange, std::string_view name, FieldProblem p
     answer_problem(exchange, std::span<const FieldFault>(&fault, 1));
 }
 
-void answer_unknown_workspace(Exchange& exchange, const std::string& slug) {
+Rejection no_such_workspace(const std::string& slug) {
     Rejection rejection{Refusal::workspace_not_found};
     if (is_slug(slug)) rejection.arguments.push_back(slug);
-    answer_problem(exchange, rejection);
+    return rejection;
 }
 
 void answer_lacking_scope(Exchange& exchange, std::string_view scope) {
@@ -156,7 +156,7 @@ void answer_unavailable(Exchange& exchange, Unavailable why) {
     answer_unavailable(exchange, error_of(why, exchange.cluster));
 }
 
-void answer_json(Exchange& exchange, int status, std::string body) {
+Responded answer_json(Exchange& exchange, int status, std::string body) {
     const bool has_stale_nodes = !exchange.stale_nodes.empty() && exchange.portal.empty();
     if (has_stale_nodes && status / 100 == 2 && body.ends_with('}')) {
         body.pop_back();
@@ -166,6 +166,7 @@ void answer_json(Exchange& exchange, int status, std::string body) {
     exchange.response.status = status;
     exchange.response.content_type = json_content_type;
     exchange.response.body = std::move(body);
+    return {};
 }
 
 void append_common_headers(const Exchange& exchange) {

@@ -65,7 +65,7 @@ void answer_problem(Exchange& exchange, const RemovedDetails& removed);
 void answer_problem(Exchange& exchange, const ExplainedError& problem);
 void answer_bad_header(Exchange& exchange, std::string_view name, FieldProblem problem);
 // 404. What is no slug may be a token by mistake: it is not repeated.
-void answer_unknown_workspace(Exchange& exchange, const std::string& slug);
+Rejection no_such_workspace(const std::string& slug);
 // 403, which names the scope that the caller's key lacks.
 void answer_lacking_scope(Exchange& exchange, std::string_view scope);
 // 401. `error` is what RFC 6750 calls what is wrong with the token, if there was one.
@@ -74,8 +74,11 @@ void answer_unauthenticated(Exchange& exchange, std::string_view error = {});
 void answer_unavailable(Exchange& exchange, ApiError error);
 void answer_unavailable(Exchange& exchange, Unavailable why);
 
+// Says that the response is written. A handler must return this or a problem.
+struct Responded {};
+
 // One answer in JSON. That of a change which some nodes don't know gets a member `staleNodes`.
-void answer_json(Exchange& exchange, int status, std::string body);
+Responded answer_json(Exchange& exchange, int status, std::string body);
 
 void append_header(std::string& headers, std::string_view name, std::string_view value);
 void append_header(std::string& headers, std::string_view name, std::uint64_t value);

@@ -141,7 +141,7 @@ bool CheckReader::has_workspace(std::string_view slug, Exchange& exchange) const
     if (exchange.read_leases && !exchange.read_leases->is_current()) {
         answer_unavailable(exchange, ApiError::stale);
     } else {
-        answer_unknown_workspace(exchange, std::string(slug));
+        answer_problem(exchange, no_such_workspace(std::string(slug)));
     }
     return false;
 }

@@ -111,10 +111,10 @@ template <class Billing>
 ChangeOrProblem bill_key(AdminDoor& door, Exchange& exchange, KeyId key) {
     UnitsBody body = TRY(parse_charge(exchange.request.body));
     const Billing asked{key, body.units};
-    const auto answer = [&door, &exchange, asked](const Receipt& receipt) {
+    const auto answer = [&door, &exchange, asked](const Receipt& receipt) -> Handled {
         std::string result = charge_result(door, asked, receipt.first_seq);
-        if (result.empty()) return answer_problem(exchange, ApiError::internal);
-        answer_json(exchange, 200, std::move(result));
+        if (result.empty()) return ApiError::internal;
+        return answer_json(exchange, 200, std::move(result));
     };
     AdminChange change{.command = asked, .remarks = std::move(body.remarks), .answer = answer};
     if constexpr (std::is_same_v<Billing, RefundKey>)

@@ -148,7 +148,7 @@ void begin_search(std::optional<AccessSearch>& search, const AdminDoor& door,
 
 }  // namespace
 
-asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> list_access(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     QueryReader query(query_of_url_or_header(exchange),
                       {"workspace", "asOf", "since", "until", "scope", "resource", "wildcards",
                        "limit", "cursor"});
@@ -166,12 +166,9 @@ asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange, const Cal
     if (question.only_wildcards && question.scope)
         query.add_fault("wildcards", FieldProblem::both_fields, {"scope, wildcards"});
     const TimeQuestion asked = read_time(query, door.now());
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     question.workspaces = workspaces(door, caller, workspace);
-    if (workspace && question.workspaces.empty()) {
-        answer_unknown_workspace(exchange, *workspace);
-        co_return;
-    }
+    if (workspace && question.workspaces.empty()) co_return no_such_workspace(*workspace);
     std::optional<AskedTime> time;
     std::optional<AccessSearch> search;
     ListWriter list;
@@ -199,7 +196,7 @@ asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange, const Cal
                     .from = time && time->begin ? time->begin->seq : 0,
                     .until = time ? time->as_of.seq : 0,
                     .of_workspace = workspace.value_or("")});
-    answer_json(exchange, 200, list.finish());
+    co_return answer_json(exchange, 200, list.finish());
 }
 
 }}  // namespace keyledger::http

@@ -6,6 +6,7 @@
 namespace keyledger { inline namespace http {
 
 // A page of {keyId, owner, scope, sinceSeq, since, actor}, by workspace, scope and key.
-boost::asio::awaitable<void> list_access(AdminDoor& door, Exchange& exchange, const Caller& caller);
+boost::asio::awaitable<Handled> list_access(AdminDoor& door, Exchange& exchange,
+                                            const Caller& caller);
 
 }}  // namespace keyledger::http

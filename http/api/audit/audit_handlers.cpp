@@ -134,20 +134,18 @@ struct EventPage {
 
 }  // namespace
 
-asio::awaitable<void> AuditHandlers::events(Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> AuditHandlers::events(Exchange& exchange, const Caller& caller) {
     QueryReader query(exchange.request.query,
                       {"from", "limit", "cursor", "type", "key", "workspace", "actor", "since",
                        "until", "follow", "order", "format", "checks", "personal", "progress"});
     EventQuestion question = read_question(query, caller, door_.now());
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     const Format format = format_of(exchange.request);
     append_header(exchange.response.headers, "Vary", "Accept");
     const bool newest_first = question.range.order == EventOrder::newest;
     if (format == Format::server_sent && !newest_first &&
-        !go_on_behind_last_event(exchange.request, question.range.begin)) {
-        answer_bad_header(exchange, "Last-Event-ID", FieldProblem::malformed_header);
-        co_return;
-    }
+        !go_on_behind_last_event(exchange.request, question.range.begin))
+        co_return header_problem("Last-Event-ID", FieldProblem::malformed_header);
     const std::uint64_t newest = door_.tables().applied();
     std::optional<EventSearch> begun;
     EventPage page{.limit = question.page.limit, .newest = newest};
@@ -157,8 +155,7 @@ asio::awaitable<void> AuditHandlers::events(Exchange& exchange, const Caller& ca
         return begun && format == Format::page && page.fill(*begun);
     };
     co_await door_.history_thread().run(search_on);
-    if (!begun || begun->has_failed())
-        co_return answer_unavailable(exchange, ApiError::unavailable);
+    if (!begun || begun->has_failed()) co_return ApiError::unavailable;
     EventSearch& search = *begun;
     const std::uint64_t whole_from = search.whole_from();
     std::uint64_t shown_from = search.begin();
@@ -182,11 +179,12 @@ asio::awaitable<void> AuditHandlers::events(Exchange& exchange, const Caller& ca
     }
     tell_removed_details(exchange, shown_from, whole_from);
     door_.note_read(caller, query, view);
+    co_return Responded{};
 }
 
-asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange, const Caller& caller) {
-    const std::optional<KeyId> key = door_.key_in_path(exchange, caller);
-    if (!key) co_return;
+asio::awaitable<Handled> AuditHandlers::key_events(Exchange& exchange, const Caller& caller) {
+    const Result<KeyId> key = door_.key_in_path(exchange, caller);
+    if (!key) co_return key.error();
     QueryReader query(exchange.request.query,
                       {"limit", "cursor", "uses", "proof", "order", "covers"});
     const Page page = read_page(query);
@@ -195,7 +193,7 @@ asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange, const Caller
         query.boolean("uses").value_or(false) ? KeyEvents::with_leases : KeyEvents::life_cycle;
     query.boolean("proof");  // here it can only be false, or a fault
     query.whole_number("covers", 0, door_.tables().applied());  // as each list does
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     std::vector<std::uint64_t> seqs;
     ListWriter list;
     // Later ones may have rows already, and are not there to be shown yet.
@@ -228,7 +226,7 @@ asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange, const Caller
         return place < shown;
     };
     co_await door_.history_thread().run(show_more);
-    if (place < shown) co_return answer_unavailable(exchange, ApiError::unavailable);
+    if (place < shown) co_return ApiError::unavailable;
     // Newest first it names the end of what is left, which is behind its last event.
     std::optional<std::uint64_t> next;
     if (seqs.size() > page.limit) next = seqs[page.limit] + (newest_first ? 1 : 0);
@@ -238,7 +236,7 @@ asio::awaitable<void> AuditHandlers::key_events(Exchange& exchange, const Caller
                      .until = newest,
                      .of_key = *key,
                      .events = shown});
-    answer_json(exchange, 200, list.finish_page(next));
+    co_return answer_json(exchange, 200, list.finish_page(next));
 }
 
 }}  // namespace keyledger::http

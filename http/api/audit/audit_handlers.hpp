@@ -16,9 +16,9 @@ public:
     AuditHandlers(AdminDoor& door, AppliedSignal& signal) : door_(door), signal_(signal) {}
 
     // GET /v1/events: a JSON page, NDJSON or server-sent events, by Accept.
-    boost::asio::awaitable<void> events(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<Handled> events(Exchange& exchange, const Caller& caller);
     // GET /v1/keys/{id}/events: its life, oldest first; its uses too with ?uses=true.
-    boost::asio::awaitable<void> key_events(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<Handled> key_events(Exchange& exchange, const Caller& caller);
 
 private:
     AdminDoor& door_;

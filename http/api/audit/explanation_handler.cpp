@@ -124,8 +124,8 @@ std::string versions_of(const KeyState& key) {
 
 }  // namespace
 
-asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange, const Caller& caller,
-                                  KeyId key) {
+asio::awaitable<Handled> explain_key(AdminDoor& door, Exchange& exchange, const Caller& caller,
+                                     KeyId key) {
     QueryReader query(query_of_url_or_header(exchange),
                       {"at", "scopes", "resource", "environment", "workspace", "ip", "secret",
                        "origin", "derived"});
@@ -133,7 +133,7 @@ asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange, const Cal
     const AskedQuestion asked = read_question(query);
     const std::optional<DerivedClaims> derived = read_derived(query, key);
     const auto secret = query.whole_number("secret", 1, std::numeric_limits<std::uint32_t>::max());
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     const std::vector<std::string_view> scopes(asked.scopes.begin(), asked.scopes.end());
     Question question{.workspace = asked.workspace,
                       .environment = asked.environment,
@@ -168,25 +168,18 @@ asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange, const Cal
         if (explanation) document = document_of(door, key, *as_of, *explanation);
     };
     co_await door.history_thread().once(find);
-    if (!past) {
-        answer_problem(exchange, Rejection{Refusal::key_not_found, "", {to_text(key)}});
-        co_return;
-    }
+    if (!past) co_return Rejection{Refusal::key_not_found, "", {to_text(key)}};
     if (version && !has_secret(past->state, *version)) {
         if (derived)
             query.add_fault("derived", FieldProblem::not_derived_claims);
         else
             query.add_fault("secret", FieldProblem::not_one_of, {versions_of(past->state)});
-        answer_problem(exchange, query.faults());
-        co_return;
+        co_return query.faults();
     }
-    if (!document) {
-        answer_problem(exchange, ApiError::internal);
-        co_return;
-    }
+    if (!document) co_return ApiError::internal;
     door.note_read(caller, query,
                    {.route = "/v1/keys/{id}/explanation", .until = as_of->seq, .of_key = key});
-    answer_json(exchange, 200, std::move(*document));
+    co_return answer_json(exchange, 200, std::move(*document));
 }
 
 }}  // namespace keyledger::http

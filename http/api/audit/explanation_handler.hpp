@@ -6,7 +6,7 @@
 namespace keyledger { inline namespace http {
 
 // {keyId, at, asOf, code, rules, decidedBy}: now, as of a seq or a time, or at a time to come.
-boost::asio::awaitable<void> explain_key(AdminDoor& door, Exchange& exchange, const Caller& caller,
-                                         KeyId key);
+boost::asio::awaitable<Handled> explain_key(AdminDoor& door, Exchange& exchange,
+                                            const Caller& caller, KeyId key);
 
 }}  // namespace keyledger::http

@@ -58,13 +58,12 @@ ProofQuestion read_proof_question(const AdminDoor& door, QueryReader& query, con
 
 // Uses stand in one event with those of other keys, and the proof that there is no key names two
 // others: not for who is bound to a workspace.
-bool may_read_proof(const AdminDoor& door, Exchange& exchange, const Caller& caller,
-                    bool with_uses) {
-    if (!caller.authority.bound_workspace) return true;
-    if (!door.key_in_path(exchange, caller)) return false;
-    if (!with_uses) return true;
-    answer_problem(exchange, Rejection{Refusal::beyond_authority});
-    return false;
+Result<void> may_read_proof(const AdminDoor& door, const Exchange& exchange, const Caller& caller,
+                            bool with_uses) {
+    if (!caller.authority.bound_workspace) return {};
+    TRY(door.key_in_path(exchange, caller));
+    if (with_uses) return Rejection{Refusal::beyond_authority};
+    return {};
 }
 
 // Changes may stand between a key's checks, so the searches below take several events at a time.
@@ -162,12 +161,10 @@ bool cannot_read_pages(const Request& request, const ProofQuestion& asked) {
            header(request, "user-agent").value_or("").starts_with("keyledger/");
 }
 
-// Returns the number of events in the page, or nothing if the answer is not a page.
-asio::awaitable<std::optional<std::size_t>> answer_proof_page(const AdminDoor& door,
-                                                              Exchange& exchange,
-                                                              const PublishedCheckpoint& under,
-                                                              const ProofQuestion& asked,
-                                                              const ProofStart& start) {
+asio::awaitable<Handled> answer_proof_page(const AdminDoor& door, Exchange& exchange,
+                                           const Caller& caller, const QueryReader& query,
+                                           const PublishedCheckpoint& under,
+                                           const ProofQuestion& asked, const ProofStart& start) {
     ProofPage page(door.history(), under.tree, asked.key, start.cursor);
     std::optional<std::string> body;
     bool has_begun = false, is_expired = false;
@@ -183,18 +180,19 @@ asio::awaitable<std::optional<std::size_t>> answer_proof_page(const AdminDoor& d
         return false;
     };
     co_await door.history_thread().run(turn);
-    if (is_expired && start.anchor) {
-        answer_not_covered_yet(exchange);
-    } else if (is_expired || !body) {
-        answer_problem(exchange, is_expired ? ApiError::proof_expired : ApiError::internal);
-    } else if (!page.is_last() && cannot_read_pages(exchange.request, asked)) {
-        answer_problem(exchange, ApiError::too_large);
-    } else {
-        append_header(exchange.response.headers, "Cache-Control", "private, no-cache");
-        answer_json(exchange, 200, std::move(*body));
-        co_return page.events();
-    }
-    co_return std::nullopt;
+    if (is_expired && start.anchor) co_return answer_not_covered_yet(exchange);
+    if (is_expired) co_return ApiError::proof_expired;
+    if (!body) co_return ApiError::internal;
+    if (!page.is_last() && cannot_read_pages(exchange.request, asked))
+        co_return ApiError::too_large;
+    door.note_read(caller, query,
+                   {.route = "/v1/keys/{id}/events",
+                    .from = 0,
+                    .until = start.cursor.end - 1,
+                    .of_key = asked.key,
+                    .events = page.events()});
+    append_header(exchange.response.headers, "Cache-Control", "private, no-cache");
+    co_return answer_json(exchange, 200, std::move(*body));
 }
 
 }  // namespace
@@ -204,20 +202,18 @@ bool asks_for_proof(const Request& request) {
     return query.boolean("proof").value_or(false);
 }
 
-asio::awaitable<void> prove_key(const AdminDoor& door, const ProofSources& sources,
-                                Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> prove_key(const AdminDoor& door, const ProofSources& sources,
+                                   Exchange& exchange, const Caller& caller) {
     const std::optional<KeyId> key = parse_key_id(exchange.captures.front());
     QueryReader query(exchange.request.query,
                       {"proof", "uses", "covers", "limit", "cursor", "since", "until"});
     const ProofQuestion asked = read_proof_question(door, query, key.value_or(KeyId{}));
-    if (answer_faults(exchange, query)) co_return;
-    if (!key || is_plan_id(*key)) {
-        answer_problem(exchange, Rejection{Refusal::key_not_found});
-        co_return;
-    }
-    if (!may_read_proof(door, exchange, caller, asked.with_uses)) co_return;
-    std::shared_ptr<const PublishedCheckpoint> under = sources.provable(exchange);
-    if (!under) co_return;
+    if (query.has_faults()) co_return query.faults();
+    if (!key || is_plan_id(*key)) co_return Rejection{Refusal::key_not_found};
+    const Result<void> allowed = may_read_proof(door, exchange, caller, asked.with_uses);
+    if (!allowed) co_return allowed.error();
+    std::shared_ptr<const PublishedCheckpoint> under = sources.provable();
+    if (!under) co_return ApiError::unavailable;
     std::optional<ProofStart> start;
     if (!asked.cursor) {
         // People keep a proof, so its checkpoint is a cosigned one, which may cover nothing yet.
@@ -227,22 +223,11 @@ asio::awaitable<void> prove_key(const AdminDoor& door, const ProofSources& sourc
     } else if (asked.cursor->tree.size <= under->head.size) {
         start = ProofStart{.cursor = *asked.cursor};
     } else if (asked.cursor->tree.size > door.tables().applied() + 1) {
-        answer_problem(exchange, ApiError::proof_expired);
-        co_return;
+        co_return ApiError::proof_expired;
     }
-    if (!start) {
-        answer_not_covered_yet(exchange);
-        co_return;
-    }
+    if (!start) co_return answer_not_covered_yet(exchange);
     if (start->anchor) start->anchor->may_show_any_event = !caller.authority.bound_workspace;
-    const auto shown = co_await answer_proof_page(door, exchange, *under, asked, *start);
-    if (!shown) co_return;
-    door.note_read(caller, query,
-                   {.route = "/v1/keys/{id}/events",
-                    .from = 0,
-                    .until = start->cursor.end - 1,
-                    .of_key = *key,
-                    .events = *shown});
+    co_return co_await answer_proof_page(door, exchange, caller, query, *under, asked, *start);
 }
 
 }}  // namespace keyledger::http

@@ -9,7 +9,7 @@ namespace keyledger { inline namespace http {
 bool asks_for_proof(const Request& request);
 
 // Answers with a proof that the key's history is complete, or that there is no such key.
-boost::asio::awaitable<void> prove_key(const AdminDoor& door, const ProofSources& sources,
-                                       Exchange& exchange, const Caller& caller);
+boost::asio::awaitable<Handled> prove_key(const AdminDoor& door, const ProofSources& sources,
+                                          Exchange& exchange, const Caller& caller);
 
 }}  // namespace keyledger::http

@@ -30,16 +30,17 @@ constexpr std::string_view kept_for_ever_by_the_asker = "private, max-age=315360
 // is at most a second away.
 constexpr std::uint64_t uncovered_events_max = 4096;
 
-void answer_kept(Exchange& exchange, std::string_view type, std::string_view cache_control,
-                 std::string body) {
+Responded answer_kept(Exchange& exchange, std::string_view type, std::string_view cache_control,
+                      std::string body) {
     exchange.response.content_type = type;
     append_header(exchange.response.headers, "Cache-Control", cache_control);
     exchange.response.body = std::move(body);
+    return {};
 }
 
-void answer_checkpoint(Exchange& exchange, const PublishedCheckpoint& published) {
-    if (published.note.empty()) return answer_unavailable(exchange, ApiError::unavailable);
-    answer_kept(exchange, text_type, kept_briefly, published.note);
+Handled answer_checkpoint(Exchange& exchange, const PublishedCheckpoint& published) {
+    if (published.note.empty()) return ApiError::unavailable;
+    return answer_kept(exchange, text_type, kept_briefly, published.note);
 }
 
 // Digits alone; nothing if it is no seq.
@@ -86,18 +87,19 @@ bool asks_for_entries(const Request& request) {
     return tile && tile->kind == TileKind::entries;
 }
 
-void answer_not_covered_yet(Exchange& exchange) {
+Responded answer_not_covered_yet(Exchange& exchange) {
     append_header(exchange.response.headers, "Retry-After", "1");
     append_header(exchange.response.headers, "Cache-Control", "no-store");
     exchange.response.status = 202;
+    return {};
 }
 
-void LedgerHandlers::checkpoint(Exchange& exchange) const {
-    answer_checkpoint(exchange, *sources_.signer.published());
+Handled LedgerHandlers::checkpoint(Exchange& exchange) const {
+    return answer_checkpoint(exchange, *sources_.signer.published());
 }
 
-void LedgerHandlers::witnessed_checkpoint(Exchange& exchange) const {
-    answer_checkpoint(exchange, *sources_.signer.witnessed());
+Handled LedgerHandlers::witnessed_checkpoint(Exchange& exchange) const {
+    return answer_checkpoint(exchange, *sources_.signer.witnessed());
 }
 
 void LedgerHandlers::key(Exchange& exchange) const {
@@ -109,26 +111,20 @@ void LedgerHandlers::policy(Exchange& exchange) const {
     answer_kept(exchange, text_type, kept_briefly, to_text(*sources_.signer.policy()));
 }
 
-std::shared_ptr<const PublishedCheckpoint> ProofSources::provable(Exchange& exchange) const {
+std::shared_ptr<const PublishedCheckpoint> ProofSources::provable() const {
     auto published = signer.published();
-    if (published->note.empty() || published->tree.head() != published->head) {
-        answer_unavailable(exchange, ApiError::unavailable);
-        return nullptr;
-    }
+    if (published->note.empty() || published->tree.head() != published->head) return nullptr;
     return published;
 }
 
-// False, and 503 is answered, if too much must be read for it as long as no checkpoint covers it.
-bool LedgerHandlers::may_be_proved(Exchange& exchange, const PublishedCheckpoint& under,
-                                   std::uint64_t size) const {
-    if (size <= under.head.size + uncovered_events_max) return true;
-    answer_unavailable(exchange, ApiError::unavailable);
-    return false;
+// False if too much must be read for it as long as no checkpoint covers it.
+bool LedgerHandlers::may_be_proved(const PublishedCheckpoint& under, std::uint64_t size) const {
+    return size <= under.head.size + uncovered_events_max;
 }
 
-void LedgerHandlers::inclusion(Exchange& exchange) const {
-    const Published published = sources_.provable(exchange);
-    if (!published) return;
+Handled LedgerHandlers::inclusion(Exchange& exchange) const {
+    const Published published = sources_.provable();
+    if (!published) return ApiError::unavailable;
     const std::uint64_t newest = door_.tables().applied() + 1;
     QueryReader query(exchange.request.query, {"seq", "size"});
     const auto seq = required_number(query, "seq");
@@ -137,13 +133,13 @@ void LedgerHandlers::inclusion(Exchange& exchange) const {
     const auto asked = query.whole_number("size", 1, newest);
     const std::uint64_t size = asked.value_or(usual);
     if (seq && *seq >= size) blame(query, "seq", 0, size - 1);
-    if (!query.faults().empty()) return answer_problem(exchange, query.faults());
-    if (!may_be_proved(exchange, *published, size)) return;
+    if (query.has_faults()) return query.faults();
+    if (!may_be_proved(*published, size)) return ApiError::unavailable;
     TreeReader tree(sources_.log, published->tree);
     const auto read = [&](Subtree subtree) { return tree.subtree(subtree); };
     const std::optional<Digest> leaf = read({0, *seq});
     const std::optional<Proof> proof = inclusion_proof({*seq, size}, read);
-    if (!leaf || !proof) return answer_problem(exchange, ApiError::internal);
+    if (!leaf || !proof) return ApiError::internal;
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().field("seq", *seq).field("size", size);
@@ -151,142 +147,118 @@ void LedgerHandlers::inclusion(Exchange& exchange) const {
     write_hashes(writer, *proof);
     writer.end_object();
     append_header(exchange.response.headers, "Cache-Control", asked ? kept_for_ever : kept_briefly);
-    answer_json(exchange, 200, std::move(body));
+    return answer_json(exchange, 200, std::move(body));
 }
 
-void LedgerHandlers::consistency(Exchange& exchange) const {
-    const Published published = sources_.provable(exchange);
-    if (!published) return;
+Handled LedgerHandlers::consistency(Exchange& exchange) const {
+    const Published published = sources_.provable();
+    if (!published) return ApiError::unavailable;
     const std::uint64_t newest = door_.tables().applied() + 1;
     QueryReader query(exchange.request.query, {"from", "to"});
     const auto from = required_number(query, "from");
     const auto asked = query.whole_number("to", 0, newest);
     const std::uint64_t to = asked.value_or(published->head.size);
     if (from && *from > to) blame(query, "from", 0, to);
-    if (!query.faults().empty()) return answer_problem(exchange, query.faults());
-    if (!may_be_proved(exchange, *published, to)) return;
+    if (query.has_faults()) return query.faults();
+    if (!may_be_proved(*published, to)) return ApiError::unavailable;
     TreeReader tree(sources_.log, published->tree);
     const std::optional<Proof> proof =
         consistency_proof({*from, to}, [&](Subtree subtree) { return tree.subtree(subtree); });
-    if (!proof) return answer_problem(exchange, ApiError::internal);
+    if (!proof) return ApiError::internal;
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().field("from", *from).field("to", to);
     write_hashes(writer, *proof);
     writer.end_object();
     append_header(exchange.response.headers, "Cache-Control", asked ? kept_for_ever : kept_briefly);
-    answer_json(exchange, 200, std::move(body));
+    return answer_json(exchange, 200, std::move(body));
 }
 
-// 404 is answered where there is no such event.
-std::optional<std::uint64_t> LedgerHandlers::seq_in_path(Exchange& exchange) const {
+// 404 where there is no such event.
+OrProblem<std::uint64_t> LedgerHandlers::seq_in_path(const Exchange& exchange) const {
     const auto seq = parse_seq(exchange.captures.front());
-    if (seq && *seq <= door_.tables().applied()) return seq;
-    answer_problem(exchange, ApiError::not_found);
-    return {};
+    if (seq && *seq <= door_.tables().applied()) return *seq;
+    return ApiError::not_found;
 }
 
-// 403 is answered if it is of a workspace that the caller is kept out of, as uses are, which speak
+// 403 if it is of a workspace that the caller is kept out of, as uses are, which speak
 // of all; 410 if its details were removed.
-std::optional<StoredEvent> LedgerHandlers::readable_event(Exchange& exchange, const Caller& caller,
-                                                          std::uint64_t seq) const {
+OrProblem<StoredEvent> LedgerHandlers::readable_event(const Caller& caller,
+                                                      std::uint64_t seq) const {
     std::optional<StoredEvent> stored = sources_.log.read(seq);
     // What the tree beside it does not hold, or holds otherwise, is no event of this ledger's.
     const Published published = sources_.signer.published();
     TreeReader tree(sources_.log, published->tree);
     const std::optional<Digest> leaf_in_tree = tree.subtree({0, seq});
     if (!stored || leaf_in_tree != stored_leaf_hash(stored->leaf)) {
-        answer_problem(exchange, ApiError::internal);
-        return {};
+        return ApiError::internal;
     }
     if (caller.authority.bound_workspace) {
         const std::optional<Event> event = decode(stored->leaf, stored->personal);
         if (!event || !is_within_workspace(*event, *caller.authority.bound_workspace)) {
-            answer_problem(exchange, Rejection{Refusal::beyond_authority});
-            return {};
+            return Rejection{Refusal::beyond_authority};
         }
     }
     const std::optional<Event> removed = read_removed(stored->leaf);
-    if (!removed) return stored;
-    answer_problem(exchange, removed_details(*door_.tables().retention(), removed->envelope));
-    return {};
+    if (!removed) return *std::move(stored);
+    return removed_details(*door_.tables().retention(), removed->envelope);
 }
 
-void LedgerHandlers::entry(Exchange& exchange, const Caller& caller) const {
-    const std::optional<std::uint64_t> seq = seq_in_path(exchange);
-    if (!seq) return;
-    std::optional<StoredEvent> stored = readable_event(exchange, caller, *seq);
-    if (!stored) return;
+Handled LedgerHandlers::entry(Exchange& exchange, const Caller& caller) const {
+    const std::uint64_t seq = TRY(seq_in_path(exchange));
+    StoredEvent stored = TRY(readable_event(caller, seq));
     const QueryReader query(exchange.request.query, {});
-    door_.note_read(
-        caller, query,
-        {.route = "/v1/ledger/entries/{seq}", .from = *seq, .until = *seq, .events = 1});
+    door_.note_read(caller, query,
+                    {.route = "/v1/ledger/entries/{seq}", .from = seq, .until = seq, .events = 1});
     append_header(exchange.response.headers, "Vary", "Accept");
-    if (!wants_json(exchange.request)) {
-        answer_kept(exchange, bytes_type, kept_for_ever_by_the_asker, std::move(stored->leaf));
-        return;
-    }
-    std::optional<Event> event = decode(stored->leaf, stored->personal);
-    if (!event) {
-        answer_problem(exchange, ApiError::internal);
-        return;
-    }
+    if (!wants_json(exchange.request))
+        return answer_kept(exchange, bytes_type, kept_for_ever_by_the_asker,
+                           std::move(stored.leaf));
+    std::optional<Event> event = decode(stored.leaf, stored.personal);
+    if (!event) return ApiError::internal;
     name_actor(event->envelope.actor, door_.tables());
     std::string body;
-    append_event(body, *event, leaf_hash(stored->leaf));
-    answer_json(exchange, 200, std::move(body));
+    append_event(body, *event, leaf_hash(stored.leaf));
+    return answer_json(exchange, 200, std::move(body));
 }
 
-void LedgerHandlers::receipt(Exchange& exchange, const Caller& caller) const {
-    const std::optional<std::uint64_t> seq = seq_in_path(exchange);
-    if (!seq) return;
-    if (!sources_.provable(exchange)) return;
-    const Published published = sources_.signer.covering(*seq);
-    std::optional<StoredEvent> stored = readable_event(exchange, caller, *seq);
-    if (!stored) return;
-    if (*seq >= published->head.size) {
+Handled LedgerHandlers::receipt(Exchange& exchange, const Caller& caller) const {
+    const std::uint64_t seq = TRY(seq_in_path(exchange));
+    if (!sources_.provable()) return ApiError::unavailable;
+    const Published published = sources_.signer.covering(seq);
+    StoredEvent stored = TRY(readable_event(caller, seq));
+    if (seq >= published->head.size) {
         // It is committed; others cosign a checkpoint over it within the second.
-        answer_not_covered_yet(exchange);
-        return;
+        return answer_not_covered_yet(exchange);
     }
     TreeReader tree(sources_.log, published->tree);
     std::optional<Proof> proof = inclusion_proof(
-        {*seq, published->head.size}, [&](Subtree subtree) { return tree.subtree(subtree); });
-    if (!proof) {
-        answer_problem(exchange, ApiError::internal);
-        return;
-    }
-    door_.note_read(
-        caller, QueryReader(exchange.request.query, {}),
-        {.route = "/v1/ledger/receipts/{seq}", .from = *seq, .until = *seq, .events = 1});
-    const ProofReceipt receipt{.extra = std::move(stored->leaf),
-                               .index = *seq,
+        {seq, published->head.size}, [&](Subtree subtree) { return tree.subtree(subtree); });
+    if (!proof) return ApiError::internal;
+    door_.note_read(caller, QueryReader(exchange.request.query, {}),
+                    {.route = "/v1/ledger/receipts/{seq}", .from = seq, .until = seq, .events = 1});
+    const ProofReceipt receipt{.extra = std::move(stored.leaf),
+                               .index = seq,
                                .hashes = std::move(*proof),
                                .checkpoint = published->note};
-    answer_kept(exchange, text_type, "private, no-cache", to_text(receipt));
+    return answer_kept(exchange, text_type, "private, no-cache", to_text(receipt));
 }
 
-void LedgerHandlers::tile(Exchange& exchange, const Caller* caller) const {
+Handled LedgerHandlers::tile(Exchange& exchange, const Caller* caller) const {
     const std::optional<Tile> asked = tile_in_path(exchange.request);
     const bool entries = asks_for_entries(exchange.request);
-    const Published published = sources_.provable(exchange);
-    if (!published) return;
-    if (!asked || !is_inside(*asked, published->head.size)) {
-        answer_problem(exchange, ApiError::not_found);
-        return;
-    }
+    const Published published = sources_.provable();
+    if (!published) return ApiError::unavailable;
+    if (!asked || !is_inside(*asked, published->head.size)) return ApiError::not_found;
     const std::uint64_t whole_from = entries ? door_.tables().retention()->whole_from() : 0;
     if (asked->index < whole_from / tile_width_max) {
         answer_problem(exchange, ApiError::not_found);
         append_header(exchange.response.headers, "X-Ledger-Minimum-Index", whole_from);
-        return;
+        return Responded{};
     }
     TreeReader tree(sources_.log, published->tree);
     std::optional<std::string> bytes = tree.tile(*asked);
-    if (!bytes) {
-        answer_problem(exchange, ApiError::internal);
-        return;
-    }
+    if (!bytes) return ApiError::internal;
     if (caller) {
         const std::uint64_t first = asked->index * tile_width_max;
         door_.note_read(*caller, QueryReader(exchange.request.query, {}),
@@ -295,8 +267,8 @@ void LedgerHandlers::tile(Exchange& exchange, const Caller* caller) const {
                          .until = first + asked->width - 1,
                          .events = asked->width});
     }
-    answer_kept(exchange, bytes_type, entries ? kept_for_ever_by_the_asker : kept_for_ever,
-                std::move(*bytes));
+    return answer_kept(exchange, bytes_type, entries ? kept_for_ever_by_the_asker : kept_for_ever,
+                       std::move(*bytes));
 }
 
 }}  // namespace keyledger::http

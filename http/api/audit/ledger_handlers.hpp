@@ -21,14 +21,14 @@ struct ProofSources {
     HeadSealer& sealer;
     const LogKeys& keys;
 
-    // The newest checkpoint, if the log is the one that it speaks of; else 503 is answered.
-    std::shared_ptr<const PublishedCheckpoint> provable(Exchange& exchange) const;
+    // The newest checkpoint, if the log is the one that it speaks of; else null.
+    std::shared_ptr<const PublishedCheckpoint> provable() const;
 };
 
 // Whether the path names a bundle of entries, rather than a tile of hashes.
 bool asks_for_entries(const Request& request);
 // Answers 202: the event is committed, but no cosigned checkpoint covers it yet.
-void answer_not_covered_yet(Exchange& exchange);
+Responded answer_not_covered_yet(Exchange& exchange);
 
 // One for all HTTP threads.
 class LedgerHandlers {
@@ -37,35 +37,33 @@ public:
         : door_(door), sources_(std::move(sources)) {}
 
     // GET /v1/ledger/checkpoint: the newest.
-    void checkpoint(Exchange& exchange) const;
+    Handled checkpoint(Exchange& exchange) const;
     // GET /checkpoint: with the signatures of outside witnesses, if there are any.
-    void witnessed_checkpoint(Exchange& exchange) const;
+    Handled witnessed_checkpoint(Exchange& exchange) const;
     // GET /v1/ledger/key
     void key(Exchange& exchange) const;
     // GET /v1/ledger/policy: as C2SP tlog-policy.
     void policy(Exchange& exchange) const;
     // GET /v1/ledger/proofs/inclusion?seq=&size=
-    void inclusion(Exchange& exchange) const;
+    Handled inclusion(Exchange& exchange) const;
     // GET /v1/ledger/proofs/consistency?from=&to=
-    void consistency(Exchange& exchange) const;
+    Handled consistency(Exchange& exchange) const;
     // GET /v1/ledger/entries/{seq}: the stored bytes, or the event by Accept.
-    void entry(Exchange& exchange, const Caller& caller) const;
+    Handled entry(Exchange& exchange, const Caller& caller) const;
     // GET /v1/ledger/receipts/{seq}
-    void receipt(Exchange& exchange, const Caller& caller) const;
+    Handled receipt(Exchange& exchange, const Caller& caller) const;
     // GET /tile/{level}/{index}, GET /tile/entries/{index}
     // `caller` is null unless the request asks_for_entries.
-    void tile(Exchange& exchange, const Caller* caller) const;
+    Handled tile(Exchange& exchange, const Caller* caller) const;
 
     const ProofSources& sources() const { return sources_; }
 
 private:
     using Published = std::shared_ptr<const PublishedCheckpoint>;
 
-    bool may_be_proved(Exchange& exchange, const PublishedCheckpoint& under,
-                       std::uint64_t size) const;
-    std::optional<std::uint64_t> seq_in_path(Exchange& exchange) const;
-    std::optional<StoredEvent> readable_event(Exchange& exchange, const Caller& caller,
-                                              std::uint64_t seq) const;
+    bool may_be_proved(const PublishedCheckpoint& under, std::uint64_t size) const;
+    OrProblem<std::uint64_t> seq_in_path(const Exchange& exchange) const;
+    OrProblem<StoredEvent> readable_event(const Caller& caller, std::uint64_t seq) const;
 
     AdminDoor& door_;
     ProofSources sources_;

@@ -96,35 +96,24 @@ asio::awaitable<std::string> BackupStream::next() {
     co_return piece;
 }
 
-asio::awaitable<void> BackupHandler::make(Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> BackupHandler::make(Exchange& exchange, const Caller& caller) {
     QueryReader query(exchange.request.query, {"verify"});
     const bool verifies = query.boolean("verify").value_or(true);
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     Parsed<BackupBody> body = parse_backup_body(exchange.request.body);
-    if (answer_faults(exchange, body)) co_return;
+    if (!body) co_return body.faults();
     const bool has_ignored_parts = (*body).has_ignored_parts;
-    if (!sources_.is_whole) {
-        answer_unavailable(exchange, ApiError::unavailable);
-        co_return;
-    }
-    if (const DiskSpace disk = sources_.disk(); disk.level != DiskLevel::ok) {
-        answer_problem(exchange, disk_refusal(disk));
-        co_return;
-    }
+    if (!sources_.is_whole) co_return ApiError::unavailable;
+    if (const DiskSpace disk = sources_.disk(); disk.level != DiskLevel::ok)
+        co_return disk_refusal(disk);
     std::unique_ptr<RunningBackup> backup = RunningBackup::begin(sources_, busy_);
-    if (!backup) {
-        answer_problem(exchange, ApiError::backup_running);
-        co_return;
-    }
+    if (!backup) co_return ApiError::backup_running;
     bool is_made = false;
     const auto copy = [&] {
         is_made = backup->make_copy(std::move(*body), verifies, door_.now(), checks_);
     };
     co_await sources_.thread.once(copy);
-    if (!is_made) {
-        answer_problem(exchange, ApiError::internal);
-        co_return;
-    }
+    if (!is_made) co_return ApiError::internal;
     door_.note_read(
         caller, query,
         {.route = "/v1/backups", .until = backup->events() - 1, .events = backup->events()});
@@ -144,14 +133,16 @@ asio::awaitable<void> BackupHandler::make(Exchange& exchange, const Caller& call
                   lineage.continues ? "true" : "false");
     exchange.response.stream =
         std::make_shared<BackupStream>(door_, sources_.thread, std::move(backup), caller.authority);
+    co_return Responded{};
 }
 
-asio::awaitable<void> BackupHandler::confirm(Exchange& exchange) {
+asio::awaitable<Handled> BackupHandler::confirm(Exchange& exchange) {
     Parsed<Duration> interval = parse_backup_confirmation(exchange.request.body);
-    if (answer_faults(exchange, interval)) co_return;
+    if (!interval) co_return interval.faults();
     const auto note = [&] { sources_.on_done(*interval); };
     co_await sources_.thread.once(note);
     exchange.response.status = 204;
+    co_return Responded{};
 }
 
 }}  // namespace keyledger::http

@@ -115,8 +115,8 @@ public:
         : door_(door), sources_(std::move(sources)) {}
 
     // 409 while another is being made.
-    boost::asio::awaitable<void> make(Exchange& exchange, const Caller& caller);
-    boost::asio::awaitable<void> confirm(Exchange& exchange);
+    boost::asio::awaitable<Handled> make(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<Handled> confirm(Exchange& exchange);
 
 private:
     AdminDoor& door_;

@@ -87,7 +87,7 @@ void write_node(JsonWriter& writer, const ClusterNode& node, bool live, Timestam
 }
 
 // `self` is the node that the client asked, whichever one tells of the cluster.
-void answer_cluster(Exchange& exchange, const Tables& tables, int status) {
+Responded answer_cluster(Exchange& exchange, const Tables& tables, int status) {
     const ClusterStatus cluster = exchange.cluster->status();
     const Timestamp now = system_clock().now();
     const NodeId passed_by{exchange.request.passed_by};
@@ -113,7 +113,7 @@ void answer_cluster(Exchange& exchange, const Tables& tables, int status) {
     }
     writer.end_array().field("newestBackupAt", newest_backup).end_object();
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, status, std::move(body));
+    return answer_json(exchange, status, std::move(body));
 }
 
 bool is_member(const Cluster& cluster, NodeId node) {
@@ -123,18 +123,15 @@ bool is_member(const Cluster& cluster, NodeId node) {
 
 // The cluster without the node, or else that error. Of two nodes that vote both must agree that one
 // leaves: who stops that one too early stops both. So the answer waits for it.
-asio::awaitable<void> answer_when_left(Exchange& exchange, const Tables& tables, NodeId node,
-                                       ApiError otherwise) {
+asio::awaitable<Handled> answer_when_left(Exchange& exchange, const Tables& tables, NodeId node,
+                                          ApiError otherwise) {
     asio::steady_timer pause(co_await asio::this_coro::executor);
     for (Duration waited{0}; waited < leaving_deadline; waited += between_looks) {
-        if (!is_member(*exchange.cluster, node)) {
-            answer_cluster(exchange, tables, 200);
-            co_return;
-        }
+        if (!is_member(*exchange.cluster, node)) co_return answer_cluster(exchange, tables, 200);
         pause.expires_after(between_looks);
         co_await pause.async_wait(asio::use_awaitable);
     }
-    answer_unavailable(exchange, otherwise);
+    co_return otherwise;
 }
 
 std::vector<SeenVoter> voters_in(const ClusterStatus& cluster) {
@@ -165,9 +162,9 @@ asio::awaitable<std::vector<SeenVoter>> look_for_voters(const Cluster& cluster,
 
 }  // namespace
 
-bool is_in_cluster(Exchange& exchange) {
-    if (!exchange.cluster) answer_unavailable(exchange, ApiError::unavailable);
-    return exchange.cluster != nullptr;
+OrProblem<void> is_in_cluster(const Exchange& exchange) {
+    if (!exchange.cluster) return ApiError::unavailable;
+    return {};
 }
 
 void show_cluster(AdminDoor& door, Exchange& exchange) {
@@ -179,66 +176,54 @@ void show_cluster(AdminDoor& door, Exchange& exchange) {
 ChangeOrProblem add_node(AdminDoor& door, Exchange& exchange) {
     AddNodeBody body = TRY(parse_add_node(exchange.request.body));
     const auto answer = [&door, &exchange](const Receipt&) {
-        answer_cluster(exchange, door.tables(), 201);
+        return answer_cluster(exchange, door.tables(), 201);
     };
     return AdminChange{.command = AddNode{std::move(body.added), body.format},
                        .remarks = std::move(body.remarks),
                        .answer = answer};
 }
 
-asio::awaitable<void> remove_node(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> remove_node(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     const std::optional<std::uint64_t> node = parse_node_id(exchange.captures.front());
-    if (!node) {
-        answer_problem(exchange, Rejection{Refusal::node_not_found});
-        co_return;
-    }
+    if (!node) co_return Rejection{Refusal::node_not_found};
     Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
-    if (answer_faults(exchange, remarks)) co_return;
+    if (!remarks) co_return remarks.faults();
     std::vector<SeenVoter> voters =
         co_await look_for_voters(*exchange.cluster, door.tables(), *node);
     Command command = RemoveNode{*node, std::move(voters)};
-    const auto outcome =
-        co_await door.try_submit(exchange, caller, std::move(command), std::move(*remarks));
-    if (std::holds_alternative<std::monostate>(outcome)) co_return;
+    const auto receipt =
+        co_await door.submit(exchange, caller, std::move(command), std::move(*remarks));
     // What the ledger has removed may be a member still: then this call is a repeated one.
-    const auto* refused = std::get_if<Rejection>(&outcome);
-    const bool repeated = refused && refused->refusal == Refusal::node_not_found &&
+    const bool repeated = !receipt && is_refusal(receipt.error(), Refusal::node_not_found) &&
                           is_member(*exchange.cluster, NodeId{*node});
-    if (refused && !repeated) {
-        answer_problem(exchange, *refused);
-        co_return;
-    }
-    co_await answer_when_left(exchange, door.tables(), NodeId{*node}, ApiError::node_still_votes);
+    if (!receipt && !repeated) co_return receipt.error();
+    co_return co_await answer_when_left(exchange, door.tables(), NodeId{*node},
+                                        ApiError::node_still_votes);
 }
 
-asio::awaitable<void> await_node_removal(AdminDoor& door, Exchange& exchange) {
+asio::awaitable<Handled> await_node_removal(AdminDoor& door, Exchange& exchange) {
     const std::optional<std::uint64_t> node = parse_node_id(exchange.captures.front());
-    if (node)
-        co_await answer_when_left(exchange, door.tables(), NodeId{*node},
-                                  ApiError::outcome_unknown);
-    else
-        answer_problem(exchange, Rejection{Refusal::node_not_found});
+    if (!node) co_return Rejection{Refusal::node_not_found};
+    co_return co_await answer_when_left(exchange, door.tables(), NodeId{*node},
+                                        ApiError::outcome_unknown);
 }
 
-asio::awaitable<void> transfer_leadership(AdminDoor& door, Exchange& exchange) {
+asio::awaitable<Handled> transfer_leadership(AdminDoor& door, Exchange& exchange) {
     const Parsed<std::optional<std::uint64_t>> to = parse_transfer(exchange.request.body);
-    if (answer_faults(exchange, to)) co_return;
+    if (!to) co_return to.faults();
     const NodeId next{(*to).value_or(0)};
     switch (co_await exchange.cluster->transfer(next, transfer_deadline)) {
         case Transferred::done:
-            answer_cluster(exchange, door.tables(), 200);
-            break;
+            co_return answer_cluster(exchange, door.tables(), 200);
         case Transferred::unknown_node:
-            answer_problem(exchange, ApiError::no_such_voter);
-            break;
+            co_return ApiError::no_such_voter;
         case Transferred::clock_off:
-            answer_problem(exchange, ApiError::clock_off);
-            break;
+            co_return ApiError::clock_off;
         case Transferred::not_leading:
         case Transferred::too_late:
-            answer_unavailable(exchange, ApiError::unavailable);
             break;
     }
+    co_return ApiError::unavailable;
 }
 
 }}  // namespace keyledger::http

@@ -69,10 +69,10 @@ void list_edges(AdminDoor& door, Exchange& exchange) {
     answer_json(exchange, 200, list.finish());
 }
 
-asio::awaitable<void> forget_edge(AdminDoor& door, EdgeHoldings& holdings, Exchange& exchange,
-                                  const Caller& caller) {
+asio::awaitable<Handled> forget_edge(AdminDoor& door, EdgeHoldings& holdings, Exchange& exchange,
+                                     const Caller& caller) {
     const Parsed<Remarks> remarks = parse_remarks(exchange.request.body);
-    if (answer_faults(exchange, remarks)) co_return;
+    if (!remarks) co_return remarks.faults();
     ForgetEdge forget{.edge = parse_whole_number(exchange.captures.front()).value_or(0)};
     const auto edges = door.tables().edges();
     // The ledger refuses an unknown edge, unless the request repeats one that succeeded.
@@ -81,7 +81,7 @@ asio::awaitable<void> forget_edge(AdminDoor& door, EdgeHoldings& holdings, Excha
         const auto status = statuses.find(forget.edge);
         // An edge that is in contact holds a lease, and would start a new run at once.
         if (status == statuses.end() || status->second.state != EdgeState::silent)
-            co_return answer_problem(exchange, Rejection{Refusal::edge_not_silent});
+            co_return Rejection{Refusal::edge_not_silent};
         forget.boot = run->second.boot;
     } else {
         const auto find_ended = [&] {
@@ -93,7 +93,9 @@ asio::awaitable<void> forget_edge(AdminDoor& door, EdgeHoldings& holdings, Excha
     }
     auto submitting = door.submit(exchange, caller, forget, *remarks);
     const auto receipt = co_await std::move(submitting);
-    if (receipt) exchange.response.status = 204;
+    if (!receipt) co_return receipt.error();
+    exchange.response.status = 204;
+    co_return Responded{};
 }
 
 }}  // namespace keyledger::http

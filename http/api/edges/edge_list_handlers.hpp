@@ -9,7 +9,7 @@ namespace keyledger { inline namespace http {
 void list_edges(AdminDoor& door, Exchange& exchange);
 // Ends the run of a silent edge without waiting for edges.forget_after. Erasures then no
 // longer wait for the edge, also if its run had ended before.
-boost::asio::awaitable<void> forget_edge(AdminDoor& door, EdgeHoldings& holdings,
-                                         Exchange& exchange, const Caller& caller);
+boost::asio::awaitable<Handled> forget_edge(AdminDoor& door, EdgeHoldings& holdings,
+                                            Exchange& exchange, const Caller& caller);
 
 }}  // namespace keyledger::http

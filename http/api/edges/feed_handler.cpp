@@ -164,7 +164,7 @@ boost::asio::awaitable<void> FeedHandler::feed(Exchange& exchange) {
     query.whole_number("version", feed_version, greatest);  // the newest that the edge reads
     FeedRequest request{.caller = std::move(*caller)};
     request.nonce = query.text("nonce", query_word_bytes_max).value_or("");
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return answer_problem(exchange, query.faults());
 
     const std::optional<GroupFeed> feed = tables.feed(request.caller.group->id);
     if (!feed || !source_.signing_keys())

@@ -41,11 +41,11 @@ struct IssuedGroupToken {
     const Receipt& receipt;
 };
 
-void answer_group(const Tables& tables, Exchange& exchange, int status, const EdgeGroupId& id,
-                  std::optional<IssuedGroupToken> issued = {}) {
+Handled answer_group(const Tables& tables, Exchange& exchange, int status, const EdgeGroupId& id,
+                     std::optional<IssuedGroupToken> issued = {}) {
     const auto edges = tables.edges();
     const EdgeGroup* group = edges->find_group(id);
-    if (!group) return answer_problem(exchange, Rejection{Refusal::edge_group_not_found});
+    if (!group) return Rejection{Refusal::edge_group_not_found};
     std::string body;
     JsonWriter writer(body);
     write_group_members(writer.begin_object(), *edges, *group);
@@ -58,7 +58,7 @@ void answer_group(const Tables& tables, Exchange& exchange, int status, const Ed
     if (status == 201) append_header(headers, "Location", "/v1/edge-groups/" + ledger::to_text(id));
     append_header(headers, "ETag", etag_of(group->revision));
     append_header(headers, "Cache-Control", "no-store");
-    answer_json(exchange, status, std::move(body));
+    return answer_json(exchange, status, std::move(body));
 }
 
 }  // namespace
@@ -74,8 +74,8 @@ void list_edge_groups(AdminDoor& door, Exchange& exchange) {
     answer_json(exchange, 200, list.finish());
 }
 
-void show_edge_group(AdminDoor& door, Exchange& exchange) {
-    answer_group(door.tables(), exchange, 200, group_in_path(exchange));
+Handled show_edge_group(AdminDoor& door, Exchange& exchange) {
+    return answer_group(door.tables(), exchange, 200, group_in_path(exchange));
 }
 
 ChangeOrProblem create_edge_group(AdminDoor& door, Exchange& exchange) {
@@ -86,13 +86,13 @@ ChangeOrProblem create_edge_group(AdminDoor& door, Exchange& exchange) {
                             .workspaces = *body.stated.workspaces,
                             .disclose = body.stated.disclose.value_or(0),
                             .token = secret->digest}};
-    const auto answer = [&door, &exchange, secret](const Receipt& receipt) {
+    const auto answer = [&door, &exchange, secret](const Receipt& receipt) -> Handled {
         // A repeated request gets the group that the first one created.
         const std::optional<PastEvent> made = door.history().event(receipt.first_seq);
         const auto* const set = made ? std::get_if<EdgeGroupSet>(&made->event.body) : nullptr;
-        if (!set) return answer_problem(exchange, ApiError::internal);
-        answer_group(door.tables(), exchange, receipt.replayed ? 200 : 201, set->group,
-                     IssuedGroupToken{secret->token, receipt});
+        if (!set) return ApiError::internal;
+        return answer_group(door.tables(), exchange, receipt.replayed ? 200 : 201, set->group,
+                            IssuedGroupToken{secret->token, receipt});
     };
     return AdminChange{
         .command = std::move(create), .remarks = std::move(body.remarks), .answer = answer};
@@ -103,7 +103,7 @@ ChangeOrProblem change_edge_group(AdminDoor& door, Exchange& exchange) {
     const EdgeGroupId id = group_in_path(exchange);
     body.stated.group = id;
     const auto answer = [&door, &exchange, id](const Receipt&) {
-        answer_group(door.tables(), exchange, 200, id);
+        return answer_group(door.tables(), exchange, 200, id);
     };
     return AdminChange{.command = std::move(body.stated),
                        .remarks = std::move(body.remarks),
@@ -119,7 +119,8 @@ ChangeOrProblem rotate_edge_group(AdminDoor& door, Exchange& exchange) {
     body.stated.group = id;
     body.stated.token = secret->digest;
     const auto answer = [&door, &exchange, id, secret](const Receipt& receipt) {
-        answer_group(door.tables(), exchange, 200, id, IssuedGroupToken{secret->token, receipt});
+        return answer_group(door.tables(), exchange, 200, id,
+                            IssuedGroupToken{secret->token, receipt});
     };
     return AdminChange{.command = std::move(body.stated),
                        .remarks = std::move(body.remarks),

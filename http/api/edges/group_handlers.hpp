@@ -6,7 +6,7 @@
 namespace keyledger { inline namespace http {
 
 void list_edge_groups(AdminDoor& door, Exchange& exchange);
-void show_edge_group(AdminDoor& door, Exchange& exchange);
+Handled show_edge_group(AdminDoor& door, Exchange& exchange);
 ChangeOrProblem create_edge_group(AdminDoor& door, Exchange& exchange);
 ChangeOrProblem change_edge_group(AdminDoor& door, Exchange& exchange);
 ChangeOrProblem rotate_edge_group(AdminDoor& door, Exchange& exchange);

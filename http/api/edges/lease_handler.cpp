@@ -50,8 +50,8 @@ boost::asio::awaitable<void> LeaseHandler::lease(Exchange& exchange) {
     if (std::optional<Command> command = change_of_run(*caller, *request)) {
         auto submitting =
             door_.submit_for_stranger(exchange, std::move(*command), AdminDoor::Awaited::commit);
-        const std::optional<Receipt> receipt = co_await std::move(submitting);
-        if (!receipt) co_return;
+        const auto receipt = co_await std::move(submitting);
+        if (!receipt) co_return answer_request_problem(exchange, receipt.error());
     }
     const auto answer = co_await exchange.cluster->hear_edge(run, request->ask);
     if (!answer) co_return answer_unavailable(exchange, Unavailable::not_leading);

@@ -44,8 +44,8 @@ boost::asio::awaitable<void> record_edge_usage(AdminDoor& door, Exchange& exchan
         Command command = RecordEdgeUses{caller->group->id, report.header, std::move(*rows)};
         auto submitting =
             door.submit_for_stranger(exchange, std::move(command), AdminDoor::Awaited::commit);
-        const std::optional<Receipt> receipt = co_await std::move(submitting);
-        if (!receipt) co_return;
+        const auto receipt = co_await std::move(submitting);
+        if (!receipt) co_return answer_request_problem(exchange, receipt.error());
         const auto edges = door.tables().edges();
         const EdgeRun* run = edges->find_run({report.header.edge, report.header.boot});
         if (run == nullptr || run->group != caller->group->id) {

@@ -16,23 +16,22 @@ namespace keyledger { inline namespace http {
 
 namespace {
 
-void answer_identity_document(Exchange& exchange, const Tables& tables) {
+Responded answer_identity_document(Exchange& exchange, const Tables& tables) {
     const auto identity = tables.identity();
     std::string body;
     JsonWriter writer(body);
     write_identity_members(writer.begin_object(), identity->document);
     writer.field("revision", identity->revision).end_object();
     append_header(exchange.response.headers, "ETag", etag_of(identity->revision));
-    answer_json(exchange, 200, std::move(body));
+    return answer_json(exchange, 200, std::move(body));
 }
 
-void answer_identities(const AdminDoor& door, Exchange& exchange, const Caller& caller,
-                       Origin kind) {
-    if (is_bound_elsewhere(caller, system_slug))
-        return answer_problem(exchange, Rejection{Refusal::beyond_authority});
+Handled answer_identities(const AdminDoor& door, Exchange& exchange, const Caller& caller,
+                          Origin kind) {
+    if (is_bound_elsewhere(caller, system_slug)) return Rejection{Refusal::beyond_authority};
     QueryReader query(exchange.request.query, {"limit", "cursor"});
     const Page page = read_page(query);
-    if (answer_faults(exchange, query)) return;
+    if (query.has_faults()) return query.faults();
     std::vector<KeyId> ids = door.tables().identities().list(kind, page.position, page.limit + 1);
     std::optional<std::uint64_t> next;
     if (ids.size() > page.limit) {
@@ -46,7 +45,7 @@ void answer_identities(const AdminDoor& door, Exchange& exchange, const Caller& 
         write_key_members(list.items().begin_object(), entry.state(), entry.use(), door.now());
         list.items().end_object();
     }
-    answer_json(exchange, 200, list.finish_page(next));
+    return answer_json(exchange, 200, list.finish_page(next));
 }
 
 // They are created by the command for admin keys, so the same rules bound what the caller grants.
@@ -70,7 +69,7 @@ void show_identity_document(AdminDoor& door, Exchange& exchange) {
 ChangeOrProblem set_identity_document(AdminDoor& door, Exchange& exchange) {
     IdentityBody body = TRY(parse_identity(exchange.request.body));
     const auto answer = [&door, &exchange](const Receipt&) {
-        answer_identity_document(exchange, door.tables());
+        return answer_identity_document(exchange, door.tables());
     };
     return AdminChange{.command = SetIdentity{std::move(body.document)},
                        .remarks = std::move(body.remarks),
@@ -88,12 +87,12 @@ void show_admin_roles(Exchange& exchange) {
     answer_json(exchange, 200, list.finish());
 }
 
-void show_people(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    answer_identities(door, exchange, caller, Origin::person);
+Handled show_people(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    return answer_identities(door, exchange, caller, Origin::person);
 }
 
-void show_workloads(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    answer_identities(door, exchange, caller, Origin::workload);
+Handled show_workloads(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    return answer_identities(door, exchange, caller, Origin::workload);
 }
 
 ChangeOrProblem add_invitation(AdminDoor& door, Exchange& exchange) {

@@ -10,8 +10,8 @@ void show_identity_document(AdminDoor& door, Exchange& exchange);
 ChangeOrProblem set_identity_document(AdminDoor& door, Exchange& exchange);
 void show_admin_roles(Exchange& exchange);
 
-void show_people(AdminDoor& door, Exchange& exchange, const Caller& caller);
-void show_workloads(AdminDoor& door, Exchange& exchange, const Caller& caller);
+Handled show_people(AdminDoor& door, Exchange& exchange, const Caller& caller);
+Handled show_workloads(AdminDoor& door, Exchange& exchange, const Caller& caller);
 ChangeOrProblem add_invitation(AdminDoor& door, Exchange& exchange);
 ChangeOrProblem add_workload(AdminDoor& door, Exchange& exchange);
 

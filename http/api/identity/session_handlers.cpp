@@ -59,14 +59,14 @@ void write_session(JsonWriter& writer, const KeyState& session, const KeyState& 
     writer.field("expiresAt", session.settings.expires_at);
 }
 
-void answer_link(Exchange& exchange, const MintedSecret& secret, const KeyState& link) {
+Responded answer_link(Exchange& exchange, const MintedSecret& secret, const KeyState& link) {
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().field("code", secret.token.text());
     writer.field("path", "/console/#/link/" + std::string(secret.token.text()));
     writer.field("expiresAt", link.settings.expires_at).end_object();
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, 201, std::move(body));
+    return answer_json(exchange, 201, std::move(body));
 }
 
 }  // namespace
@@ -82,59 +82,58 @@ MintedSession mint_session(const AdminDoor& door) {
     return {std::move(secret), std::move(command)};
 }
 
-void answer_session(const AdminDoor& door, Exchange& exchange, int status, const KeyId& id,
-                    std::string_view token) {
+Handled answer_session(const AdminDoor& door, Exchange& exchange, int status, const KeyId& id,
+                       std::string_view token) {
     const std::uint64_t now = door.tables().applied();
     const auto session = door.past().key_at(id, now);
     const auto opened = session ? sign_in_of(session->state) : std::nullopt;
     const auto admin = opened ? door.past().key_at(opened->by, now) : std::nullopt;
-    if (!admin) return answer_problem(exchange, ApiError::internal);
+    if (!admin) return ApiError::internal;
     std::string body;
     JsonWriter writer(body);
     write_session(writer.begin_object(), session->state, admin->state);
     if (!token.empty()) writer.field("token", token);
     writer.end_object();
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, status, std::move(body));
+    return answer_json(exchange, status, std::move(body));
 }
 
-asio::awaitable<void> sign_in(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> sign_in(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     Parsed<SessionBody> body = parse_session(exchange.request.body);
-    if (answer_faults(exchange, body)) co_return;
+    if (!body) co_return body.faults();
     MintedSession minted = mint_session(door);
     const MintedSecret& secret = minted.secret;
     const auto cookie = session_cookie(exchange.request, secret.token.text());
-    if (!body->link && !body->bearer && !cookie) {
-        answer_bad_header(exchange, "Origin", FieldProblem::needs_https);
-        co_return;
-    }
+    if (!body->link && !body->bearer && !cookie)
+        co_return header_problem("Origin", FieldProblem::needs_https);
     minted.command.person = body->person;
     minted.command.is_link = body->link;
     minted.command.lasts = body->expires_in;
     Command command = minted.command;
-    const bool is_opened = co_await door.submit_plain(exchange, caller, std::move(command));
-    if (!is_opened) co_return;
+    const auto receipt = co_await door.submit_plain(exchange, caller, std::move(command));
+    if (!receipt) co_return receipt.error();
     const KeyId& id = minted.command.key;
     if (body->link) {
         const auto link = door.past().key_at(id, door.tables().applied());
-        if (!link) co_return answer_problem(exchange, ApiError::internal);
+        if (!link) co_return ApiError::internal;
         co_return answer_link(exchange, secret, link->state);
     }
     if (!body->bearer) append_header(exchange.response.headers, "Set-Cookie", *cookie);
-    answer_session(door, exchange, 201, id, body->bearer ? secret.token.text() : "");
+    co_return answer_session(door, exchange, 201, id, body->bearer ? secret.token.text() : "");
 }
 
-void show_session(AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    answer_session(door, exchange, 200, caller.authority.key);
+Handled show_session(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+    return answer_session(door, exchange, 200, caller.authority.key);
 }
 
-asio::awaitable<void> sign_out(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> sign_out(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     Command command = RevokeKey{caller.authority.key};
-    const bool is_ended = co_await door.submit_plain(exchange, caller, std::move(command));
-    if (!is_ended) co_return;
+    const auto receipt = co_await door.submit_plain(exchange, caller, std::move(command));
+    if (!receipt) co_return receipt.error();
     if (const auto cookie = session_cookie(exchange.request, {}))
         append_header(exchange.response.headers, "Set-Cookie", *cookie);
     exchange.response.status = 204;
+    co_return Responded{};
 }
 
 }}  // namespace keyledger::http

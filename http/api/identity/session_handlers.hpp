@@ -8,9 +8,9 @@ namespace keyledger { inline namespace http {
 
 // An administrator's key gives a session, whose cookie has its token, or with {"link": true} a
 // link for signing in once. A link's token gives a session too, and ends with it.
-boost::asio::awaitable<void> sign_in(AdminDoor& door, Exchange& exchange, const Caller& caller);
-void show_session(AdminDoor& door, Exchange& exchange, const Caller& caller);
-boost::asio::awaitable<void> sign_out(AdminDoor& door, Exchange& exchange, const Caller& caller);
+boost::asio::awaitable<Handled> sign_in(AdminDoor& door, Exchange& exchange, const Caller& caller);
+Handled show_session(AdminDoor& door, Exchange& exchange, const Caller& caller);
+boost::asio::awaitable<Handled> sign_out(AdminDoor& door, Exchange& exchange, const Caller& caller);
 
 struct MintedSession {
     MintedSecret secret;
@@ -19,7 +19,7 @@ struct MintedSession {
 MintedSession mint_session(const AdminDoor& door);
 
 // Answers with the session's document, and with `token` unless that is empty.
-void answer_session(const AdminDoor& door, Exchange& exchange, int status, const KeyId& id,
-                    std::string_view token = {});
+Handled answer_session(const AdminDoor& door, Exchange& exchange, int status, const KeyId& id,
+                       std::string_view token = {});
 
 }}  // namespace keyledger::http

@@ -12,27 +12,25 @@ namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
 
-asio::awaitable<void> sign_in_person(AdminDoor& door, Exchange& exchange,
-                                     const IdentityState& identity, const JsonValue& claims) {
+asio::awaitable<Handled> sign_in_person(AdminDoor& door, Exchange& exchange,
+                                        const IdentityState& identity, const JsonValue& claims) {
     Result<SignInPerson> person = person_of_claims(identity.document.sso.value(), claims);
-    if (!person) co_return answer_problem(exchange, person.error());
+    if (!person) co_return person.error();
     const MintedSession minted = mint_session(door);
     const auto cookie = session_cookie(exchange.request, minted.secret.token.text());
-    if (!cookie) co_return answer_bad_header(exchange, "Origin", FieldProblem::needs_https);
+    if (!cookie) co_return header_problem("Origin", FieldProblem::needs_https);
     person->identity_revision = identity.revision;
     person->session = minted.command;
     person->new_person = KeyId{mint_uuid7(door.now(), door.random())};
     door.random().fill(person->new_digest);
     co_await index_owners(door, system_slug);
     Command command = *std::move(person);
-    const auto outcome = co_await door.submit_sign_in(exchange, std::move(command));
-    if (const auto* refused = std::get_if<Rejection>(&outcome)) answer_problem(exchange, *refused);
-    const auto* receipt = std::get_if<Receipt>(&outcome);
-    if (!receipt) co_return;
+    const auto receipt = co_await door.submit_sign_in(exchange, std::move(command));
+    if (!receipt) co_return receipt.error();
     if (!door.past().key_at(minted.command.key, receipt->seq))
-        co_return answer_problem(exchange, Rejection{Refusal::no_role});
+        co_return Rejection{Refusal::no_role};
     append_header(exchange.response.headers, "Set-Cookie", *cookie);
-    answer_session(door, exchange, 201, minted.command.key);
+    co_return answer_session(door, exchange, 201, minted.command.key);
 }
 
 std::optional<KeyState> find_workload(const Tables& tables, std::string_view id) {
@@ -45,10 +43,10 @@ std::optional<KeyState> find_workload(const Tables& tables, std::string_view id)
     return key;
 }
 
-asio::awaitable<WorkloadSignIn> sign_in_workload(AdminDoor& door, Exchange& exchange,
-                                                 const IdentityState& identity,
-                                                 const KeyState& workload,
-                                                 const JsonValue& claims) {
+asio::awaitable<OrProblem<WorkloadSession>> sign_in_workload(AdminDoor& door, Exchange& exchange,
+                                                             const IdentityState& identity,
+                                                             const KeyState& workload,
+                                                             const JsonValue& claims) {
     const Result<std::string> metadata = match_workload(workload.settings.trust.value(), claims);
     if (!metadata) co_return metadata.error();
     const MintedSession minted = mint_session(door);
@@ -57,10 +55,8 @@ asio::awaitable<WorkloadSignIn> sign_in_workload(AdminDoor& door, Exchange& exch
                                      .workload_revision = workload.revision,
                                      .metadata = *metadata,
                                      .session = minted.command};
-    const auto outcome = co_await door.submit_sign_in(exchange, std::move(command));
-    if (const auto* refused = std::get_if<Rejection>(&outcome)) co_return *refused;
-    const auto* receipt = std::get_if<Receipt>(&outcome);
-    if (!receipt) co_return std::monostate{};
+    const auto receipt = co_await door.submit_sign_in(exchange, std::move(command));
+    if (!receipt) co_return receipt.error();
     WorkloadSession session{.token = std::string(minted.secret.token.text()),
                             .lasts = workload.settings.trust->session_lifetime};
     if (const std::optional<Timestamp>& end = workload.settings.expires_at)

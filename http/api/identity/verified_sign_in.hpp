@@ -7,13 +7,13 @@
 
 #include <optional>
 #include <string>
-#include <variant>
 
 namespace keyledger { inline namespace http {
 
-// Answers like POST /v1/sessions, or with the refusal.
-boost::asio::awaitable<void> sign_in_person(AdminDoor& door, Exchange& exchange,
-                                            const IdentityState& identity, const JsonValue& claims);
+// Answers like POST /v1/sessions.
+boost::asio::awaitable<Handled> sign_in_person(AdminDoor& door, Exchange& exchange,
+                                               const IdentityState& identity,
+                                               const JsonValue& claims);
 
 // Nothing unless `id` names a workload. Its `settings.trust` is always set.
 std::optional<KeyState> find_workload(const Tables& tables, std::string_view id);
@@ -22,13 +22,12 @@ struct WorkloadSession {
     std::string token;
     Duration lasts{};
 };
-// A refusal is left to the caller to answer. With std::monostate, 503 has been answered.
-using WorkloadSignIn = std::variant<WorkloadSession, Rejection, std::monostate>;
 
 // The caller has verified the token's signature, times, issuer and audience. This matches the rest.
-boost::asio::awaitable<WorkloadSignIn> sign_in_workload(AdminDoor& door, Exchange& exchange,
-                                                        const IdentityState& identity,
-                                                        const KeyState& workload,
-                                                        const JsonValue& claims);
+boost::asio::awaitable<OrProblem<WorkloadSession>> sign_in_workload(AdminDoor& door,
+                                                                    Exchange& exchange,
+                                                                    const IdentityState& identity,
+                                                                    const KeyState& workload,
+                                                                    const JsonValue& claims);
 
 }}  // namespace keyledger::http

@@ -92,7 +92,7 @@ void write_slice(JsonWriter& writer, const AdminDoor& door, const Caller& caller
 
 }  // namespace
 
-asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> find_tokens(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     std::optional<Parsed<std::vector<Digest>>> digests;
     const bool has_old_hashes = needs_tokens(door, caller);
     std::vector<TokenRemains> remains;
@@ -100,8 +100,8 @@ asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange, const Cal
         digests = parse_find_tokens(exchange.request.body, lookup, &remains);
     };
     const std::optional<ApiError> doubt = co_await read_tokens(door, exchange, &caller, read);
-    if (!digests || answer_faults(exchange, *digests)) co_return;
-    if (doubt) co_return answer_unavailable(exchange, *doubt);
+    if (!*digests) co_return digests->faults();
+    if (doubt) co_return RetryLater{*doubt};
     const bool lacks_tokens = has_old_hashes && remains.empty();
     MaskedTexts masked(std::move(remains));
     co_await masked.find_candidates(door, caller);
@@ -115,13 +115,10 @@ asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange, const Cal
         return !left.empty() && list.bytes() <= found_bytes_max;
     };
     co_await door.history_thread().run(show_more);
-    if (list.bytes() > found_bytes_max) {
-        answer_problem(exchange, ApiError::too_large);
-        co_return;
-    }
+    if (list.bytes() > found_bytes_max) co_return ApiError::too_large;
     if (lacks_tokens) list.members().field("needsTokens", true);
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, 200, list.finish());
+    co_return answer_json(exchange, 200, list.finish());
 }
 
 }}  // namespace keyledger::http

@@ -6,6 +6,7 @@
 namespace keyledger { inline namespace http {
 
 // For each token or digest the key that it belongs to, and its uses of late. No use is counted.
-boost::asio::awaitable<void> find_tokens(AdminDoor& door, Exchange& exchange, const Caller& caller);
+boost::asio::awaitable<Handled> find_tokens(AdminDoor& door, Exchange& exchange,
+                                            const Caller& caller);
 
 }}  // namespace keyledger::http

@@ -47,7 +47,7 @@ FaultList admit_old_hashes(const OldHashes& hashes, ImportKeys& import) {
 
 }  // namespace
 
-asio::awaitable<void> import_keys(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> import_keys(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     std::optional<Parsed<ImportBody>> body;
     ImportKeys import{.workspace = exchange.captures.front(), .keys = {}};
     std::vector<ImportedKey> made;
@@ -70,11 +70,11 @@ asio::awaitable<void> import_keys(AdminDoor& door, Exchange& exchange, const Cal
     };
     co_await door.work_on_body(exchange, read);
     exchange.idempotency = idempotency;
-    if (answer_faults(exchange, *body)) co_return;
+    if (!*body) co_return body->faults();
     Command command = std::move(import);
     const auto receipt =
         co_await door.submit(exchange, caller, std::move(command), std::move((*body)->remarks));
-    if (!receipt) co_return;
+    if (!receipt) co_return receipt.error();
     const std::optional<WorkspaceState> workspace = door.workspace_now(exchange.captures.front());
     std::string answer;
     const auto write = [&] {
@@ -82,7 +82,7 @@ asio::awaitable<void> import_keys(AdminDoor& door, Exchange& exchange, const Cal
         answer = document_of(made, workspace->document.empty_scopes);
     };
     co_await door.work_on_body(exchange, write);
-    answer_json(exchange, 201, std::move(answer));
+    co_return answer_json(exchange, 201, std::move(answer));
 }
 
 }}  // namespace keyledger::http

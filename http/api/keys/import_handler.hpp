@@ -5,6 +5,7 @@
 
 namespace keyledger { inline namespace http {
 
-boost::asio::awaitable<void> import_keys(AdminDoor& door, Exchange& exchange, const Caller& caller);
+boost::asio::awaitable<Handled> import_keys(AdminDoor& door, Exchange& exchange,
+                                            const Caller& caller);
 
 }}  // namespace keyledger::http

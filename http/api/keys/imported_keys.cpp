@@ -1,5 +1,6 @@
 #include "http/api/keys/imported_keys.hpp"
 
+#include "http/door/paging.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/json_writer.hpp"
 
@@ -36,10 +37,9 @@ std::vector<ImportedKey> keys_created(const History& history, const Receipt& rec
 
 std::string document_of(const std::vector<ImportedKey>& keys, EmptyScopes empty_scopes) {
     constexpr std::size_t item_bytes = 128;
-    std::string document;
-    document.reserve(keys.size() * item_bytes);
-    JsonWriter writer(document);
-    writer.begin_object().key("items").begin_array();
+    ListWriter list;
+    list.text().reserve(keys.size() * item_bytes);
+    JsonWriter& writer = list.items();
     for (const auto& [key, digest, is_without_scopes] : keys) {
         writer.begin_object();
         writer.field("id", std::string_view(to_text(key)));
@@ -48,8 +48,7 @@ std::string document_of(const std::vector<ImportedKey>& keys, EmptyScopes empty_
         if (has_full_access) writer.field("fullAccess", true);
         writer.end_object();
     }
-    writer.end_array().end_object();
-    return document;
+    return list.finish();
 }
 
 }}  // namespace keyledger::http

@@ -121,11 +121,11 @@ DigestResult result_again(const AdminDoor& door, const Digest& digest, const Cal
 
 }  // namespace
 
-asio::awaitable<void> revoke_keys(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> revoke_keys(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     std::optional<Parsed<RevokeKeysBody>> body;
     const auto read = [&] { body = parse_revoke_keys(exchange.request.body); };
     co_await door.work_on_body(exchange, read);
-    if (answer_faults(exchange, *body)) co_return;
+    if (!*body) co_return body->faults();
     const std::string& workspace = exchange.captures.front();
     const std::optional<std::string> owner = (*body)->owner;
     const bool partial = (*body)->partial;
@@ -136,35 +136,32 @@ asio::awaitable<void> revoke_keys(AdminDoor& door, Exchange& exchange, const Cal
     Command command = RevokeKeys{workspace, owner, std::move((*body)->keys), partial};
     const auto receipt =
         co_await door.submit(exchange, caller, std::move(command), std::move((*body)->remarks));
-    if (!receipt) co_return;
+    if (!receipt) co_return receipt.error();
     std::vector<KeyId> keys;
     const auto find = [&] { keys = door.past().keys_of(*receipt); };
     co_await door.history_thread().once(find);
-    std::string answer;
-    JsonWriter writer(answer);
-    writer.begin_object().field("revoked", receipt->events).key("items").begin_array();
+    ListWriter list;
+    list.head().field("revoked", receipt->events);
     std::size_t shown = 0;
     const auto show_more = [&] {
         const std::span<const KeyId> slice = slice_of(keys, shown);
         const auto uses = uses_of_last_day(door.history(), slice, door.now());
         for (const KeyId& key : slice) {
             const std::optional<PastKey> past = door.past().key_as_of(key, receipt->seq);
-            if (past) write_revoked(writer, *past, uses.at(key), door.now());
+            if (past) write_revoked(list.items(), *past, uses.at(key), door.now());
         }
         shown += slice.size();
         return shown < keys.size();
     };
     co_await door.history_thread().run(show_more);
-    writer.end_array();
     if (partial) {
         std::uint64_t remaining = 0;
         const auto count = [&] { remaining = living_keys_of(door.tables(), workspace, owner); };
         co_await door.history_thread().once(count);
-        writer.field("remaining", remaining);
+        list.members().field("remaining", remaining);
     }
-    if (skips) write_texts(writer.key("unknown"), unknown);
-    writer.end_object();
-    answer_json(exchange, 200, std::move(answer));
+    if (skips) write_texts(list.members().key("unknown"), unknown);
+    co_return answer_json(exchange, 200, list.finish());
 }
 
 std::vector<DigestResult> revocation_results(const AdminDoor& door,
@@ -180,13 +177,13 @@ std::vector<DigestResult> revocation_results(const AdminDoor& door,
     return results;
 }
 
-asio::awaitable<void> revoke_tokens(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> revoke_tokens(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     std::optional<Parsed<RevokeTokensBody>> body;
     const auto read = [&](const TokenLookup& lookup) {
         body = parse_revoke_tokens(exchange.request.body, lookup);
     };
     const std::optional<ApiError> doubt = co_await read_tokens(door, exchange, &caller, read);
-    if (!body || answer_faults(exchange, *body)) co_return;
+    if (!*body) co_return body->faults();
     const bool lacks_tokens = (*body)->shown == Shown::digests && needs_tokens(door, caller);
     const std::vector<Digest> digests = (*body)->digests;
     RevokeDigests found{std::move((*body)->digests), {}, (*body)->shown};
@@ -197,7 +194,7 @@ asio::awaitable<void> revoke_tokens(AdminDoor& door, Exchange& exchange, const C
     Command command = std::move(found);
     const auto receipt =
         co_await door.submit(exchange, caller, std::move(command), std::move((*body)->remarks));
-    if (!receipt) co_return;
+    if (!receipt) co_return receipt.error();
     MaskedTexts masked(std::move((*body)->remains));
     co_await masked.find_candidates(door, caller);
     std::vector<DigestResult> results;
@@ -233,7 +230,7 @@ asio::awaitable<void> revoke_tokens(AdminDoor& door, Exchange& exchange, const C
     };
     co_await door.history_thread().run(show_more);
     if (lacks_tokens) list.members().field("needsTokens", true);
-    answer_json(exchange, 200, list.finish());
+    co_return answer_json(exchange, 200, list.finish());
 }
 
 }}  // namespace keyledger::http

@@ -7,9 +7,10 @@
 
 namespace keyledger { inline namespace http {
 
-boost::asio::awaitable<void> revoke_keys(AdminDoor& door, Exchange& exchange, const Caller& caller);
-boost::asio::awaitable<void> revoke_tokens(AdminDoor& door, Exchange& exchange,
-                                           const Caller& caller);
+boost::asio::awaitable<Handled> revoke_keys(AdminDoor& door, Exchange& exchange,
+                                            const Caller& caller);
+boost::asio::awaitable<Handled> revoke_tokens(AdminDoor& door, Exchange& exchange,
+                                              const Caller& caller);
 
 // What became of each digest; again, where the request is a repeat.
 std::vector<DigestResult> revocation_results(const AdminDoor& door,

@@ -52,9 +52,9 @@ enum class Access : std::uint8_t { by_scopes, full };
 
 // {"key", "token"}, and "fullAccess": true where it is so. A token that is null was shown
 // before.
-void answer_key_and_token(const AdminDoor& door, Exchange& exchange, int status, const PastKey& key,
-                          const SecretTimes& secrets, const std::string_view* token,
-                          Access access = Access::by_scopes) {
+Responded answer_key_and_token(const AdminDoor& door, Exchange& exchange, int status,
+                               const PastKey& key, const SecretTimes& secrets,
+                               const std::string_view* token, Access access = Access::by_scopes) {
     std::string body;
     body.reserve(key_answer_bytes_usual);
     JsonWriter writer(body);
@@ -68,7 +68,7 @@ void answer_key_and_token(const AdminDoor& door, Exchange& exchange, int status,
     writer.end_object();
     append_header(exchange.response.headers, "ETag", etag_of(key.state.revision));
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, status, std::move(body));
+    return answer_json(exchange, status, std::move(body));
 }
 
 // A patch is compared and merged with the whole record, so the faults of other members would tell a
@@ -91,8 +91,9 @@ ChangeOrProblem act(AdminDoor& door, Exchange& exchange, KeyId key) {
 }
 
 // Answers with the key's document. Its status is judged at the time `at`.
-void answer_key(const AdminDoor& door, Exchange& exchange, int status, const PastKey& key,
-                const SecretTimes& secrets, Timestamp at, const HealthReader* health = nullptr) {
+Responded answer_key(const AdminDoor& door, Exchange& exchange, int status, const PastKey& key,
+                     const SecretTimes& secrets, Timestamp at,
+                     const HealthReader* health = nullptr) {
     std::string body;
     JsonWriter writer(body);
     writer.begin_object();
@@ -107,22 +108,19 @@ void answer_key(const AdminDoor& door, Exchange& exchange, int status, const Pas
     }
     writer.end_object();
     append_header(exchange.response.headers, "ETag", etag_of(key.state.revision));
-    answer_json(exchange, status, std::move(body));
+    return answer_json(exchange, status, std::move(body));
 }
 
-void answer_key_after(const AdminDoor& door, Exchange& exchange, const KeyId& key,
-                      const Receipt& receipt) {
+Handled answer_key_after(const AdminDoor& door, Exchange& exchange, const KeyId& key,
+                         const Receipt& receipt) {
     const std::optional<PastKey> past = door.past().key_after(key, receipt.seq);
-    if (!past) {
-        answer_problem(exchange, Rejection{Refusal::key_not_found, "", {to_text(key)}});
-        return;
-    }
-    answer_key(door, exchange, 200, *past, secrets_after(door, *past, receipt), door.now());
+    if (!past) return Rejection{Refusal::key_not_found, "", {to_text(key)}};
+    return answer_key(door, exchange, 200, *past, secrets_after(door, *past, receipt), door.now());
 }
 
 // With what an incident needs to know: when it was last used, and how often in the last 24 hours.
-asio::awaitable<void> answer_revoked_key(const AdminDoor& door, Exchange& exchange, KeyId key,
-                                         const Receipt& receipt) {
+asio::awaitable<Handled> answer_revoked_key(const AdminDoor& door, Exchange& exchange, KeyId key,
+                                            const Receipt& receipt) {
     const Timestamp now = door.now();
     std::optional<PastKey> past;
     SecretTimes secrets;
@@ -133,10 +131,7 @@ asio::awaitable<void> answer_revoked_key(const AdminDoor& door, Exchange& exchan
         uses = uses_of_last_day(door.history(), {&key, 1}, now).at(key);
     };
     co_await door.history_thread().once(find);
-    if (!past) {
-        answer_problem(exchange, ApiError::internal);
-        co_return;
-    }
+    if (!past) co_return ApiError::internal;
     std::string body;
     JsonWriter writer(body);
     writer.begin_object();
@@ -147,36 +142,37 @@ asio::awaitable<void> answer_revoked_key(const AdminDoor& door, Exchange& exchan
     if (!exchange.effective.empty()) writer.field("effective", exchange.effective);
     writer.end_object();
     append_header(exchange.response.headers, "ETag", etag_of(past->state.revision));
-    answer_json(exchange, 200, std::move(body));
+    co_return answer_json(exchange, 200, std::move(body));
 }
 
 }  // namespace
 
 ChangeAnswer changed_key_answer(const AdminDoor& door, Exchange& exchange, KeyId key) {
     return [&door, &exchange, key](const Receipt& receipt) {
-        answer_key_after(door, exchange, key, receipt);
+        return answer_key_after(door, exchange, key, receipt);
     };
 }
 
 AdminChange create_without_token(const AdminDoor& door, Exchange& exchange, CreateKeyBody body) {
     body.command.key = {mint_uuid7(door.now(), door.random())};
     door.random().fill(body.command.digest);
-    const auto answer = [&door, &exchange, asked = body.command.key](const Receipt& receipt) {
+    const auto answer = [&door, &exchange,
+                         asked = body.command.key](const Receipt& receipt) -> Handled {
         const KeyId id = door.past().created_key(asked, receipt);
         const std::optional<PastKey> created = door.past().key_as_of(id, receipt.seq);
-        if (!created) return answer_problem(exchange, ApiError::internal);
+        if (!created) return ApiError::internal;
         append_header(exchange.response.headers, "Location", "/v1/keys/" + to_text(id));
-        answer_key(door, exchange, receipt.replayed ? 200 : 201, *created, {}, door.now());
+        return answer_key(door, exchange, receipt.replayed ? 200 : 201, *created, {}, door.now());
     };
     return {
         .command = std::move(body.command), .remarks = std::move(body.remarks), .answer = answer};
 }
 
-asio::awaitable<void> create_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> create_key(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     const std::optional<WorkspaceState> workspace = door.workspace_now(exchange.captures.front());
     OwnNames names(workspace->document);
     Parsed<CreateKeyBody> body = parse_create_key(exchange.request.body, names, door.now());
-    if (answer_faults(exchange, body)) co_return;
+    if (!body) co_return body.faults();
     CreateKey create = std::move(body->command);
     if (const auto& bounds = caller.authority.bound_owner) {
         if (create.settings.owner.empty()) create.settings.owner = bounds->owner;
@@ -191,33 +187,33 @@ asio::awaitable<void> create_key(AdminDoor& door, Exchange& exchange, const Call
     create.hint = secret.hint;
     KeyId key = create.key;
     Command command = std::move(create);
-    auto outcome =
-        co_await door.try_submit(exchange, caller, std::move(command), std::move(body->remarks));
-    if (auto* rejection = std::get_if<Rejection>(&outcome)) {
-        rejection->pointer = names.to_theirs(std::move(rejection->pointer));
-        answer_problem(exchange, *rejection);
+    const auto receipt =
+        co_await door.submit(exchange, caller, std::move(command), std::move(body->remarks));
+    if (!receipt) {
+        RequestProblem problem = receipt.error();
+        if (auto* rejection = std::get_if<Rejection>(&problem))
+            rejection->pointer = names.to_theirs(std::move(rejection->pointer));
+        co_return problem;
     }
-    const auto* const receipt = std::get_if<Receipt>(&outcome);
-    if (!receipt) co_return;
     key = door.past().created_key(key, *receipt);
     // A portal session with other bounds may have sent the first request.
-    if (receipt->replayed && !door.may_see(exchange, caller, key)) co_return;
-    const std::optional<PastKey> past = door.past().key_as_of(key, receipt->seq);
-    if (!past) {
-        answer_problem(exchange, ApiError::internal);
-        co_return;
+    if (receipt->replayed) {
+        const Result<void> visible = door.may_see(caller, key);
+        if (!visible) co_return visible.error();
     }
+    const std::optional<PastKey> past = door.past().key_as_of(key, receipt->seq);
+    if (!past) co_return ApiError::internal;
     append_header(exchange.response.headers, "Location", "/v1/keys/" + to_text(key));
     const std::string_view token = secret.token.text();
     const bool grants_all =
         past->state.scopes.empty() && workspace->document.empty_scopes == EmptyScopes::all;
-    answer_key_and_token(door, exchange, receipt->replayed ? 200 : 201, *past,
-                         secrets_after(door, *past, *receipt), receipt->replayed ? nullptr : &token,
-                         grants_all ? Access::full : Access::by_scopes);
+    co_return answer_key_and_token(
+        door, exchange, receipt->replayed ? 200 : 201, *past, secrets_after(door, *past, *receipt),
+        receipt->replayed ? nullptr : &token, grants_all ? Access::full : Access::by_scopes);
 }
 
-asio::awaitable<void> show_key(AdminDoor& door, Exchange& exchange, const Caller& caller,
-                               KeyId key) {
+asio::awaitable<Handled> show_key(AdminDoor& door, Exchange& exchange, const Caller& caller,
+                                  KeyId key) {
     QueryReader query(exchange.request.query, {"asOf", "health"});
     const std::optional<AskedMoment> as_of = query.moment("asOf", door.now());
     const bool wants_health = query.boolean("health").value_or(false);
@@ -225,7 +221,7 @@ asio::awaitable<void> show_key(AdminDoor& door, Exchange& exchange, const Caller
         query.add_fault("health", FieldProblem::both_fields, {"asOf, health"});
     // The key may have been another customer's then.
     if (as_of && caller.portal) query.add_fault("asOf", FieldProblem::unknown_parameter);
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     std::optional<AsOf> then;
     std::optional<PastKey> past;
     std::optional<SecretUseSearch> secrets;
@@ -245,10 +241,7 @@ asio::awaitable<void> show_key(AdminDoor& door, Exchange& exchange, const Caller
     } else {
         find();
     }
-    if (!past) {
-        answer_problem(exchange, Rejection{Refusal::key_not_found, "", {to_text(key)}});
-        co_return;
-    }
+    if (!past) co_return Rejection{Refusal::key_not_found, "", {to_text(key)}};
     if (as_of) {
         door.note_read(caller, query,
                        {.route = "/v1/keys/{id}", .until = then->seq, .of_key = key});
@@ -258,8 +251,8 @@ asio::awaitable<void> show_key(AdminDoor& door, Exchange& exchange, const Caller
         past->use.last_used_at = std::max(past->use.last_used_at, time);
     HealthReader health(door.tables(), door.tables().workspace(past->state.workspace), then->at);
     if (wants_health) co_await prepare_health(door, health, past->state.is_account());
-    answer_key(door, exchange, 200, *past, secrets->times(), then->at,
-               wants_health ? &health : nullptr);
+    co_return answer_key(door, exchange, 200, *past, secrets->times(), then->at,
+                         wants_health ? &health : nullptr);
 }
 
 ChangeOrProblem change_key(AdminDoor& door, Exchange& exchange, const Caller& caller, KeyId key) {
@@ -300,12 +293,12 @@ ChangeOrProblem rotate_key(AdminDoor& door, Exchange& exchange, const Caller& ca
         token_shape(door.workspace_now(slug)->document, current->state.environment);
     const auto secret =
         std::make_shared<MintedSecret>(mint_secret(shape.prefix, shape.tag, door.random()));
-    const auto answer = [&door, &exchange, key, secret](const Receipt& receipt) {
+    const auto answer = [&door, &exchange, key, secret](const Receipt& receipt) -> Handled {
         const std::optional<PastKey> past = door.past().key_after(key, receipt.seq);
-        if (!past) return answer_problem(exchange, ApiError::internal);
+        if (!past) return ApiError::internal;
         const std::string_view token = secret->token.text();
-        answer_key_and_token(door, exchange, 200, *past, secrets_after(door, *past, receipt),
-                             receipt.replayed ? nullptr : &token);
+        return answer_key_and_token(door, exchange, 200, *past, secrets_after(door, *past, receipt),
+                                    receipt.replayed ? nullptr : &token);
     };
     AdminChange change{.command = RotateKey{key, secret->digest, secret->hint, body.grace},
                        .remarks = std::move(body.remarks),

@@ -6,9 +6,10 @@
 
 namespace keyledger { inline namespace http {
 
-boost::asio::awaitable<void> create_key(AdminDoor& door, Exchange& exchange, const Caller& caller);
-boost::asio::awaitable<void> show_key(AdminDoor& door, Exchange& exchange, const Caller& caller,
-                                      KeyId key);
+boost::asio::awaitable<Handled> create_key(AdminDoor& door, Exchange& exchange,
+                                           const Caller& caller);
+boost::asio::awaitable<Handled> show_key(AdminDoor& door, Exchange& exchange, const Caller& caller,
+                                         KeyId key);
 ChangeOrProblem change_key(AdminDoor& door, Exchange& exchange, const Caller& caller, KeyId key);
 ChangeOrProblem set_scopes(AdminDoor& door, Exchange& exchange, KeyId key);
 ChangeOrProblem rotate_key(AdminDoor& door, Exchange& exchange, const Caller& caller, KeyId key);

@@ -242,16 +242,14 @@ void narrow_search(const AdminDoor& door, Listing& listing) {
 }
 
 // Reads only as far as the page goes. False if the log can't be read.
-asio::awaitable<bool> write_next_keys(const AdminDoor& door, Listing& listing, JsonWriter& writer) {
+asio::awaitable<bool> write_next_keys(const AdminDoor& door, Listing& listing, ListWriter& list) {
     const std::optional<AskedMoment>& as_of = listing.request.as_of;
-    const auto list_more = [&] { return fill_page(door, as_of, listing, writer); };
-    writer.key("items").begin_array();
+    const auto list_more = [&] { return fill_page(door, as_of, listing, list.items()); };
     if (!listing.filter.forged || !listing.filter.forged->empty() || as_of)
         co_await door.history_thread().run(list_more);
-    writer.end_array();
     if (listing.has_more && listing.filter.customer)
-        co_return co_await write_customer_cursor(door, listing, writer);
-    write_next_cursor(writer, listing.has_more ? std::optional(listing.position) : std::nullopt);
+        co_return co_await write_customer_cursor(door, listing, list.members());
+    list.next_cursor(listing.has_more ? std::optional(listing.position) : std::nullopt);
     co_return true;
 }
 
@@ -282,7 +280,7 @@ bool survey_slice(const AdminDoor& door, Listing& listing, SortedPage& page, Lis
 
 // Sorting and counting need all matches, and share one pass over them.
 asio::awaitable<void> write_surveyed_keys(const AdminDoor& door, Listing& listing,
-                                          JsonWriter& writer) {
+                                          ListWriter& list) {
     const ListRequest& request = listing.request;
     SortedPage page(request.sorting, request.page.limit, request.after);
     ListCounts counts;
@@ -293,26 +291,25 @@ asio::awaitable<void> write_surveyed_keys(const AdminDoor& door, Listing& listin
         const ReadGuard reading = door.tables().read();
         for (const KeyRank& rank : ranks) {
             const KeyEntry& entry = *listing.entry.keys[rank.place];
-            list_key(door, {entry.state(), entry.use(), rank.place}, no_end, listing, writer);
+            list_key(door, {entry.state(), entry.use(), rank.place}, no_end, listing, list.items());
         }
         return false;
     };
-    writer.key("items").begin_array();
     co_await door.history_thread().run(go_on);
-    writer.end_array();
     if (!page.has_more())
-        write_next_cursor(writer, std::nullopt);
+        list.next_cursor(std::nullopt);
     else if (request.is_sorted())
-        writer.field("nextCursor", rank_cursor(request.sorting, ranks.back()));
+        list.members().field("nextCursor", rank_cursor(request.sorting, ranks.back()));
     else
-        write_next_cursor(writer, ranks.back().place + (request.sorting.descends ? 0 : 1));
-    if (request.wants_counts) write_list_counts(writer, counts, listing.health.knows_refusals());
+        list.next_cursor(ranks.back().place + (request.sorting.descends ? 0 : 1));
+    if (request.wants_counts)
+        write_list_counts(list.members(), counts, listing.health.knows_refusals());
 }
 
 }  // namespace
 
-asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, const Caller& caller,
-                                Listed listed) {
+asio::awaitable<Handled> list_keys(AdminDoor& door, Exchange& exchange, const Caller& caller,
+                                   Listed listed) {
     const Timestamp now = door.now();
     const Authority* customer = caller.portal ? &caller.authority : nullptr;
     QueryReader query = list_query(query_of_url_or_header(exchange));
@@ -335,25 +332,22 @@ asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, const Calle
                     .left = request.page.limit,
                     .reader = customer ? KeyReader::customer : KeyReader::administrator};
     if (customer) co_await read_customer_cursor(door, query, listing);
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     if (filter.forged && entry.slug == system_slug) co_await find_forged(door, *filter.forged);
     if (request.wants_health || request.wants_counts || request.activity.needs_refusals())
         co_await prepare_health(door, listing.health, listed == Listed::accounts);
     if (request.activity.needs_refusals() && !listing.health.knows_refusals())
-        co_return answer_unavailable(exchange, ApiError::unavailable);
+        co_return ApiError::unavailable;
     narrow_search(door, listing);
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object();
+    ListWriter list;
     if (request.is_sorted() || request.wants_counts) {
-        co_await write_surveyed_keys(door, listing, writer);
+        co_await write_surveyed_keys(door, listing, list);
     } else {
-        const bool is_written = co_await write_next_keys(door, listing, writer);
-        if (!is_written) co_return answer_unavailable(exchange, ApiError::unavailable);
+        const bool is_written = co_await write_next_keys(door, listing, list);
+        if (!is_written) co_return ApiError::unavailable;
     }
-    writer.end_object();
     if (request.as_of) note_past_list(door, exchange, caller, query, listing);
-    answer_json(exchange, 200, std::move(body));
+    co_return answer_json(exchange, 200, list.finish());
 }
 
 }}  // namespace keyledger::http

@@ -13,7 +13,7 @@ inline constexpr std::size_t past_keys_per_slice = 4;
 inline constexpr std::size_t past_keys_per_page_max = 10'000;
 
 enum class Listed : std::uint8_t { keys, accounts };
-boost::asio::awaitable<void> list_keys(AdminDoor& door, Exchange& exchange, const Caller& caller,
-                                       Listed listed);
+boost::asio::awaitable<Handled> list_keys(AdminDoor& door, Exchange& exchange, const Caller& caller,
+                                          Listed listed);
 
 }}  // namespace keyledger::http

@@ -11,7 +11,8 @@ namespace {
 
 constexpr std::string_view scopes_name = "scopes", resource_name = "resource";
 constexpr std::string_view bound_to = "resource.";
-constexpr std::array<std::string_view, 4> key_members{"environment", "scopes", "reason", "force"};
+constexpr std::array<std::string_view, 4> reserved_body_members{"environment", "scopes", "reason",
+                                                                "force"};
 
 JsonValue text_member(std::string_view name, std::string_view text) {
     JsonValue value;
@@ -41,7 +42,8 @@ bool is_free_name(std::string_view text) {
     // The names of extensions stay free, since a workspace may have taken one before it existed.
     for (const FieldFacts& field : field_facts)
         if (field.name == text && !field.is_in(extension_settings)) return false;
-    return is_name(text) && std::ranges::find(key_members, text) == key_members.end();
+    return is_name(text) &&
+           std::ranges::find(reserved_body_members, text) == reserved_body_members.end();
 }
 
 OwnNames::OwnNames(const WorkspaceDocument& workspace) {

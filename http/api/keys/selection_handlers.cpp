@@ -41,16 +41,16 @@ void write_pasted_key(JsonWriter& writer, const AdminDoor& door, const Workspace
 
 }  // namespace
 
-boost::asio::awaitable<void> find_pasted_keys(AdminDoor& door, Exchange& exchange,
-                                              const Caller& caller) {
+boost::asio::awaitable<Handled> find_pasted_keys(AdminDoor& door, Exchange& exchange,
+                                                 const Caller& caller) {
     constexpr std::size_t texts_per_turn = 128;
     std::optional<Parsed<std::vector<PastedText>>> parsed;
     const auto read = [&](const TokenLookup& lookup) {
         parsed = parse_find_keys(exchange.request.body, lookup);
     };
     const std::optional<ApiError> doubt = co_await read_tokens(door, exchange, &caller, read);
-    if (!parsed || answer_faults(exchange, *parsed)) co_return;
-    if (doubt) co_return answer_unavailable(exchange, *doubt);
+    if (!*parsed) co_return parsed->faults();
+    if (doubt) co_return RetryLater{*doubt};
     const std::vector<PastedText>& texts = **parsed;
     const WorkspaceEntry& workspace = door.tables().workspace(exchange.captures.front());
     HealthReader health(door.tables(), workspace, door.now());
@@ -67,21 +67,21 @@ boost::asio::awaitable<void> find_pasted_keys(AdminDoor& door, Exchange& exchang
     };
     co_await door.history_thread().run(show_more);
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, 200, list.finish());
+    co_return answer_json(exchange, 200, list.finish());
 }
 
-boost::asio::awaitable<void> update_selected_keys(AdminDoor& door, Exchange& exchange,
-                                                  const Caller& caller) {
+boost::asio::awaitable<Handled> update_selected_keys(AdminDoor& door, Exchange& exchange,
+                                                     const Caller& caller) {
     std::optional<Parsed<UpdateKeysBody>> parsed;
     const auto read = [&] { parsed = parse_update_keys(exchange.request.body, door.now()); };
     co_await door.work_on_body(exchange, read);
-    if (!parsed || answer_faults(exchange, *parsed)) co_return;
+    if (!*parsed) co_return parsed->faults();
     UpdateKeysBody& asked = **parsed;
     asked.command.workspace = exchange.captures.front();
     Command command = asked.command;
     const auto receipt =
         co_await door.submit(exchange, caller, std::move(command), std::move(asked.remarks));
-    if (!receipt) co_return;
+    if (!receipt) co_return receipt.error();
     // The events say which keys changed, so a repeat gets the same answer.
     std::set<KeyId> told;
     const auto find_changed = [&] {
@@ -94,7 +94,7 @@ boost::asio::awaitable<void> update_selected_keys(AdminDoor& door, Exchange& exc
     for (const KeyId& id : asked.command.keys)
         if (told.insert(id).second) writer.value(to_text(id));
     writer.end_array().end_object();
-    answer_json(exchange, 200, std::move(body));
+    co_return answer_json(exchange, 200, std::move(body));
 }
 
 }}  // namespace keyledger::http

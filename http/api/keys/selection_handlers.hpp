@@ -7,9 +7,9 @@
 namespace keyledger { inline namespace http {
 
 // Counts no check, and repeats none of the texts.
-boost::asio::awaitable<void> find_pasted_keys(AdminDoor& door, Exchange& exchange,
-                                              const Caller& caller);
-boost::asio::awaitable<void> update_selected_keys(AdminDoor& door, Exchange& exchange,
-                                                  const Caller& caller);
+boost::asio::awaitable<Handled> find_pasted_keys(AdminDoor& door, Exchange& exchange,
+                                                 const Caller& caller);
+boost::asio::awaitable<Handled> update_selected_keys(AdminDoor& door, Exchange& exchange,
+                                                     const Caller& caller);
 
 }}  // namespace keyledger::http

@@ -37,8 +37,8 @@ asio::awaitable<std::optional<ApiError>> run_token_reader(const AdminDoor& door,
     co_return search.doubt();
 }
 
-asio::awaitable<void> revoke_in_doubt(AdminDoor& door, Exchange& exchange, const Caller& caller,
-                                      RevokeDigests found, Remarks remarks, ApiError doubt) {
+asio::awaitable<Handled> revoke_in_doubt(AdminDoor& door, Exchange& exchange, const Caller& caller,
+                                         RevokeDigests found, Remarks remarks, ApiError doubt) {
     // A retry may find more tokens, so it must not count as a repeat of this command.
     exchange.idempotency = door.idempotency_of(exchange.request, caller);
     if (exchange.idempotency) {
@@ -49,7 +49,8 @@ asio::awaitable<void> revoke_in_doubt(AdminDoor& door, Exchange& exchange, const
     Command command = std::move(found);
     const auto receipt =
         co_await door.submit(exchange, caller, std::move(command), std::move(remarks));
-    if (receipt) answer_unavailable(exchange, doubt);
+    if (!receipt) co_return receipt.error();
+    co_return RetryLater{doubt};
 }
 
 std::optional<GroupToken> find_group_token(const AdminDoor& door, const Caller& caller,

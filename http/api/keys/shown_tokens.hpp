@@ -27,9 +27,9 @@ auto read_tokens(const AdminDoor& door, const Exchange& exchange, const Caller* 
 }
 
 // Revokes the tokens that were found, and answers with `doubt` so that the caller tries again.
-boost::asio::awaitable<void> revoke_in_doubt(AdminDoor& door, Exchange& exchange,
-                                             const Caller& caller, RevokeDigests found,
-                                             Remarks remarks, ApiError doubt);
+boost::asio::awaitable<Handled> revoke_in_doubt(AdminDoor& door, Exchange& exchange,
+                                                const Caller& caller, RevokeDigests found,
+                                                Remarks remarks, ApiError doubt);
 
 struct GroupToken {
     EdgeGroupId group;

@@ -107,14 +107,13 @@ void LeakHandlers::set_github_keys(const std::string& file, spdlog::logger& logg
     github_keys_->keys();  // a problem shows at the start, not with the first leak
 }
 
-asio::awaitable<void> LeakHandlers::report(Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> LeakHandlers::report(Exchange& exchange, const Caller& caller) {
     std::optional<Parsed<LeakReport>> body;
     const auto read = [&](const TokenLookup& lookup) {
         body = parse_leak_report(exchange.request.body, lookup);
     };
     const std::optional<ApiError> doubt = co_await read_tokens(door_, exchange, &caller, read);
-    if (!body) co_return;
-    if (answer_faults(exchange, *body)) co_return;
+    if (!*body) co_return body->faults();
     const std::vector<Digest> digests = (*body)->command.digests;
     (*body)->command.shown = Shown::tokens;
     Remarks remarks{.reason = {}, .force = (*body)->force};
@@ -126,11 +125,8 @@ asio::awaitable<void> LeakHandlers::report(Exchange& exchange, const Caller& cal
     Command command = std::move((*body)->command);
     const auto receipt =
         co_await door_.submit(exchange, caller, std::move(command), std::move(remarks));
-    if (!receipt) co_return;
-    if (!(*body)->item_faults.empty()) {
-        answer_problem(exchange, (*body)->item_faults.all());
-        co_return;
-    }
+    if (!receipt) co_return receipt.error();
+    if (!(*body)->item_faults.empty()) co_return (*body)->item_faults.all();
     std::vector<DigestResult> results;
     const auto find = [&] { results = revocation_results(door_, digests, caller, *receipt); };
     co_await door_.history_thread().once(find);
@@ -155,7 +151,7 @@ asio::awaitable<void> LeakHandlers::report(Exchange& exchange, const Caller& cal
         return shown < results.size();
     };
     co_await door_.history_thread().run(show_more);
-    answer_json(exchange, 200, list.finish());
+    co_return answer_json(exchange, 200, list.finish());
 }
 
 // The token is its own credential. What a client sends to identify itself is ignored.
@@ -194,7 +190,7 @@ asio::awaitable<void> LeakHandlers::revoke_own(Exchange& exchange) {
     Command command = std::move(revocation);
     const auto receipt = co_await door_.submit_for_stranger(exchange, std::move(command),
                                                             AdminDoor::Awaited::every_node);
-    if (!receipt) co_return;
+    if (!receipt) co_return answer_request_problem(exchange, receipt.error());
     if (std::ranges::count(receipt->digests, DigestResult::Kind::refused, &DigestResult::kind) > 0)
         answer_oauth_error(
             exchange, "unsupported_token_type",
@@ -258,12 +254,9 @@ void LeakHandlers::warn_of_refusal(std::string_view why) {
 }
 
 // GitHub waits 30 s, and reaching every node may take 60: the answer follows the commit.
-asio::awaitable<void> LeakHandlers::report_from_github(Exchange& exchange) {
+asio::awaitable<Handled> LeakHandlers::report_from_github(Exchange& exchange) {
     // A leader that was cut off would take new tokens for another ledger's.
-    if (exchange.cluster && !exchange.cluster->is_current()) {
-        answer_unavailable(exchange, ApiError::stale);
-        co_return;
-    }
+    if (exchange.cluster && !exchange.cluster->is_current()) co_return ApiError::stale;
     GithubReport report;
     const auto read = [&](const TokenLookup& lookup) {
         report = parse_github_report(exchange.request.body, lookup);
@@ -277,7 +270,7 @@ asio::awaitable<void> LeakHandlers::report_from_github(Exchange& exchange) {
         Command command = std::move(leaks);
         const auto receipt = co_await door_.submit_for_stranger(exchange, std::move(command),
                                                                 AdminDoor::Awaited::commit);
-        if (!receipt) co_return;
+        if (!receipt) co_return receipt.error();
         for (const DigestResult& result : receipt->digests)
             if (result.kind == DigestResult::Kind::refused && result.key)
                 logger_->error(
@@ -285,16 +278,15 @@ asio::awaitable<void> LeakHandlers::report_from_github(Exchange& exchange) {
                     "public: rotate it now\"",
                     ledger::to_text(*result.key));
     }
-    if (doubt) co_return answer_unavailable(exchange, *doubt);
+    if (doubt) co_return RetryLater{*doubt};
     if (!report.faults.empty()) {
         warn_of_refusal("it isn't a JSON array; the tokens that could be read were revoked");
-        answer_problem(exchange, report.faults.all());
-        co_return;
+        co_return report.faults.all();
     }
     std::string feedback;
     const auto write = [&] { feedback = github_feedback(report.matches); };
     co_await door_.work_on_body(exchange, write);
-    answer_json(exchange, 200, std::move(feedback));
+    co_return answer_json(exchange, 200, std::move(feedback));
 }
 
 }}  // namespace keyledger::http

@@ -32,7 +32,7 @@ public:
     // it.
     void set_github_keys(const std::string& file, spdlog::logger& logger);
 
-    boost::asio::awaitable<void> report(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<Handled> report(Exchange& exchange, const Caller& caller);
     // RFC 7009.
     boost::asio::awaitable<void> revoke_own(Exchange& exchange);
 
@@ -41,7 +41,7 @@ public:
     BodyAllowance allow_github_body(const Request& request);
     // False if the report was refused. Each node checks it, so that none forwards a stranger's.
     boost::asio::awaitable<bool> admit_github(Exchange& exchange);
-    boost::asio::awaitable<void> report_from_github(Exchange& exchange);
+    boost::asio::awaitable<Handled> report_from_github(Exchange& exchange);
 
 private:
     bool names_github_key(const Request& request) const;

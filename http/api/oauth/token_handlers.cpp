@@ -42,20 +42,19 @@ Digest TokenHandlers::stated_key() const {
 }
 
 // Every node must know the public key before a token leaves. The tables alone don't tell that,
-// because another request may have stated the key a moment ago. Returns false if it has answered.
-boost::asio::awaitable<bool> TokenHandlers::announce(Exchange& exchange, const SetTokenKey& key) {
+// because another request may have stated the key a moment ago.
+boost::asio::awaitable<OrProblem<void>> TokenHandlers::announce(Exchange& exchange,
+                                                                const SetTokenKey& key) {
     const auto announced = announced_.load();
-    if (announced && *announced == key.public_key && stated_key() == key.public_key) co_return true;
+    if (announced && *announced == key.public_key && stated_key() == key.public_key)
+        co_return OrProblem<void>();
     auto submitting = door_.submit_for_stranger(exchange, key, AdminDoor::Awaited::every_node);
-    const std::optional<Receipt> receipt = co_await std::move(submitting);
-    if (!receipt) co_return false;
+    const auto receipt = co_await std::move(submitting);
+    if (!receipt) co_return receipt.error();
     // The log key was rotated on another node, and the new one has not arrived yet.
-    if (stated_key() != key.public_key) {
-        answer_unavailable(exchange, ApiError::unavailable);
-        co_return false;
-    }
+    if (stated_key() != key.public_key) co_return ApiError::unavailable;
     announced_.store(std::make_shared<const Digest>(key.public_key));
-    co_return true;
+    co_return OrProblem<void>();
 }
 
 boost::asio::awaitable<void> TokenHandlers::grant(Exchange& exchange, const TokenRequest& form) {
@@ -73,8 +72,8 @@ boost::asio::awaitable<void> TokenHandlers::grant(Exchange& exchange, const Toke
                                      "The token would exceed 2048 bytes. Ask for fewer scopes.");
     }
     const SetTokenKey key{signer.public_key(), ledger::to_text(log_key.verifier())};
-    const bool is_announced = co_await announce(exchange, key);
-    if (!is_announced) co_return;
+    const auto announced = co_await announce(exchange, key);
+    if (!announced) co_return answer_request_problem(exchange, announced.error());
     const Duration lifetime = claims->expires_at - claims->issued_at;
     const IssuedToken issued{.token = token,
                              .expires_in = std::chrono::floor<std::chrono::seconds>(lifetime),

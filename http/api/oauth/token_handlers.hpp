@@ -27,7 +27,7 @@ public:
 private:
     std::string issuer(const Request& request) const;
     Digest stated_key() const;
-    boost::asio::awaitable<bool> announce(Exchange& exchange, const SetTokenKey& key);
+    boost::asio::awaitable<OrProblem<void>> announce(Exchange& exchange, const SetTokenKey& key);
 
     AdminDoor& door_;
     const LogKeys& keys_;

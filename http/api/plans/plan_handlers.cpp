@@ -50,16 +50,16 @@ std::optional<Plan> live_plan_at(const AdminDoor& door, const std::string& works
 }
 
 // Answers with the plan as of an event, so that a repeated request doesn't show later changes.
-asio::awaitable<void> answer_plan(AdminDoor& door, Exchange& exchange, int status,
-                                  const std::string& slug, std::uint64_t seq,
-                                  bool is_past = false) {
+asio::awaitable<Handled> answer_plan(AdminDoor& door, Exchange& exchange, int status,
+                                     const std::string& slug, std::uint64_t seq,
+                                     bool is_past = false) {
     const std::string& workspace = exchange.captures.front();
     std::optional<Plan> plan;
     const auto find = [&] { plan = live_plan_at(door, workspace, slug, seq); };
     co_await door.history_thread().once(find);
-    if (!plan) co_return answer_problem(exchange, Rejection{Refusal::plan_not_found});
+    if (!plan) co_return Rejection{Refusal::plan_not_found};
     append_header(exchange.response.headers, "ETag", etag_of(plan->revision));
-    answer_json(exchange, status, plan_document(door, workspace, *plan, is_past));
+    co_return answer_json(exchange, status, plan_document(door, workspace, *plan, is_past));
 }
 
 // The event that a read is answered as of. A read of the past is recorded.
@@ -88,11 +88,11 @@ ChangeOrProblem create_plan(AdminDoor& door, Exchange& exchange) {
                        .answer = answer};
 }
 
-asio::awaitable<void> list_plans(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> list_plans(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     QueryReader query(exchange.request.query, {"limit", "cursor", "asOf"});
     Page page = read_page(query, plans_max);
     const std::optional<AskedMoment> as_of = query.moment("asOf", door.now());
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     const std::string& workspace = exchange.captures.front();
     const HistoryView view{.route = "/v1/workspaces/{workspace}/plans", .of_workspace = workspace};
     const std::uint64_t seq = co_await seq_for_plans(door, caller, query, as_of, view);
@@ -109,18 +109,19 @@ asio::awaitable<void> list_plans(AdminDoor& door, Exchange& exchange, const Call
     };
     co_await door.history_thread().run(show_next);
     const bool has_more = page.position < plans.all().size();
-    answer_json(exchange, 200,
-                list.finish_page(has_more ? std::optional(page.position) : std::nullopt));
+    co_return answer_json(exchange, 200,
+                          list.finish_page(has_more ? std::optional(page.position) : std::nullopt));
 }
 
-asio::awaitable<void> get_plan(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> get_plan(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     QueryReader query(exchange.request.query, {"asOf"});
     const std::optional<AskedMoment> as_of = query.moment("asOf", door.now());
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     const HistoryView view{.route = "/v1/workspaces/{workspace}/plans/{slug}",
                            .of_workspace = exchange.captures.front()};
     const std::uint64_t seq = co_await seq_for_plans(door, caller, query, as_of, view);
-    co_await answer_plan(door, exchange, 200, exchange.captures[1], seq, as_of.has_value());
+    co_return co_await answer_plan(door, exchange, 200, exchange.captures[1], seq,
+                                   as_of.has_value());
 }
 
 ChangeOrProblem change_plan(AdminDoor& door, Exchange& exchange) {
@@ -151,13 +152,13 @@ ChangeOrProblem delete_plan(AdminDoor& door, Exchange& exchange) {
     return change;
 }
 
-asio::awaitable<void> list_plan_events(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> list_plan_events(AdminDoor& door, Exchange& exchange,
+                                          const Caller& caller) {
     QueryReader query(exchange.request.query, {"limit", "cursor"});
     const Page page = read_page(query);
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     const std::string &workspace = exchange.captures.front(), &slug = exchange.captures[1];
-    if (!current_plans(door, workspace).find(slug))
-        co_return answer_problem(exchange, Rejection{Refusal::plan_not_found});
+    if (!current_plans(door, workspace).find(slug)) co_return Rejection{Refusal::plan_not_found};
     HistoryView view{.route = "/v1/workspaces/{workspace}/plans/{slug}/events",
                      .until = door.tables().applied(),
                      .of_workspace = workspace};
@@ -177,9 +178,9 @@ asio::awaitable<void> list_plan_events(AdminDoor& door, Exchange& exchange, cons
         body = list.finish_page(seq == seqs.end() ? std::nullopt : std::optional(*seq));
     };
     co_await door.history_thread().once(read);
-    if (body.empty()) co_return answer_problem(exchange, ApiError::internal);
+    if (body.empty()) co_return ApiError::internal;
     door.note_read(caller, query, view);
-    answer_json(exchange, 200, std::move(body));
+    co_return answer_json(exchange, 200, std::move(body));
 }
 
 }}  // namespace keyledger::http

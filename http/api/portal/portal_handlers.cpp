@@ -173,18 +173,12 @@ std::string document_of(const PortalSession& session, const WorkspaceDocument& w
 
 }  // namespace
 
-void PortalHandlers::open(Exchange& exchange, const Caller& caller) const {
+Handled PortalHandlers::open(Exchange& exchange, const Caller& caller) const {
     Parsed<PortalSession> session = parse_portal_session(exchange.request.body, door_.now());
-    if (!session) {
-        answer_problem(exchange, session.faults());
-        return;
-    }
+    if (!session) return session.faults();
     const std::string& slug = exchange.captures.front();
     const std::optional<WorkspaceState> workspace = door_.workspace_now(slug);
-    if (!workspace) {
-        answer_problem(exchange, ApiError::internal);
-        return;
-    }
+    if (!workspace) return ApiError::internal;
     std::optional<Rejection> rejection = impossible(workspace->document, session->bounds);
     if (const auto& account = session->bounds.account;
         account && !is_companys_account(door_, *account, slug))
@@ -205,14 +199,8 @@ void PortalHandlers::open(Exchange& exchange, const Caller& caller) const {
                       "",
                       {std::to_string(token->size()) + " > " + std::to_string(link_bytes_max)}};
     }
-    if (rejection) {
-        answer_problem(exchange, *rejection);
-        return;
-    }
-    if (!token) {
-        answer_unavailable(exchange, ApiError::unavailable);
-        return;
-    }
+    if (rejection) return *rejection;
+    if (!token) return ApiError::unavailable;
     const std::string base = url_.empty() ? address_asked(exchange.request) : url_;
     std::string body;
     JsonWriter writer(body);
@@ -220,21 +208,19 @@ void PortalHandlers::open(Exchange& exchange, const Caller& caller) const {
     writer.field("url", base + "/portal/" + slug + "/#session=" + *token).field("token", *token);
     writer.field("expiresAt", session->ends).end_object();
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, 201, std::move(body));
+    return answer_json(exchange, 201, std::move(body));
 }
 
-boost::asio::awaitable<void> PortalHandlers::show(Exchange& exchange, const Caller& caller) const {
+boost::asio::awaitable<Handled> PortalHandlers::show(Exchange& exchange,
+                                                     const Caller& caller) const {
     const auto workspace = door_.workspace_now(caller.portal->workspace);
-    if (!workspace) {
-        answer_problem(exchange, ApiError::internal);
-        co_return;
-    }
+    if (!workspace) co_return ApiError::internal;
     co_await index_owners(door_, caller.portal->workspace);
     PortalMeters meters(door_, caller.authority, *workspace);
     const auto read_more = [&] { return meters.read_more(); };
     co_await door_.history_thread().run(read_more);
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, 200, document_of(*caller.portal, workspace->document, meters));
+    co_return answer_json(exchange, 200, document_of(*caller.portal, workspace->document, meters));
 }
 
 }}  // namespace keyledger::http

@@ -25,9 +25,9 @@ public:
 
     const PortalSessions& sessions() const { return sessions_; }
 
-    void open(Exchange& exchange, const Caller& caller) const;
+    Handled open(Exchange& exchange, const Caller& caller) const;
     // What the page needs to know before it shows anything.
-    boost::asio::awaitable<void> show(Exchange& exchange, const Caller& caller) const;
+    boost::asio::awaitable<Handled> show(Exchange& exchange, const Caller& caller) const;
 
 private:
     AdminDoor& door_;

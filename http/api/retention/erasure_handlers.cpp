@@ -87,30 +87,24 @@ DeletionProgress deletion_progress(const AdminDoor& door) {
     return {ValuesEraser::erased_until(log), is_behind(Details::uses) || is_behind(Details::reads)};
 }
 
-// Returns nothing if it has answered with a problem.
-asio::awaitable<std::optional<ErasureFindings>> search_for(const AdminDoor& door,
-                                                           Exchange& exchange,
-                                                           const ErasureSubject& subject) {
+asio::awaitable<OrProblem<ErasureFindings>> search_for(const AdminDoor& door,
+                                                       const ErasureSubject& subject) {
     ErasureSearch search(door.tables(), door.history(), subject, deletion_progress(door),
                          door.now());
     const auto step = [&] { return search.step(); };
     co_await door.history_thread().run(step);
-    if (search.findings().is_unreadable)
-        answer_problem(exchange, ApiError::internal);
-    else if (subject.account && !search.findings().has_account)
-        answer_problem(exchange, Rejection{Refusal::unknown_account, "/account"});
-    else
-        co_return std::move(search.findings());
-    co_return std::nullopt;
+    if (search.findings().is_unreadable) co_return ApiError::internal;
+    if (subject.account && !search.findings().has_account)
+        co_return Rejection{Refusal::unknown_account, "/account"};
+    co_return std::move(search.findings());
 }
 
 // A busy admin key can have left more addresses than a command holds. They go first, in erasures of
-// their own, because nothing leads to them once the owner is erased. Returns false if it has
-// answered with a problem.
-asio::awaitable<bool> erase_surplus(AdminDoor& door, Exchange& exchange, const Caller& caller,
-                                    const PortalSessions& portals,
-                                    std::vector<ErasedValue>& values) {
-    if (values.size() <= values_per_erasure_max) co_return true;
+// their own, because nothing leads to them once the owner is erased.
+asio::awaitable<OrProblem<void>> erase_surplus(AdminDoor& door, Exchange& exchange,
+                                               const Caller& caller, const PortalSessions& portals,
+                                               std::vector<ErasedValue>& values) {
+    if (values.size() <= values_per_erasure_max) co_return OrProblem<void>();
     // A key's setting must go in the same command as the value in its event.
     const auto is_setting = [](const ErasedValue& value) {
         return std::ranges::count(field_facts, personal_name(value.ordinal), &FieldFacts::name) > 0;
@@ -125,10 +119,10 @@ asio::awaitable<bool> erase_surplus(AdminDoor& door, Exchange& exchange, const C
         separable -= last.size();
         values.resize(values.size() - last.size());
         auto submitting = door.submit_plain(exchange, caller, std::move(part));
-        const bool is_done = co_await std::move(submitting);
-        if (!is_done) co_return false;
+        const auto receipt = co_await std::move(submitting);
+        if (!receipt) co_return receipt.error();
     }
-    co_return true;
+    co_return OrProblem<void>();
 }
 
 void write_erased_counts(JsonWriter& writer, const Tables& tables,
@@ -227,8 +221,8 @@ bool write_erasure(JsonWriter& writer, const Tables& tables, const EdgeHoldings&
 }
 
 // Of an erasure that did not happen: it was only looked for, or there is nothing to erase.
-void answer_without_erasure(Exchange& exchange, const Tables& tables,
-                            const ErasureFindings& found) {
+Responded answer_without_erasure(Exchange& exchange, const Tables& tables,
+                                 const ErasureFindings& found) {
     std::vector<ErasedKey> times;
     for (const auto& [id, key] : found.keys)
         times.insert(times.end(), key.times.begin(), key.times.end());
@@ -249,20 +243,21 @@ void answer_without_erasure(Exchange& exchange, const Tables& tables,
         writer.key(std::string_view(nobody)).begin_array().end_array();
     write_what_is_left(writer, &found);
     writer.end_object();
-    answer_json(exchange, 200, std::move(body));
+    return answer_json(exchange, 200, std::move(body));
 }
 
-void answer_text(Exchange& exchange, std::string body) {
+Responded answer_text(Exchange& exchange, std::string body) {
     exchange.response.status = 200;
     exchange.response.content_type = "text/plain; charset=utf-8";
     append_header(exchange.response.headers, "Cache-Control", "no-store");
     exchange.response.body = std::move(body);
+    return {};
 }
 
 // 202 as long as some node has still to delete what was erased.
-asio::awaitable<void> answer_erasure(const AdminDoor& door, EdgeHoldings& holdings,
-                                     Exchange& exchange, std::uint64_t seq, int unfinished,
-                                     const ErasureFindings* found = nullptr) {
+asio::awaitable<Handled> answer_erasure(const AdminDoor& door, EdgeHoldings& holdings,
+                                        Exchange& exchange, std::uint64_t seq, int unfinished,
+                                        const ErasureFindings* found = nullptr) {
     const AbsentEdges absent = absent_edges(exchange);
     std::string body;
     bool finished = false;
@@ -274,43 +269,37 @@ asio::awaitable<void> answer_erasure(const AdminDoor& door, EdgeHoldings& holdin
         return false;
     };
     co_await door.history_thread().run(read);
-    if (body.empty())
-        answer_problem(exchange, ApiError::not_found);
-    else
-        answer_json(exchange, finished ? 200 : unfinished, std::move(body));
+    if (body.empty()) co_return ApiError::not_found;
+    co_return answer_json(exchange, finished ? 200 : unfinished, std::move(body));
 }
 
 // A preview erases nothing that could be repeated, but takes the same headers.
-bool has_right_idempotency_key(Exchange& exchange) {
+bool has_right_idempotency_key(const Exchange& exchange) {
     const auto field = header(exchange.request, "Idempotency-Key");
-    if (!field || parse_idempotency_key(*field)) return true;
-    answer_bad_header(exchange, "Idempotency-Key", FieldProblem::malformed_header);
-    return false;
+    return !field || parse_idempotency_key(*field).has_value();
 }
 
 }  // namespace
 
-asio::awaitable<void> erase_owner(AdminDoor& door, EdgeHoldings& holdings,
-                                  const PortalSessions& portals, Exchange& exchange,
-                                  const Caller& caller) {
+asio::awaitable<Handled> erase_owner(AdminDoor& door, EdgeHoldings& holdings,
+                                     const PortalSessions& portals, Exchange& exchange,
+                                     const Caller& caller) {
     QueryReader query(exchange.request.query, {"preview"});
     const bool is_preview = query.boolean("preview").value_or(false);
-    if (answer_faults(exchange, query)) co_return;
-    if (is_preview && !has_right_idempotency_key(exchange)) co_return;
+    if (query.has_faults()) co_return query.faults();
+    if (is_preview && !has_right_idempotency_key(exchange))
+        co_return header_problem("Idempotency-Key", FieldProblem::malformed_header);
     const Parsed<ErasureBody> body = parse_erasure(exchange.request.body);
-    if (answer_faults(exchange, body)) co_return;
+    if (!body) co_return body.faults();
     const ErasureSubject& subject = body->subject;
     for (int looks = 1;; ++looks) {
-        std::optional<ErasureFindings> found = co_await search_for(door, exchange, subject);
-        if (!found) co_return;
-        if (is_preview) {
-            answer_without_erasure(exchange, door.tables(), *found);
-            co_return;
-        }
+        OrProblem<ErasureFindings> found = co_await search_for(door, subject);
+        if (!found) co_return found.error();
+        if (is_preview) co_return answer_without_erasure(exchange, door.tables(), *found);
         if (found->working_keys == 0 || body->living != ErasedKeys::refused) {
-            const bool fits =
+            const auto erased =
                 co_await erase_surplus(door, exchange, caller, portals, found->values);
-            if (!fits) co_return;
+            if (!erased) co_return erased.error();
         }
         EraseValues erase;
         erase.owner = subject.owner;
@@ -324,46 +313,40 @@ asio::awaitable<void> erase_owner(AdminDoor& door, EdgeHoldings& holdings,
         Command command = std::move(erase);
         Remarks remarks = body->remarks;
         remarks.reason = Mentions(subject.owner, subject.mentions).redacted(remarks.reason);
-        const auto outcome =
-            co_await door.try_submit(exchange, caller, std::move(command), std::move(remarks));
-        const auto* refused = std::get_if<Rejection>(&outcome);
-        if (refused && refused->refusal == Refusal::stale_revision && looks < looks_max) {
+        const auto receipt =
+            co_await door.submit(exchange, caller, std::move(command), std::move(remarks));
+        if (!receipt && is_refusal(receipt.error(), Refusal::stale_revision) && looks < looks_max) {
             // Perhaps the owner was erased a moment ago, and this node's events still name them.
             asio::steady_timer pause(co_await asio::this_coro::executor, looks * look_delay);
             co_await pause.async_wait(asio::use_awaitable);
             continue;
         }
-        if (refused) answer_problem(exchange, *refused);
-        const auto* receipt = std::get_if<Receipt>(&outcome);
-        if (receipt && receipt->events > 0)
-            co_await answer_erasure(door, holdings, exchange, receipt->first_seq, 202, &*found);
-        else if (receipt)
-            answer_without_erasure(exchange, door.tables(), *found);
-        co_return;
+        if (!receipt) co_return receipt.error();
+        if (receipt->events == 0) co_return answer_without_erasure(exchange, door.tables(), *found);
+        co_return co_await answer_erasure(door, holdings, exchange, receipt->first_seq, 202,
+                                          &*found);
     }
 }
 
-asio::awaitable<void> show_erasure(AdminDoor& door, EdgeHoldings& holdings, Exchange& exchange) {
+asio::awaitable<Handled> show_erasure(AdminDoor& door, EdgeHoldings& holdings, Exchange& exchange) {
     const std::string& text = exchange.captures.front();
     std::uint64_t seq = 0;
     const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), seq);
-    if (error != std::errc() || stop != text.data() + text.size())
-        answer_problem(exchange, ApiError::not_found);
-    else
-        co_await answer_erasure(door, holdings, exchange, seq, 200);
+    if (error != std::errc() || stop != text.data() + text.size()) co_return ApiError::not_found;
+    co_return co_await answer_erasure(door, holdings, exchange, seq, 200);
 }
 
-asio::awaitable<void> list_erasures(AdminDoor& door, EdgeHoldings& holdings, Exchange& exchange) {
+asio::awaitable<Handled> list_erasures(AdminDoor& door, EdgeHoldings& holdings,
+                                       Exchange& exchange) {
     QueryReader query(exchange.request.query, {"limit", "cursor", "format"});
     const Page page = read_page(query);
     const bool is_list = query.word("format", {"list"}).has_value();
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     std::string body;
     if (is_list) {
         const auto list = [&] { body = erasure_list(door.history()); };
         co_await door.history_thread().once(list);
-        answer_text(exchange, std::move(body));
-        co_return;
+        co_return answer_text(exchange, std::move(body));
     }
     const AbsentEdges absent = absent_edges(exchange);
     const auto read = [&] {
@@ -378,7 +361,7 @@ asio::awaitable<void> list_erasures(AdminDoor& door, EdgeHoldings& holdings, Exc
         return false;
     };
     co_await door.history_thread().run(read);
-    answer_json(exchange, 200, std::move(body));
+    co_return answer_json(exchange, 200, std::move(body));
 }
 
 }}  // namespace keyledger::http

@@ -6,12 +6,12 @@
 
 namespace keyledger { inline namespace http {
 
-boost::asio::awaitable<void> erase_owner(AdminDoor& door, EdgeHoldings& holdings,
-                                         const PortalSessions& portals, Exchange& exchange,
-                                         const Caller& caller);
-boost::asio::awaitable<void> list_erasures(AdminDoor& door, EdgeHoldings& holdings,
-                                           Exchange& exchange);
-boost::asio::awaitable<void> show_erasure(AdminDoor& door, EdgeHoldings& holdings,
-                                          Exchange& exchange);
+boost::asio::awaitable<Handled> erase_owner(AdminDoor& door, EdgeHoldings& holdings,
+                                            const PortalSessions& portals, Exchange& exchange,
+                                            const Caller& caller);
+boost::asio::awaitable<Handled> list_erasures(AdminDoor& door, EdgeHoldings& holdings,
+                                              Exchange& exchange);
+boost::asio::awaitable<Handled> show_erasure(AdminDoor& door, EdgeHoldings& holdings,
+                                             Exchange& exchange);
 
 }}  // namespace keyledger::http

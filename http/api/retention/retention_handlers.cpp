@@ -33,7 +33,7 @@ void write_removal(JsonWriter& writer, const RemovedRange& removal) {
 
 }  // namespace
 
-void show_retention(AdminDoor& door, Exchange& exchange) {
+Handled show_retention(AdminDoor& door, Exchange& exchange) {
     const auto state = door.tables().retention();
     std::string body;
     JsonWriter writer(body);
@@ -58,7 +58,7 @@ void show_retention(AdminDoor& door, Exchange& exchange) {
     writer.field("archivedUntil", state->archived_until).end_object();
     append_header(exchange.response.headers, "ETag", etag_of(state->revision));
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, 200, std::move(body));
+    return answer_json(exchange, 200, std::move(body));
 }
 
 // Unlike most PUTs, this one keeps what the body omits. A client that doesn't know `archive` must
@@ -74,7 +74,7 @@ ChangeOrProblem change_retention(AdminDoor& door, Exchange& exchange) {
         .remarks = std::move(body.remarks),
         .revision = body.revision,
         .if_stale = merges_again ? IfStale::merge_again_then_refuse : IfStale::refuse,
-        .answer = [&door, &exchange](const Receipt&) { show_retention(door, exchange); }};
+        .answer = [&door, &exchange](const Receipt&) { return show_retention(door, exchange); }};
 }
 
 ChangeOrProblem record_archive(AdminDoor& door, Exchange& exchange) {
@@ -82,7 +82,7 @@ ChangeOrProblem record_archive(AdminDoor& door, Exchange& exchange) {
     return AdminChange{
         .command = ConfirmArchive{std::move(body.archived)},
         .remarks = std::move(body.remarks),
-        .answer = [&door, &exchange](const Receipt&) { show_retention(door, exchange); }};
+        .answer = [&door, &exchange](const Receipt&) { return show_retention(door, exchange); }};
 }
 
 }}  // namespace keyledger::http

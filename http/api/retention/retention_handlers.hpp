@@ -7,7 +7,7 @@
 namespace keyledger { inline namespace http {
 
 // GET /v1/ledger/retention. All of these answer the rule, and how far it was carried out.
-void show_retention(AdminDoor& door, Exchange& exchange);
+Handled show_retention(AdminDoor& door, Exchange& exchange);
 // PUT /v1/ledger/retention
 ChangeOrProblem change_retention(AdminDoor& door, Exchange& exchange);
 // POST /v1/ledger/archive:confirm

@@ -67,13 +67,13 @@ private:
 
 }  // namespace
 
-boost::asio::awaitable<void> preview_retention(AdminDoor& door, Exchange& exchange) {
+boost::asio::awaitable<Handled> preview_retention(AdminDoor& door, Exchange& exchange) {
     QueryReader query(exchange.request.query, {"details", "reads", "archive"});
     RetentionState state = *door.tables().retention();
     state.rule.uses = read_kept_parameter(query, "details");
     state.rule.reads = read_kept_parameter(query, "reads");
     state.rule.needs_archive = query.word("archive", {"optional", "required"}) == 1U;
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     std::optional<RemovalCount> uses, reads;
     const auto count = [&] {
         if (!uses) uses.emplace(door, state, Details::uses);
@@ -86,7 +86,7 @@ boost::asio::awaitable<void> preview_retention(AdminDoor& door, Exchange& exchan
     uses->write(writer.begin_object().key("details"));
     reads->write(writer.key("reads"));
     writer.end_object();
-    answer_json(exchange, 200, std::move(body));
+    co_return answer_json(exchange, 200, std::move(body));
 }
 
 }}  // namespace keyledger::http

@@ -5,6 +5,6 @@
 
 namespace keyledger { inline namespace http {
 
-boost::asio::awaitable<void> preview_retention(AdminDoor& door, Exchange& exchange);
+boost::asio::awaitable<Handled> preview_retention(AdminDoor& door, Exchange& exchange);
 
 }}  // namespace keyledger::http

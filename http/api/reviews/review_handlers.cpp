@@ -29,8 +29,8 @@ void write_review(JsonWriter& writer, const StoredReview& review, Timestamp now)
     writer.field("seq", opening.seq).end_object();
 }
 
-asio::awaitable<void> answer_review(const AdminDoor& door, Exchange& exchange, int status,
-                                    ReviewId id) {
+asio::awaitable<Handled> answer_review(const AdminDoor& door, Exchange& exchange, int status,
+                                       ReviewId id) {
     std::string body;
     const auto write = [&] {
         JsonWriter writer(body);
@@ -38,23 +38,15 @@ asio::awaitable<void> answer_review(const AdminDoor& door, Exchange& exchange, i
             write_review(writer, *review, door.now());
     };
     co_await door.history_thread().once(write);
-    if (body.empty()) co_return answer_problem(exchange, ApiError::internal);
+    if (body.empty()) co_return ApiError::internal;
     if (status == 201)
         append_header(exchange.response.headers, "Location", "/v1/reviews/" + ledger::to_text(id));
-    answer_json(exchange, status, std::move(body));
-}
-
-std::unique_ptr<StoredReview> visible_review(const AdminDoor& door, const Exchange& exchange,
-                                             const Caller& caller) {
-    const std::optional<ReviewId> id = parse_review_id(exchange.captures.front());
-    auto review = id ? StoredReview::find(door.tables(), door.history(), *id) : nullptr;
-    if (review && is_bound_elsewhere(caller, review->opening().workspace)) return nullptr;
-    return review;
+    co_return answer_json(exchange, status, std::move(body));
 }
 
 ChangeOrProblem close_review(AdminDoor& door, Exchange& exchange, const Caller& caller,
                              bool signs) {
-    const auto review = visible_review(door, exchange, caller);
+    const auto review = review_in_path(door, exchange, caller);
     if (!review) return Rejection{Refusal::review_not_found};
     Remarks remarks = TRY(parse_remarks(exchange.request.body));
     const ReviewId id = review->terms().review;
@@ -66,59 +58,60 @@ ChangeOrProblem close_review(AdminDoor& door, Exchange& exchange, const Caller& 
                        .answer = answer};
 }
 
-// Returns false if it has answered a refusal.
-bool may_review_workspace(const AdminDoor& door, Exchange& exchange, const Caller& caller,
-                          const std::string& slug) {
-    if (is_bound_elsewhere(caller, slug))
-        answer_problem(exchange, Rejection{Refusal::beyond_authority});
-    else if (!door.workspace_now(slug))
-        answer_problem(exchange, Rejection{Refusal::workspace_not_found, "", {slug}});
-    else
-        return true;
-    return false;
+Result<void> may_review_workspace(const AdminDoor& door, const Caller& caller,
+                                  const std::string& slug) {
+    if (is_bound_elsewhere(caller, slug)) return Rejection{Refusal::beyond_authority};
+    if (!door.workspace_now(slug)) return Rejection{Refusal::workspace_not_found, "", {slug}};
+    return {};
 }
 
 }  // namespace
 
-std::unique_ptr<StoredReview> review_in_path(const AdminDoor& door, Exchange& exchange,
+std::unique_ptr<StoredReview> review_in_path(const AdminDoor& door, const Exchange& exchange,
                                              const Caller& caller) {
-    auto review = visible_review(door, exchange, caller);
-    if (!review) answer_problem(exchange, Rejection{Refusal::review_not_found});
+    const std::optional<ReviewId> id = parse_review_id(exchange.captures.front());
+    auto review = id ? StoredReview::find(door.tables(), door.history(), *id) : nullptr;
+    if (review && is_bound_elsewhere(caller, review->opening().workspace)) return nullptr;
     return review;
 }
 
-bool sees_review(const AdminDoor& door, Exchange& exchange, const Caller& caller) {
-    return review_in_path(door, exchange, caller) != nullptr;
+OrProblem<void> sees_review(const AdminDoor& door, const Exchange& exchange, const Caller& caller) {
+    if (!review_in_path(door, exchange, caller)) return Rejection{Refusal::review_not_found};
+    return {};
 }
 
-asio::awaitable<void> open_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> open_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     Parsed<NewReviewBody> body = parse_new_review(exchange.request.body, door.now());
-    if (answer_faults(exchange, body)) co_return;
-    if (!may_review_workspace(door, exchange, caller, body->command.workspace)) co_return;
+    if (!body) co_return body.faults();
+    const Result<void> allowed = may_review_workspace(door, caller, body->command.workspace);
+    if (!allowed) co_return allowed.error();
     ReviewSearch search(door.tables(), door.history(), body->command);
     const auto search_on = [&] { return search.go_on(door.now()); };
     co_await door.history_thread().run(search_on);
-    if (search.has_failed()) co_return answer_problem(exchange, ApiError::internal);
+    if (search.has_failed()) co_return ApiError::internal;
     body->command.opened.review = {mint_uuid7(door.now(), door.random())};
     auto submitting = door.submit(exchange, caller, std::move(body->command), body->remarks);
     const auto receipt = co_await std::move(submitting);
-    if (!receipt) co_return;
+    if (!receipt) co_return receipt.error();
     // A repeated request gets the review that the first one opened.
     const std::optional<PastEvent> first = door.history().event(receipt->first_seq);
     const ReviewId* id = first ? review_of(first->event.body) : nullptr;
-    if (!id) co_return answer_problem(exchange, ApiError::internal);
-    co_await answer_review(door, exchange, receipt->replayed ? 200 : 201, *id);
+    if (!id) co_return ApiError::internal;
+    co_return co_await answer_review(door, exchange, receipt->replayed ? 200 : 201, *id);
 }
 
-asio::awaitable<void> list_reviews(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> list_reviews(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     QueryReader query(exchange.request.query, {"limit", "cursor", "workspace", "status"});
     const Page page = read_page(query);
     std::optional<std::string> workspace = query.text("workspace", query_word_bytes_max);
     std::optional<std::string> status;
     if (query.word("status", {"open", "signed", "cancelled"}))
         status = query.text("status", query_word_bytes_max);
-    if (answer_faults(exchange, query)) co_return;
-    if (workspace && !may_review_workspace(door, exchange, caller, *workspace)) co_return;
+    if (query.has_faults()) co_return query.faults();
+    if (workspace) {
+        const Result<void> allowed = may_review_workspace(door, caller, *workspace);
+        if (!allowed) co_return allowed.error();
+    }
     if (!workspace) workspace = caller.authority.bound_workspace;
 
     ListWriter list;
@@ -142,28 +135,31 @@ asio::awaitable<void> list_reviews(AdminDoor& door, Exchange& exchange, const Ca
         return !next;
     };
     co_await door.history_thread().run(list_one);
-    if (is_damaged) co_return answer_problem(exchange, ApiError::internal);
-    answer_json(exchange, 200, list.finish_page(next));
+    if (is_damaged) co_return ApiError::internal;
+    co_return answer_json(exchange, 200, list.finish_page(next));
 }
 
-asio::awaitable<void> show_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> show_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     const auto review = review_in_path(door, exchange, caller);
-    if (review && has_no_query(exchange))
-        co_await answer_review(door, exchange, 200, review->terms().review);
+    if (!review) co_return Rejection{Refusal::review_not_found};
+    const OrProblem<void> query = require_no_query(exchange.request);
+    if (!query) co_return query.error();
+    co_return co_await answer_review(door, exchange, 200, review->terms().review);
 }
 
-asio::awaitable<void> decide_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> decide_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {
     const auto review = review_in_path(door, exchange, caller);
-    if (!review) co_return;
+    if (!review) co_return Rejection{Refusal::review_not_found};
     std::optional<Parsed<DecisionsBody>> body;
     const auto parse = [&] { body.emplace(parse_decisions(exchange.request.body)); };
     co_await door.work_on_body(exchange, parse);
-    if (answer_faults(exchange, *body)) co_return;
+    if (!*body) co_return body->faults();
     const ReviewId id = review->terms().review;
     Command command = DecideReview{id, review->opening().workspace, std::move((*body)->items)};
     auto submitting = door.submit(exchange, caller, std::move(command), (*body)->remarks);
     const auto receipt = co_await std::move(submitting);
-    if (receipt) co_await answer_review(door, exchange, 200, id);
+    if (!receipt) co_return receipt.error();
+    co_return co_await answer_review(door, exchange, 200, id);
 }
 
 ChangeOrProblem sign_review(AdminDoor& door, Exchange& exchange, const Caller& caller) {

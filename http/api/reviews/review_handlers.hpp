@@ -6,18 +6,20 @@
 
 namespace keyledger { inline namespace http {
 
-// The review that the path names. Returns null, and answers 404, if the caller can't see one.
-std::unique_ptr<StoredReview> review_in_path(const AdminDoor& door, Exchange& exchange,
+// The review that the path names. Returns null if the caller can't see one.
+std::unique_ptr<StoredReview> review_in_path(const AdminDoor& door, const Exchange& exchange,
                                              const Caller& caller);
 // The same as a route's guard.
-bool sees_review(const AdminDoor& door, Exchange& exchange, const Caller& caller);
+OrProblem<void> sees_review(const AdminDoor& door, const Exchange& exchange, const Caller& caller);
 
-boost::asio::awaitable<void> open_review(AdminDoor& door, Exchange& exchange, const Caller& caller);
-boost::asio::awaitable<void> list_reviews(AdminDoor& door, Exchange& exchange,
-                                          const Caller& caller);
-boost::asio::awaitable<void> show_review(AdminDoor& door, Exchange& exchange, const Caller& caller);
-boost::asio::awaitable<void> decide_review(AdminDoor& door, Exchange& exchange,
-                                           const Caller& caller);
+boost::asio::awaitable<Handled> open_review(AdminDoor& door, Exchange& exchange,
+                                            const Caller& caller);
+boost::asio::awaitable<Handled> list_reviews(AdminDoor& door, Exchange& exchange,
+                                             const Caller& caller);
+boost::asio::awaitable<Handled> show_review(AdminDoor& door, Exchange& exchange,
+                                            const Caller& caller);
+boost::asio::awaitable<Handled> decide_review(AdminDoor& door, Exchange& exchange,
+                                              const Caller& caller);
 ChangeOrProblem sign_review(AdminDoor& door, Exchange& exchange, const Caller& caller);
 ChangeOrProblem cancel_review(AdminDoor& door, Exchange& exchange, const Caller& caller);
 

@@ -87,26 +87,26 @@ private:
 
 }  // namespace
 
-boost::asio::awaitable<void> list_review_items(AdminDoor& door, Exchange& exchange,
-                                               const Caller& caller) {
+boost::asio::awaitable<Handled> list_review_items(AdminDoor& door, Exchange& exchange,
+                                                  const Caller& caller) {
     const auto review = review_in_path(door, exchange, caller);
-    if (!review) co_return;
+    if (!review) co_return Rejection{Refusal::review_not_found};
     QueryReader query(exchange.request.query, {"limit", "cursor", "decision"});
     const Page asked = read_page(query);
     std::optional<ReviewOutcome> wanted;
     if (const auto word = query.word("decision", {"pending", "keep", "revoke", "already_revoked"}))
         wanted = static_cast<ReviewOutcome>(*word);
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     ListWriter list;
     ReviewItemPage page(door, *review, asked, wanted, list.items());
     const auto fill = [&] { return page.go_on(); };
     co_await door.history_thread().run(fill);
-    if (page.has_failed()) co_return answer_problem(exchange, ApiError::internal);
+    if (page.has_failed()) co_return ApiError::internal;
     door.note_read(caller, query,
                    {.route = "/v1/reviews/{id}/items",
                     .until = door.tables().applied(),
                     .of_workspace = review->opening().workspace});
-    answer_json(exchange, 200, list.finish_page(page.next()));
+    co_return answer_json(exchange, 200, list.finish_page(page.next()));
 }
 
 }}  // namespace keyledger::http

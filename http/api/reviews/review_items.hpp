@@ -5,7 +5,7 @@
 
 namespace keyledger { inline namespace http {
 
-boost::asio::awaitable<void> list_review_items(AdminDoor& door, Exchange& exchange,
-                                               const Caller& caller);
+boost::asio::awaitable<Handled> list_review_items(AdminDoor& door, Exchange& exchange,
+                                                  const Caller& caller);
 
 }}  // namespace keyledger::http

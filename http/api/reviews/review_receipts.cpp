@@ -16,9 +16,7 @@ class ReviewReceiptPage {
 public:
     ReviewReceiptPage(const EventLog& log, StoredReview& review, EntryProver& prover, Page page,
                       bool with_names)
-        : log_(log), review_(review), prover_(prover), page_(page), with_names_(with_names) {
-        writer_.begin_object().key("items").begin_array();
-    }
+        : log_(log), review_(review), prover_(prover), page_(page), with_names_(with_names) {}
 
     // Returns whether to call it again.
     bool go_on() {
@@ -32,7 +30,7 @@ public:
         for (std::size_t i = 0; i < steps_per_turn; ++i) {
             if (has_failed_ || is_at_end()) return false;
             if (const std::optional<std::uint64_t> seq = next_seq()) {
-                if (shown_ == page_.limit || body_.size() > page_bytes) return false;
+                if (shown_ == page_.limit || list_.bytes() > page_bytes) return false;
                 write(*seq);
             } else {
                 page_.position = (group() + 1) * group_size;
@@ -46,10 +44,8 @@ public:
     // Returns nothing if an event couldn't be read.
     std::optional<std::string> finish(std::uint64_t size) {
         if (has_failed_) return {};
-        writer_.end_array().field("size", size);
-        write_next_cursor(writer_, is_at_end() ? std::nullopt : std::optional(page_.position));
-        writer_.end_object();
-        return std::move(body_);
+        list_.members().field("size", size);
+        return list_.finish_page(is_at_end() ? std::nullopt : std::optional(page_.position));
     }
 
 private:
@@ -74,9 +70,9 @@ private:
 
     void write(std::uint64_t seq) {
         const StoredEvent stored = log_.read(seq).value_or(StoredEvent{});
-        has_failed_ = !prover_.begin_entry(writer_, body_, seq, stored.leaf);
-        write_disclosed(writer_, stored.personal);
-        writer_.end_object();
+        has_failed_ = !prover_.begin_entry(list_.items(), list_.text(), seq, stored.leaf);
+        write_disclosed(list_.items(), stored.personal);
+        list_.items().end_object();
         ++page_.position;
         ++shown_;
     }
@@ -87,32 +83,29 @@ private:
     Page page_;
     bool with_names_;
     std::vector<std::uint64_t> own_seqs_;  // the first group
-    std::string body_;
-    JsonWriter writer_{body_};
+    ListWriter list_;
     std::size_t shown_ = 0;
     bool has_failed_ = false;
 };
 
 }  // namespace
 
-boost::asio::awaitable<void> list_review_receipts(const AdminDoor& door,
-                                                  const ProofSources& sources, Exchange& exchange,
-                                                  const Caller& caller) {
+boost::asio::awaitable<Handled> list_review_receipts(const AdminDoor& door,
+                                                     const ProofSources& sources,
+                                                     Exchange& exchange, const Caller& caller) {
     const auto review = review_in_path(door, exchange, caller);
-    if (!review) co_return;
-    if (!review->is_signed())
-        co_return answer_problem(exchange, Rejection{Refusal::review_not_signed});
+    if (!review) co_return Rejection{Refusal::review_not_found};
+    if (!review->is_signed()) co_return Rejection{Refusal::review_not_signed};
     const std::uint64_t signed_seq = review->closing()->seq;
     QueryReader query(exchange.request.query, {"limit", "cursor", "size"});
     const Page asked = read_page(query);
     const auto wanted = query.whole_number("size", signed_seq + 1, door.tables().applied() + 1);
-    if (answer_faults(exchange, query)) co_return;
-    const auto under = sources.provable(exchange);
-    if (!under) co_return;
+    if (query.has_faults()) co_return query.faults();
+    const auto under = sources.provable();
+    if (!under) co_return ApiError::unavailable;
     const std::uint64_t size = wanted.value_or(under->head.size);
     // This node's next checkpoint will cover it.
-    if (size <= signed_seq || size > under->head.size)
-        co_return answer_unavailable(exchange, ApiError::unavailable);
+    if (size <= signed_seq || size > under->head.size) co_return ApiError::unavailable;
     EntryProver prover(sources.log, under->tree, size);
     // The events that name people belong to `system`.
     ReviewReceiptPage page(sources.log, *review, prover, asked,
@@ -120,13 +113,13 @@ boost::asio::awaitable<void> list_review_receipts(const AdminDoor& door,
     const auto fill = [&] { return page.go_on(); };
     co_await door.history_thread().run(fill);
     std::optional<std::string> body = page.finish(size);
-    if (!body) co_return answer_problem(exchange, ApiError::internal);
+    if (!body) co_return ApiError::internal;
     door.note_read(caller, query,
                    {.route = "/v1/reviews/{id}/receipts",
                     .until = signed_seq,
                     .of_workspace = review->opening().workspace,
                     .events = page.shown()});
-    answer_json(exchange, 200, std::move(*body));
+    co_return answer_json(exchange, 200, std::move(*body));
 }
 
 }}  // namespace keyledger::http

@@ -5,8 +5,8 @@
 
 namespace keyledger { inline namespace http {
 
-boost::asio::awaitable<void> list_review_receipts(const AdminDoor& door,
-                                                  const ProofSources& sources, Exchange& exchange,
-                                                  const Caller& caller);
+boost::asio::awaitable<Handled> list_review_receipts(const AdminDoor& door,
+                                                     const ProofSources& sources,
+                                                     Exchange& exchange, const Caller& caller);
 
 }}  // namespace keyledger::http

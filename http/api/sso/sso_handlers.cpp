@@ -61,21 +61,24 @@ void refuse_exchange(Exchange& exchange, std::string_view name, std::string_view
                        std::string(name).append(": ").append(detail), status);
 }
 
-void answer_workload_sign_in(Exchange& exchange, const WorkloadSignIn& result) {
-    if (const auto* session = std::get_if<WorkloadSession>(&result)) {
+void answer_workload_sign_in(Exchange& exchange, const OrProblem<WorkloadSession>& session) {
+    if (session) {
         answer_issued_token(exchange,
                             {.token = session->token,
                              .expires_in = std::chrono::floor<std::chrono::seconds>(session->lasts),
                              .issued_token_type = access_token_type});
-    } else if (const auto* rejection = std::get_if<Rejection>(&result)) {
-        const Refusal refusal = rejection->refusal;
-        int status = 400;
-        if (refusal == Refusal::too_many_exchanges) status = 429;
-        if (refusal == Refusal::stale_revision || refusal == Refusal::disk_low) status = 503;
-        refuse_exchange(exchange, to_text(refusal),
-                        text_of(Locale::en, refusal, rejection->arguments), status);
-        if (status != 400) ask_to_retry(exchange, std::chrono::seconds(status == 429 ? 60 : 1));
+        return;
     }
+    const RequestProblem problem = session.error();
+    const auto* rejection = std::get_if<Rejection>(&problem);
+    if (!rejection) return answer_request_problem(exchange, problem);
+    const Refusal refusal = rejection->refusal;
+    int status = 400;
+    if (refusal == Refusal::too_many_exchanges) status = 429;
+    if (refusal == Refusal::stale_revision || refusal == Refusal::disk_low) status = 503;
+    refuse_exchange(exchange, to_text(refusal), text_of(Locale::en, refusal, rejection->arguments),
+                    status);
+    if (status != 400) ask_to_retry(exchange, std::chrono::seconds(status == 429 ? 60 : 1));
 }
 
 }  // namespace
@@ -173,9 +176,10 @@ void SsoHandlers::show(Exchange& exchange) const {
 
 asio::awaitable<void> SsoHandlers::start(Exchange& exchange) {
     const auto identity = door_.tables().identity();
-    if (!admit_person(exchange, *identity)) co_return;
+    const OrProblem<void> admitted = admit_person(exchange, *identity);
+    if (!admitted) co_return answer_request_problem(exchange, admitted.error());
     const Parsed<SignOnStart> asked = parse_sign_on_start(exchange.request.body);
-    if (answer_faults(exchange, asked)) co_return;
+    if (!asked) co_return answer_problem(exchange, asked.faults());
     const KnownIssuer provider =
         co_await providers_->run(&RelyingParty::sign_on_provider, identity);
     if (!provider.is_usable()) co_return answer_provider_problem(exchange, provider.problem);
@@ -187,9 +191,10 @@ asio::awaitable<void> SsoHandlers::start(Exchange& exchange) {
 
 asio::awaitable<void> SsoHandlers::finish(Exchange& exchange) {
     const auto identity = door_.tables().identity();
-    if (!admit_person(exchange, *identity)) co_return;
+    const OrProblem<void> admitted = admit_person(exchange, *identity);
+    if (!admitted) co_return answer_request_problem(exchange, admitted.error());
     const Parsed<SignOnCode> code = parse_sign_on_code(exchange.request.body);
-    if (answer_faults(exchange, code)) co_return;
+    if (!code) co_return answer_problem(exchange, code.faults());
     const VerifiedClaims verified =
         co_await providers_->run(&RelyingParty::verify_person, identity, *code);
     if (const auto* problem = std::get_if<ProviderProblem>(&verified)) {
@@ -202,7 +207,8 @@ asio::awaitable<void> SsoHandlers::finish(Exchange& exchange) {
                                                 text.in(exchange.locale()), text.name});
     } else {
         const auto& claims = std::get<JsonValue>(verified);
-        co_await sign_in_person(door_, exchange, *identity, claims);
+        const Handled handled = co_await sign_in_person(door_, exchange, *identity, claims);
+        if (!handled) answer_request_problem(exchange, handled.error());
         if (exchange.response.status == 403)
             logger_->info("sign_in_refused claims={}",
                           log_value(describe_claims(identity->document.sso.value(), claims)));
@@ -260,9 +266,9 @@ asio::awaitable<void> SsoHandlers::exchange_token(Exchange& exchange, const Toke
         const TokenCheckText text = describe_check(*check);
         refuse_exchange(exchange, text.name, text.english);
     } else {
-        const WorkloadSignIn result = co_await sign_in_workload(
+        const OrProblem<WorkloadSession> result = co_await sign_in_workload(
             door_, exchange, *identity, *workload, std::get<JsonValue>(verified));
-        ++(std::holds_alternative<WorkloadSession>(result) ? counts.accepted : counts.refused);
+        ++(result ? counts.accepted : counts.refused);
         answer_workload_sign_in(exchange, result);
     }
 }
@@ -272,25 +278,23 @@ bool SsoHandlers::is_prepared(Exchange& exchange) const {
     return providers_ != nullptr;
 }
 
-bool SsoHandlers::admit_person(Exchange& exchange, const IdentityState& identity) {
-    if (!is_prepared(exchange) || !has_no_query(exchange)) return false;
-    if (!identity.document.sso) {
-        answer_problem(exchange, ApiError::no_provider);
-        return false;
-    }
+OrProblem<void> SsoHandlers::admit_person(Exchange& exchange, const IdentityState& identity) {
+    if (!providers_) return ApiError::quarantined;
+    TRY(require_no_query(exchange.request));
+    if (!identity.document.sso) return ApiError::no_provider;
     // Another site could otherwise sign a visitor in with a code of its own.
     if (header(exchange.request, "Sec-Fetch-Site").value_or("same-origin") != "same-origin") {
         const FieldFault fault{
             "Sec-Fetch-Site", FieldProblem::not_one_of, {"same-origin"}, FaultPlace::header};
-        answer_problem(exchange, std::span(&fault, 1));
-        return false;
+        return std::vector{fault};
     }
     const auto wait = limit_.count_request(sender_of(exchange), system_clock().now());
-    if (!wait) return has_type(exchange, BodyType::json);
-    ++counts_.people.rate_limited;
-    answer_problem(exchange, ApiError::too_many_requests);
-    ask_to_retry(exchange, *wait);
-    return false;
+    if (wait) {
+        ++counts_.people.rate_limited;
+        return RetryLater{ApiError::too_many_requests, *wait};
+    }
+    if (!has_type(exchange.request, BodyType::json)) return ApiError::unsupported_media_type;
+    return {};
 }
 
 bool SsoHandlers::admit_workload(Exchange& exchange, const std::string& sender) {

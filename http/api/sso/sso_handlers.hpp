@@ -49,9 +49,9 @@ public:
     boost::asio::awaitable<void> exchange_token(Exchange& exchange, const TokenRequest& form);
 
 private:
+    OrProblem<void> admit_person(Exchange& exchange, const IdentityState& identity);
     // These return false if they have answered the request.
     bool is_prepared(Exchange& exchange) const;
-    bool admit_person(Exchange& exchange, const IdentityState& identity);
     bool admit_workload(Exchange& exchange, const std::string& sender);
 
     std::string sender_of(const Exchange& exchange, std::string_view workload = {}) const;

@@ -218,21 +218,22 @@ private:
 
 }  // namespace
 
-boost::asio::awaitable<void> export_usage(AdminDoor& door, Exchange& exchange,
-                                          const Caller& caller) {
+boost::asio::awaitable<Handled> export_usage(AdminDoor& door, Exchange& exchange,
+                                             const Caller& caller) {
     QueryReader query(exchange.request.query, {"by", "since", "until", "environment", "owner",
                                                "account", "keys", "bucket"});
     UsageSelection selection =
         read_usage_selection(query, door.tables().workspace(exchange.captures.front()), door.now());
     const bool is_daily = query.word("bucket", {"total", "1d"}) == 1U;
-    if (answer_faults(exchange, query)) co_return;
-    UsageIndex* const index = co_await current_usage_index(door, exchange, selection);
-    if (!index) co_return;
+    if (query.has_faults()) co_return query.faults();
+    UsageIndex* const index = co_await current_usage_index(door, selection);
+    if (!index) co_return ApiError::unavailable;
     Response& response = exchange.response;
     response.content_type = "application/x-ndjson";
     append_header(response.headers, "Cache-Control", "no-store");
     response.stream =
         std::make_shared<UsageStream>(door, *index, selection, is_daily, caller.authority);
+    co_return Responded{};
 }
 
 }}  // namespace keyledger::http

@@ -5,7 +5,7 @@
 
 namespace keyledger { inline namespace http {
 
-boost::asio::awaitable<void> export_usage(AdminDoor& door, Exchange& exchange,
-                                          const Caller& caller);
+boost::asio::awaitable<Handled> export_usage(AdminDoor& door, Exchange& exchange,
+                                             const Caller& caller);
 
 }}  // namespace keyledger::http

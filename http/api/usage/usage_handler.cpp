@@ -75,20 +75,18 @@ std::optional<Timestamp> begin_of_details(const AdminDoor& door, const UsageQues
     return before;
 }
 
-void write_buckets(JsonWriter& writer, const Buckets& buckets, const Page& page) {
+void write_buckets(ListWriter& list, const Buckets& buckets, const Page& page) {
     const auto is_before = [](const auto& bucket, std::uint64_t position) {
         return seconds_of(bucket.first) < position;
     };
     auto next = std::lower_bound(buckets.begin(), buckets.end(), page.position, is_before);
-    writer.key("items").begin_array();
+    JsonWriter& writer = list.items();
     for (std::size_t shown = 0; next != buckets.end() && shown < page.limit; ++next, ++shown) {
         writer.begin_object().field("start", next->first);
         write_usage_members(writer, next->second);
         writer.end_object();
     }
-    writer.end_array();
-    write_next_cursor(
-        writer, next != buckets.end() ? std::optional(seconds_of(next->first)) : std::nullopt);
+    list.next_cursor(next != buckets.end() ? std::optional(seconds_of(next->first)) : std::nullopt);
 }
 
 void write_groups(JsonWriter& writer, const UseGroups& groups, UseGrouping grouping,
@@ -139,12 +137,12 @@ std::optional<std::size_t> add_usage_of_keys(std::map<Timestamp, UsageCounts>& s
 
 }  // namespace
 
-asio::awaitable<void> show_usage(AdminDoor& door, Exchange& exchange, KeyId key) {
+asio::awaitable<Handled> show_usage(AdminDoor& door, Exchange& exchange, KeyId key) {
     QueryReader query(exchange.request.query,
                       {"since", "until", "bucket", "limit", "cursor", "by"});
     UsageQuestion question = read_question(query, door.now());
     question.grouping = read_grouping(query);
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     Buckets buckets;
     std::optional<PastKey> past;
     const auto find = [&] {
@@ -160,31 +158,26 @@ asio::awaitable<void> show_usage(AdminDoor& door, Exchange& exchange, KeyId key)
         const auto count_more = [&groups] { return groups->go_on(); };
         co_await door.history_thread().run(count_more);
     }
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object().field("keyId", std::string_view(to_text(key)));
-    writer.field("lastUsedAt", past ? past->use.last_used_at : std::nullopt);
-    writer.field("detailsFrom", begin_of_details(door, question));
-    write_buckets(writer, buckets, question.page);
+    ListWriter list;
+    list.head().field("keyId", std::string_view(to_text(key)));
+    list.head().field("lastUsedAt", past ? past->use.last_used_at : std::nullopt);
+    list.head().field("detailsFrom", begin_of_details(door, question));
+    write_buckets(list, buckets, question.page);
     UsageCounts sum;
     for (const auto& [start, counts] : buckets) sum.add(counts);
-    write_usage_members(writer, sum);
-    if (groups) write_groups(writer, *groups, *question.grouping, end_of_removed(door));
-    writer.end_object();
-    answer_json(exchange, 200, std::move(body));
+    write_usage_members(list.members(), sum);
+    if (groups) write_groups(list.members(), *groups, *question.grouping, end_of_removed(door));
+    co_return answer_json(exchange, 200, list.finish());
 }
 
-asio::awaitable<void> show_workspace_usage(AdminDoor& door, Exchange& exchange) {
+asio::awaitable<Handled> show_workspace_usage(AdminDoor& door, Exchange& exchange) {
     const QueryReader subject(exchange.request.query, {"by", "order"},
                               QueryReader::Unknown::ignored);
-    if (subject.has("by") || subject.has("order")) {
-        co_await rank_usage(door, exchange);
-        co_return;
-    }
+    if (subject.has("by") || subject.has("order")) co_return co_await rank_usage(door, exchange);
     const std::string workspace = exchange.captures.front();
     QueryReader query(exchange.request.query, {"since", "until", "bucket", "limit", "cursor"});
     const UsageQuestion question = read_question(query, door.now());
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     std::map<Timestamp, UsageCounts> sums;
     const WorkspaceEntry& entry = door.tables().workspace(workspace);
     std::size_t place = 0;
@@ -198,16 +191,14 @@ asio::awaitable<void> show_workspace_usage(AdminDoor& door, Exchange& exchange) 
         return next.has_value();
     };
     co_await door.history_thread().run(count_more);
-    std::string body;
-    JsonWriter writer(body);
-    writer.begin_object().field("workspace", workspace);
-    writer.field("detailsFrom", begin_of_details(door, question));
-    write_buckets(writer, {sums.begin(), sums.end()}, question.page);
+    ListWriter list;
+    list.head().field("workspace", workspace);
+    list.head().field("detailsFrom", begin_of_details(door, question));
+    write_buckets(list, {sums.begin(), sums.end()}, question.page);
     UsageCounts all;
     for (const auto& of_bucket : sums) all.add(of_bucket.second);
-    write_usage_members(writer, all);
-    writer.end_object();
-    answer_json(exchange, 200, std::move(body));
+    write_usage_members(list.members(), all);
+    co_return answer_json(exchange, 200, list.finish());
 }
 
 }}  // namespace keyledger::http

@@ -6,8 +6,8 @@
 namespace keyledger { inline namespace http {
 
 // A page of buckets, and the sum of all that were asked for.
-boost::asio::awaitable<void> show_usage(AdminDoor& door, Exchange& exchange, KeyId key);
+boost::asio::awaitable<Handled> show_usage(AdminDoor& door, Exchange& exchange, KeyId key);
 // The same for all keys of a workspace together.
-boost::asio::awaitable<void> show_workspace_usage(AdminDoor& door, Exchange& exchange);
+boost::asio::awaitable<Handled> show_workspace_usage(AdminDoor& door, Exchange& exchange);
 
 }}  // namespace keyledger::http

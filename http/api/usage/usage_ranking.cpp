@@ -187,19 +187,17 @@ private:
     }
 
     void write() {
-        std::string body;
-        JsonWriter writer(body);
-        writer.begin_object().field("workspace", selection_.workspace->slug);
+        ListWriter list;
+        list.head().field("workspace", selection_.workspace->slug);
         const UsageSubject by = selection_.by;
-        writer.field("by", by == UsageSubject::key ? "key" : subject_member(by));
-        write_usage_period(writer, selection_.days);
-        writer.key("items").begin_array();
+        list.head().field("by", by == UsageSubject::key ? "key" : subject_member(by));
+        write_usage_period(list.head(), selection_.days);
         for (const SubjectUsage& row : rows_) {
-            if (!write_names(writer.begin_object(), row)) return;
-            write_numbers(writer, row);
-            writer.end_object();
+            if (!write_names(list.items().begin_object(), row)) return;
+            write_numbers(list.items(), row);
+            list.items().end_object();
         }
-        write_next_cursor(writer.end_array(), next_);
+        JsonWriter& writer = list.next_cursor(next_);
         write_usage_sums(writer.field("rows", subjects_), total_);
         if (previous_) {
             write_usage_sums(writer.key("previous").begin_object(), previous_->total);
@@ -207,8 +205,8 @@ private:
         }
         // By key, the days were read only for the keys on the page.
         if (by != UsageSubject::key) write_days(writer, nullptr);
-        writer.field("seq", selection_.moment.seq - 1).end_object();
-        body_ = std::move(body);
+        writer.field("seq", selection_.moment.seq - 1);
+        body_ = list.finish();
     }
 
     const Tables& tables_;
@@ -227,21 +225,21 @@ private:
 
 }  // namespace
 
-boost::asio::awaitable<void> rank_usage(AdminDoor& door, Exchange& exchange) {
+boost::asio::awaitable<Handled> rank_usage(AdminDoor& door, Exchange& exchange) {
     QueryReader query(exchange.request.query,
                       {"by", "since", "until", "environment", "owner", "account", "keys", "order",
                        "limit", "cursor", "bucket", "previous"});
     RankingQuestion question =
         read_ranking(query, door.tables().workspace(exchange.captures.front()), door.now());
-    if (answer_faults(exchange, query)) co_return;
-    UsageIndex* const index = co_await current_usage_index(door, exchange, question.selection);
-    if (!index) co_return;
+    if (query.has_faults()) co_return query.faults();
+    UsageIndex* const index = co_await current_usage_index(door, question.selection);
+    if (!index) co_return ApiError::unavailable;
     UsageRanking ranking(door.tables(), *index, question);
     const auto go_on = [&ranking] { return ranking.go_on(); };
     co_await door.history_thread().run(go_on);
     std::optional<std::string> body = ranking.take_body();
-    if (!body) co_return answer_unavailable(exchange, ApiError::unavailable);
-    answer_json(exchange, 200, *std::move(body));
+    if (!body) co_return ApiError::unavailable;
+    co_return answer_json(exchange, 200, *std::move(body));
 }
 
 }}  // namespace keyledger::http

@@ -6,6 +6,6 @@
 namespace keyledger { inline namespace http {
 
 // Also answers .../usage?by=.
-boost::asio::awaitable<void> rank_usage(AdminDoor& door, Exchange& exchange);
+boost::asio::awaitable<Handled> rank_usage(AdminDoor& door, Exchange& exchange);
 
 }}  // namespace keyledger::http

@@ -78,13 +78,13 @@ void write_refusal_cause(JsonWriter& writer, const RefusalCause& cause) {
 
 }  // namespace
 
-boost::asio::awaitable<void> list_refusals(AdminDoor& door, Exchange& exchange) {
+boost::asio::awaitable<Handled> list_refusals(AdminDoor& door, Exchange& exchange) {
     QueryReader query(exchange.request.query, {"account", "owner", "key", "since"});
     const Timestamp now = door.now();
     const Timestamp since =
         query.time("since", now, TimeRole::past).value_or(now - std::chrono::days(1));
     RefusedSubject subject = read_refused_subject(query);
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     RefusalSearch search(door.tables(), door.history(),
                          door.tables().workspace(exchange.captures.front()), std::move(subject),
                          {.since = since, .now = now});
@@ -96,7 +96,7 @@ boost::asio::awaitable<void> list_refusals(AdminDoor& door, Exchange& exchange) 
     writer.key("causes").begin_array();
     for (const RefusalCause& cause : search.causes()) write_refusal_cause(writer, cause);
     writer.end_array().end_object();
-    answer_json(exchange, 200, std::move(body));
+    co_return answer_json(exchange, 200, std::move(body));
 }
 
 }}  // namespace keyledger::http

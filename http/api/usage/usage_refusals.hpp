@@ -5,6 +5,6 @@
 
 namespace keyledger { inline namespace http {
 
-boost::asio::awaitable<void> list_refusals(AdminDoor& door, Exchange& exchange);
+boost::asio::awaitable<Handled> list_refusals(AdminDoor& door, Exchange& exchange);
 
 }}  // namespace keyledger::http

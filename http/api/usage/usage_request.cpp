@@ -47,7 +47,7 @@ UsageSelection read_usage_selection(QueryReader& query, const WorkspaceEntry& wo
     return selection;
 }
 
-boost::asio::awaitable<UsageIndex*> current_usage_index(AdminDoor& door, Exchange& exchange,
+boost::asio::awaitable<UsageIndex*> current_usage_index(AdminDoor& door,
                                                         UsageSelection& selection) {
     UsageIndex* const index = door.history().usage_index();
     auto reading = UsageIndex::Reading::unavailable;
@@ -59,9 +59,7 @@ boost::asio::awaitable<UsageIndex*> current_usage_index(AdminDoor& door, Exchang
         return reading == UsageIndex::Reading::unfinished && --steps_left > 0;
     };
     co_await door.history_thread().run(read_on);
-    if (reading == UsageIndex::Reading::complete) co_return index;
-    answer_unavailable(exchange, ApiError::unavailable);
-    co_return nullptr;
+    co_return reading == UsageIndex::Reading::complete ? index : nullptr;
 }
 
 UsageSelection for_period(UsageSelection selection, DayRange days) {

@@ -15,9 +15,8 @@ namespace keyledger { inline namespace http {
 UsageSelection read_usage_selection(QueryReader& query, const WorkspaceEntry& workspace,
                                     Timestamp now);
 
-// Brings the index up to date, and sets the selection's moment. Null if 503 was answered.
-boost::asio::awaitable<UsageIndex*> current_usage_index(AdminDoor& door, Exchange& exchange,
-                                                        UsageSelection& selection);
+// Brings the index up to date, and sets the selection's moment. Null if it isn't ready.
+boost::asio::awaitable<UsageIndex*> current_usage_index(AdminDoor& door, UsageSelection& selection);
 
 // The same keys in another period, with the owners and accounts that they had at its end.
 UsageSelection for_period(UsageSelection selection, DayRange days);

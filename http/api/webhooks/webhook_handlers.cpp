@@ -23,9 +23,8 @@ constexpr std::size_t tests_per_minute = 10;
 // Comparisons could be used to guess a receiver's password.
 constexpr std::size_t mismatches_per_minute = 30;
 
-// Answers 429 and returns false if `id` has used up its limit of the last minute.
-bool admit_this_minute(Exchange& exchange, auto& recent, const auto& id, std::size_t limit,
-                       bool counts) {
+// Fails with 429 if `id` has used up its limit of the last minute.
+OrProblem<void> admit_this_minute(auto& recent, const auto& id, std::size_t limit, bool counts) {
     const auto now = std::chrono::steady_clock::now();
     const auto counted_from = now - std::chrono::minutes(1);
     std::erase_if(recent, [&](const auto& one) {
@@ -35,12 +34,10 @@ bool admit_this_minute(Exchange& exchange, auto& recent, const auto& id, std::si
     while (!times.empty() && times.front() <= counted_from) times.pop_front();
     if (times.size() < limit) {
         if (counts) times.push_back(now);
-        return true;
+        return {};
     }
     const auto wait = std::chrono::ceil<std::chrono::seconds>(times.front() - counted_from);
-    answer_problem(exchange, ApiError::too_many_requests);
-    append_header(exchange.response.headers, "Retry-After", std::to_string(wait.count()));
-    return false;
+    return RetryLater{ApiError::too_many_requests, wait};
 }
 
 // The digest is keyed, so the time that a comparison takes reveals no part of a secret. It ignores
@@ -68,9 +65,9 @@ std::uint64_t new_secret_id(Random& random) {
 
 }  // namespace
 
-bool WebhookHandlers::has_sender(Exchange& exchange) const {
-    if (!sender_) answer_unavailable(exchange, ApiError::unavailable);
-    return sender_ != nullptr;
+OrProblem<void> WebhookHandlers::has_sender() const {
+    if (!sender_) return ApiError::unavailable;
+    return {};
 }
 
 Result<std::shared_ptr<const HeldKeys>, ApiError> WebhookHandlers::signing_keys() const {
@@ -89,11 +86,10 @@ Result<Webhook> WebhookHandlers::webhook_in_path(const Exchange& exchange,
     return Rejection{Refusal::webhook_not_found};
 }
 
-bool WebhookHandlers::can_change(Exchange& exchange, const Caller& caller) const {
-    if (!has_sender(exchange)) return false;
-    const Result<Webhook> webhook = webhook_in_path(exchange, caller);
-    if (!webhook) answer_problem(exchange, webhook.error());
-    return webhook.has_value();
+OrProblem<void> WebhookHandlers::can_change(const Exchange& exchange, const Caller& caller) const {
+    TRY(has_sender());
+    TRY(webhook_in_path(exchange, caller));
+    return {};
 }
 
 void WebhookHandlers::write_members(JsonWriter& writer, const Webhook& webhook) const {
@@ -103,14 +99,11 @@ void WebhookHandlers::write_members(JsonWriter& writer, const Webhook& webhook) 
                         {door_.tables(), door_.history(), *statuses, *keys, door_.now()});
 }
 
-asio::awaitable<void> WebhookHandlers::answer_webhook(Exchange& exchange, int status, WebhookId id,
-                                                      const WebhookSet* issued) {
+asio::awaitable<Handled> WebhookHandlers::answer_webhook(Exchange& exchange, int status,
+                                                         WebhookId id, const WebhookSet* issued) {
     const auto all = door_.tables().webhooks();
     const auto found = all->find(id);
-    if (found == all->end()) {
-        answer_problem(exchange, Rejection{Refusal::webhook_not_found});
-        co_return;
-    }
+    if (found == all->end()) co_return Rejection{Refusal::webhook_not_found};
     const Webhook& webhook = found->second;
     std::string body;
     JsonWriter writer(body);
@@ -127,7 +120,7 @@ asio::awaitable<void> WebhookHandlers::answer_webhook(Exchange& exchange, int st
     writer.end_object();
     append_header(exchange.response.headers, "ETag", etag_of(webhook.revision));
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, status, std::move(body));
+    co_return answer_json(exchange, status, std::move(body));
 }
 
 ChangeOrProblem WebhookHandlers::create(Exchange& exchange, const Caller& caller) {
@@ -150,18 +143,16 @@ ChangeOrProblem WebhookHandlers::create(Exchange& exchange, const Caller& caller
                        .answer = answer};
 }
 
-asio::awaitable<void> WebhookHandlers::answer_with_secret(Exchange& exchange, int status,
-                                                          std::uint64_t seq) {
+asio::awaitable<Handled> WebhookHandlers::answer_with_secret(Exchange& exchange, int status,
+                                                             std::uint64_t seq) {
     // The event has the id, of a repeated request too.
     const std::optional<PastEvent> made = door_.history().event(seq);
     const auto* const stated = made ? std::get_if<WebhookSet>(&made->event.body) : nullptr;
-    if (stated)
-        co_await answer_webhook(exchange, status, stated->webhook, stated);
-    else
-        answer_problem(exchange, ApiError::internal);
+    if (!stated) co_return ApiError::internal;
+    co_return co_await answer_webhook(exchange, status, stated->webhook, stated);
 }
 
-asio::awaitable<void> WebhookHandlers::list(Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> WebhookHandlers::list(Exchange& exchange, const Caller& caller) {
     const auto all = door_.tables().webhooks();
     ListWriter list;
     auto next = all->begin();
@@ -175,13 +166,13 @@ asio::awaitable<void> WebhookHandlers::list(Exchange& exchange, const Caller& ca
     };
     co_await door_.history_thread().run(write_next);
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    answer_json(exchange, 200, list.finish());
+    co_return answer_json(exchange, 200, list.finish());
 }
 
-asio::awaitable<void> WebhookHandlers::show(Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> WebhookHandlers::show(Exchange& exchange, const Caller& caller) {
     const Result<Webhook> webhook = webhook_in_path(exchange, caller);
-    if (!webhook) co_return answer_problem(exchange, webhook.error());
-    co_await answer_webhook(exchange, 200, webhook->id);
+    if (!webhook) co_return webhook.error();
+    co_return co_await answer_webhook(exchange, 200, webhook->id);
 }
 
 ChangeOrProblem WebhookHandlers::change(Exchange& exchange, const Caller& caller) {
@@ -241,58 +232,50 @@ ChangeOrProblem WebhookHandlers::remove(Exchange& exchange) {
     return change;
 }
 
-asio::awaitable<void> WebhookHandlers::test(Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> WebhookHandlers::test(Exchange& exchange, const Caller& caller) {
     Result<Webhook> webhook = webhook_in_path(exchange, caller);
-    if (!webhook) co_return answer_problem(exchange, webhook.error());
+    if (!webhook) co_return webhook.error();
     {
         const std::scoped_lock lock(mutex_);
-        if (!admit_this_minute(exchange, tests_, caller.authority.admin_key(), tests_per_minute,
-                               true))
-            co_return;
+        const auto admitted =
+            admit_this_minute(tests_, caller.authority.admin_key(), tests_per_minute, true);
+        if (!admitted) co_return admitted.error();
     }
     Webhook tested = std::move(*webhook);
     const std::optional<Attempt> attempt = co_await sender_->test(std::move(tested));
-    if (!attempt) {
-        answer_unavailable(exchange, ApiError::unavailable);
-        co_return;
-    }
+    if (!attempt) co_return ApiError::unavailable;
     std::string body;
     JsonWriter writer(body);
     write_attempt_members(writer.begin_object(), *attempt);
     writer.end_object();
-    answer_json(exchange, 200, std::move(body));
+    co_return answer_json(exchange, 200, std::move(body));
 }
 
-void WebhookHandlers::compare(Exchange& exchange, const Caller& caller) {
-    const Parsed<WebhookBody> body =
-        parse_new_webhook(exchange.request.body, plain_http_for(*sender_));
-    if (answer_faults(exchange, body)) return;
-    const auto held = signing_keys();
-    if (!held) return answer_unavailable(exchange, held.error());
-    const auto& keys = *held;
+Handled WebhookHandlers::compare(Exchange& exchange, const Caller& caller) {
+    const WebhookBody body =
+        TRY(parse_new_webhook(exchange.request.body, plain_http_for(*sender_)));
+    const auto keys = TRY(signing_keys());
     const auto all = door_.tables().webhooks();
-    const Webhook* const webhook = webhook_named(*all, body->name.value_or(""));
+    const Webhook* const webhook = webhook_named(*all, body.name.value_or(""));
     bool is_same_url = false, is_same = false;
     if (webhook) {
         if (is_bound_elsewhere(caller, webhook->workspace))
-            return answer_problem(exchange,
-                                  Rejection{Refusal::webhook_name_taken, "/name", {webhook->name}});
+            return Rejection{Refusal::webhook_name_taken, "/name", {webhook->name}};
         const SignerKey& key = keys->signing->current;
         const std::string_view url = without_headers(webhook->url);
         const auto stored = opened_headers(*webhook, *keys);
-        is_same_url = receiver_digest(key, url) == receiver_digest(key, *body->url);
+        is_same_url = receiver_digest(key, url) == receiver_digest(key, *body.url);
         is_same = is_same_url;
-        if (body->headers)
+        if (body.headers)
             is_same = stored && receiver_digest(key, url, *stored) ==
-                                    receiver_digest(key, *body->url, *body->headers);
+                                    receiver_digest(key, *body.url, *body.headers);
         const std::scoped_lock lock(mutex_);
-        if (!admit_this_minute(exchange, mismatches_, webhook->id, mismatches_per_minute, !is_same))
-            return;
+        TRY(admit_this_minute(mismatches_, webhook->id, mismatches_per_minute, !is_same));
     }
     std::string answer;
     JsonWriter writer(answer);
     writer.begin_object().field("sameUrl", is_same_url).field("same", is_same).end_object();
-    answer_json(exchange, 200, std::move(answer));
+    return answer_json(exchange, 200, std::move(answer));
 }
 
 }}  // namespace keyledger::http

@@ -27,28 +27,28 @@ public:
     void set_sender(WebhookSender& sender) { sender_ = &sender; }
 
     ChangeOrProblem create(Exchange& exchange, const Caller& caller);
-    boost::asio::awaitable<void> list(Exchange& exchange, const Caller& caller);
-    boost::asio::awaitable<void> show(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<Handled> list(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<Handled> show(Exchange& exchange, const Caller& caller);
     ChangeOrProblem change(Exchange& exchange, const Caller& caller);
     ChangeOrProblem rotate(Exchange& exchange, const Caller& caller);
     ChangeOrProblem remove(Exchange& exchange);
-    boost::asio::awaitable<void> test(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<Handled> test(Exchange& exchange, const Caller& caller);
     // Says whether the webhook of a name has the given URL and headers, which are never shown.
-    void compare(Exchange& exchange, const Caller& caller);
+    Handled compare(Exchange& exchange, const Caller& caller);
 
-    // Guards of routes. Both answer 503 without a sender, and the second 404 without the webhook.
-    bool has_sender(Exchange& exchange) const;
-    bool can_change(Exchange& exchange, const Caller& caller) const;
+    // Guards of routes. Both return 503 without a sender, and the second 404 without the webhook.
+    OrProblem<void> has_sender() const;
+    OrProblem<void> can_change(const Exchange& exchange, const Caller& caller) const;
 
 private:
     Result<Webhook> webhook_in_path(const Exchange& exchange, const Caller& caller) const;
     // Fails if this node has no signing key.
     Result<std::shared_ptr<const HeldKeys>, ApiError> signing_keys() const;
     // With `issued`, the response has the secret that this event set.
-    boost::asio::awaitable<void> answer_webhook(Exchange& exchange, int status, WebhookId id,
-                                                const WebhookSet* issued = nullptr);
-    boost::asio::awaitable<void> answer_with_secret(Exchange& exchange, int status,
-                                                    std::uint64_t seq);
+    boost::asio::awaitable<Handled> answer_webhook(Exchange& exchange, int status, WebhookId id,
+                                                   const WebhookSet* issued = nullptr);
+    boost::asio::awaitable<Handled> answer_with_secret(Exchange& exchange, int status,
+                                                       std::uint64_t seq);
     void write_members(JsonWriter& writer, const Webhook& webhook) const;
 
     AdminDoor& door_;

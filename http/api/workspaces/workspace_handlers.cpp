@@ -31,35 +31,37 @@ void WorkspaceHandlers::list_profiles(Exchange& exchange) {
     answer_json(exchange, 200, profiles_);
 }
 
-void WorkspaceHandlers::answer_workspace(Exchange& exchange, int status,
-                                         const WorkspaceState& workspace, const KeyCounts* counts) {
+Responded WorkspaceHandlers::answer_workspace(Exchange& exchange, int status,
+                                              const WorkspaceState& workspace,
+                                              const KeyCounts* counts) {
     std::string body;
     append_workspace(body, workspace, counts);
     append_header(exchange.response.headers, "ETag", etag_of(workspace.revision));
-    answer_json(exchange, status, std::move(body));
+    return answer_json(exchange, status, std::move(body));
 }
 
 ChangeOrProblem WorkspaceHandlers::create(Exchange& exchange) {
     WorkspaceBody body = TRY(parse_workspace(exchange.request.body));
-    const auto answer = [this, &exchange, slug = body.document.slug](const Receipt& receipt) {
+    const auto answer = [this, &exchange,
+                         slug = body.document.slug](const Receipt& receipt) -> Handled {
         // As it was made: a repeat that comes later must not show what became of it.
         const std::optional<PastEvent> created = door_.history().event(receipt.first_seq);
-        if (!created) return answer_problem(exchange, ApiError::internal);
+        if (!created) return ApiError::internal;
         WorkspaceState state;
         evolve(state, created->event);
         append_header(exchange.response.headers, "Location", "/v1/workspaces/" + slug);
-        answer_workspace(exchange, 201, state);
+        return answer_workspace(exchange, 201, state);
     };
     return AdminChange{.command = CreateWorkspace{std::move(body.document)},
                        .remarks = std::move(body.remarks),
                        .answer = answer};
 }
 
-asio::awaitable<void> WorkspaceHandlers::list(Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> WorkspaceHandlers::list(Exchange& exchange, const Caller& caller) {
     QueryReader query(exchange.request.query, {"limit", "cursor", "asOf"});
     const Page page = read_page(query);
     const std::optional<AskedMoment> as_of = query.moment("asOf", door_.now());
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     ListWriter list;
     const std::size_t total = door_.tables().workspaces().size();
     std::optional<AsOf> then;
@@ -89,22 +91,21 @@ asio::awaitable<void> WorkspaceHandlers::list(Exchange& exchange, const Caller& 
     if (then && as_of) {
         door_.note_read(caller, query, {.route = "/v1/workspaces", .until = then->seq});
     }
-    answer_json(exchange, 200,
-                list.finish_page(position < total ? std::optional(position) : std::nullopt));
+    co_return answer_json(
+        exchange, 200, list.finish_page(position < total ? std::optional(position) : std::nullopt));
 }
 
-asio::awaitable<void> WorkspaceHandlers::get(Exchange& exchange, const Caller& caller) {
+asio::awaitable<Handled> WorkspaceHandlers::get(Exchange& exchange, const Caller& caller) {
     QueryReader query(exchange.request.query, {"asOf", "counts"});
     const std::optional<AskedMoment> as_of = query.moment("asOf", door_.now());
     const bool has_counts = query.boolean("counts").value_or(false);
-    if (answer_faults(exchange, query)) co_return;
+    if (query.has_faults()) co_return query.faults();
     const std::string& slug = exchange.captures.front();
     if (!as_of) {
         KeyCounts counts;
         if (has_counts) counts = co_await count_keys(door_, slug);
         const std::optional<WorkspaceState> workspace = door_.workspace_now(slug);
-        answer_workspace(exchange, 200, *workspace, has_counts ? &counts : nullptr);
-        co_return;
+        co_return answer_workspace(exchange, 200, *workspace, has_counts ? &counts : nullptr);
     }
     std::optional<AsOf> then;
     std::optional<WorkspaceState> workspace;
@@ -113,26 +114,23 @@ asio::awaitable<void> WorkspaceHandlers::get(Exchange& exchange, const Caller& c
         if (then) workspace = door_.history().workspace_at(slug, then->seq);
     };
     co_await door_.history_thread().once(find);
-    if (!workspace) {
-        answer_unknown_workspace(exchange, slug);
-        co_return;
-    }
+    if (!workspace) co_return no_such_workspace(slug);
     door_.note_read(
         caller, query,
         {.route = "/v1/workspaces/{workspace}", .until = then->seq, .of_workspace = slug});
-    answer_workspace(exchange, 200, *workspace);
+    co_return answer_workspace(exchange, 200, *workspace);
 }
 
 // A repeat that comes later must not show what became of it.
-asio::awaitable<void> WorkspaceHandlers::answer_as_of(Exchange& exchange, std::uint64_t seq) {
+asio::awaitable<Handled> WorkspaceHandlers::answer_as_of(Exchange& exchange, std::uint64_t seq) {
     const std::string& slug = exchange.captures.front();
     std::optional<WorkspaceState> workspace = door_.workspace_now(slug);
     if (workspace && workspace->seq > seq) {
         const auto find = [&] { workspace = door_.history().workspace_at(slug, seq); };
         co_await door_.history_thread().once(find);
     }
-    if (!workspace) co_return answer_problem(exchange, ApiError::internal);
-    answer_workspace(exchange, 200, *workspace);
+    if (!workspace) co_return ApiError::internal;
+    co_return answer_workspace(exchange, 200, *workspace);
 }
 
 ChangeOrProblem WorkspaceHandlers::change(Exchange& exchange) {

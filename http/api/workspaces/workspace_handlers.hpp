@@ -16,8 +16,8 @@ public:
     explicit WorkspaceHandlers(AdminDoor& door) : door_(door) {}
 
     ChangeOrProblem create(Exchange& exchange);
-    boost::asio::awaitable<void> list(Exchange& exchange, const Caller& caller);
-    boost::asio::awaitable<void> get(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<Handled> list(Exchange& exchange, const Caller& caller);
+    boost::asio::awaitable<Handled> get(Exchange& exchange, const Caller& caller);
     ChangeOrProblem change(Exchange& exchange);
     void list_profiles(Exchange& exchange);
 
@@ -25,10 +25,10 @@ public:
     void set_profiles(std::span<const WorkspaceDocument> profiles);
 
 private:
-    void answer_workspace(Exchange& exchange, int status, const WorkspaceState& workspace,
-                          const KeyCounts* counts = nullptr);
+    Responded answer_workspace(Exchange& exchange, int status, const WorkspaceState& workspace,
+                               const KeyCounts* counts = nullptr);
     // As that event left it.
-    boost::asio::awaitable<void> answer_as_of(Exchange& exchange, std::uint64_t seq);
+    boost::asio::awaitable<Handled> answer_as_of(Exchange& exchange, std::uint64_t seq);
 
     AdminDoor& door_;
     std::string profiles_ = R"({"items":[]})";
