@@ -52,7 +52,6 @@ add_library(http_documents STATIC
     api/workspaces/workspace_document.cpp
     verify/key_document.cpp
     api/edges/edge_signature.cpp
-    api/retention/erasure_body.cpp
     requests/common_fields.cpp
     requests/field_reader.cpp
     api/edges/group_body.cpp
@@ -229,7 +228,6 @@ add_library(http STATIC
     api/audit/event_format.cpp
     api/audit/event_progress.cpp
     api/audit/event_query.cpp
-    api/audit/event_stream.cpp
     api/keys/import_handler.cpp
     api/keys/imported_keys.cpp
     api/keys/incident_handlers.cpp
@@ -263,14 +261,12 @@ add_library(http STATIC
     api/keys/owned_keys.cpp
     door/paging.cpp
     api/portal/portal_handlers.cpp
-    api/portal/portal_meters.cpp
     api/usage/usage_handler.cpp
     api/usage/usage_export.cpp
     api/usage/usage_ranking.cpp
     api/usage/usage_refusals.cpp
     api/usage/usage_request.cpp
     api/usage/usage_json.cpp
-    api/oauth/client_check.cpp
     api/oauth/oauth_answers.cpp
     api/oauth/token_handlers.cpp
     api/edges/allowance_handlers.cpp
@@ -282,7 +278,6 @@ add_library(http STATIC
     api/edges/lease_handler.cpp
     api/edges/rehash_handler.cpp
     api/edges/usage_handler.cpp
-    door/reads.cpp
     api/retention/retention_handlers.cpp
     api/retention/retention_preview.cpp
     api/identity/claims.cpp
@@ -328,7 +323,6 @@ add_library(http STATIC
     api/leaks/leak_handlers.cpp
     notices/webhook_channel.cpp
     api/webhooks/webhook_handlers.cpp
-    api/webhooks/webhook_json.cpp
     notices/webhook_sender.cpp
     api/sso/issuer_cache.cpp
     api/sso/provider_calls.cpp

@@ -20,7 +20,7 @@ constexpr auto stored_event_kinds = []<std::size_t... index>(std::index_sequence
 }
 (std::make_index_sequence<stored_kinds>());
 
-std::optional<KeyId> read_key_id(QueryReader& query, std::string_view name) {
+std::optional<KeyId> read_key_parameter(QueryReader& query, std::string_view name) {
     const std::optional<std::string> text = query.text(name, query_word_bytes_max);
     if (!text) return {};
     const std::optional<KeyId> id = parse_key_id(*text);
@@ -67,8 +67,8 @@ EventFilter read_event_filter(QueryReader& query, Timestamp now) {
                         {"KeyCreated, KeyRevoked, KeysUsed, ..."});
     }
     filter.workspace = query.text("workspace", query_word_bytes_max);
-    filter.key = read_key_id(query, "key");
-    filter.actor = read_key_id(query, "actor");
+    filter.key = read_key_parameter(query, "key");
+    filter.actor = read_key_parameter(query, "actor");
     filter.since = query.time("since", now, TimeRole::past);
     filter.until = query.time("until", now, TimeRole::range_end);
     return filter;

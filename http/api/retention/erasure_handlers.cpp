@@ -1,12 +1,15 @@
 #include "http/api/retention/erasure_handlers.hpp"
 
 #include "http/api/keys/owned_keys.hpp"
-#include "http/api/retention/erasure_body.hpp"
 #include "http/door/paging.hpp"
+#include "http/requests/bodies.hpp"
+#include "http/requests/common_fields.hpp"
 #include "http/requests/query.hpp"
 #include "http/wire/idempotency_key.hpp"
 #include "ledger/base/json_writer.hpp"
+#include "ledger/rules/command.hpp"
 #include "ledger/rules/node_formats.hpp"
+#include "ledger/rules/webhook.hpp"
 #include "projections/history/erasure_search.hpp"
 #include "projections/history/past_erasures.hpp"
 #include "replication/cluster/cluster.hpp"
@@ -40,6 +43,35 @@ constexpr int looks_max = 8;
 constexpr std::chrono::milliseconds look_delay{100};
 // Nodes report to each other every second.
 constexpr std::chrono::seconds edge_absent_after{3};
+
+struct ErasureBody {
+    ErasureSubject subject;
+    ErasedKeys living = ErasedKeys::refused;
+    Remarks remarks;
+};
+
+constexpr std::size_t mentions_max = 10;
+
+void read_erasure_subject(Members& members, ErasureSubject& subject) {
+    const JsonField mentions = members.optional("mentions");
+    const JsonField account = members.optional("account"), webhook = members.optional("webhook");
+    if (auto owner = read_owner(members.required_if(!mentions && !account && !webhook, "owner")))
+        subject.owner = *std::move(owner);
+    subject.mentions = read_items<std::string>(mentions, 1, mentions_max, read_owner);
+    subject.account = read_key_id(account);
+    subject.webhook = webhook.parsed(parse_webhook_id, FieldProblem::not_a_webhook_id);
+}
+
+Parsed<ErasureBody> parse_erasure(std::string_view body) {
+    return read_body<ErasureBody>(body, [](Members& members, ErasureBody& into) {
+        read_remarks(members, into.remarks);
+        read_erasure_subject(members, into.subject);
+        if (const auto word = members.optional("keys").word({"revoke", "keep"})) {
+            into.subject.settles_keys = true;
+            into.living = *word == 0 ? ErasedKeys::revoked : ErasedKeys::kept;
+        }
+    });
+}
 
 using AbsentEdges = std::set<std::uint64_t>;
 
