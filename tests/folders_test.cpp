@@ -51,8 +51,8 @@ const std::map<std::string, std::set<std::string>, std::less<>> may_include{
     {"replication/edges", {"leases"}},
     {"replication/cluster", {"async", "net", "disk", "commit", "raft", "leases"}},
     {"replication/sequencer", {"async", "net", "disk", "commit", "raft", "leases", "cluster"}},
-    {"replication/notices", {"cluster", "sequencer"}},
-    {"replication/retention", {"commit", "raft", "sequencer"}},
+    {"replication/notices", {"async", "cluster", "sequencer"}},
+    {"replication/retention", {"async", "commit", "raft", "sequencer"}},
 
     {"http/wire", {}},
     {"http/client", {"wire"}},

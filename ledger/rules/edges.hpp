@@ -49,7 +49,6 @@ struct EdgeGroup {
     Timestamp created_at{}, changed_at{};
 
     bool has_workspace(std::string_view slug) const;
-    bool discloses(Setting setting) const { return (disclose & bit_of(setting)) != 0; }
     bool accepts(const Digest& token_digest, Timestamp now) const;
     friend bool operator==(const EdgeGroup&, const EdgeGroup&) = default;
 };

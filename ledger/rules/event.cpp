@@ -57,12 +57,6 @@ const KeyId* key_of(const EventBody& body) {
         body);
 }
 
-bool stream_fits_body(const Stream& stream, const EventBody& body) {
-    if (const KeyId* key = key_of(body))
-        return stream == Stream{.kind = StreamKind::key, .key = *key};
-    return stream.kind != StreamKind::key && stream.key == KeyId{};
-}
-
 const KeyId* key_of_lease(const EventBody& body) {
     if (const auto* leased = std::get_if<QuotaLeased>(&body)) return &leased->of_key;
     if (const auto* returned = std::get_if<QuotaReturned>(&body)) return &returned->of_key;

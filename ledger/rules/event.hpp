@@ -391,9 +391,6 @@ std::string_view type_name(const EventBody& body);
 // The key whose stream the event belongs to; null for events of the other streams.
 const KeyId* key_of(const EventBody& body);
 
-// Whether it is a key's stream exactly for a key's event, and the same key's.
-bool stream_fits_body(const Stream& stream, const EventBody& body);
-
 // The key whose quota the event speaks of; null for all but QuotaLeased and QuotaReturned.
 const KeyId* key_of_lease(const EventBody& body);
 

@@ -1,7 +1,8 @@
 #include "ledger/stored/packed_uses.hpp"
 
-#include "ledger/stored/packed_bytes.hpp"
+#include "ledger/base/byte_reader.hpp"
 #include "ledger/stored/use_fields.hpp"
+#include "ledger/stored/words.hpp"
 
 #include <algorithm>
 #include <array>
@@ -17,6 +18,51 @@ constexpr std::string_view packed_frame = "KL\0\3"sv;
 constexpr std::size_t time_in_id_bytes = 6, rest_of_id_bytes = 10;
 // Most events have few texts. Where each row has its own there is nothing to find.
 constexpr std::size_t texts_compared_max = 16;
+constexpr std::size_t packed_number_bytes_max = 10;
+
+// Numbers as LEB128, and words without their zeros.
+class PackedWriter {
+public:
+    explicit PackedWriter(std::string& out) : out_(out) {}
+
+    void number(std::uint64_t value) {
+        numbers(1, [value](std::size_t) { return value; });
+    }
+    // What `next` gives for 0, 1, 2...
+    template <class Next>
+    void numbers(std::size_t count, Next next) {
+        const std::size_t before = out_.size();
+        out_.resize(before + count * packed_number_bytes_max);
+        char* at = out_.data() + before;
+        for (std::size_t i = 0; i < count; ++i) {
+            std::uint64_t value = next(i);
+            for (; value >= 0x80; value >>= 7) *at++ = static_cast<char>(value | 0x80);
+            *at++ = static_cast<char>(value);
+        }
+        out_.resize(static_cast<std::size_t>(at - out_.data()));
+    }
+    void word(std::uint64_t value) {
+        const std::size_t mask_at = out_.size();
+        out_ += '\0';
+        unsigned mask = 0;
+        for (unsigned i = 0; value != 0; ++i, value >>= 8) {
+            if ((value & 0xff) == 0) continue;
+            mask |= 1U << i;
+            out_ += static_cast<char>(value);
+        }
+        out_[mask_at] = static_cast<char>(mask);
+    }
+
+private:
+    std::string& out_;
+};
+
+std::uint64_t read_packed_word(ByteReader& in) {
+    std::uint64_t value = 0;
+    for (std::uint64_t mask = in.byte(), shift = 0; mask != 0; mask >>= 1, shift += 8)
+        if ((mask & 1) != 0) value |= in.byte() << shift;
+    return value;
+}
 
 std::uint64_t word_of(std::string_view leaf, std::size_t index) {
     return index < leaf.size() / leaf_word_bytes ? load_word(leaf, index * leaf_word_bytes) : 0;

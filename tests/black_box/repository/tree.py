@@ -23,12 +23,6 @@ class Tree:
     def ending_in(self, *suffixes):
         return [path for path in self.files if path.endswith(suffixes)]
 
-    def scripts(self):
-        """The first line of each script without an extension, by path."""
-        plain = (path for path in self.files if not pathlib.PurePath(path).suffix)
-        lines = {path: self.text(path).partition("\n")[0] for path in plain}
-        return {path: line for path, line in lines.items() if line.startswith("#!")}
-
     def text(self, path):
         return (self.root / path).read_text(errors="replace")
 
