@@ -277,6 +277,46 @@ TEST_CASE("snapshots are written while events go on, and the old ones dropped") 
     CHECK(difference(replayed, restored) == "");
 }
 
+TEST_CASE("a snapshot is replaced only if a plan ends leases before its keys are written") {
+    const bool is_leased = GENERATE(false, true);
+    const std::uint32_t chunks = GENERATE(1U, 2U, 3U);  // the third has the keys
+    CAPTURE(is_leased, chunks);
+    constexpr std::uint64_t due = 30;
+    Fixture given;
+    SequencerSettings settings;
+    settings.snapshot_every_events = due;
+    settings.batch_events_max = 1;  // so one chunk follows each command
+    RunningSequencer running(given.log, given.clock, settings);
+    const PlanTerms terms{.quota = QuotaLimit{.limit = 1000, .window = {}, .lease = true}};
+    running.receipt_of(asked(CreatePlan{"acme", "pro", terms}));
+    CreateKey planned = new_key(2);
+    planned.settings.plan = "pro";
+    running.receipt_of(asked(planned));
+    const LeaseTag holder{RunningSequencer::node, running.tables.own_run().boot, 1};
+    if (is_leased) running.receipt_of(asked(LeaseQuota{planned.key, holder, 100}));
+    REQUIRE(running.tables.quota_leases(planned.key).empty() == !is_leased);
+    std::uint32_t key = 10;
+    while (given.log.next_seq() < due - 1) running.receipt_of(asked(new_key(key++)));
+
+    running.commits.hold();
+    for (std::uint32_t i = 0; i < chunks; ++i) running.submit(asked(new_key(key++)));
+    running.submit(asked(ChangePlan{"acme", "pro", {}, 1}));
+    // A record from after this no longer shows that the key was on the plan.
+    running.submit(
+        asked(ChangeKey{.key = planned.key, .changed = bit_of(Setting::plan), .settings = {}}));
+    running.run_ready();
+    running.commits.release();
+    REQUIRE(running.run_until([&] { return running.sequencer->counts().snapshots == 1; }));
+    REQUIRE(given.log.next_seq() == due + chunks + 1);
+
+    Tables restored;
+    CHECK(restore(given.log, restored, Rebuild::if_needed).restored.snapshot ==
+          (is_leased && chunks < 3 ? due + chunks : due));
+    CHECK(restored.quota_leases(planned.key).empty());
+    CHECK(difference(running.tables, restored) == "");
+    REQUIRE(running.stop());
+}
+
 TEST_CASE("a ledger that is often started still has its snapshots") {
     Fixture given;
     SequencerSettings settings;
