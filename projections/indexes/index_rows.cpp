@@ -1,6 +1,7 @@
 #include "projections/indexes/index_rows.hpp"
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/base/fields.hpp"
 #include "ledger/log/format_row.hpp"
 #include "ledger/log/idempotency_row.hpp"
 #include "ledger/log/usage_counts.hpp"
@@ -12,6 +13,17 @@
 #include <algorithm>
 
 namespace keyledger { inline namespace projections {
+
+void fields(auto& io, MaybeConst<RemovedUses> auto& removed) {
+    io(removed.before, removed.until);
+}
+
+void fields(auto& io, MaybeConst<RetentionSet> auto& rule) {
+    std::uint64_t needs_archive = rule.needs_archive ? 1 : 0;
+    io(rule.uses, rule.reads, needs_archive);
+    io.derive(rule.needs_archive, needs_archive == 1);
+}
+
 namespace {
 
 constexpr std::string_view removed_uses_row = "details.from", retention_row = "details.rule";
@@ -45,19 +57,12 @@ void append_summary_rows(std::vector<Row>& rows, std::uint64_t seq,
 }
 
 Row removal_row(const DetailsRemoved& removed) {
-    const auto before = removed.before.time_since_epoch().count();
-    Row row{Family::meta, std::string(removed_uses_row), {}};
-    append_u64(row.value, static_cast<std::uint64_t>(before));
-    append_u64(row.value, removed.until);
-    return row;
+    const RemovedUses uses{.before = removed.before, .until = removed.until};
+    return {Family::meta, std::string(removed_uses_row), encode_fields(uses, fixed_integers)};
 }
 
 Row rule_row(const RetentionSet& rule) {
-    Row row{Family::meta, std::string(retention_row), {}};
-    append_u64(row.value, static_cast<std::uint64_t>(rule.uses.count()));
-    append_u64(row.value, static_cast<std::uint64_t>(rule.reads.count()));
-    append_u64(row.value, rule.needs_archive ? 1 : 0);
-    return row;
+    return {Family::meta, std::string(retention_row), encode_fields(rule, fixed_integers)};
 }
 
 }  // namespace
@@ -90,21 +95,12 @@ std::vector<std::uint64_t> erasures_from(const EventLog& log, std::uint64_t from
 
 RemovedUses removed_uses(const EventLog& log) {
     const std::optional<std::string> row = log.row(Family::meta, removed_uses_row);
-    if (!row || row->size() != 2 * u64_bytes) return {};
-    const auto before = static_cast<std::int64_t>(load_u64(*row));
-    return {.before = Timestamp(Duration(before)),
-            .until = load_u64(std::string_view(*row).substr(u64_bytes))};
+    return decode_fields<RemovedUses>(row.value_or(""), fixed_integers).value_or(RemovedUses{});
 }
 
 std::optional<RetentionSet> stated_retention(const EventLog& log) {
     const std::optional<std::string> row = log.row(Family::meta, retention_row);
-    if (!row || row->size() != 3 * u64_bytes) return {};
-    const auto number = [&](std::size_t place) {
-        return load_u64(std::string_view(*row).substr(place * u64_bytes));
-    };
-    return RetentionSet{.uses = Duration(static_cast<std::int64_t>(number(0))),
-                        .reads = Duration(static_cast<std::int64_t>(number(1))),
-                        .needs_archive = number(2) == 1};
+    return decode_fields<RetentionSet>(row.value_or(""), fixed_integers);
 }
 
 void append_index_rows(std::vector<Row>& rows, const Event& event, const KeyState* before,

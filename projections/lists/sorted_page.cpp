@@ -1,6 +1,7 @@
 #include "projections/lists/sorted_page.hpp"
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/base/fields.hpp"
 #include "ledger/base/unicode.hpp"
 
 #include <algorithm>
@@ -50,22 +51,20 @@ std::string rank_cursor_head(KeySorting sorting) {
 
 }  // namespace
 
+void fields(auto& io, MaybeConst<KeyRank> auto& rank) {
+    io(rank.number, rank.place);
+    io.rest(rank.text);
+}
+
 std::string rank_cursor(KeySorting sorting, const KeyRank& rank) {
-    std::string bytes = rank_cursor_head(sorting);
-    append_u64(bytes, static_cast<std::uint64_t>(rank.number));
-    append_u64(bytes, rank.place);
-    return to_base64url(bytes + rank.text);
+    return to_base64url(rank_cursor_head(sorting) + encode_fields(rank, fixed_integers));
 }
 
 std::optional<KeyRank> parse_rank_cursor(KeySorting sorting, std::string_view cursor) {
-    constexpr std::size_t word = sizeof(std::uint64_t);
     const std::string head = rank_cursor_head(sorting);
     const std::optional<std::string> bytes = from_base64url(cursor);
-    if (!bytes || !bytes->starts_with(head) || bytes->size() < head.size() + 2 * word) return {};
-    const std::string_view rest = std::string_view(*bytes).substr(head.size());
-    return KeyRank{.number = static_cast<std::int64_t>(load_u64(rest.substr(0, word))),
-                   .text = std::string(rest.substr(2 * word)),
-                   .place = load_u64(rest.substr(word, word))};
+    if (!bytes || !bytes->starts_with(head)) return {};
+    return decode_fields<KeyRank>(std::string_view(*bytes).substr(head.size()), fixed_integers);
 }
 
 void SortedPage::offer(const ListedKey& key, Timestamp now) {

@@ -1,5 +1,6 @@
 #include "projections/usage/daily_sums.hpp"
 
+#include "ledger/base/fields.hpp"
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/log/expiry.hpp"
 #include "ledger/stored/removed_event.hpp"
@@ -19,6 +20,17 @@ constexpr std::uint64_t daily_sums_layout = 1;
 constexpr std::string_view daily_progress_key = "z";
 // The ledger's thread writes a piece in a fraction of a millisecond.
 constexpr std::size_t daily_piece_bytes = std::size_t{128} * 1024;
+
+struct DailyProgress {
+    std::uint64_t stored = 0, written = 0, since = 0, until = 0, uses = 0, lateness = 0;
+    Digest leaf{};  // of the event before `written`
+};
+
+void fields(auto& io, MaybeConst<DailyProgress> auto& progress) {
+    io.constant(daily_sums_layout);
+    io(progress.stored, progress.written, progress.since, progress.until, progress.uses,
+       progress.lateness, progress.leaf);
+}
 
 DayNumber span_start(DayNumber day) {
     return day - day % days_per_usage_span;
@@ -81,17 +93,11 @@ Timestamp start_of_day(DayNumber day) {
 DailySums::DailySums(const EventLog& log) : log_(log) {
     const std::optional<std::string> row = log.row(Family::index, daily_progress_key);
     if (!row) return;
-    std::array<std::uint64_t, 7> numbers{};
-    std::string_view rest = *row;
     has_foreign_rows_ = true;
-    if (rest.size() != sizeof(numbers) + sizeof(Digest)) return;
-    for (std::uint64_t& number : numbers) {
-        number = load_u64(rest.substr(0, u64_bytes));
-        rest.remove_prefix(u64_bytes);
-    }
-    const auto [layout, stored, written, since, until, uses, lateness] = numbers;
-    const std::optional<Digest> leaf = leaf_before(log, written);
-    if (layout != daily_sums_layout || stored > written || !leaf || view_of(*leaf) != rest) return;
+    const auto progress = decode_fields<DailyProgress>(*row, fixed_integers);
+    if (!progress) return;
+    const auto& [stored, written, since, until, uses, lateness, leaf] = *progress;
+    if (stored > written || leaf_before(log, written) != leaf) return;
     has_foreign_rows_ = false;
     stored_end_ = frozen_end_ = stored;
     if (written > stored) interrupted_end_ = written;
@@ -103,13 +109,11 @@ DailySums::DailySums(const EventLog& log) : log_(log) {
 std::optional<Row> DailySums::progress_row(std::uint64_t stored_end) const {
     const std::optional<Digest> leaf = leaf_before(log_, frozen_end_);
     if (!leaf) return {};
-    Row row{Family::index, std::string(daily_progress_key), {}};
     const auto& [days, uses, lateness] = frozen_extent_;
-    for (const auto number : std::array<std::uint64_t, 7>{
-             daily_sums_layout, stored_end, frozen_end_, days.since, days.until, uses, lateness})
-        append_u64(row.value, number);
-    row.value += view_of(*leaf);
-    return row;
+    const DailyProgress progress{stored_end, frozen_end_, days.since, days.until,
+                                 uses,       lateness,    *leaf};
+    return Row{Family::index, std::string(daily_progress_key),
+               encode_fields(progress, fixed_integers)};
 }
 
 void DailySums::add(const DailyUse& use) {

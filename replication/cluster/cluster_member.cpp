@@ -349,17 +349,18 @@ void ClusterMember::left(NodeId node) {
 void ClusterMember::receive(NodeId from, PeerSubject subject, std::string bytes) {
     if (subject == PeerSubject::raft) {
         asio::post(context_, [this, bytes = std::move(bytes)] { commit_log_.receive(bytes); });
-    } else if (subject == PeerSubject::applied && bytes.size() == 16) {
+    } else if (subject == PeerSubject::applied) {
+        const auto told = decode_fields<AppliedMessage>(bytes, fixed_integers);
+        if (!told) return;
+        asio::post(context_, [this, from, told] {
+            known_[from].applied_seq = told->seq;
+            leases_.applied(from, told->index);
+        });
+    } else if (subject == PeerSubject::lease_back) {
+        const auto told = decode_fields<LeaseBackMessage>(bytes, fixed_integers);
+        if (!told) return;
         asio::post(context_,
-                   [this, from, index = load_u64(bytes), seq = load_u64(bytes.substr(8))] {
-                       known_[from].applied_seq = seq;
-                       leases_.applied(from, index);
-                   });
-    } else if (subject == PeerSubject::lease_back && bytes.size() == 16) {
-        asio::post(context_,
-                   [this, from, term = load_u64(bytes), nonce = load_u64(bytes.substr(8))] {
-                       leases_.given_back(from, term, nonce);
-                   });
+                   [this, from, told] { leases_.given_back(from, told->term, told->nonce); });
     } else if (subject == PeerSubject::probe) {
         network_->say(from, PeerSubject::echo, std::move(bytes));
     } else if (subject == PeerSubject::echo) {

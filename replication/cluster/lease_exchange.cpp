@@ -18,6 +18,15 @@ namespace {
 // Refuses a lease. Older versions ignore it, and take an empty answer for a wrong clock.
 constexpr const char* refused_as_slow = "slow";
 
+struct ReadLeaseQuestion {
+    std::uint64_t nonce = 0;
+    Timestamp wall{};
+};
+
+void fields(auto& io, MaybeConst<ReadLeaseQuestion> auto& question) {
+    io(question.nonce, question.wall);
+}
+
 }  // namespace
 
 LeaseExchange::LeaseExchange(asio::io_context& context, NodeId self, const LeaseSettings& settings,
@@ -60,30 +69,25 @@ LeaseLinks LeaseExchange::lease_links() {
                 }};
 }
 
-// Sends index:u64 seq:u64 to the leader after each step that changed them. Each lease request
+// Tells the leader what is applied after each step that changed it. Each lease request
 // repeats the message, because it may be lost.
 void LeaseExchange::tell_applied(const RaftStatus& status) {
     const std::uint64_t index = replica_.applied();
     if (!network_ || status.role == RaftRole::leader || status.leader == no_node) return;
     if (index == told_applied_ && status.leader == told_to_) return;
-    std::string told;
-    append_u64(told, index);
-    append_u64(told, tables_.applied());
+    std::string told = encode_fields(AppliedMessage{index, tables_.applied()}, fixed_integers);
     if (!network_->say(status.leader, PeerSubject::applied, std::move(told))) return;
     told_applied_ = index;
     told_to_ = status.leader;
 }
 
-// nonce:u64 wall_clock:u64, the clock in milliseconds since 1970. The answer is index:u64, empty
-// where the node's clock is off, or `refused_as_slow`.
+// The answer is index:u64, empty where the node's clock is off, or `refused_as_slow`.
 void LeaseExchange::ask_for_lease(NodeId leader, std::uint64_t nonce) {
     if (!network_) return;
     told_applied_ = 0;
     clock_exchange_.tell_clocks(leader);
-    std::string question;
-    append_u64(question, nonce);
-    append_u64(question,
-               static_cast<std::uint64_t>(system_clock().now().time_since_epoch().count()));
+    std::string question =
+        encode_fields(ReadLeaseQuestion{nonce, system_clock().now()}, fixed_integers);
     network_->ask(leader, PeerSubject::lease, std::move(question), length_,
                   [this, nonce](const PeerAnswer& answer) {
                       const auto* said = std::get_if<std::string>(&answer);
@@ -108,10 +112,10 @@ void LeaseExchange::take_lease_answer(std::uint64_t nonce, const std::string& an
 
 void LeaseExchange::take_lease_question(NodeId from, const std::string& question,
                                         std::function<void(std::string)> answered) {
-    if (question.size() != 16) return answered({});
-    const std::uint64_t nonce = load_u64(question);
-    const auto wall = static_cast<std::int64_t>(load_u64(std::string_view(question).substr(8)));
-    clocks_.heard(from, Timestamp(Duration(wall)));
+    const auto asked = decode_fields<ReadLeaseQuestion>(question, fixed_integers);
+    if (!asked) return answered({});
+    const std::uint64_t nonce = asked->nonce;
+    clocks_.heard(from, asked->wall);
     heard_clock_();
     const bool is_in_doubt = clock_exchange_.is_in_doubt(from);
     if (!is_in_doubt && is_clock_off(from)) return answered({});
@@ -137,14 +141,13 @@ void LeaseExchange::answer_lease_question(NodeId node, std::uint64_t nonce, std:
     lease_answers_.erase(found);
 }
 
-// term:u64 nonce:u64. It needs no answer: the node's last words follow on the same link, and if it
+// This message needs no answer: the node's last words follow on the same link, and if it
 // is lost the lease expires.
 void LeaseExchange::tell_lease_returned(const RaftStatus& status) {
     if (!returned_nonce_ || !network_ || status.term == returned_in_term_) return;
     if (status.role == RaftRole::leader || status.leader == no_node) return;
-    std::string told;
-    append_u64(told, status.term);
-    append_u64(told, *returned_nonce_);
+    std::string told =
+        encode_fields(LeaseBackMessage{status.term, *returned_nonce_}, fixed_integers);
     if (network_->say(status.leader, PeerSubject::lease_back, std::move(told)))
         returned_in_term_ = status.term;
 }

@@ -2,6 +2,7 @@
 // Carries read leases between the nodes' LeaseKeepers: asks the leader for them, and grants or
 // refuses them while this node leads.
 
+#include "ledger/base/fields.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/cluster/clock_exchange.hpp"
 #include "replication/cluster/stale_reason.hpp"
@@ -19,6 +20,22 @@
 #include <utility>
 
 namespace keyledger { inline namespace replication {
+
+// The message of PeerSubject::applied.
+struct AppliedMessage {
+    std::uint64_t index = 0, seq = 0;
+};
+void fields(auto& io, MaybeConst<AppliedMessage> auto& message) {
+    io(message.index, message.seq);
+}
+
+// The message of PeerSubject::lease_back.
+struct LeaseBackMessage {
+    std::uint64_t term = 0, nonce = 0;
+};
+void fields(auto& io, MaybeConst<LeaseBackMessage> auto& message) {
+    io(message.term, message.nonce);
+}
 
 // Lives on the ledger thread. The arguments outlive it; `network` is empty on a node that is alone.
 class LeaseExchange {

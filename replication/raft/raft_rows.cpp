@@ -1,14 +1,13 @@
 #include "replication/raft/raft_rows.hpp"
 
 #include "ledger/base/crc.hpp"
+#include "ledger/base/fields.hpp"
 
 namespace keyledger { inline namespace replication {
 
 namespace {
 
 constexpr std::size_t crc_bytes = 4;
-constexpr std::size_t entry_head_bytes = 9;     // term, kind
-constexpr std::size_t members_head_bytes = 16;  // index, two counts
 
 // The body comes in two pieces, since an entry's second may be megabytes long.
 Row checked_row(std::string_view key, std::string_view body, std::string_view rest = {}) {
@@ -18,6 +17,24 @@ Row checked_row(std::string_view key, std::string_view body, std::string_view re
     value += body;
     value += rest;
     return {Family::raft, std::string(key), std::move(value)};
+}
+
+void entry_head_fields(auto& io, auto& entry) {
+    io(entry.term);
+    io.up_to(entry.kind, EntryKind::change);
+}
+
+void members_fields(auto& io, MembersAsOf& known) {
+    auto voters = static_cast<std::uint32_t>(known.members.voters.size());
+    auto learners = static_cast<std::uint32_t>(known.members.learners.size());
+    io(known.index, voters, learners);
+    const bool are_there = io.has_more(sizeof(NodeId) * (std::size_t{voters} + learners));
+    io.require(are_there);
+    if (!are_there) return;
+    known.members.voters.resize(voters);
+    known.members.learners.resize(learners);
+    for (auto* nodes : {&known.members.voters, &known.members.learners})
+        for (NodeId& node : *nodes) io.up_to(node, NodeId{UINT64_MAX});
 }
 
 }  // namespace
@@ -42,20 +59,20 @@ std::optional<std::string_view> checked_body(std::string_view key, std::string_v
 
 Row entry_row(const RaftEntry& entry) {
     std::string head;
-    append_u64(head, entry.term);
-    head += static_cast<char>(entry.kind);
+    FieldWriter out(head, fixed_integers);
+    entry_head_fields(out, entry);
     return checked_row(entry_key(entry.index), head, entry.data);
 }
 
 std::optional<RaftEntry> decode_entry(std::string_view key, std::string_view value) {
     const auto body = checked_body(key, value);
-    if (!body || body->size() < entry_head_bytes) return std::nullopt;
-    const auto kind = static_cast<std::uint8_t>((*body)[8]);
-    if (kind > static_cast<std::uint8_t>(EntryKind::change)) return std::nullopt;
-    return RaftEntry{.index = index_of(key),
-                     .term = load_u64(*body),
-                     .kind = static_cast<EntryKind>(kind),
-                     .data = std::string(body->substr(entry_head_bytes))};
+    FieldReader in(body.value_or(""), fixed_integers);
+    RaftEntry entry;
+    entry.index = index_of(key);
+    entry_head_fields(in, entry);
+    in.rest(entry.data);
+    if (in.failed()) return std::nullopt;
+    return entry;
 }
 
 Row numbers_row(std::string_view key, std::initializer_list<std::uint64_t> numbers) {
@@ -71,24 +88,17 @@ Row hard_state_row(const HardState& state) {
 
 Row members_row(const Members& members, std::uint64_t index) {
     std::string body;
-    append_u64(body, index);
-    append_u32(body, static_cast<std::uint32_t>(members.voters.size()));
-    append_u32(body, static_cast<std::uint32_t>(members.learners.size()));
-    for (const auto* nodes : {&members.voters, &members.learners})
-        for (const NodeId node : *nodes) append_u64(body, static_cast<std::uint64_t>(node));
+    FieldWriter out(body, fixed_integers);
+    MembersAsOf known{.members = members, .index = index};
+    members_fields(out, known);
     return checked_row(members_key, body);
 }
 
 std::optional<MembersAsOf> decode_members(std::string_view value) {
-    const auto body = checked_body(members_key, value);
-    if (!body || body->size() < members_head_bytes) return std::nullopt;
-    const std::size_t voters = load_u32(body->substr(8)), learners = load_u32(body->substr(12));
-    if (body->size() != members_head_bytes + 8 * (voters + learners)) return std::nullopt;
-    MembersAsOf known{.members = {}, .index = load_u64(*body)};
-    for (std::size_t i = 0; i < voters + learners; ++i) {
-        const NodeId node{load_u64(body->substr(members_head_bytes + 8 * i))};
-        (i < voters ? known.members.voters : known.members.learners).push_back(node);
-    }
+    FieldReader in(checked_body(members_key, value).value_or(""), fixed_integers);
+    MembersAsOf known;
+    members_fields(in, known);
+    if (!in.is_complete()) return std::nullopt;
     return known;
 }
 
