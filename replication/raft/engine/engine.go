@@ -30,7 +30,7 @@ type engine struct {
 	entryBytesMax uint64
 	storage       *storage
 	ready         *raft.Ready      // under way: taken, and not yet advanced
-	blocks        []unsafe.Pointer // what the ready under way points to
+	memory        readyMemory      // what the ready under way points to
 	durable       *pb.HardState    // of the last ready that was advanced
 	timeoutNow    *pb.Message      // from the leader; waits until all that is committed is applied
 	snapshot      *pb.Message      // from the leader; waits until the ready under way is advanced
@@ -39,6 +39,7 @@ type engine struct {
 	now           raft.BasicStatus // as the last call left it; asking the library allocates
 	status        *C.engine_status // the caller's, for it to look at
 	led           leadership
+	ownAnswer     ownAnswer
 	failure       string
 }
 
@@ -99,8 +100,13 @@ func (e *engine) show() {
 	}
 }
 
+// The caller's memory, which is valid only during the call.
+func viewOf(from C.engine_bytes) []byte {
+	return unsafe.Slice((*byte)(from.data), int(from.size))
+}
+
 func bytesOf(from C.engine_bytes) []byte {
-	return append([]byte{}, unsafe.Slice((*byte)(from.data), int(from.size))...)
+	return append([]byte{}, viewOf(from)...)
 }
 
 func tell(text string, to *C.char, size C.size_t) {
@@ -176,7 +182,7 @@ func engine_create(config C.engine_config, stored C.engine_stored, status *C.eng
 
 //export engine_destroy
 func engine_destroy(handle C.uint64_t) {
-	cgo.Handle(handle).Value().(*engine).free()
+	cgo.Handle(handle).Value().(*engine).memory.free()
 	cgo.Handle(handle).Delete()
 }
 
@@ -221,7 +227,7 @@ func engine_campaign(handle C.uint64_t) C.int32_t {
 func engine_step(handle C.uint64_t, bytes C.engine_bytes) C.int32_t {
 	return call(handle, func(e *engine) C.int32_t {
 		var message pb.Message
-		if proto.Unmarshal(bytesOf(bytes), &message) != nil || !e.takes(&message) {
+		if proto.Unmarshal(viewOf(bytes), &message) != nil || !e.takes(&message) {
 			return C.engine_refused
 		}
 		if isFromLeader(&message) && message.GetTerm() >= e.now.GetTerm() {
@@ -301,7 +307,7 @@ func engine_propose(handle C.uint64_t, data C.engine_bytes) C.int32_t {
 		if !e.leads() {
 			return C.engine_not_leader
 		}
-		if e.node.Propose(bytesOf(data)) != nil {
+		if e.node.Propose(viewOf(data)) != nil { // the library copies it
 			return C.engine_busy
 		}
 		e.led.lastIndex++

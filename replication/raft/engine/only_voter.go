@@ -5,6 +5,13 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
+// A message and the values that it points to. The library keeps no response, so one serves for all.
+type ownAnswer struct {
+	message     pb.Message
+	kind        pb.MessageType
+	term, index uint64
+}
+
 // The id of the cluster's only voter, or raft.None.
 func (e *engine) onlyVoter() uint64 {
 	if voters := e.storage.members.GetVoters(); len(voters) == 1 {
@@ -23,8 +30,11 @@ func (e *engine) onlyVoter() uint64 {
 // it has committed in its term, and after a crash that index may be too low.
 func (e *engine) answerItself() {
 	answer := func(kind pb.MessageType, term, index uint64) {
-		_ = e.node.Step(&pb.Message{Type: &kind, From: new(e.id), To: new(e.id), Term: &term,
-			Index: &index})
+		own := &e.ownAnswer
+		own.kind, own.term, own.index = kind, term, index
+		own.message = pb.Message{Type: &own.kind, From: &e.id, To: &e.id, Term: &own.term,
+			Index: &own.index}
+		_ = e.node.Step(&own.message)
 		e.look()
 	}
 	if e.now.RaftState == raft.StatePreCandidate {

@@ -1,9 +1,6 @@
 package main
 
-/*
-#include <stdlib.h>
-#include "engine.h"
-*/
+// #include "engine.h"
 import "C"
 
 import (
@@ -62,7 +59,7 @@ func engine_advance(handle C.uint64_t) C.int32_t {
 		}
 		ready, storage := *e.ready, e.storage
 		e.ready = nil
-		e.free()
+		e.memory.reset()
 		storage.applying = true
 		if of := ready.Snapshot.GetMetadata(); of.GetIndex() > 0 {
 			if err := storage.ApplySnapshot(ready.Snapshot); err != nil {
@@ -157,37 +154,20 @@ func (e *engine) afterSync(message *pb.Message, ready *raft.Ready) bool {
 	return true
 }
 
-// Memory for the ready under way.
-func (e *engine) block(size int) unsafe.Pointer {
-	if size == 0 {
-		return nil
-	}
-	block := C.malloc(C.size_t(size))
-	e.blocks = append(e.blocks, block)
-	return block
-}
-
-func (e *engine) free() {
-	for _, block := range e.blocks {
-		C.free(block)
-	}
-	e.blocks = e.blocks[:0]
-}
-
 func (e *engine) bytes(from []byte) C.engine_bytes {
-	block := (*C.uint8_t)(e.block(len(from)))
+	block := (*C.uint8_t)(e.memory.take(len(from)))
 	copy(unsafe.Slice((*byte)(block), len(from)), from)
 	return C.engine_bytes{data: block, size: C.size_t(len(from))}
 }
 
 func (e *engine) nodes(ids []uint64) C.engine_nodes {
-	block := (*C.uint64_t)(e.block(len(ids) * C.sizeof_uint64_t))
+	block := (*C.uint64_t)(e.memory.take(len(ids) * C.sizeof_uint64_t))
 	copy(unsafe.Slice((*uint64)(block), len(ids)), ids)
 	return C.engine_nodes{ids: block, count: C.size_t(len(ids))}
 }
 
 func (e *engine) entries(from []*pb.Entry) *C.engine_entry {
-	block := (*C.engine_entry)(e.block(len(from) * C.sizeof_engine_entry))
+	block := (*C.engine_entry)(e.memory.takeZeroed(len(from) * C.sizeof_engine_entry))
 	to := unsafe.Slice(block, len(from))
 	for i := range from {
 		to[i] = C.engine_entry{index: C.uint64_t(from[i].GetIndex()), term: C.uint64_t(from[i].GetTerm()),
@@ -196,18 +176,26 @@ func (e *engine) entries(from []*pb.Entry) *C.engine_entry {
 	return block
 }
 
+func (e *engine) encoded(message *pb.Message) C.engine_bytes {
+	size := proto.Size(message)
+	block := (*C.uint8_t)(e.memory.take(size))
+	room := unsafe.Slice((*byte)(block), size)
+	bytes, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(room[:0], message)
+	if err != nil {
+		panic(err)
+	}
+	copy(room, bytes) // costs nothing if they were written in place
+	return C.engine_bytes{data: block, size: C.size_t(size)}
+}
+
 func (e *engine) messages(ready *raft.Ready) *C.engine_message {
 	from := ready.Messages
-	block := (*C.engine_message)(e.block(len(from) * C.sizeof_engine_message))
+	block := (*C.engine_message)(e.memory.takeZeroed(len(from) * C.sizeof_engine_message))
 	to := unsafe.Slice(block, len(from))
 	for i := range from {
-		bytes, err := proto.Marshal(from[i])
-		if err != nil {
-			panic(err)
-		}
 		to[i] = C.engine_message{to: C.uint64_t(from[i].GetTo()),
 			snapshot_index: C.uint64_t(from[i].Snapshot.GetMetadata().GetIndex()),
-			bytes:          e.bytes(bytes)}
+			bytes:          e.encoded(from[i])}
 		if e.afterSync(from[i], ready) {
 			to[i].after_sync = 1
 		}
@@ -216,7 +204,7 @@ func (e *engine) messages(ready *raft.Ready) *C.engine_message {
 }
 
 func (e *engine) reads(from []raft.ReadState) *C.engine_read {
-	block := (*C.engine_read)(e.block(len(from) * C.sizeof_engine_read))
+	block := (*C.engine_read)(e.memory.takeZeroed(len(from) * C.sizeof_engine_read))
 	to := unsafe.Slice(block, len(from))
 	for i := range from {
 		to[i] = C.engine_read{context: e.bytes(from[i].RequestCtx),

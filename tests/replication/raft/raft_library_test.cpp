@@ -30,6 +30,22 @@ TEST_CASE("a change of members is stored as the released programs store it") {
     CHECK(ready.entries.at(0).data == learner_three_added());
 }
 
+TEST_CASE("a proposal of any size is copied, so its memory may be used again at once") {
+    Engines engines;
+    engines.add(one, first_state({one}));
+    engines.elect(one);
+    // The engine keeps 64 KiB for a ready, which has the entry twice.
+    for (const std::size_t size : {1U, 30'001U, 40'000U, 70'000U, 3U}) {
+        std::string data(size, 'a');
+        REQUIRE(engines.at(one).propose(data) == RaftAnswer::done);
+        data.assign(size, 'b');
+        const RaftReady ready = engines.at(one).take_ready().value_or(RaftReady{});
+        CHECK(ready.entries.at(0).data == std::string(size, 'a'));
+        CHECK(ready.committed.at(0).entry.data == std::string(size, 'a'));
+        REQUIRE(engines.at(one).advance() == RaftAnswer::done);
+    }
+}
+
 TEST_CASE("an only voter that lost its commit index reads all that it had committed") {
     RaftStored stored = first_state({one});
     stored.entries.push_back({.index = 2, .term = 1, .data = "answered before the crash"});
