@@ -57,12 +57,10 @@ std::string problem_of_hash(HashFault fault) {
 
 void add_other_hash(RowParts& parts, std::string_view hash, bool skips_prefix, ImportItem& key) {
     // A hash that can be looked up needs no prefix, and the column may only be for display.
-    const bool needs_prefix =
-        skips_prefix || std::holds_alternative<HashFault>(parse_old_hash(hash, "", false));
+    const bool needs_prefix = skips_prefix || !parse_old_hash(hash, "", false);
     const std::string_view prefix = needs_prefix ? parts[ColumnKind::prefix].text : "";
     const auto read = parse_old_hash(hash, prefix, skips_prefix);
-    if (const auto* fault = std::get_if<HashFault>(&read))
-        return refuse_credential(parts, problem_of_hash(*fault));
+    if (!read) return refuse_credential(parts, problem_of_hash(read.error()));
     if (is_masked_token(prefix))
         return refuse_credential(parts, problem_of_hash(HashFault::bad_prefix));
     key.add_text("hash", hash);
@@ -143,8 +141,7 @@ std::string digest_of_item(const JsonValue& item) {
     if (!item.find("hash")) return text_at(item, "digest");
     const auto read = parse_old_hash(text_at(item, "hash"), text_at(item, "prefix"),
                                      item.find("hashSkipsPrefix") != nullptr);
-    const auto* hash = std::get_if<OldHash>(&read);
-    return hash ? api_digest(hash->stand_in) : std::string();
+    return read ? api_digest(read->stand_in) : std::string();
 }
 
 }}  // namespace keyledger::http

@@ -71,8 +71,7 @@ std::string api_digest(const Digest& digest) {
 bool is_other_hash(std::string_view text) {
     if (text.find('$') == text.npos && text.find(':') == text.npos) return false;
     const auto read = parse_old_hash(text, "", false);
-    const auto* fault = std::get_if<HashFault>(&read);
-    return !fault || *fault != HashFault::unreadable;
+    return read || read.error() != HashFault::unreadable;
 }
 
 bool is_bare_sha512(std::string_view text) {

@@ -180,8 +180,8 @@ private:
 
     Called<KeyProofResult> conclude(KeyProofVerifier& verifier) {
         const auto checked = verifier.finish();
-        if (const auto* wrong = std::get_if<std::string>(&checked)) return proof_failure(*wrong);
-        const auto& result = std::get<KeyProofResult>(checked);
+        if (!checked) return proof_failure(checked.error());
+        const auto& result = *checked;
         // The server leaves out an `until` that is in the future.
         const CheckTimes has = result.range.value_or(CheckTimes{});
         if (result.with_uses != with_uses_ || has.since != request_.times.since ||

@@ -96,8 +96,8 @@ std::variant<ReviewReport, std::string> make_review_report(const std::string& ch
     for (const JsonValue& receipt : receipts)
         if (!read_proved_entry(receipt, entries.emplace_back())) return "a receipt is malformed";
     const auto proved = prove_review(entries, signed_tree->checkpoint.tree);
-    if (const auto* problem = std::get_if<std::string>(&proved)) return *problem;
-    const auto& review = std::get<ProvedReview>(proved);
+    if (!proved) return proved.error();
+    const auto& review = *proved;
 
     auto next = receipts.begin();
     const auto with_receipts = [&](const std::string& json, std::size_t count) {

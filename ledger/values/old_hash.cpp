@@ -151,8 +151,8 @@ Digest stand_in_of(const Digest& proof) {
     return sha512_256(view_of(proof));
 }
 
-std::variant<OldHash, HashFault> parse_old_hash(std::string_view text, std::string_view prefix,
-                                                bool skips_prefix) {
+Result<OldHash, HashFault> parse_old_hash(std::string_view text, std::string_view prefix,
+                                          bool skips_prefix) {
     HashRecipe recipe;
     const std::optional<std::string> output = read_hash_text(text, recipe);
     if (!output) return HashFault::unreadable;

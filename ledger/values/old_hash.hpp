@@ -9,13 +9,13 @@
 // node has seen the token, and not just the ledger.
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/base/result.hpp"
 
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 
 namespace keyledger { inline namespace ledger {
 
@@ -77,7 +77,7 @@ struct OldHash {
 };
 
 // Reads a hash in one of the encodings that docs/migrating.md lists.
-std::variant<OldHash, HashFault> parse_old_hash(std::string_view text, std::string_view prefix,
-                                                bool skips_prefix);
+Result<OldHash, HashFault> parse_old_hash(std::string_view text, std::string_view prefix,
+                                          bool skips_prefix);
 
 }}  // namespace keyledger::ledger

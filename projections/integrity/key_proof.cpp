@@ -164,7 +164,7 @@ struct OpenedSeal {
     Timestamp time{};
 };
 
-std::variant<OpenedSeal, std::string> open_seal(const ProvedEntry& seal, const TreeHead& tree) {
+Result<OpenedSeal, std::string> open_seal(const ProvedEntry& seal, const TreeHead& tree) {
     if (auto wrong = check_included(seal, tree)) return *wrong;
     const auto event = decode(seal.leaf, {});
     const auto* sealed = event ? std::get_if<StreamHeadsSealed>(&event->body) : nullptr;
@@ -179,8 +179,8 @@ struct OpenedRemoval {
     std::uint64_t seq = 0;
 };
 
-std::variant<OpenedRemoval, std::string> open_removal(const ProvedEntry& entry,
-                                                      const TreeHead& tree) {
+Result<OpenedRemoval, std::string> open_removal(const ProvedEntry& entry,
+                                                const TreeHead& tree) {
     if (auto wrong = check_included(entry, tree)) return *wrong;
     const auto event = decode(entry.leaf, {});
     const auto* removed = event ? std::get_if<DetailsRemoved>(&event->body) : nullptr;
@@ -246,7 +246,7 @@ public:
         return add_events(page);
     }
 
-    std::variant<KeyProofResult, std::string> finish() {
+    Result<KeyProofResult, std::string> finish() {
         if (!has_ended_)
             return "the proof is incomplete: " + page_name(result_.pages + 1) + " is missing";
         reach_seal();
@@ -287,19 +287,16 @@ private:
         result_.with_uses = first.with_uses;
         result_.tree = checkpoint->checkpoint.tree;
         previous_ = result_.tree.root;
-        const auto seal = open_seal(first.seal.event, result_.tree);
-        if (const auto* wrong = std::get_if<std::string>(&seal)) return *wrong;
-        sealed_ = std::get<OpenedSeal>(seal).sealed;
+        const OpenedSeal seal = TRY(open_seal(first.seal.event, result_.tree));
+        sealed_ = seal.sealed;
         tips_ = first.seal.tips;
-        result_.sealed = std::get<OpenedSeal>(seal).time;
+        result_.sealed = seal.time;
         result_.whole_until = sealed_.at_seq;
         if (first.seal.event.seq == sealed_.at_seq + 1) result_.horizon = result_.sealed;
         if (first.seal.dated_by)
             if (auto wrong = open_date(*first.seal.dated_by)) return wrong;
         if (first.removal) {
-            const auto removal = open_removal(*first.removal, result_.tree);
-            if (const auto* wrong = std::get_if<std::string>(&removal)) return *wrong;
-            removal_ = std::get<OpenedRemoval>(removal);
+            removal_ = TRY(open_removal(*first.removal, result_.tree));
             // Else more may have been removed after it than it tells.
             if (sealed_.at_seq + 1 < removal_->removed.until)
                 return "the seal is older than the checks that were removed";
@@ -325,9 +322,7 @@ private:
         if (auto wrong = check_tip(plan.head, sealed_)) return wrong;
         StreamTip shown{.key = plan.head.tip.key};
         for (const ProvedEntry& entry : plan.entries) {
-            auto proved = proved_event(entry, result_.tree);
-            if (const auto* wrong = std::get_if<std::string>(&proved)) return *wrong;
-            Event& event = std::get<Event>(proved);
+            Event event = TRY(proved_event(entry, result_.tree));
             const auto* set = std::get_if<PlanSet>(&event.body);
             if (!set || plan_id(event.envelope.workspace, set->slug) != shown.key ||
                 set->revision != ++shown.revision || entry.seq <= shown.last_seq)
@@ -418,12 +413,12 @@ std::optional<std::string> KeyProofVerifier::add(const KeyProof& page) {
     return problem_;
 }
 
-std::variant<KeyProofResult, std::string> KeyProofVerifier::finish() {
+Result<KeyProofResult, std::string> KeyProofVerifier::finish() {
     if (problem_) return *problem_;
     return pages_->finish();
 }
 
-std::variant<Event, std::string> proved_event(const ProvedEntry& entry, const TreeHead& tree) {
+Result<Event, std::string> proved_event(const ProvedEntry& entry, const TreeHead& tree) {
     if (auto wrong = check_in_tree(entry, leaf_hash(entry.leaf), tree)) return *wrong;
     std::optional<Event> event = decode(entry.leaf, entry.personal);
     if (!event) return *not_valid(entry);

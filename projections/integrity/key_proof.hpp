@@ -3,6 +3,7 @@
 // its events, each proved to stand in a tree that was signed, and the heads of all keys' streams as
 // an event in that tree has sealed them.
 
+#include "ledger/base/result.hpp"
 #include "ledger/proof/checkpoint.hpp"
 #include "ledger/proof/merkle_tree.hpp"
 #include "ledger/rules/event.hpp"
@@ -16,7 +17,6 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace projections {
@@ -31,7 +31,7 @@ struct ProvedEntry {
 };
 
 // Returns the event, with the values that are disclosed, if it is in the tree; or what is wrong.
-std::variant<Event, std::string> proved_event(const ProvedEntry& entry, const TreeHead& tree);
+Result<Event, std::string> proved_event(const ProvedEntry& entry, const TreeHead& tree);
 
 struct ProvedTip {
     StreamTip tip;
@@ -145,7 +145,7 @@ public:
     // Returns what is wrong with the page. After a problem, all calls return that problem.
     std::optional<std::string> add(const KeyProof& page);
     // Returns what the pages prove, or what is wrong. Nothing is proved complete before this call.
-    std::variant<KeyProofResult, std::string> finish();
+    Result<KeyProofResult, std::string> finish();
 
 private:
     class Pages;

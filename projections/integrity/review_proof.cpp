@@ -15,7 +15,7 @@ public:
     ReviewProver(std::span<const ProvedEntry> receipts, const TreeHead& tree)
         : receipts_(receipts), tree_(tree) {}
 
-    std::variant<ProvedReview, std::string> run() {
+    Result<ProvedReview, std::string> run() {
         if (!read_names() || !read_review() || !check_root()) return problem_;
         for (const ReviewItem& item : review_.items)
             if (!read_key(item)) return problem_;
@@ -36,8 +36,8 @@ private:
     bool read_event() {
         if (read_ == receipts_.size()) return fail("it is incomplete: receipts are missing");
         auto opened = proved_event(receipts_[read_++], tree_);
-        if (const auto* problem = std::get_if<std::string>(&opened)) return fail(*problem);
-        event_ = std::get<Event>(std::move(opened));
+        if (!opened) return fail(opened.error());
+        event_ = *std::move(opened);
         auto& party = event_.envelope.actor.identity;
         if (party && names_.contains(party->id)) party->name = names_.at(party->id);
         return true;
@@ -130,8 +130,8 @@ private:
 
 }  // namespace
 
-std::variant<ProvedReview, std::string> prove_review(std::span<const ProvedEntry> receipts,
-                                                     const TreeHead& tree) {
+Result<ProvedReview, std::string> prove_review(std::span<const ProvedEntry> receipts,
+                                               const TreeHead& tree) {
     return ReviewProver(receipts, tree).run();
 }
 

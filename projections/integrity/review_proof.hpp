@@ -1,12 +1,12 @@
 #pragma once
 // Verifies a signed access review from the receipts of its events and of its keys' events.
 
+#include "ledger/base/result.hpp"
 #include "ledger/rules/review.hpp"
 #include "projections/integrity/key_proof.hpp"
 
 #include <span>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace projections {
@@ -27,7 +27,7 @@ struct ProvedReview {
 // `receipts` must be exactly these, in this order: for any of the review's actors, an event that
 // names them; all events of the review; then for each key of its list, the key's events up to the
 // revision that was kept, or up to its revocation. A text says what is wrong.
-std::variant<ProvedReview, std::string> prove_review(std::span<const ProvedEntry> receipts,
-                                                     const TreeHead& tree);
+Result<ProvedReview, std::string> prove_review(std::span<const ProvedEntry> receipts,
+                                               const TreeHead& tree);
 
 }}  // namespace keyledger::projections

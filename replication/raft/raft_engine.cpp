@@ -147,8 +147,8 @@ void seed_elections(std::uint64_t seed) {
     engine_seed(seed);
 }
 
-std::variant<RaftEngine, std::string> RaftEngine::create(const RaftSettings& settings,
-                                                         const RaftStored& stored) {
+Result<RaftEngine, std::string> RaftEngine::create(const RaftSettings& settings,
+                                                   const RaftStored& stored) {
     engine_start();
     std::vector<engine_entry> entries;
     entries.reserve(stored.entries.size());

@@ -9,6 +9,7 @@
 //   4. `advance`. Only then is there another ready.
 // Between 2 and 4 ticks, messages and proposals may go in.
 
+#include "ledger/base/result.hpp"
 #include "replication/raft/raft_types.hpp"
 
 #include <cstddef>
@@ -19,7 +20,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace replication {
@@ -115,8 +115,8 @@ enum class [[nodiscard]] RaftAnswer : std::uint8_t{
 class RaftEngine {
 public:
     // The engine, or why what is stored can't be: then nothing may be taken for granted.
-    static std::variant<RaftEngine, std::string> create(const RaftSettings& settings,
-                                                        const RaftStored& stored);
+    static Result<RaftEngine, std::string> create(const RaftSettings& settings,
+                                                  const RaftStored& stored);
 
     RaftEngine(RaftEngine&&) noexcept;
     RaftEngine& operator=(RaftEngine&&) noexcept;

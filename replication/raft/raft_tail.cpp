@@ -44,9 +44,9 @@ std::vector<StoredEvent> events_at(std::uint64_t next_seq, const RaftEntry& entr
     return events_from(next_seq, header->first_seq, std::move(*events), log);
 }
 
-std::variant<std::uint64_t, std::string> committed_by(const TreeHead& checkpoint,
-                                                      const EventLog& log,
-                                                      const RaftStored& stored) {
+Result<std::uint64_t, std::string> committed_by(const TreeHead& checkpoint,
+                                                const EventLog& log,
+                                                const RaftStored& stored) {
     if (checkpoint.size <= log.next_seq()) {
         if (auto problem = contradiction(log, checkpoint)) return std::move(*problem);
         return stored.applied;
@@ -88,8 +88,7 @@ std::optional<std::string> contradiction_with_tail(const EventLog& log,
         return contradiction(log, checkpoint);
     const auto stored = load_raft_log(log);
     if (!stored) return stored.error().what;
-    const auto committed = committed_by(checkpoint, log, *stored);
-    if (std::holds_alternative<std::uint64_t>(committed)) return {};
+    if (committed_by(checkpoint, log, *stored)) return {};
     return contradiction(log, checkpoint);
 }
 

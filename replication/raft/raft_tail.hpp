@@ -1,6 +1,7 @@
 #pragma once
 // What a checkpoint tells of the end of the Raft log, whose events may not be beside it any more.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/proof/merkle_tree.hpp"
 #include "replication/raft/raft_engine.hpp"
@@ -8,7 +9,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace replication {
@@ -26,9 +26,9 @@ std::vector<StoredEvent> events_at(std::uint64_t next_seq, const RaftEntry& entr
 // a checkpoint was signed over: the entries after `stored.applied` have the rest. Gives the index
 // that they are committed up to, since they are the history that was signed; else what does not
 // fit.
-std::variant<std::uint64_t, std::string> committed_by(const TreeHead& checkpoint,
-                                                      const EventLog& log,
-                                                      const RaftStored& stored);
+Result<std::uint64_t, std::string> committed_by(const TreeHead& checkpoint,
+                                                const EventLog& log,
+                                                const RaftStored& stored);
 
 // What the Raft log holds behind the last event: a loss of power took it from there, or it came
 // just before the node stopped. The next start applies what of it was committed; where the node

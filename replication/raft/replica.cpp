@@ -59,16 +59,14 @@ Result<std::unique_ptr<Replica>, LogFault> Replica::open(
     auto stored = TRY(disk.load(disk.applied_index()));
     if (signed_before) {
         auto committed = committed_by(*signed_before, log, stored);
-        if (auto* problem = std::get_if<std::string>(&committed))
-            return LogFault{std::move(*problem)};
+        if (!committed) return LogFault{committed.error()};
         std::uint64_t& commit = stored.hard_state.commit;
-        commit = std::max(commit, std::get<std::uint64_t>(committed));
+        commit = std::max(commit, *committed);
     }
     auto made = RaftEngine::create(settings.raft, stored);
-    if (auto* why = std::get_if<std::string>(&made)) return LogFault{"the Raft log: " + *why};
+    if (!made) return LogFault{"the Raft log: " + made.error()};
     return std::unique_ptr<Replica>(new Replica(log, tables, applier, random, std::move(disk),
-                                                std::get<RaftEngine>(std::move(made)), settings,
-                                                stored));
+                                                *std::move(made), settings, stored));
 }
 
 Replica::Replica(EventLog& log, const Tables& tables, Applier& applier, Random& random,

@@ -104,8 +104,7 @@ void check_token(std::string_view text) {
 void check_old_hash(std::string_view text) {
     if (const auto recipe = parse_recipe(text)) require(!fault_of(*recipe));
     const auto parsed = parse_old_hash(text, text.substr(0, 5), text.size() % 2 == 0);
-    if (const auto* hash = std::get_if<OldHash>(&parsed))
-        require(parse_recipe(to_text(hash->recipe)) == hash->recipe);
+    if (parsed) require(parse_recipe(to_text(parsed->recipe)) == parsed->recipe);
 }
 
 // Any bytes are written as text that reads as them; text that is read is the one way to write them.

@@ -35,8 +35,7 @@ public:
     }
     // How many checks of the key were removed; nothing if the proof is wrong.
     std::optional<std::uint64_t> removed(const KeyProof& proof) const {
-        const auto checked = proofs_->check(proof);
-        const auto* result = std::get_if<KeyProofResult>(&checked);
+        const auto result = proofs_->check(proof);
         if (!result) return {};
         return result->removed ? result->removed->checks : 0;
     }
@@ -81,15 +80,15 @@ TEST_CASE("no event that is left can be passed off as removed") {
         CAPTURE(to_text(key));
         const KeyProof whole = pruned.proof_of(key);
         const auto checked = pruned.proofs().check(whole);
-        const std::uint64_t sealed = std::get<KeyProofResult>(checked).whole_until;
+        REQUIRE(checked.has_value());
+        const std::uint64_t sealed = checked->whole_until;
         const std::uint64_t removed = pruned.removed(whole).value();
         for (std::size_t i = 0; i < whole.entries.size(); ++i) {
             const std::uint64_t seq = whole.entries[i].seq;
             if (seq > sealed) break;
             KeyProof less = whole;
             less.entries.erase(less.entries.begin() + static_cast<std::ptrdiff_t>(i));
-            const auto again = pruned.proofs().check(less);
-            const auto* result = std::get_if<KeyProofResult>(&again);
+            const auto result = pruned.proofs().check(less);
             if (!result) continue;
             // Of checks before a change, the proof says that those up to the change may be missing.
             REQUIRE(result->removed);

@@ -29,7 +29,8 @@ RaftEngine& running_engine() {
     stored.base_index = stored.base_term = stored.applied = 1;
     stored.members.voters = {NodeId{1}};
     static auto engine = RaftEngine::create(settings, stored);
-    auto& made = std::get<RaftEngine>(engine);
+    if (!engine) ::_exit(2);
+    auto& made = *engine;
     if (made.campaign() != RaftAnswer::done) ::_exit(2);
     while (made.take_ready())
         if (made.advance() != RaftAnswer::done) ::_exit(2);

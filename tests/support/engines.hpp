@@ -26,8 +26,8 @@ inline RaftStored first_state(std::vector<NodeId> voters) {
 
 inline RaftEngine make_engine(const RaftSettings& settings, const RaftStored& stored) {
     auto made = RaftEngine::create(settings, stored);
-    if (const auto* why = std::get_if<std::string>(&made)) FAIL(*why);
-    return std::get<RaftEngine>(std::move(made));
+    if (!made) FAIL(made.error());
+    return *std::move(made);
 }
 
 inline RaftEngine make_engine(NodeId node, const RaftStored& stored) {
@@ -41,8 +41,7 @@ inline std::string why_not_made(NodeId node, const RaftStored& stored) {
     RaftSettings settings;
     settings.node = node;
     const auto made = RaftEngine::create(settings, stored);
-    const auto* why = std::get_if<std::string>(&made);
-    return why ? *why : "";
+    return made ? "" : made.error();
 }
 
 class Engines {

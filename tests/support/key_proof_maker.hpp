@@ -1,6 +1,7 @@
 #pragma once
 // Proofs of keys' histories as a server makes them, from a log that grows no more.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/tree_rows.hpp"
 #include "projections/history/history.hpp"
 #include "projections/integrity/key_proof.hpp"
@@ -8,7 +9,6 @@
 
 #include <cstdint>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace keyledger {
@@ -41,7 +41,7 @@ public:
         return proof;
     }
 
-    std::variant<KeyProofResult, std::string> check(const KeyProof& proof) const {
+    Result<KeyProofResult, std::string> check(const KeyProof& proof) const {
         const std::vector<VerifierKey> keys{signer_.verifier()};
         KeyProofVerifier verifier(keys);
         verifier.add(proof);
@@ -50,8 +50,7 @@ public:
     // An empty text is good.
     std::string wrong_with(const KeyProof& proof) const {
         const auto checked = check(proof);
-        const auto* wrong = std::get_if<std::string>(&checked);
-        return wrong ? *wrong : "";
+        return checked ? "" : checked.error();
     }
 
     ProvedEntry entry(std::uint64_t seq) const {

@@ -28,12 +28,12 @@ void read_old_hash(const JsonField& hash, const JsonField& prefix, const JsonFie
         if (text && !text.is(JsonKind::string)) text.refuse(FieldProblem::not_a_string);
     const auto parsed = parse_old_hash(hash->text, prefix ? std::string_view(prefix->text) : "",
                                        skips_prefix.boolean());
-    if (const auto* old = std::get_if<OldHash>(&parsed)) {
-        command.digest = old->stand_in;
-        command.old_hash = ledger::to_text(old->recipe);
+    if (parsed) {
+        command.digest = parsed->stand_in;
+        command.old_hash = ledger::to_text(parsed->recipe);
         return;
     }
-    switch (std::get<HashFault>(parsed)) {
+    switch (parsed.error()) {
         case HashFault::unreadable:
             return hash.refuse(FieldProblem::not_a_hash);
         case HashFault::too_costly:

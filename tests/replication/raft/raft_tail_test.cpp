@@ -76,9 +76,11 @@ TEST_CASE("a checkpoint says how far the Raft log is committed") {
     const auto stored = *disk.load(disk.applied_index());
     // Entry 1 is where the log begins, entry 2 the leader's mark.
     const auto committed = committed_by(given.heads[4], *given.log, stored);
-    CHECK(std::get<std::uint64_t>(committed) == 6);
-    CHECK(std::get<std::uint64_t>(committed_by(given.heads[0], *given.log, stored)) ==
-          stored.applied);
+    REQUIRE(committed);
+    CHECK(*committed == 6);
+    const auto applied = committed_by(given.heads[0], *given.log, stored);
+    REQUIRE(applied);
+    CHECK(*applied == stored.applied);
 }
 
 TEST_CASE("events that only the Raft log holds are found as the next start has them") {

@@ -84,8 +84,8 @@ void Cluster::start(NodeId id) {
     settings.node = id;
     settings.message_entries_bytes_max = settings_.message_entries_bytes_max;
     auto made = RaftEngine::create(settings, stored);
-    if (const auto* why = std::get_if<std::string>(&made)) return invariants_.violated(*why);
-    node.engine = std::get<RaftEngine>(std::move(made));
+    if (!made) return invariants_.violated(made.error());
+    node.engine = *std::move(made);
     node.members = stored.members;
     ++node.life;
     after(Millis(draw<int>(time_.random(), 0, 50)), node, [this](Node& up) { tick(up); });

@@ -95,8 +95,8 @@ Demands demands_of(const CommandLine& line) {
 }
 
 // A problem is a whole sentence that names the file.
-std::variant<KeyProofResult, std::string> verify_pages(const InputFile& input, JsonSequence& pages,
-                                                       const std::vector<VerifierKey>& keys) {
+Result<KeyProofResult, std::string> verify_pages(const InputFile& input, JsonSequence& pages,
+                                                 const std::vector<VerifierKey>& keys) {
     const std::string& file = input.name();
     KeyProofVerifier verifier(keys);
     ProgressLine progress;
@@ -117,7 +117,7 @@ std::variant<KeyProofResult, std::string> verify_pages(const InputFile& input, J
     }
     if (!pages.problem().empty()) return not_a_page(pages.problem());
     auto checked = verifier.finish();
-    if (const auto* what = std::get_if<std::string>(&checked)) return file + ": " + *what;
+    if (!checked) return file + ": " + checked.error();
     return checked;
 }
 
@@ -178,9 +178,8 @@ ExitCode verify_key_proof(const CommandLine& line, const InputFile& input, JsonS
     const auto checked = verify_pages(input, pages, keys);
     if (!input.problem().empty())
         return say(line, file + " can't be read: " + input.problem(), ExitCode::error);
-    if (const auto* what = std::get_if<std::string>(&checked))
-        return say(line, *what, verdict_code(*what));
-    const KeyProofResult& result = std::get<KeyProofResult>(checked);
+    if (!checked) return say(line, checked.error(), verdict_code(checked.error()));
+    const KeyProofResult& result = *checked;
     if (demands.key && result.key != *demands.key)
         return wrong("this is a proof of another key, " + to_text(result.key));
     if (times->is_limited()) {
