@@ -13,10 +13,12 @@ bool has_all_lines(const JsonValue& value, const SourceLines& lines) {
 }
 
 void check_documents(std::string_view text) {
-    for (const SourceValue& document : read_documents(text).documents) {
+    const auto documents = read_documents(text);
+    if (!documents) return;
+    for (const SourceValue& document : *documents) {
         if (!has_all_lines(document.value, document.lines)) std::abort();
-        const SourceDocuments again = read_documents(yaml_text(document.value));
-        if (again.documents.size() != 1 || again.documents[0].value != document.value) std::abort();
+        const auto again = read_documents(yaml_text(document.value));
+        if (!again || again->size() != 1 || again->front().value != document.value) std::abort();
     }
 }
 

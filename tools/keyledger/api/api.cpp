@@ -70,10 +70,7 @@ std::optional<std::uint64_t> limit_of(const CommandLine& line) {
     return limit == 0U ? std::nullopt : limit;
 }
 
-}  // namespace
-
-ApiAccess api_access(const CommandLine& line) {
-    ApiAccess access;
+Result<ApiAccess, Failure> read_server_and_credential(const CommandLine& line) {
     std::string url = line.value("url").value_or(variable_text("KEYLEDGER_URL"));
     if (url.empty()) url = default_server_url;
     const std::optional<ServerUrl> parsed = parse_api_url(url);
@@ -81,31 +78,34 @@ ApiAccess api_access(const CommandLine& line) {
     const bool may_be_receiver = takes_flag(*line.command, "to-file") && line.has("url") &&
                                  !line.has("to") && !line.has("to-file");
     if (may_be_receiver && (!parsed || !parsed->prefix.empty())) {
-        access.problem =
+        return Failure{
             "--url: names the keyledger server, and --to the receiver; if this is the server's "
-            "URL, give it in KEYLEDGER_URL";
-    } else if (parsed) {
-        access.url = *parsed;
-    } else {
-        access.problem = line.has("url") ? "--url: " : "KEYLEDGER_URL: ";
-        access.problem += api_url_rule;
+            "URL, give it in KEYLEDGER_URL",
+            ExitCode::usage};
     }
-    access.authority = line.value("ca").value_or(variable_text("KEYLEDGER_CA"));
-    const auto failure = access.credential.choose(access.url, line.value("token-file"));
-    if (failure && access.problem.empty()) {
-        access.problem = failure->what;
-        access.exit_code = failure->exit_code;
+    if (!parsed) {
+        std::string problem = line.has("url") ? "--url: " : "KEYLEDGER_URL: ";
+        problem += api_url_rule;
+        return Failure{problem, ExitCode::usage};
     }
+    ApiAccess access{*parsed, line.value("ca").value_or(variable_text("KEYLEDGER_CA")), {}};
+    TRY(access.credential.choose(access.url, line.value("token-file")));
+    return access;
+}
+
+}  // namespace
+
+Result<ApiAccess, Failure> api_access(const CommandLine& line) {
+    auto access = read_server_and_credential(line);
     const std::string format = line.value("output").value_or("json");
     const std::vector<std::string> outputs = outputs_of(*line.command);
-    if (std::ranges::count(outputs, format) == 0) {
-        access.problem = "--output: must be " + outputs.front();
-        for (std::size_t i = 1; i < outputs.size(); ++i)
-            access.problem += (i + 1 == outputs.size() ? " or " : ", ") + outputs[i];
-        if (format == "csv" && line.command->words == "keys list")
-            access.problem += "; `keyledger audit report inventory -o csv` writes all keys as CSV";
-    }
-    return access;
+    if (std::ranges::count(outputs, format) > 0) return access;
+    std::string problem = "--output: must be " + outputs.front();
+    for (std::size_t i = 1; i < outputs.size(); ++i)
+        problem += (i + 1 == outputs.size() ? " or " : ", ") + outputs[i];
+    if (format == "csv" && line.command->words == "keys list")
+        problem += "; `keyledger audit report inventory -o csv` writes all keys as CSV";
+    return Failure{problem, access ? ExitCode::usage : access.error().exit_code};
 }
 
 Api::Api(const CommandLine& line, ApiAccess access)
@@ -179,15 +179,15 @@ ExitCode Api::show(const JsonValue& value, const Details& details) const {
 
 ExitCode Api::show(const HttpCall& call, Promised promised, const Details& details) {
     if (prints_curl()) return print_curl(call);
-    const Understood answer = understand(ask(call), promised);
-    return answer.value ? show(*answer.value, details) : answer.exit_code;
+    const JsonValue answer = TRY(understand(ask(call), promised));
+    return show(answer, details);
 }
 
-Understood Api::understand(const HttpAnswer& answer, Promised promised, const PlaceNames& names,
-                           const TakeItem& take) const {
+Result<JsonValue, ExitCode> Api::understand(const HttpAnswer& answer, Promised promised,
+                                            const PlaceNames& names, const TakeItem& take) const {
     Called<JsonValue> value = object_in(answer, promised, names, take);
-    if (!value) return {{}, fail(value.error())};
-    return {std::move(*value), ExitCode::success};
+    if (!value) return fail(value.error());
+    return std::move(*value);
 }
 
 const std::vector<JsonValue>* Api::items_of(const JsonValue& page) const {
@@ -306,9 +306,9 @@ std::optional<ExitCode> refused_by_person(Api& api, const std::string& action,
 }
 
 ExitCode with_api(const CommandLine& line, ExitCode (*command)(Api&)) {
-    ApiAccess access = api_access(line);
-    if (!access.problem.empty()) return say(line, access.problem, access.exit_code);
-    Api api(line, std::move(access));
+    auto access = api_access(line);
+    if (!access) return say(line, access.error());
+    Api api(line, std::move(*access));
     return command(api);
 }
 

@@ -5,6 +5,7 @@
 #include "http/calls/api_calls.hpp"
 #include "http/client/http_client.hpp"
 #include "http/text/json_view.hpp"
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/api/api_failure.hpp"
 #include "tools/keyledger/api/curl.hpp"
 #include "tools/keyledger/api/request_body.hpp"
@@ -25,21 +26,13 @@
 
 namespace keyledger { inline namespace tools {
 
-// Where calls go and whose they are, from flags and environment; or what is wrong with that.
+// Where calls go and whose they are, from flags and environment.
 struct ApiAccess {
     ServerUrl url;
     std::string authority;  // a PEM file; empty: the system's
     Credential credential;
-    std::string problem;
-    ExitCode exit_code = ExitCode::usage;
 };
-ApiAccess api_access(const CommandLine& line);
-
-// The JSON object of a success; else nothing, and what the program ends with. That is said by then.
-struct Understood {
-    std::optional<JsonValue> value;
-    ExitCode exit_code = ExitCode::error;
-};
+Result<ApiAccess, Failure> api_access(const CommandLine& line);
 
 // One command's talk with the server. Lives on one thread; `line` outlives it.
 class Api final : public ApiCalls {
@@ -67,8 +60,9 @@ public:
     ExitCode print_curl_stream(const HttpCall& call) const;
 
     // object_in, which also says its failure.
-    Understood understand(const HttpAnswer& answer, Promised promised, const PlaceNames& names = {},
-                          const TakeItem& take = {}) const;
+    Result<JsonValue, ExitCode> understand(const HttpAnswer& answer, Promised promised,
+                                           const PlaceNames& names = {},
+                                           const TakeItem& take = {}) const;
     // The objects in `items` of what was understood; null, with that said, if it is no list of
     // them.
     const std::vector<JsonValue>* items_of(const JsonValue& page) const;

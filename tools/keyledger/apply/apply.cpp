@@ -31,9 +31,9 @@ public:
     const std::string& path() const { return path_; }
     bool is_reserved() const;
 
-    // These return what went wrong, or an empty text. They never overwrite a secret.
-    std::string reserve() const { return save(""); }
-    std::string save(std::string_view text) const;
+    // These never overwrite a secret.
+    Result<void, std::string> reserve() const { return save(""); }
+    Result<void, std::string> save(std::string_view text) const;
     // Removes the file if it is empty.
     void release() const;
 
@@ -57,7 +57,7 @@ void NewSecretFile::release() const {
     if (is_reserved()) ::unlink(path_.c_str());
 }
 
-std::string NewSecretFile::save(std::string_view text) const {
+Result<void, std::string> NewSecretFile::save(std::string_view text) const {
     const auto failure = [&] { return path_ + ": " + std::strerror(errno); };
     if (::mkdir(directory_.c_str(), 0700) != 0 && errno != EEXIST) return failure();
     // A new file has our owner and mode, and no other process has it open.
@@ -72,7 +72,8 @@ std::string NewSecretFile::save(std::string_view text) const {
         if (written < 0) return failure();
         text.remove_prefix(static_cast<std::size_t>(written));
     }
-    return ::fsync(file.number()) != 0 || sync_entry_of(path_) ? failure() : "";
+    if (::fsync(file.number()) != 0 || sync_entry_of(path_)) return failure();
+    return {};
 }
 
 using ConfigChanges = std::vector<ConfigChange>;
@@ -114,8 +115,8 @@ ExitCode check_secret_files(const Api& api, const ConfigChanges& changes) {
             return api.fail("the new " + change.title() +
                                 " gets a secret that is never printed; use --secrets-to DIR",
                             ExitCode::usage);
-        if (const std::string problem = file->reserve(); !problem.empty())
-            return api.fail(problem, ExitCode::error);
+        if (const auto reserved = file->reserve(); !reserved)
+            return api.fail(reserved.error(), ExitCode::error);
         file->release();
     }
     return ExitCode::success;
@@ -165,13 +166,13 @@ ExitCode save_new_secret(Api& api, const ConfigChange& change, const JsonValue& 
         ConfigChange rotation{
             .kind = change.kind, .shown = made, .method = "POST", .body = json_object()};
         add_member(rotation.body, "grace", json_text("0s"));
-        const Understood rotated = api.understand(send_change(api, rotation, ":rotate"), {});
-        if (rotated.value) secret = text_at(*rotated.value, change.kind->secret);
+        const auto rotated = api.understand(send_change(api, rotation, ":rotate"), {});
+        if (rotated) secret = text_at(*rotated, change.kind->secret);
     }
-    const std::string problem =
-        secret.empty() ? "the server sent no secret" : file.save(secret + "\n");
-    if (problem.empty()) return ExitCode::success;
-    api.fail(problem, ExitCode::error);
+    Result<void, std::string> saved = "the server sent no secret";
+    if (!secret.empty()) saved = file.save(secret + "\n");
+    if (saved) return ExitCode::success;
+    api.fail(saved.error(), ExitCode::error);
     return report_lost_secret(api, change, made);
 }
 
@@ -182,22 +183,23 @@ struct WriteOutcome {
 
 WriteOutcome write_change(Api& api, const ConfigChange& change) {
     const auto file = change.shown ? std::nullopt : secret_file_of(api, change);
-    if (const std::string problem = file ? file->reserve() : ""; !problem.empty())
-        return {api.fail(problem, ExitCode::error)};
+    if (file) {
+        if (const auto reserved = file->reserve(); !reserved)
+            return {api.fail(reserved.error(), ExitCode::error)};
+    }
     const HttpAnswer answer = send_change(api, change);
     if (!change.entry && answer.status == 204) return {ExitCode::success};
     const PlaceNames places = [&](std::string_view pointer) {
         if (pointer == "/reason") return std::string("--reason");
         return change.entry ? change.entry->place(pointer) : std::string(pointer);
     };
-    const Understood made = api.understand(answer, {"revision"}, places);
-    if (made.value)
-        return {file ? save_new_secret(api, change, *made.value, *file) : ExitCode::success,
-                "applied"};
-    if (answer.status / 100 != 4) return {made.exit_code, "possibly applied"};
+    const auto made = api.understand(answer, {"revision"}, places);
+    if (made)
+        return {file ? save_new_secret(api, change, *made, *file) : ExitCode::success, "applied"};
+    if (answer.status / 100 != 4) return {made.error(), "possibly applied"};
     if (file) file->release();
     // The object existed when it was compared, so its absence is a concurrent change too.
-    return {answer.status == 404 && change.shown ? ExitCode::conflict : made.exit_code};
+    return {answer.status == 404 && change.shown ? ExitCode::conflict : made.error()};
 }
 
 ExitCode write_changes(Api& api, const ConfigChanges& changes) {

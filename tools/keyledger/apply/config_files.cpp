@@ -55,9 +55,9 @@ void add_config_file(ConfigFiles& files, const std::string& path) {
     const auto refuse = [&](std::size_t line, const std::string& what) {
         files.mistakes.push_back(path + ":" + std::to_string(line) + ": " + what);
     };
-    const SourceDocuments read = read_documents(file.text);
-    if (!read.problem.empty()) return refuse(read.problem_line, read.problem);
-    for (const SourceValue& document : read.documents) {
+    const auto documents = read_documents(file.text);
+    if (!documents) return files.mistakes.push_back(path + ":" + documents.error());
+    for (const SourceValue& document : *documents) {
         if (document.value.kind != JsonKind::object && document.value.kind != JsonKind::null)
             return refuse(document.lines.line, "expected sections, such as `workspaces:`");
         for (std::size_t i = 0; i < document.value.items.size(); ++i)

@@ -2,6 +2,7 @@
 // Reads YAML and JSON into JSON trees that know their lines, and writes YAML.
 
 #include "http/json/json_document.hpp"
+#include "ledger/base/result.hpp"
 
 #include <cstddef>
 #include <string>
@@ -23,15 +24,10 @@ struct SourceValue {
     SourceValue item(std::size_t index) const { return {value.items[index], lines.items[index]}; }
 };
 
-struct SourceDocuments {
-    std::vector<SourceValue> documents{};
-    std::string problem{};  // never quotes the text, which may hold secrets
-    std::size_t problem_line = 0;
-};
-
 // An unquoted YAML scalar is a number only if JSON would spell it so, and a boolean only if it is
 // true or false. `no`, `010` and `12:30` are therefore texts.
-SourceDocuments read_documents(std::string_view text);
+// An error is "LINE: PROBLEM", and never quotes the text, which may hold secrets.
+Result<std::vector<SourceValue>, std::string> read_documents(std::string_view text);
 
 // The result means the same in YAML 1.1 and 1.2, apart from numbers with exponents.
 std::string yaml_text(const JsonValue& value);

@@ -23,19 +23,19 @@ ExitCode export_configuration(Api& api) {
     ExitCode refusal = ExitCode::error;
     for (const ConfigKind* kind : config_kinds) {
         ShownObjects shown = fetch_objects(api, *kind);
-        if (shown.exit_code != ExitCode::success) {
-            if (shown.why_inaccessible.empty()) return shown.exit_code;
-            leave_out(std::string(kind->section) + ": " + shown.why_inaccessible);
-            refusal = shown.exit_code;
+        if (!shown) {
+            const Failure failure = shown.error();
+            if (failure.what.empty()) return failure.exit_code;
+            leave_out(std::string(kind->section) + ": " + failure.what);
+            refusal = failure.exit_code;
             continue;
         }
         // An unused section would make the file need the scope *, and this version.
-        if (kind == &identity_kind && cell_text(shown.objects.front().find("revision")) == "0")
-            continue;
+        if (kind == &identity_kind && cell_text(shown->front().find("revision")) == "0") continue;
         const auto name_of_object = [&](const JsonValue& object) { return kind->name_of(object); };
-        std::ranges::sort(shown.objects, {}, name_of_object);
+        std::ranges::sort(*shown, {}, name_of_object);
         JsonValue entries = json_array({});
-        for (const JsonValue& object : shown.objects) {
+        for (const JsonValue& object : *shown) {
             const std::string title = std::string(kind->noun) + " " + text_at(object, kind->id);
             if (!kind->key.empty() && name_of_object(object).empty())
                 leave_out(title + ": it has no name");

@@ -17,13 +17,12 @@ ExitCode run_identity_set(Api& api) {
     const FileText file =
         path == "-" ? read_descriptor(STDIN_FILENO, bytes_max) : read_file(path, bytes_max);
     if (!file.problem.empty()) return refuse(" can't be read: " + file.problem);
-    SourceDocuments read = read_documents(file.text);
-    if (!read.problem.empty())
-        return refuse(std::to_string(read.problem_line) + ": " + read.problem);
-    std::erase_if(read.documents, [](const auto& one) { return one.value.kind == JsonKind::null; });
-    if (read.documents.size() != 1 || read.documents.front().value.kind != JsonKind::object)
+    auto documents = read_documents(file.text);
+    if (!documents) return refuse(documents.error());
+    std::erase_if(*documents, [](const auto& one) { return one.value.kind == JsonKind::null; });
+    if (documents->size() != 1 || documents->front().value.kind != JsonKind::object)
         return refuse(" expected one document, with fields such as `url` and `sso`");
-    const ConfigEntry entry{path, read.documents.front()};
+    const ConfigEntry entry{path, documents->front()};
     if (entry.source.value.find("identity"))
         return refuse(" has the section `identity`, so it is for `keyledger apply --file`");
 
@@ -34,12 +33,12 @@ ExitCode run_identity_set(Api& api) {
     const HttpCall call = api.call("PUT", "/v1/identity", body.text());
     if (api.prints_curl()) return api.print_curl(call);
     const HttpAnswer answer = api.ask(call);
-    const Understood set = api.understand(answer, {"revision"}, [&](std::string_view place) {
+    const auto set = api.understand(answer, {"revision"}, [&](std::string_view place) {
         const std::string flag = flag_at(api.line(), place);
         return flag.starts_with("--") ? flag : entry.place(place);
     });
-    if (set.value) return api.show(*set.value, indented_json);
-    return answer.status == 400 ? ExitCode::usage : set.exit_code;
+    if (set) return api.show(*set, indented_json);
+    return answer.status == 400 ? ExitCode::usage : set.error();
 }
 
 }}  // namespace keyledger::tools

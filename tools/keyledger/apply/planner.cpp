@@ -25,36 +25,37 @@ ShownObjects fetch_collection(Api& api, const ConfigKind& kind, const std::strin
     HttpCall call = api.call("GET", path);
     call.headers.push_back({"X-Ledger-At-Least", "latest"});
     const HttpAnswer answer = api.ask(call);
-    if (answer.status == 403) return {{}, failure_lines(answer).front(), ExitCode::not_authorised};
+    if (answer.status == 403)
+        return Failure{failure_lines(answer).front(), ExitCode::not_authorised};
     // The same run may be about to create the workspace.
     if (answer.status == 404 &&
         text_at(parse_answer(answer.body).value_or(JsonValue{}), "rule") == "workspace_not_found")
         return {};
     if (answer.status == 404)
-        return {
-            {}, "the server has no " + path + "; it may be an older version", ExitCode::not_found};
-    const Understood first = api.understand(answer, {kind.key.empty() ? "revision" : "items"});
-    if (!first.value) return {.exit_code = first.exit_code};
-    if (kind.key.empty()) return {.objects = {*first.value}};
-    const std::vector<JsonValue>* const items = api.items_of(*first.value);
-    if (!items) return {.exit_code = ExitCode::error};
-    if (text_at(*first.value, "nextCursor").empty()) return {.objects = *items};
-    ShownObjects all;
-    all.exit_code = api.pages(path, {}, [&](const std::vector<JsonValue>& page) {
-        all.objects.insert(all.objects.end(), page.begin(), page.end());
+        return Failure{"the server has no " + path + "; it may be an older version",
+                       ExitCode::not_found};
+    const auto first = api.understand(answer, {kind.key.empty() ? "revision" : "items"});
+    if (!first) return Failure{{}, first.error()};
+    if (kind.key.empty()) return std::vector{*first};
+    const std::vector<JsonValue>* const items = api.items_of(*first);
+    if (!items) return Failure{};
+    if (text_at(*first, "nextCursor").empty()) return *items;
+    std::vector<JsonValue> all;
+    const ExitCode listed = api.pages(path, {}, [&](const std::vector<JsonValue>& page) {
+        all.insert(all.end(), page.begin(), page.end());
         return std::nullopt;
     });
+    if (listed != ExitCode::success) return Failure{{}, listed};
     return all;
 }
 
 ShownObjects fetch_in_workspaces(Api& api, const ConfigKind& kind,
                                  const std::set<std::string>& slugs) {
-    ShownObjects all;
+    std::vector<JsonValue> all;
     for (const std::string& slug : slugs) {
         if (!is_slug(slug) || slug == system_slug) continue;
-        ShownObjects some = fetch_collection(api, kind, slug);
-        if (some.exit_code != ExitCode::success) return some;
-        all.objects.insert(all.objects.end(), some.objects.begin(), some.objects.end());
+        const auto some = TRY(fetch_collection(api, kind, slug));
+        all.insert(all.end(), some.begin(), some.end());
     }
     return all;
 }
@@ -72,10 +73,9 @@ ShownObjects fetch_for_entries(Api& api, const ConfigKind& kind,
 
 ShownObjects fetch_objects(Api& api, const ConfigKind& kind) {
     if (!kind.is_in_workspace) return fetch_collection(api, kind);
-    ShownObjects workspaces = fetch_collection(api, workspace_kind);
-    if (workspaces.exit_code != ExitCode::success) return workspaces;
+    const auto workspaces = TRY(fetch_collection(api, workspace_kind));
     std::set<std::string> slugs;
-    for (const JsonValue& workspace : workspaces.objects) slugs.insert(text_at(workspace, "slug"));
+    for (const JsonValue& workspace : workspaces) slugs.insert(text_at(workspace, "slug"));
     return fetch_in_workspaces(api, kind, slugs);
 }
 
@@ -106,10 +106,11 @@ std::optional<JsonValue> ConfigPlanner::understand(const HttpAnswer& answer, Pro
         refuse("", failure_lines(answer).front(), exit_code_of(answer.status));
         return {};
     }
-    Understood read = api_.understand(
-        answer, promised, [&](std::string_view pointer) { return entry_->place(pointer); });
-    note_failure(answer.status == 400 ? ExitCode::usage : read.exit_code);
-    return std::move(read.value);
+    auto read = api_.understand(answer, promised,
+                                [&](std::string_view pointer) { return entry_->place(pointer); });
+    if (read) return std::move(*read);
+    note_failure(answer.status == 400 ? ExitCode::usage : read.error());
+    return {};
 }
 
 void ConfigPlanner::require_workspace(const std::string& slug, std::string_view pointer) {
@@ -137,15 +138,17 @@ void ConfigPlanner::plan_entry(ConfigChange change) {
 void ConfigPlanner::plan_section(const ConfigKind& kind, const std::vector<ConfigEntry>& entries) {
     const ShownObjects shown = fetch_for_entries(api_, kind, entries);
     const std::string section(kind.section);
-    if (!shown.why_inaccessible.empty())
-        api_.fail(section + ": " + shown.why_inaccessible, shown.exit_code);
-    if (shown.exit_code != ExitCode::success) return note_failure(shown.exit_code);
+    if (!shown) {
+        const Failure failure = shown.error();
+        if (!failure.what.empty()) api_.fail(section + ": " + failure.what, failure.exit_code);
+        return note_failure(failure.exit_code);
+    }
     std::map<std::string, const JsonValue*> existing;
     std::map<std::string, std::size_t> counts;
     const auto count = [&](const JsonValue& object) {
         return ++counts[kind.path_in(text_at(object, "workspace"))];
     };
-    for (const JsonValue& object : shown.objects) {
+    for (const JsonValue& object : *shown) {
         count(object);
         const std::string name = kind.name_of(object);
         if (kind.key.empty() || !name.empty())
@@ -205,11 +208,11 @@ std::vector<ConfigChange> ConfigPlanner::plan(const ConfigFiles& files) {
 }
 
 void ConfigPlanner::check_authority(const std::vector<ConfigChange>& changes) {
-    const OwnKey own = read_own_key(api_, api_.ask_patiently(api_.call("GET", "/v1/me")));
-    if (own.exit_code != ExitCode::success) return note_failure(own.exit_code);
+    const auto own = read_own_key(api_, api_.ask_patiently(api_.call("GET", "/v1/me")));
+    if (!own) return note_failure(own.error());
     std::vector<std::string> scopes;
-    for (const JsonValue& scope : items_at(own.key, "scopes")) scopes.push_back(scope.text);
-    const std::optional<std::string>& bound = own.bound_to;
+    for (const JsonValue& scope : items_at(own->key, "scopes")) scopes.push_back(scope.text);
+    const std::optional<std::string>& bound = own->bound_to;
     for (const ConfigChange& change : changes) {
         const auto forbid = [&](const std::string& why) {
             const std::string place = change.entry ? change.entry->place() + ": " : "";

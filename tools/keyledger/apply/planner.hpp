@@ -1,6 +1,7 @@
 #pragma once
 // Compares the files with the server, and finds their mistakes. It changes nothing.
 
+#include "ledger/base/result.hpp"
 #include "ledger/rules/rejection.hpp"
 #include "ledger/rules/workspace.hpp"
 #include "tools/keyledger/api/api.hpp"
@@ -32,12 +33,9 @@ struct ConfigChange {
     void compare(const JsonValue& before, const JsonValue& after);
 };
 
-struct ShownObjects {
-    std::vector<JsonValue> objects{};
-    // If the exit code is not success and this is empty, the failure has been reported.
-    std::string why_inaccessible{};
-    ExitCode exit_code = ExitCode::success;
-};
+// A failure has a text only if this key or this server can't list the kind. Any other failure has
+// been printed.
+using ShownObjects = Result<std::vector<JsonValue>, Failure>;
 ShownObjects fetch_objects(Api& api, const ConfigKind& kind);
 
 class ConfigPlanner {

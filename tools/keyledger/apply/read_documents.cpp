@@ -262,16 +262,16 @@ private:
 
 }  // namespace
 
-SourceDocuments read_documents(std::string_view text) {
+Result<std::vector<SourceValue>, std::string> read_documents(std::string_view text) {
     if (text.empty()) return {};
     try {
         // libyaml refuses some valid JSON, such as the escaped surrogate pairs of an emoji.
         FaultList faults;
         if (const std::optional<JsonValue> json = parse_json(text, faults))
-            return {.documents = {SourceValue{*json, JsonLineFinder(text).lines_of(*json)}}};
-        return {.documents = YamlReader(text).documents()};
+            return std::vector{SourceValue{*json, JsonLineFinder(text).lines_of(*json)}};
+        return YamlReader(text).documents();
     } catch (const SourceMistake& mistake) {
-        return {.problem = mistake.what(), .problem_line = mistake.line};
+        return std::to_string(mistake.line) + ": " + mistake.what();
     }
 }
 

@@ -15,11 +15,11 @@ namespace keyledger { inline namespace tools {
 
 namespace {
 
-std::string read_url_file(const std::string& path, JsonValue& url) {
+Result<JsonValue, std::string> read_url_file(const std::string& path) {
     const FileText file = read_token_file(path);
     if (!file.problem.empty()) return "can't be read: " + file.problem;
-    url = json_text(file.text);
-    return is_utf8(file.text) ? "" : "is not UTF-8";
+    if (!is_utf8(file.text)) return "is not UTF-8";
+    return json_text(file.text);
 }
 
 // Replaces `urlFile` with `url`, and so on. Returns false after a mistake.
@@ -32,13 +32,16 @@ bool read_secret_fields(ConfigPlanner& planner, const ConfigEntry& entry, JsonVa
         if (!stated.find(file_field)) continue;
         const std::string name = text_at(stated, file_field);
         const auto path = "." / std::filesystem::path(entry.file).parent_path() / name;
-        JsonValue value;
-        std::string problem = name.empty() ? "must name a file" : read(path.string(), value);
-        if (stated.find(field)) problem = std::string("excludes `") + field + "`";
-        if (!problem.empty()) planner.refuse("/" + file_field, problem);
-        is_read &= problem.empty();
+        Result<JsonValue, std::string> value = "must name a file";
+        if (!name.empty()) value = read(path.string());
+        if (stated.find(field)) value = std::string("excludes `") + field + "`";
+        if (!value) {
+            planner.refuse("/" + file_field, value.error());
+            is_read = false;
+            continue;
+        }
         stated = without_fields(stated, {file_field, field});
-        add_member(stated, field, value);
+        add_member(stated, field, *value);
     }
     return is_read;
 }

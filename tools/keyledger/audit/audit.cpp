@@ -120,9 +120,9 @@ struct Audited {
 // What the log holds must extend the directory's last checkpoint: one that was cut says so.
 std::optional<std::string> wrong_with_checkpoint(const CommandLine& line, const std::string& data,
                                                  const EventLog& log) {
-    const DirectoryKeys own = directory_keys(data, line.value("signing-key"));
-    if (own.keys.empty()) return own.problem;
-    const CheckpointFile file = read_checkpoint_file(checkpoint_path(data), own.keys);
+    const auto own = directory_keys(data, line.value("signing-key"));
+    if (!own) return own.error();
+    const CheckpointFile file = read_checkpoint_file(checkpoint_path(data), own->keys);
     if (file.fault) return file.fault->what;
     if (!file.checkpoint) return checkpoint_path(data) + " is missing";
     return contradiction_with_tail(log, file.checkpoint->checkpoint.tree);
@@ -136,8 +136,8 @@ Audited open_audited(const CommandLine& line) {
     };
     const std::optional<std::string> data = line.value("data");
     if (!data) return refuse(ExitCode::usage, "--data DIR is missing");
-    if (const auto failure = why_no_ledger(*data, Access::read))
-        return refuse(failure->exit_code, failure->what);
+    if (const auto found = require_ledger(*data, Access::read); !found)
+        return refuse(found.error().exit_code, found.error().what);
     if (const auto irregular = irregular_in(*data)) return refuse(ExitCode::integrity, *irregular);
     if (const std::optional<long> process = process_using(ledger_path(*data))) {
         return refuse(

@@ -44,17 +44,16 @@ ExitCode confirm_upload(Api& api, const TreeHead& archived, std::string label) {
     JsonWriter writer(body);
     writer.begin_object().field("until", archived.size).field("label", std::string_view(label));
     writer.end_object();
-    const Understood rule = api.understand(
-        api.ask_patiently(api.call("POST", "/v1/ledger/archive:confirm", body)), {"archivedUntil"});
-    if (!rule.value) return rule.exit_code;
+    TRY(api.understand(api.ask_patiently(api.call("POST", "/v1/ledger/archive:confirm", body)),
+                       {"archivedUntil"}));
     return show("confirmed that " + grouped(archived.size) + " events are archived\n");
 }
 
 ExitCode export_to_bucket(const CommandLine& line, ArchiveInput input, ProgressLine& progress) {
     if (line.has("from") || line.has("until"))
         return say(line, "an archive has all events: omit --from and --until", ExitCode::usage);
-    const ApiAccess access = line.has("confirm") ? api_access(line) : ApiAccess();
-    if (!access.problem.empty()) return say(line, access.problem, access.exit_code);
+    const auto access = line.has("confirm") ? api_access(line) : ApiAccess();
+    if (!access) return say(line, access.error());
     const auto opened = Bucket::open(*line.value("to"), line);
     if (!opened) return say(line, opened.error());
     Bucket& bucket = **opened;
@@ -75,7 +74,7 @@ ExitCode export_to_bucket(const CommandLine& line, ArchiveInput input, ProgressL
     const ExitCode shown = show("exported " + grouped(tree.size) + " events to " + bucket.url_of() +
                                 "; uploaded " + grouped(uploaded.bytes) + " bytes\n");
     if (shown != ExitCode::success || !line.has("confirm")) return shown;
-    Api api(line, access);
+    Api api(line, *access);
     return confirm_upload(api, tree, bucket.url_of());
 }
 
@@ -86,13 +85,13 @@ ExitCode run_audit_export_tiles(const CommandLine& line) {
     const auto to = line.value("to");
     if (!data) return say(line, "give --data with a data directory or a backup", ExitCode::usage);
     if (!to) return say(line, "give --to DIR or --to s3://BUCKET/PREFIX", ExitCode::usage);
-    if (const auto failure = why_no_ledger(*data, Access::read))
-        return say(line, failure->what, failure->exit_code);
+    if (const auto found = require_ledger(*data, Access::read); !found)
+        return say(line, found.error());
     if (const auto irregular = irregular_in(*data))
         return say(line, *irregular, ExitCode::integrity);
-    const DirectoryKeys own = directory_keys(*data, line.value("signing-key"));
-    if (own.keys.empty()) return say(line, own.problem, ExitCode::integrity);
-    const std::vector<VerifierKey>& keys = own.keys;
+    const auto own = directory_keys(*data, line.value("signing-key"));
+    if (!own) return say(line, own.error(), ExitCode::integrity);
+    const std::vector<VerifierKey>& keys = own->keys;
     const CheckpointFile file = read_checkpoint_file(checkpoint_path(*data), keys);
     if (!file.checkpoint) {
         return say(line, file.fault ? file.fault->what : checkpoint_path(*data) + " is missing",

@@ -28,8 +28,8 @@ ExitCode run_audit_rotate_key(const CommandLine& line) {
     if (!data) return say(line, "--data DIR is missing", ExitCode::usage);
     if (!overlap || *overlap < Duration::zero())
         return say(line, "--overlap must be a duration, such as 30d", ExitCode::usage);
-    if (const auto failure = why_no_ledger(*data, Access::write))
-        return say(line, failure->what, failure->exit_code);
+    if (const auto found = require_ledger(*data, Access::write); !found)
+        return say(line, found.error());
     if (const auto irregular = irregular_in(*data))
         return say(line, *irregular, ExitCode::integrity);
     const std::string file = line.value("signing-key").value_or(signing_key_path(*data));

@@ -99,20 +99,20 @@ constexpr int looks_max = 5;
 
 ExitCode verify_data(const CommandLine& line, const std::string& data,
                      std::vector<VerifierKey> keys) {
-    if (const auto failure = why_no_ledger(data, Access::read))
-        return say(line, failure->what, failure->exit_code);
+    if (const auto found = require_ledger(data, Access::read); !found)
+        return say(line, found.error());
     if (const auto irregular = irregular_in(data))
         return say(line, *irregular, ExitCode::integrity);
     const bool are_own_keys = keys.empty();
     std::string by_which_key;
     if (are_own_keys) {
-        DirectoryKeys own = directory_keys(data, line.value("signing-key"));
-        if (own.keys.empty()) {
-            return say(line, own.problem + "; use --key to give a verifier key",
+        auto own = directory_keys(data, line.value("signing-key"));
+        if (!own) {
+            return say(line, own.error() + "; use --key to give a verifier key",
                        ExitCode::integrity);
         }
-        keys = std::move(own.keys);
-        if (own.came_with_events)
+        keys = std::move(own->keys);
+        if (own->came_with_events)
             by_which_key =
                 "verified with a key that came with these events; compare it with one that you "
                 "trust: " +

@@ -77,19 +77,18 @@ struct Demands {
     std::optional<KeyId> key;
     std::optional<Duration> age_max;
     std::optional<std::string> checkpoint;
-    std::string problem;
 };
 
-Demands demands_of(const CommandLine& line) {
+Result<Demands, std::string> demands_of(const CommandLine& line) {
     Demands demands;
     demands.checkpoint = line.value("checkpoint");
-    if (const auto id = line.value("id")) {
-        demands.key = parse_key_id(*id);
-        if (!demands.key) demands.problem = "--id: " + *id + " is not a key ID";
-    }
     if (const auto age = line.value("max-age")) {
         demands.age_max = parse_duration(*age);
-        if (!demands.age_max) demands.problem = "--max-age must be a duration, such as 1h";
+        if (!demands.age_max) return "--max-age must be a duration, such as 1h";
+    }
+    if (const auto id = line.value("id")) {
+        demands.key = parse_key_id(*id);
+        if (!demands.key) return "--id: " + *id + " is not a key ID";
     }
     return demands;
 }
@@ -171,8 +170,9 @@ ExitCode verify_key_proof(const CommandLine& line, const InputFile& input, JsonS
     const auto wrong = [&](const std::string& what) {
         return say(line, file + ": " + what, verdict_code(what));
     };
-    const Demands demands = demands_of(line);
-    if (!demands.problem.empty()) return say(line, demands.problem, ExitCode::usage);
+    const auto given = demands_of(line);
+    if (!given) return say(line, given.error(), ExitCode::usage);
+    const Demands& demands = *given;
     const std::optional<CheckTimes> times = check_times_given(line);
     if (!times) return ExitCode::usage;
     const auto checked = verify_pages(input, pages, keys);

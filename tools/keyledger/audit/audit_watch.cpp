@@ -274,9 +274,9 @@ ExitCode run_audit_watch(const CommandLine& line) {
         return say(line, "--interval must be a duration, such as 10s", ExitCode::usage);
     if (age_text && !age_max)
         return say(line, "--max-age must be a duration, such as 1h", ExitCode::usage);
-    const ApiAccess access = api_access(line);
-    if (!access.problem.empty()) return say(line, access.problem, access.exit_code);
-    Watch watch(line, access, *file);
+    const auto access = api_access(line);
+    if (!access) return say(line, access.error());
+    Watch watch(line, *access, *file);
     const ExitCode opened = watch.open(std::move(*keys));
     if (!may_pass(opened)) return opened;
     const ExitCode ending = watch_on(line, watch, *interval, age_max);

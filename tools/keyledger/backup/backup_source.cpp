@@ -135,8 +135,7 @@ Result<StoppedLedger, Failure> open_source(const CommandLine& line, const std::s
     StoppedLedger source;
     // RocksDB writes where it makes a copy of one moment.
     const bool is_read_only = is_mounted_read_only(data);
-    if (const auto failure = why_no_ledger(data, is_read_only ? Access::read : Access::write))
-        return *failure;
+    TRY(require_ledger(data, is_read_only ? Access::read : Access::write));
     if (const std::optional<long> process = process_using(ledger_path(data))) {
         return Failure{data + " is in use by process " + std::to_string(*process) +
                            "; to back up a running server, use --url instead of --data",
@@ -153,9 +152,9 @@ Result<StoppedLedger, Failure> open_source(const CommandLine& line, const std::s
     // Nobody writes to it, or makes another backup, as long as it is open.
     source.ledger = open_ledger(opened, {});
     if (!source.ledger.log) return Failure{source.ledger.problem, source.ledger.exit_code};
-    DirectoryKeys own = known_keys(data, line.value("signing-key"));
-    if (own.keys.empty()) return Failure{own.problem, ExitCode::integrity};
-    source.keys = std::move(own.keys);
+    auto own = known_keys(data, line.value("signing-key"));
+    if (!own) return Failure{own.error(), ExitCode::integrity};
+    source.keys = std::move(own->keys);
     FileBytes read = read_regular_file(checkpoint_path(data), note_bytes_max);
     if (read.fault)
         return Failure{read.fault->what + "; " + advice_on_checkpoint(data), ExitCode::integrity};
@@ -168,7 +167,7 @@ Result<StoppedLedger, Failure> open_source(const CommandLine& line, const std::s
         }
     if (line.has("with-log-key")) {
         source.signing_key = line.value("signing-key").value_or(signing_key_path(data));
-        if (own.came_with_events)
+        if (own->came_with_events)
             return Failure{why_no_signing_key(data, source.signing_key).value_or(""),
                            ExitCode::not_found};
     }

@@ -28,7 +28,7 @@ Result<void, Failure> list_lost_revocations(const EventLog& restored, const std:
 
     std::string lines;
     std::size_t count = 0;
-    auto failure = read_other_copy(later, [&](const OtherEvent& event) {
+    auto read = read_other_copy(later, [&](const OtherEvent& event) {
         if (event.type != KeyRevoked::event_kind.name) return true;
         const JsonValue document = event.document().value_or(JsonValue{});
         const std::string id = text_at(value_at(document, "data"), "keyId");
@@ -42,8 +42,7 @@ Result<void, Failure> list_lost_revocations(const EventLog& restored, const std:
     if (count > 0)
         told += "left out " + counted(count, "revocation", "revocations") +
                 "; revoke these keys again, unless that was the mistake:\n" + lines;
-    if (failure) return *failure;
-    return {};
+    return read;
 }
 
 }}  // namespace keyledger::tools

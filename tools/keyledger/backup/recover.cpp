@@ -194,7 +194,7 @@ Result<std::string, Failure> recover_as_asked(const CommandLine& line) {
     const std::string origin = line.value("origin").value_or(made_up_origin());
     if (!is_key_name(origin))
         return Failure{"--origin must be a name without spaces or '+'", ExitCode::usage};
-    if (const auto failure = why_no_ledger(data, Access::write)) return *failure;
+    TRY(require_ledger(data, Access::write));
     const auto before = TRY(log_before(data, line.value("signing-key")));
     // What was cut short may have named it already.
     if (before.name == origin && !is_half_recovered(data))

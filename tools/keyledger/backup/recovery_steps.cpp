@@ -29,10 +29,9 @@ Result<LogBefore, Failure> log_before(const std::string& data,
     const std::string file = signing_key.value_or(signing_key_path(data));
     LogBefore before;
     before.has_lost_key = !std::filesystem::exists(file, error) && !error;
-    DirectoryKeys known = known_keys(data, signing_key);
-    if (known.keys.empty() && !before.has_lost_key)
-        return Failure{std::move(known.problem), ExitCode::integrity};
-    before.keys = std::move(known.keys);
+    auto known = known_keys(data, signing_key);
+    if (!known && !before.has_lost_key) return Failure{known.error(), ExitCode::integrity};
+    if (known) before.keys = std::move(known->keys);
     before.name = before.keys.empty() ? name_by_checkpoint(data) : before.keys.front().name;
     return before;
 }

@@ -22,7 +22,7 @@ HttpCall question(const Api& api) {
     return api.call("GET", "/v1/cluster");
 }
 
-Understood understand(const Api& api, const HttpAnswer& answer) {
+Result<JsonValue, ExitCode> understand(const Api& api, const HttpAnswer& answer) {
     return api.understand(answer, {"clusterId", "nodes"});
 }
 
@@ -56,16 +56,16 @@ std::string why_not_answered(const HttpAnswer& answer) {
 ExitCode show_changed(Api& api, const HttpCall& change,
                       const std::function<bool(const JsonValue& cluster)>& shows) {
     if (api.prints_curl()) return api.print_curl(change);
-    Understood cluster = understand(api, api.ask(change));
-    if (!cluster.value) return cluster.exit_code;
-    for (int glance = 0; glance < glances_max && !shows(*cluster.value); ++glance) {
+    auto cluster = understand(api, api.ask(change));
+    if (!cluster) return cluster.error();
+    for (int glance = 0; glance < glances_max && !shows(*cluster); ++glance) {
         api.client().pause(between_glances);
         const HttpAnswer answer = api.ask(question(api));
         if (may_pass(answer)) continue;
         cluster = understand(api, answer);
-        if (!cluster.value) return cluster.exit_code;
+        if (!cluster) return cluster.error();
     }
-    return api.show(*cluster.value, cluster_details(api));
+    return api.show(*cluster, cluster_details(api));
 }
 
 HttpCall transfer_call(const Api& api, const std::string& to) {
@@ -86,8 +86,7 @@ HttpCall removal(const Api& api, const std::string& node) {
 ExitCode remove_member(Api& api, const JsonValue& cluster, const std::string& node,
                        const std::string& next) {
     if (leads(cluster, node) && has_other_voter(cluster, node)) {
-        const Understood handed = understand(api, api.ask(transfer_call(api, next)));
-        if (!handed.value) return handed.exit_code;
+        TRY(understand(api, api.ask(transfer_call(api, next))));
     }
     return show_changed(api, removal(api, node),
                         [&](const JsonValue& now) { return member_of(now, node) == nullptr; });
@@ -95,8 +94,8 @@ ExitCode remove_member(Api& api, const JsonValue& cluster, const std::string& no
 
 // The cluster as it is when `new_node` can take the place of `old_node`; says what it waits for,
 // each thing once.
-Understood wait_for_replacement(Api& api, const std::string& old_node,
-                                const std::string& new_node) {
+Result<JsonValue, ExitCode> wait_for_replacement(Api& api, const std::string& old_node,
+                                                 const std::string& new_node) {
     using State = Replacement::State;
     api.client().stop_on_interrupt();
     std::string said;
@@ -107,15 +106,15 @@ Understood wait_for_replacement(Api& api, const std::string& old_node,
             awaited = base_url(api.client().url()) + " is ready (" + why_not_answered(answer) +
                       "); to use another node, set --url or KEYLEDGER_URL";
         } else {
-            Understood cluster = understand(api, answer);
-            if (!cluster.value) return cluster;
-            const Replacement found = judge_replacement(*cluster.value, old_node, new_node);
+            auto cluster = understand(api, answer);
+            if (!cluster) return cluster;
+            const Replacement found = judge_replacement(*cluster, old_node, new_node);
             if (found.state == State::ready) return cluster;
-            if (found.state == State::never) return {{}, api.fail(found.why, found.exit_code)};
+            if (found.state == State::never) return api.fail(found.why, found.exit_code);
             awaited = found.why;
         }
         if (api.client().interrupted()) {
-            return {{}, api.fail("nothing was changed", ExitCode::error)};
+            return api.fail("nothing was changed", ExitCode::error);
         }
         if (awaited != said) api.fail("waiting until " + awaited, ExitCode::success);
         said = awaited;
@@ -129,11 +128,11 @@ ExitCode watch(Api& api) {
         const HttpAnswer answer = api.ask(question(api));
         if (api.client().interrupted()) return ExitCode::success;
         const bool goes_on = !is_first && may_pass(answer);
-        const Understood cluster = understand(api, answer);
-        if (!cluster.value && !goes_on) return cluster.exit_code;
-        if (cluster.value) {
+        const auto cluster = understand(api, answer);
+        if (!cluster && !goes_on) return cluster.error();
+        if (cluster) {
             if (api.one_format() == OutputFormat::table) begin_screen();
-            const ExitCode shown = api.show(*cluster.value, cluster_details(api));
+            const ExitCode shown = api.show(*cluster, cluster_details(api));
             if (shown != ExitCode::success) return shown;
         }
         api.client().pause(between_looks);
@@ -162,9 +161,8 @@ ExitCode add_node(Api& api) {
 ExitCode remove_node(Api& api) {
     const std::string& node = api.line().arguments.front();
     if (api.prints_curl()) return api.print_curl(removal(api, node));
-    const Understood cluster = understand(api, api.ask(question(api)));
-    if (!cluster.value) return cluster.exit_code;
-    const JsonValue* const member = member_of(*cluster.value, node);
+    const JsonValue cluster = TRY(understand(api, api.ask(question(api))));
+    const JsonValue* const member = member_of(cluster, node);
     if (!member) return api.fail("the cluster has no such node", ExitCode::not_found);
     const std::string where = text_at(*member, "api");
     const JsonValue* const live = member->find("live");
@@ -174,7 +172,7 @@ ExitCode remove_node(Api& api) {
              ? " It is still running: stop it first, so that its last checks are recorded."
              : "");
     if (const auto refused = refused_by_person(api, "remove", what)) return *refused;
-    return remove_member(api, *cluster.value, node, {});
+    return remove_member(api, cluster, node, {});
 }
 
 ExitCode replace_node(Api& api) {
@@ -186,9 +184,8 @@ ExitCode replace_node(Api& api) {
     const std::string what = "Remove node " + old_node + " as soon as node " + new_node +
                              " can replace it? This can't be undone.";
     if (const auto refused = refused_by_person(api, "remove", what)) return *refused;
-    const Understood cluster = wait_for_replacement(api, old_node, new_node);
-    if (!cluster.value) return cluster.exit_code;
-    return remove_member(api, *cluster.value, old_node, new_node);
+    const JsonValue cluster = TRY(wait_for_replacement(api, old_node, new_node));
+    return remove_member(api, cluster, old_node, new_node);
 }
 
 ExitCode transfer_leadership(Api& api) {

@@ -6,7 +6,6 @@
 
 #include <unistd.h>
 
-#include <optional>
 #include <string>
 
 namespace keyledger { inline namespace tools {
@@ -18,8 +17,7 @@ bool keeps_session(const ServerUrl& url) {
            url.host.ends_with(".localhost") || url.host.starts_with("127.");
 }
 
-// What the program ends with where nothing would open.
-std::optional<ExitCode> refused_without_console(Api& api) {
+Result<void, ExitCode> require_console(Api& api) {
     const HttpAnswer page =
         api.stream(api.call("GET", "/console/"), [](std::string_view) { return false; });
     if (page.status == 200) return {};
@@ -39,11 +37,10 @@ ExitCode print_console_link(Api& api) {
             "browsers can't open a unix socket; use --url with an http:// or https:// address of "
             "the server",
             ExitCode::usage);
-    if (const auto refused = refused_without_console(api)) return *refused;
+    TRY(require_console(api));
     const HttpCall call = api.call("POST", "/v1/sessions", R"({"link": true})");
-    const Understood made = api.understand(api.ask(call), {"path"});
-    if (!made.value) return made.exit_code;
-    const std::string path = text_at(*made.value, "path");
+    const JsonValue made = TRY(api.understand(api.ask(call), {"path"}));
+    const std::string path = text_at(made, "path");
     if (!path.starts_with("/console/") || !may_be_token(path))
         return api.fail("the server's response does not contain a valid link", ExitCode::error);
     if (!print_all(base_url(url) + path + "\n")) return ExitCode::error;

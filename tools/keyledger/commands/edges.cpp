@@ -49,9 +49,9 @@ constexpr std::array<Column, 5> edge_group_columns{{
 }};
 
 // Reads a list that the server returns in one piece.
-Understood read_unpaged(Api& api, const char* route) {
-    Understood list = api.understand(api.ask({"GET", route, {}, {}}), {"items"});
-    if (list.value && !api.items_of(*list.value)) return {};
+Result<JsonValue, ExitCode> read_unpaged(Api& api, const char* route) {
+    JsonValue list = TRY(api.understand(api.ask({"GET", route, {}, {}}), {"items"}));
+    if (!api.items_of(list)) return ExitCode::error;
     return list;
 }
 
@@ -63,35 +63,30 @@ ExitCode print_unpaged(const Api& api, const std::vector<JsonValue>& items,
     return stream.show(items) && stream.end() ? ExitCode::success : ExitCode::error;
 }
 
-// If the ID is empty, the reason has been printed.
-struct ResolvedId {
-    std::string id{};
-    ExitCode exit_code = ExitCode::error;
-};
-
-ResolvedId resolve_listed_name(Api& api, const char* route, const std::string& kind,
-                               const std::string& name) {
-    if (name.empty()) return {{}, api.fail("the " + kind + "'s name is empty", ExitCode::usage)};
+Result<std::string, ExitCode> resolve_listed_name(Api& api, const char* route,
+                                                  const std::string& kind,
+                                                  const std::string& name) {
+    if (name.empty()) return api.fail("the " + kind + "'s name is empty", ExitCode::usage);
     if (api.prints_curl())
-        return {{}, api.fail("--curl needs the " + kind + "'s ID, not its name", ExitCode::usage)};
-    const Understood list = read_unpaged(api, route);
-    if (!list.value) return {{}, list.exit_code};
+        return api.fail("--curl needs the " + kind + "'s ID, not its name", ExitCode::usage);
+    const JsonValue list = TRY(read_unpaged(api, route));
     std::vector<std::string> ids;
-    for (const JsonValue& item : items_at(*list.value, "items"))
+    for (const JsonValue& item : items_at(list, "items"))
         if (text_at(item, "name") == name) ids.push_back(cell_text(item.find("id")));
-    if (ids.size() == 1) return {ids.front()};
-    if (ids.empty()) return {{}, api.fail("no " + kind + " has this name", ExitCode::not_found)};
+    if (ids.size() == 1 && ids.front().empty()) return ExitCode::error;
+    if (ids.size() == 1) return ids.front();
+    if (ids.empty()) return api.fail("no " + kind + " has this name", ExitCode::not_found);
     const std::string problem = "more than one " + kind + " is named " + log_value(name);
-    return {{}, api.fail(problem + "; use its ID from `keyledger edges list`", ExitCode::usage)};
+    return api.fail(problem + "; use its ID from `keyledger edges list`", ExitCode::usage);
 }
 
-ResolvedId resolve_edge_group(Api& api, const std::string& given) {
-    if (parse_edge_group_id(given)) return {given};
+Result<std::string, ExitCode> resolve_edge_group(Api& api, const std::string& given) {
+    if (parse_edge_group_id(given)) return given;
     return resolve_listed_name(api, groups_route, "edge group", given);
 }
 
-std::string route_to(const char* route, const ResolvedId& item) {
-    return std::string(route) + "/" + url_encoded(item.id);
+std::string route_to(const char* route, const std::string& id) {
+    return std::string(route) + "/" + url_encoded(id);
 }
 
 std::string group_and_token(const JsonValue& group) {
@@ -104,17 +99,16 @@ std::string group_and_token(const JsonValue& group) {
 
 ExitCode show_group_token(Api& api, const HttpCall& call) {
     if (api.prints_curl()) return api.print_curl(call);
-    const Understood group = api.understand(api.ask(call), {"id", "token"});
-    if (!group.value) return group.exit_code;
-    const std::string token = text_at(*group.value, "token");
+    const JsonValue group = TRY(api.understand(api.ask(call), {"id", "token"}));
+    const std::string token = text_at(group, "token");
     if (token.empty() || !may_be_token(token)) {
         return api.fail(
             "the response has no token, since only the first request gets it; for a new one, run "
             "`keyledger edges rotate-token " +
-                cell_text(group.value->find("id")) + "`",
+                cell_text(group.find("id")) + "`",
             ExitCode::error);
     }
-    if (!api.line().has("quiet")) return api.show(*group.value, group_and_token);
+    if (!api.line().has("quiet")) return api.show(group, group_and_token);
     return print_all(token + "\n") ? ExitCode::success : ExitCode::error;
 }
 
@@ -128,25 +122,22 @@ ExitCode run_edges_list(Api& api) {
     if (api.prints_curl() && (state || given))
         return api.fail("--curl can't be combined with --group or --state", ExitCode::usage);
     if (api.prints_curl()) return api.print_curl(api.call("GET", edges_route));
-    const ResolvedId group = given ? resolve_edge_group(api, *given) : ResolvedId{};
-    if (given && group.id.empty()) return group.exit_code;
-    const Understood list = read_unpaged(api, edges_route);
-    if (!list.value) return list.exit_code;
-    std::vector<JsonValue> edges = items_at(*list.value, "items");
+    std::string group;
+    if (given) group = TRY(resolve_edge_group(api, *given));
+    const JsonValue list = TRY(read_unpaged(api, edges_route));
+    std::vector<JsonValue> edges = items_at(list, "items");
     std::erase_if(edges, [&](const JsonValue& edge) {
         return (state && text_at(edge, "state") != state) ||
-               (given && text_at(edge, "groupId") != group.id);
+               (given && text_at(edge, "groupId") != group);
     });
     return print_unpaged(api, edges, light_edge_columns);
 }
 
 ExitCode run_edges_forget(Api& api) {
     const std::string& given = api.line().arguments.front();
-    const ResolvedId edge = decimal_number(given)
-                                ? ResolvedId{given}
-                                : resolve_listed_name(api, edges_route, "edge", given);
-    if (edge.id.empty()) return edge.exit_code;
-    return delete_after_asking(api, edges_route, edge.id,
+    std::string edge = given;
+    if (!decimal_number(given)) edge = TRY(resolve_listed_name(api, edges_route, "edge", given));
+    return delete_after_asking(api, edges_route, edge,
                                "Forget edge " + given + "? The ledger records a gap in its usage.");
 }
 
@@ -161,9 +152,8 @@ ExitCode run_edges_key(Api& api) {
 
 ExitCode run_edges_groups(Api& api) {
     if (api.prints_curl()) return api.print_curl(api.call("GET", groups_route));
-    const Understood list = read_unpaged(api, groups_route);
-    if (!list.value) return list.exit_code;
-    return print_unpaged(api, items_at(*list.value, "items"), edge_group_columns);
+    const JsonValue list = TRY(read_unpaged(api, groups_route));
+    return print_unpaged(api, items_at(list, "items"), edge_group_columns);
 }
 
 ExitCode run_edges_create_group(Api& api) {
@@ -190,8 +180,7 @@ ExitCode run_edges_change_group(Api& api) {
         return api.fail("nothing to change; see `keyledger help edges change-group`",
                         ExitCode::usage);
     }
-    const ResolvedId group = resolve_edge_group(api, api.line().arguments.front());
-    if (group.id.empty()) return group.exit_code;
+    const std::string group = TRY(resolve_edge_group(api, api.line().arguments.front()));
     return api.show(api.call("PATCH", route_to(groups_route, group), body.text()),
                     {"id", "workspaces"});
 }
@@ -201,18 +190,16 @@ ExitCode run_edges_rotate_token(Api& api) {
     body.text("grace", "grace");
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
-    const ResolvedId group = resolve_edge_group(api, api.line().arguments.front());
-    if (group.id.empty()) return group.exit_code;
+    const std::string group = TRY(resolve_edge_group(api, api.line().arguments.front()));
     const std::string route = route_to(groups_route, group) + ":rotate";
     return show_group_token(api, api.call("POST", route, body.text()));
 }
 
 ExitCode run_edges_remove_group(Api& api) {
     const std::string& given = api.line().arguments.front();
-    const ResolvedId group = resolve_edge_group(api, given);
-    if (group.id.empty()) return group.exit_code;
+    const std::string group = TRY(resolve_edge_group(api, given));
     return delete_after_asking(
-        api, groups_route, group.id,
+        api, groups_route, group,
         "Remove edge group " + given + "? Its edges lose their leases, and can't report any more.");
 }
 

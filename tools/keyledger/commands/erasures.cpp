@@ -125,17 +125,16 @@ std::string erasure_text(const JsonValue& erasure) {
 std::optional<ExitCode> refused_at_terminal(Api& api, const std::string& subject,
                                             const HttpCall& preview) {
     if (!can_ask() || api.line().has("yes")) return {};
-    const Understood found = api.understand(api.ask(preview), erasure_members);
-    if (!found.value) return found.exit_code;
-    std::string caution = coming_format_text(*found.value, ' ');
-    if (has_remaining(*found.value, "upgrade_unfinished"))
+    const JsonValue found = TRY(api.understand(api.ask(preview), erasure_members));
+    std::string caution = coming_format_text(found, ' ');
+    if (has_remaining(found, "upgrade_unfinished"))
         caution += "Values that need format 4 will remain. ";
-    return refused_by_person(
-        api, "erase",
-        caution + "Erase the personal data of " + subject + " from " +
-            erased_count(*found.value, "keys", "key") + ", of which " +
-            std::to_string(number_at(*found.value, "workingKeys").value_or(0)) + " still work, " +
-            erased_beside_keys(*found.value) + "? This can't be undone.");
+    return refused_by_person(api, "erase",
+                             caution + "Erase the personal data of " + subject + " from " +
+                                 erased_count(found, "keys", "key") + ", of which " +
+                                 std::to_string(number_at(found, "workingKeys").value_or(0)) +
+                                 " still work, " + erased_beside_keys(found) +
+                                 "? This can't be undone.");
 }
 
 ExitCode show_new_erasure(const Api& api, const std::string& subject, const JsonValue& erasure) {
@@ -207,9 +206,8 @@ ExitCode erase_person(Api& api) {
     const HttpCall call = api.call("POST", std::string(erasures_path), body.text());
     if (api.prints_curl()) return api.print_curl(call);
     if (const auto refused = refused_at_terminal(api, *subject, preview)) return *refused;
-    const Understood erasure = api.understand(api.ask(call), erasure_members);
-    if (!erasure.value) return erasure.exit_code;
-    return show_new_erasure(api, *subject, *erasure.value);
+    const JsonValue erasure = TRY(api.understand(api.ask(call), erasure_members));
+    return show_new_erasure(api, *subject, erasure);
 }
 
 ExitCode list_past_erasures(Api& api) {

@@ -3,6 +3,7 @@
 #include "http/text/json_build.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/log/checkpoint_file.hpp"
+#include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 
 #include <fcntl.h>
@@ -29,7 +30,7 @@ FollowState::~FollowState() {
     if (lock_ >= 0) ::close(lock_);
 }
 
-std::optional<Failure> FollowState::open() {
+Result<void, Failure> FollowState::open() {
     if (path_.empty()) return Failure{"--state: needs a file name", ExitCode::usage};
     // The state file itself can't hold the lock, because each save replaces it.
     lock_ = ::open((path_ + ".lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
@@ -48,7 +49,7 @@ std::optional<Failure> FollowState::open() {
     return Failure{"--state: is not a state file of `keyledger events`; name a new file"};
 }
 
-std::optional<Failure> FollowState::save(const FollowPosition& position) {
+Result<void, Failure> FollowState::save(const FollowPosition& position) {
     if (saved_ == position) return {};
     std::string text;
     JsonWriter(text)
@@ -75,7 +76,7 @@ FollowEnd EventDelivery::open() {
     const std::optional<std::string> path = api_.line().value("state");
     if (!path) return {};
     FollowState& state = state_.emplace(*path);
-    if (const auto failure = state.open()) return api_.fail(failure->what, failure->exit_code);
+    if (const auto opened = state.open(); !opened) return say(api_.line(), opened.error());
     position_ = state.saved();
     return {};
 }
@@ -165,8 +166,7 @@ FollowEnd EventDelivery::flush() {
         batch_.clear();
     }
     if (!state_ || !position_) return {};
-    if (const auto failure = state_->save(*position_))
-        return api_.fail(failure->what, failure->exit_code);
+    if (const auto saved = state_->save(*position_); !saved) return say(api_.line(), saved.error());
     return {};
 }
 

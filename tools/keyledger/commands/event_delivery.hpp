@@ -2,6 +2,7 @@
 // Hands the lines of an event stream to a sink, and keeps --state behind what the sink delivered.
 
 #include "http/json/json_document.hpp"
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/api/api.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
@@ -33,9 +34,9 @@ public:
     ~FollowState();
 
     // Locks out other processes, and reads the file if it exists.
-    std::optional<Failure> open();
+    Result<void, Failure> open();
     // A crash leaves either the old position or the new one.
-    std::optional<Failure> save(const FollowPosition& position);
+    Result<void, Failure> save(const FollowPosition& position);
     const std::optional<FollowPosition>& saved() const { return saved_; }
 
 private:

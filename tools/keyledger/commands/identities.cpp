@@ -68,15 +68,15 @@ ExitCode submit_new_identity(Api& api, const std::string& path, RequestBody& bod
     const HttpCall call = api.call("POST", path, body.text());
     if (api.prints_curl()) return api.print_curl(call);
     const HttpAnswer answer = api.ask(call);
-    const Understood made = api.understand(
+    const auto made = api.understand(
         answer, {"id"}, [&](std::string_view pointer) { return identity_flag_at(line, pointer); });
-    if (!made.value) return answer.status == 400 ? ExitCode::usage : made.exit_code;
-    const std::string end = text_at(*made.value, "expiresAt");
+    if (!made) return answer.status == 400 ? ExitCode::usage : made.error();
+    const std::string end = text_at(*made, "expiresAt");
     if (!end.empty() && !line.has("expires-at"))
         api.fail("warning: it expires at " + end + ", with your own key or session",
                  ExitCode::success);
-    if (!line.has("quiet")) return api.show(*made.value);
-    const bool is_printed = print_all(cell_text(made.value->find("id")) + "\n");
+    if (!line.has("quiet")) return api.show(*made);
+    const bool is_printed = print_all(cell_text(made->find("id")) + "\n");
     return is_printed ? ExitCode::success : ExitCode::error;
 }
 
@@ -137,19 +137,17 @@ ExitCode run_identity_show(Api& api) {
 ExitCode run_identity_test(Api& api) {
     const HttpCall call = api.call("POST", "/v1/sso:test");
     if (api.prints_curl()) return api.print_curl(call);
-    const Understood report = api.understand(api.ask(call), {"ok", "checks"});
-    if (!report.value) return report.exit_code;
-    const ExitCode shown = api.show(*report.value, provider_checks_text);
-    if (report.value->find("ok")->truth) return shown;
+    const JsonValue report = TRY(api.understand(api.ask(call), {"ok", "checks"}));
+    const ExitCode shown = api.show(report, provider_checks_text);
+    if (report.find("ok")->truth) return shown;
     return api.fail("a check failed", ExitCode::error);
 }
 
 ExitCode run_identity_roles(Api& api) {
     const HttpCall call = api.call("GET", "/v1/roles");
     if (api.prints_curl()) return api.print_curl(call);
-    const Understood list = api.understand(api.ask(call), {"items"});
-    if (!list.value) return list.exit_code;
-    const std::vector<JsonValue>* const roles = api.items_of(*list.value);
+    const JsonValue list = TRY(api.understand(api.ask(call), {"items"}));
+    const std::vector<JsonValue>* const roles = api.items_of(list);
     ItemStream out(api.list_format(), admin_role_columns);
     return roles && out.show(*roles) && out.end() ? ExitCode::success : ExitCode::error;
 }

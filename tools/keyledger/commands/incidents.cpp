@@ -47,9 +47,9 @@ ExitCode none_of_owner(Api& api, const std::string& owner) {
                 " has no keys, or all are already revoked (your key needs keys:read to tell which)",
             ExitCode::success);
     }
-    const Understood page = api.understand(answer, {"items"});
-    const std::vector<JsonValue>* const items = page.value ? api.items_of(*page.value) : nullptr;
-    if (!items) return page.value ? ExitCode::error : page.exit_code;
+    const auto page = api.understand(answer, {"items"});
+    const std::vector<JsonValue>* const items = page ? api.items_of(*page) : nullptr;
+    if (!items) return page ? ExitCode::error : page.error();
     if (items->empty()) return api.fail(owner + " has no keys", ExitCode::not_found);
     return api.fail("all keys of " + owner + " are already revoked", ExitCode::success);
 }
@@ -66,12 +66,11 @@ public:
         if (in_parts) answer = next_part(partial_body);
         std::uint64_t left = 0;
         for (;; answer = next_part(partial_body)) {
-            const Understood part = api_.understand(answer, {"items"});
-            const std::vector<JsonValue>* const keys =
-                part.value ? api_.items_of(*part.value) : nullptr;
-            if (!keys) return say_how_far(part.value ? ExitCode::error : part.exit_code);
+            const auto part = api_.understand(answer, {"items"});
+            const std::vector<JsonValue>* const keys = part ? api_.items_of(*part) : nullptr;
+            if (!keys) return say_how_far(part ? ExitCode::error : part.error());
             if (!show(*keys)) return ExitCode::error;
-            left = number_at(*part.value, "remaining").value_or(0);
+            left = number_at(*part, "remaining").value_or(0);
             if (left == 0 || keys->empty()) break;
             print_error(std::to_string(revoked_) + " revoked, " + std::to_string(left) + " left");
         }
@@ -252,8 +251,7 @@ ExitCode revoke_keys(Api& api) {
     const std::string fault = fault_of_revoke(line);
     if (!fault.empty()) return api.fail(fault, ExitCode::usage);
     if (line.has("owner")) return revoke_of_owner(api);
-    std::vector<GivenId> ids;
-    if (const auto failed = read_given_ids(api, ids)) return *failed;
+    const std::vector<GivenId> ids = TRY(read_given_ids(api));
     const std::string what =
         ids.size() == 1 ? ids.front().text : counted(ids.size(), "key", "keys");
     if (const auto refused = refused_by_person(api, what)) return *refused;

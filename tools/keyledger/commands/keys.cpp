@@ -60,16 +60,15 @@ std::string key_and_token(const JsonValue& value) {
 
 ExitCode show_token(Api& api, const HttpCall& call) {
     if (api.prints_curl()) return api.print_curl(call);
-    const Understood answer = api.understand(api.ask(call), {"key", "token"});
-    if (!answer.value) return answer.exit_code;
-    const JsonValue& token = *answer.value->find("token");
+    const JsonValue answer = TRY(api.understand(api.ask(call), {"key", "token"}));
+    const JsonValue& token = *answer.find("token");
     // It goes from here into files, variables and terminals: nothing else may go as one.
     const bool is_token =
         token.kind == JsonKind::string && !token.text.empty() && may_be_token(token.text);
     if (!is_token && token.kind != JsonKind::null) {
         return api.fail("the server's response does not contain a valid token", ExitCode::error);
     }
-    if (!api.line().has("quiet")) return api.show(*answer.value, key_and_token);
+    if (!api.line().has("quiet")) return api.show(answer, key_and_token);
     if (!is_token) {
         return api.fail("this Idempotency-Key was already used, and the token can't be shown again",
                         ExitCode::conflict);
@@ -82,9 +81,7 @@ namespace {
 // Warns if a change that succeeded doesn't have the effect that its author probably expects.
 ExitCode show_changed_record(Api& api, const HttpCall& call, Promised promised) {
     if (api.prints_curl()) return api.print_curl(call);
-    const Understood changed = api.understand(api.ask(call), promised);
-    if (!changed.value) return changed.exit_code;
-    const JsonValue& record = *changed.value;
+    const JsonValue record = TRY(api.understand(api.ask(call), promised));
     const CommandLine& line = api.line();
     const auto warn_if_own = [&](const std::string& flag, std::string_view member) {
         const JsonValue* const own = record.find(member);
@@ -199,8 +196,8 @@ ExitCode list_filtered(Api& api, const std::string& path, std::span<const Column
     parameters.emplace_back("limit", "1");
     const HttpCall call = api.call("GET", path + query_text(parameters));
     if (api.prints_curl()) return api.print_curl(call);
-    const Understood page = api.understand(api.ask(call), {"counts"});
-    return page.value ? api.show(*page.value->find("counts")) : page.exit_code;
+    const auto page = api.understand(api.ask(call), {"counts"});
+    return page ? api.show(*page->find("counts")) : page.error();
 }
 
 ExitCode list_keys(Api& api) {
@@ -274,15 +271,14 @@ ExitCode show_key_usage(Api& api) {
         parameters_of(api.line(), {{"since", "since"}, {"until", "until"}, {"bucket", "bucket"}});
     const HttpCall call = api.call("GET", path_of(api, "/usage") + query_text(parameters));
     if (api.prints_curl()) return api.print_curl(call);
-    const Understood usage = api.understand(api.ask(call), {"items", "total"});
-    if (!usage.value) return usage.exit_code;
-    if (!api.items_of(*usage.value)) return ExitCode::error;
-    const ExitCode shown = api.show(*usage.value, usage_text);
-    if (const std::string from = text_at(*usage.value, "detailsFrom"); !from.empty())
+    const JsonValue usage = TRY(api.understand(api.ask(call), {"items", "total"}));
+    if (!api.items_of(usage)) return ExitCode::error;
+    const ExitCode shown = api.show(usage, usage_text);
+    if (const std::string from = text_at(usage, "detailsFrom"); !from.empty())
         api.fail("counts before " + from +
                      " were removed by the retention rule; --bucket 1d shows them by day",
                  shown);
-    const JsonValue* const next = usage.value->find("nextCursor");
+    const JsonValue* const next = usage.find("nextCursor");
     if (next && next->kind == JsonKind::string) {
         api.fail("some lines are not shown; use a later --since or a longer --bucket", shown);
     }

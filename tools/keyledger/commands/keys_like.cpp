@@ -56,10 +56,11 @@ bool has_passed_end(const CommandLine& line, const JsonValue& key) {
     return end && *end <= system_clock().now() && !line.has("expires-at");
 }
 
-// Why no key can be modeled on this one, or null.
-const char* obstacle_to_copy(const CommandLine& line, const JsonValue& key) {
+// Whether a new key can be modeled on this one. The error follows the key's ID.
+Result<void, std::string> check_copyable(const CommandLine& line, const JsonValue& key) {
     if (text_at(key, "origin") == "account") return is_an_account;
-    return has_passed_end(line, key) ? end_has_passed : nullptr;
+    if (has_passed_end(line, key)) return end_has_passed;
+    return {};
 }
 
 // Credits were paid for, so they must neither be duplicated nor be left behind unnoticed.
@@ -72,16 +73,16 @@ void mention_credits(const Api& api, const JsonValue& key) {
              ExitCode::success);
 }
 
-HttpCall call_for(const Api& api, const JsonValue& key, std::string& problem) {
+Result<HttpCall, std::string> call_for(const Api& api, const JsonValue& key) {
     RequestBody body(api.line());
     body.start_from(settings_of(key));
     add_new_key_flags(body);
-    problem = body.problem();
+    if (!body.problem().empty()) return body.problem();
     const std::string workspace = api.line().value("workspace").value_or(text_at(key, "workspace"));
     return api.call("POST", "/v1/workspaces/" + url_encoded(workspace) + "/keys", body.text());
 }
 
-Understood read_key(Api& api, const std::string& id) {
+Result<JsonValue, ExitCode> read_key(Api& api, const std::string& id) {
     HttpCall call;
     call.target =
         "/v1/keys/" + url_encoded(id) + query_text(parameters_of(api.line(), {{"as-of", "asOf"}}));
@@ -97,33 +98,33 @@ public:
     enum class State : bool { active, suspended };
     bool make(const JsonValue& old_key, State state = State::active) {
         const std::string id = text_at(old_key, "id");
-        if (const char* const obstacle = obstacle_to_copy(api_.line(), old_key))
-            return fail(id + obstacle, ExitCode::conflict);
-        std::string problem;
-        HttpCall call = call_for(api_, old_key, problem);
-        if (!problem.empty()) return fail(problem, ExitCode::usage);
+        if (const auto checked = check_copyable(api_.line(), old_key); !checked)
+            return fail(id + checked.error(), ExitCode::conflict);
+        auto prepared = call_for(api_, old_key);
+        if (!prepared) return fail(prepared.error(), ExitCode::usage);
+        HttpCall& call = *prepared;
         // One for each, since they differ.
         for (HttpHeader& header : call.headers)
             if (header.name == "Idempotency-Key") header.value += "-" + id;
         if (api_.prints_curl()) return api_.print_curl(call) == ExitCode::success;
-        Understood answer = api_.understand(api_.ask(call), {"key", "token"});
-        if (!answer.value) {
-            const bool is_known = answer.exit_code != ExitCode::unavailable;
+        auto answer = api_.understand(api_.ask(call), {"key", "token"});
+        if (!answer) {
+            const bool is_known = answer.error() != ExitCode::unavailable;
             fail(id + (is_known ? " got no new key"
                                 : " may have a new key whose token was lost: find and revoke it, "
                                   "then start again with this ID"),
-                 answer.exit_code);
+                 answer.error());
             return is_known;
         }
-        const JsonValue& token = *answer.value->find("token");
+        const JsonValue& token = *answer->find("token");
         if (token.kind != JsonKind::string)
             fail(id + " already got its new key, with the same Idempotency-Key",
                  ExitCode::conflict);
         JsonValue made = json_object();
         add_member(made, "like", json_text(id));
         if (state == State::suspended)
-            suspend(*std::ranges::find(answer.value->items, "key", &JsonValue::name));
-        for (JsonValue& member : answer.value->items) made.items.push_back(std::move(member));
+            suspend(*std::ranges::find(answer->items, "key", &JsonValue::name));
+        for (JsonValue& member : answer->items) made.items.push_back(std::move(member));
         ++made_;
         mention_credits(api_, old_key);
         return show(made);
@@ -165,13 +166,13 @@ private:
         HttpCall call = api_.call("POST", "/v1/keys/" + id + ":suspend", body.text());
         for (HttpHeader& header : call.headers)
             if (header.name == "Idempotency-Key") header.value += "-suspend-" + id;
-        Understood answer = api_.understand(api_.ask(call), {"id"});
-        if (!answer.value) {
-            fail(id + is_not_suspended, answer.exit_code);
+        auto answer = api_.understand(api_.ask(call), {"id"});
+        if (!answer) {
+            fail(id + is_not_suspended, answer.error());
             return;
         }
-        answer.value->name = "key";
-        key = std::move(*answer.value);
+        answer->name = "key";
+        key = std::move(*answer);
     }
 
     bool is_table() const { return api_.list_format() == OutputFormat::table; }
@@ -197,12 +198,12 @@ ExitCode create_for_ids(Api& api) {
     if (ids.lines.empty()) return api.fail("the file contains no key IDs", ExitCode::usage);
     NewKeys keys(api);
     for (const ListedLine& id : ids.lines) {
-        const Understood old_key = read_key(api, id.text);
-        if (!old_key.value) {
+        const auto old_key = read_key(api, id.text);
+        if (!old_key) {
             keys.fail("line " + std::to_string(id.number) + ": " + id.text + " got no new key",
-                      old_key.exit_code);
-            if (old_key.exit_code == ExitCode::unavailable) break;
-        } else if (!keys.make(*old_key.value)) {
+                      old_key.error());
+            if (old_key.error() == ExitCode::unavailable) break;
+        } else if (!keys.make(*old_key)) {
             break;
         }
     }
@@ -293,9 +294,8 @@ public:
         const auto keep = [&](const std::vector<JsonValue>& page) -> std::optional<ExitCode> {
             for (const JsonValue& key : page) {
                 if (text_at(key, "status") == "revoked" || text_at(key, "owner") != owner) continue;
-                Understood created = as_created(key);
-                if (!created.value) return created.exit_code;
-                keys_.push_back({std::move(*created.value), key});
+                JsonValue created = TRY(as_created(key));
+                keys_.push_back({std::move(created), key});
             }
             return std::nullopt;
         };
@@ -304,9 +304,9 @@ public:
 
     // Returns the replacement. It counts only once, since an owner's keys can be alike.
     std::optional<JsonValue> take(const JsonValue& old_key, std::optional<Timestamp> revoked) {
-        std::string problem;
-        const auto request = parse_answer(call_for(api_, old_key, problem).body);
-        if (!request || !problem.empty()) return std::nullopt;
+        const auto call = call_for(api_, old_key);
+        const auto request = call ? parse_answer(call->body) : std::nullopt;
+        if (!request) return std::nullopt;
         const auto is_copy = [&](const Candidate& key) {
             return time_at(key.created, "createdAt") > revoked &&
                    is_copy_of(key.created, old_key, *request);
@@ -336,8 +336,8 @@ private:
         JsonValue created, current;
     };
 
-    Understood as_created(const JsonValue& key) {
-        if (number_at(key, "revision") == 1U) return {key, ExitCode::success};
+    Result<JsonValue, ExitCode> as_created(const JsonValue& key) {
+        if (number_at(key, "revision") == 1U) return key;
         HttpCall call;
         call.target = "/v1/keys/" + url_encoded(text_at(key, "id")) +
                       "?asOf=" + url_encoded(text_at(key, "createdAt"));
@@ -384,14 +384,13 @@ ExitCode create_for_owner(Api& api) {
             if (then == "revoked") continue;
             HttpCall call;
             call.target = "/v1/keys/" + url_encoded(text_at(old_key, "id"));
-            const Understood now = api.understand(api.ask_patiently(call), {"status"});
-            if (!now.value) return now.exit_code;
-            const bool is_revoked = text_at(*now.value, "status") == "revoked";
+            const JsonValue now = TRY(api.understand(api.ask_patiently(call), {"status"}));
+            const bool is_revoked = text_at(now, "status") == "revoked";
             skipped.not_revoked += is_revoked ? 0 : 1;
             skipped.expired += is_revoked && then == "expired" ? 1 : 0;
             if (!is_revoked || then == "expired") continue;
             const bool was_suspended = !text_at(old_key, "suspendedAt").empty();
-            if (const auto key = replacements.take(old_key, time_at(*now.value, "revokedAt"))) {
+            if (const auto key = replacements.take(old_key, time_at(now, "revokedAt"))) {
                 const std::string what =
                     text_at(old_key, "id") + " already got its new key, " + text_at(*key, "id");
                 // As with --like-ids-file, a repeated Idempotency-Key is a conflict.
@@ -432,15 +431,13 @@ ExitCode create_keys_like(Api& api) {
                         ExitCode::usage);
     if (line.has("like-ids-file")) return create_for_ids(api);
     if (line.has("like-owner")) return create_for_owner(api);
-    const Understood old_key = read_key(api, *line.value("like"));
-    if (!old_key.value) return old_key.exit_code;
-    if (const char* const obstacle = obstacle_to_copy(line, *old_key.value))
-        return api.fail(*line.value("like") + obstacle, ExitCode::conflict);
-    std::string problem;
-    const HttpCall call = call_for(api, *old_key.value, problem);
-    if (!problem.empty()) return api.fail(problem, ExitCode::usage);
-    const ExitCode shown = show_token(api, call);
-    if (shown == ExitCode::success) mention_credits(api, *old_key.value);
+    const JsonValue old_key = TRY(read_key(api, *line.value("like")));
+    if (const auto checked = check_copyable(line, old_key); !checked)
+        return api.fail(*line.value("like") + checked.error(), ExitCode::conflict);
+    const auto call = call_for(api, old_key);
+    if (!call) return api.fail(call.error(), ExitCode::usage);
+    const ExitCode shown = show_token(api, *call);
+    if (shown == ExitCode::success) mention_credits(api, old_key);
     return shown;
 }
 

@@ -32,10 +32,9 @@ ExitCode for_account(Api& api, ExitCode (&command)(Api&)) {
     const std::string& id = api.line().arguments.front();
     HttpCall call;
     call.target = "/v1/keys/" + url_encoded(id);
-    const Understood record = api.understand(api.ask(call), {"id"});
-    if (!record.value) return record.exit_code;
-    if (text_at(*record.value, "origin") == "account") return command(api);
-    const std::string account = text_at(*record.value, "account");
+    const JsonValue record = TRY(api.understand(api.ask(call), {"id"}));
+    if (text_at(record, "origin") == "account") return command(api);
+    const std::string account = text_at(record, "account");
     return api.fail(
         id + " is a key, not an account" + (account.empty() ? "" : "; its account is " + account),
         ExitCode::usage);
@@ -56,14 +55,13 @@ ExitCode change_balance(Api& api, const std::string& action, const std::string& 
     const HttpCall call = api.call("POST", path, body.text());
     if (api.prints_curl()) return api.print_curl(call);
     const HttpAnswer answer = api.ask(call);
-    const Understood result = api.understand(answer, promised);
-    if (!result.value) return result.exit_code;
+    const JsonValue result = TRY(api.understand(answer, promised));
     // The answer to a repeat looks like the first one, as if the balance had changed again.
     if (answer.header("Idempotent-Replayed") == "true") {
         api.fail("this " + action + " was already made with the same --idempotency-key",
                  ExitCode::success);
     }
-    return api.show(*result.value);
+    return api.show(result);
 }
 
 }  // namespace
@@ -90,9 +88,8 @@ ExitCode create_shared_account(Api& api) {
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     const HttpCall call = api.call("POST", accounts_path(api), body.text());
     if (api.prints_curl() || !api.line().has("quiet")) return api.show(call, {"id"});
-    const Understood account = api.understand(api.ask(call), {"id"});
-    if (!account.value) return account.exit_code;
-    const std::string id = cell_text(account.value->find("id"));
+    const JsonValue account = TRY(api.understand(api.ask(call), {"id"}));
+    const std::string id = cell_text(account.find("id"));
     return print_all(id + "\n") ? ExitCode::success : ExitCode::error;
 }
 

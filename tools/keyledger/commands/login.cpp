@@ -40,8 +40,8 @@ std::string read_login_code(Api& api) {
     return read_token_file("-").text;
 }
 
-// Reduces a link from `keyledger console` to its code. Returns what is wrong, if anything.
-std::string check_login_code(std::string& code, const ServerUrl& server) {
+// Reduces a link from `keyledger console` to its code.
+Result<void, std::string> check_login_code(std::string& code, const ServerUrl& server) {
     constexpr std::string_view link_path = "/console/#/link/";
     if (const std::size_t at = code.find(link_path); at != code.npos) {
         const std::optional<ServerUrl> linked = parse_api_url(code.substr(0, at));
@@ -60,9 +60,9 @@ ExitCode save_login(Api& api, const LoginFile& file, const JsonValue& opened) {
         return api.fail("the server's response does not contain a valid session", ExitCode::error);
     const SavedSession session{token, system_clock().now() + (*until - *from)};
     // An earlier session is left to expire: if it made the code, ending it would end this one.
-    if (const std::string problem = file.write(session); !problem.empty()) {
+    if (const auto saved = file.write(session); !saved) {
         end_saved_session(api, session);
-        return api.fail("the session can't be saved: " + problem, ExitCode::error);
+        return api.fail("the session can't be saved: " + saved.error(), ExitCode::error);
     }
     for (const std::string name : {"KEYLEDGER_TOKEN", "KEYLEDGER_WORKLOAD"})
         if (std::getenv(name.c_str()))
@@ -79,48 +79,48 @@ ExitCode save_login(Api& api, const LoginFile& file, const JsonValue& opened) {
 ExitCode log_in(Api& api) {
     // A code works only once, so these two failures must come before it is used.
     const LoginFile file(api.client().url());
-    if (const std::string problem = file.make_directory(); !problem.empty())
-        return api.fail("a session can't be saved: " + problem, ExitCode::error);
+    if (const auto made = file.make_directory(); !made)
+        return api.fail("a session can't be saved: " + made.error(), ExitCode::error);
     const HttpAnswer sso = api.client().call(api.call("GET", "/v1/sso"));
     if (sso.status == 404)
         return api.fail("the server has no /v1/sso; it may be an older version or a light edge",
                         ExitCode::not_found);
-    if (const Understood read = api.understand(sso, {"enabled"}); !read.value)
-        return read.exit_code;
+    TRY(api.understand(sso, {"enabled"}));
 
     std::string code = read_login_code(api);
-    if (const std::string problem = check_login_code(code, api.client().url()); !problem.empty())
-        return api.fail(problem, ExitCode::usage);
+    if (const auto checked = check_login_code(code, api.client().url()); !checked)
+        return api.fail(checked.error(), ExitCode::usage);
     const HttpAnswer answer =
         ask_with_token(api, api.call("POST", "/v1/sessions", R"({"bearer": true})"), code);
     if (answer.status == 401)
         return api.fail("the code was refused; it works once, for 10 minutes, and on one server",
                         ExitCode::not_authorised);
-    const Understood opened = api.understand(answer, {"token"});
-    return opened.value ? save_login(api, file, *opened.value) : opened.exit_code;
+    const auto opened = api.understand(answer, {"token"});
+    return opened ? save_login(api, file, *opened) : opened.error();
 }
 
 ExitCode log_out(Api& api) {
     const std::string server = server_name(api.client().url());
-    std::string problem;
+    Result<void, std::string> removed;
     SavedSession session;
     if (const std::optional<Workload>& workload = api.credential().workload()) {
         session = workload->take_saved_session();
     } else {
         const LoginFile file(api.client().url());
-        session = file.read(problem);
-        if (problem.empty()) problem = file.remove();
+        const auto saved = file.read();
+        if (saved) session = *saved;
+        removed = saved ? file.remove() : saved.error();
     }
     if (!session.token.empty()) {
         const HttpAnswer answer = end_saved_session(api, session);
         if (answer.status != 204 && answer.status != 401) {
             const ExitCode code = api.fail(answer);
-            if (!problem.empty()) api.fail(problem, code);
+            if (!removed) api.fail(removed.error(), code);
             return api.fail("the server did not end the session, so a copy works until it expires",
                             code == ExitCode::success ? ExitCode::error : code);
         }
     }
-    if (!problem.empty()) return api.fail(problem, ExitCode::error);
+    if (!removed) return api.fail(removed.error(), ExitCode::error);
     const std::string result =
         session.token.empty() ? "No session is saved for " : "Signed out of ";
     return print_all(result + server + ".\n") ? ExitCode::success : ExitCode::error;
@@ -129,8 +129,7 @@ ExitCode log_out(Api& api) {
 ExitCode show_own_identity(Api& api) {
     const HttpCall call = api.call("GET", "/v1/me");
     if (api.prints_curl()) return api.print_curl(call);
-    const OwnKey own = read_own_key(api, api.ask(call));
-    if (own.exit_code != ExitCode::success) return own.exit_code;
+    const OwnKey own = TRY(read_own_key(api, api.ask(call)));
     const JsonValue* const kind = member_at(own.session, "identity.kind");
     const JsonValue* const signed_in = own.session.find("key");
     JsonValue who = json_object();

@@ -9,7 +9,7 @@
 namespace keyledger { inline namespace tools {
 namespace {
 
-std::string problem_with_many_keys(const CommandLine& line) {
+Result<void, std::string> check_many_keys_flags(const CommandLine& line) {
     if (line.arguments.empty() && !line.has("ids-file")) return "KEY is missing";
     std::vector<std::string> for_one_key = {"if-match", "force", "file"};
     for (const FieldFacts& field : field_facts) for_one_key.emplace_back(field.flag);
@@ -17,7 +17,8 @@ std::string problem_with_many_keys(const CommandLine& line) {
         if (flag != "expires-at" && line.has(flag))
             return "--" + flag + " works only with a single key and without --workspace";
     }
-    return line.has("workspace") ? "" : "--workspace is missing; several keys need it";
+    if (line.has("workspace")) return {};
+    return "--workspace is missing; several keys need it";
 }
 
 ExitCode update_in_batches(Api& api, RequestBody& body, const std::vector<GivenId>& ids) {
@@ -36,13 +37,12 @@ ExitCode update_in_batches(Api& api, RequestBody& body, const std::vector<GivenI
             if (const ExitCode code = api.print_curl(call); code != ExitCode::success) return code;
             continue;
         }
-        const Understood done = api.understand(api.ask(call), {"changed", "unchanged"});
-        if (!done.value && begin == 0) return done.exit_code;
-        if (!done.value)
-            return api.fail("the first " + std::to_string(begin) + " keys are done",
-                            done.exit_code);
-        changed += number_at(*done.value, "changed").value_or(0);
-        for (const JsonValue& id : items_at(*done.value, "unchanged")) unchanged.push_back(id.text);
+        const auto done = api.understand(api.ask(call), {"changed", "unchanged"});
+        if (!done && begin == 0) return done.error();
+        if (!done)
+            return api.fail("the first " + std::to_string(begin) + " keys are done", done.error());
+        changed += number_at(*done, "changed").value_or(0);
+        for (const JsonValue& id : items_at(*done, "unchanged")) unchanged.push_back(id.text);
     }
     JsonValue result = json_object();
     add_member(result, "changed", json_number(changed));
@@ -52,8 +52,10 @@ ExitCode update_in_batches(Api& api, RequestBody& body, const std::vector<GivenI
 
 }  // namespace
 
-std::optional<ExitCode> read_given_ids(const Api& api, std::vector<GivenId>& ids) {
+Result<std::vector<GivenId>, ExitCode> read_given_ids(const Api& api) {
     const CommandLine& line = api.line();
+    std::vector<GivenId> ids;
+    ids.reserve(line.arguments.size());
     for (const std::string& id : line.arguments) ids.push_back({id});
     for (const std::string& file : line.values("ids-file")) {
         ListedLines read = read_lines(file);
@@ -63,7 +65,7 @@ std::optional<ExitCode> read_given_ids(const Api& api, std::vector<GivenId>& ids
         for (ListedLine& id : read.lines)
             ids.push_back({std::move(id.text), file + ":" + std::to_string(id.number) + ": "});
     }
-    return {};
+    return ids;
 }
 
 bool names_one_key(const CommandLine& line) {
@@ -71,8 +73,8 @@ bool names_one_key(const CommandLine& line) {
 }
 
 ExitCode update_many_keys(Api& api, std::optional<bool> suspended) {
-    if (const std::string problem = problem_with_many_keys(api.line()); !problem.empty())
-        return api.fail(problem, ExitCode::usage);
+    if (const auto checked = check_many_keys_flags(api.line()); !checked)
+        return api.fail(checked.error(), ExitCode::usage);
     if (!suspended.has_value() && !api.line().has("expires-at"))
         return api.fail("--expires-at is missing", ExitCode::usage);
     RequestBody body(api.line());
@@ -80,8 +82,7 @@ ExitCode update_many_keys(Api& api, std::optional<bool> suspended) {
     body.text("expires-at", "expiresAt");
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
-    std::vector<GivenId> ids;
-    if (const auto failed = read_given_ids(api, ids)) return *failed;
+    const std::vector<GivenId> ids = TRY(read_given_ids(api));
     for (const GivenId& id : ids) {
         // A line of a file is not repeated, because it may be a token.
         if (!parse_key_id(id.text))

@@ -1,6 +1,7 @@
 #pragma once
 // Commands that take many keys, as arguments or in --ids-file.
 
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/api/api.hpp"
 
 namespace keyledger { inline namespace tools {
@@ -11,7 +12,7 @@ struct GivenId {
 };
 
 // Returns an exit code if a file can't be used, which has been reported then.
-std::optional<ExitCode> read_given_ids(const Api& api, std::vector<GivenId>& ids);
+Result<std::vector<GivenId>, ExitCode> read_given_ids(const Api& api);
 
 bool names_one_key(const CommandLine& line);
 // Suspends or resumes the keys, or applies --expires-at if `suspended` is empty.

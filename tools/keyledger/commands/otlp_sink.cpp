@@ -29,10 +29,10 @@ constexpr std::chrono::milliseconds otlp_first_pause{100}, otlp_longest_pause{30
 constexpr std::uint64_t otlp_retry_after_seconds_max = 3600;
 constexpr int otlp_severity_info = 9, otlp_severity_warn = 13;
 
-// Returns what is wrong with the file, or an empty text.
-std::string add_otlp_headers(const std::string& path, std::vector<HttpHeader>& headers) {
-    const ColonLines read = read_colon_lines(path, "NAME: VALUE");
-    for (const HttpHeader& line : read.lines) {
+Result<void, std::string> add_otlp_headers(const std::string& path,
+                                           std::vector<HttpHeader>& headers) {
+    const auto lines = TRY(read_colon_lines(path, "NAME: VALUE"));
+    for (const HttpHeader& line : lines) {
         const std::string_view name = trimmed(line.name), value = trimmed(line.value);
         if (name.empty() || !consists_of<is_token_character>(name))
             return "has an invalid header name";
@@ -44,7 +44,7 @@ std::string add_otlp_headers(const std::string& path, std::vector<HttpHeader>& h
         }
         headers.push_back({std::string(name), std::string(value)});
     }
-    return read.problem;
+    return {};
 }
 
 void write_otlp_attribute(JsonWriter& writer, std::string_view key, std::string_view type,
@@ -96,8 +96,8 @@ Result<OtlpEndpoint, Failure> read_otlp_endpoint(const CommandLine& line) {
     if (!path.ends_with(otlp_logs_path)) path += otlp_logs_path;
     HttpCall call{"POST", std::move(path), {{"Content-Type", "application/json"}}, {}};
     if (const auto file = line.value("header-file")) {
-        const std::string problem = add_otlp_headers(*file, call.headers);
-        if (!problem.empty()) return Failure{"--header-file: " + problem, ExitCode::usage};
+        const auto added = add_otlp_headers(*file, call.headers);
+        if (!added) return Failure{"--header-file: " + added.error(), ExitCode::usage};
     }
     return OtlpEndpoint{*server, std::move(call)};
 }

@@ -118,16 +118,16 @@ ExitCode verify_token(Api& api) {
     const HttpCall call = api.call("POST", "/v1/verify", body.text());
     if (api.prints_curl()) return api.print_curl(call);
     const HttpAnswer answer = api.ask(call);
-    const Understood verdict = api.understand(answer, {"valid", "code"});
+    const auto verdict = api.understand(answer, {"valid", "code"});
     if (answer.status == 401) {
         return api.fail(
             "this is about your own key, not the one to check; a light edge knows only admin keys "
             "whose only scope is keys:verify",
-            verdict.exit_code);
+            verdict.error());
     }
-    if (!verdict.value) return verdict.exit_code;
-    const ExitCode shown = api.show(*verdict.value);
-    const bool is_valid = verdict.value->find("valid")->truth;
+    if (!verdict) return verdict.error();
+    const ExitCode shown = api.show(*verdict);
+    const bool is_valid = verdict->find("valid")->truth;
     return is_valid || shown != ExitCode::success ? shown : ExitCode::not_authorised;
 }
 

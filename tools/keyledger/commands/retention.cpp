@@ -85,10 +85,9 @@ ExitCode set_retention_rule(Api& api) {
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     const HttpCall call = api.call("PUT", std::string(rule_path), body.text());
     if (api.prints_curl()) return api.print_curl(call);
-    const Understood rule = api.understand(api.ask(call), rule_members);
-    if (!rule.value) return rule.exit_code;
-    say_consequences(api, *rule.value);
-    return api.show(*rule.value, rule_text);
+    const JsonValue rule = TRY(api.understand(api.ask(call), rule_members));
+    say_consequences(api, rule);
+    return api.show(rule, rule_text);
 }
 
 ExitCode confirm_events_archived(Api& api) {

@@ -44,8 +44,7 @@ std::string review_path(const Api& api, const std::string& rest = "") {
 // A decision from the command line. Its revision is 0 until it is known.
 using TypedDecisions = std::map<KeyId, KeyDecision>;
 
-// Returns what is wrong with the list.
-std::string add_decisions(std::string list, bool revokes, TypedDecisions& decisions) {
+Result<void, std::string> add_decisions(std::string list, bool revokes, TypedDecisions& decisions) {
     // The list may be the output of another command, or a column that a spreadsheet has saved.
     const auto separates = [](unsigned char c) { return c <= ' ' || c == ';' || c == '"'; };
     std::ranges::replace_if(list, separates, ',');
@@ -64,22 +63,22 @@ std::string add_decisions(std::string list, bool revokes, TypedDecisions& decisi
 }
 
 // Reads --keep and --keep-file, or --revoke and --revoke-file.
-ExitCode read_decision_flags(const Api& api, const std::string& flag, TypedDecisions& decisions) {
-    const auto add = [&](const std::string& list, const std::string& place) {
-        const std::string problem = add_decisions(list, flag == "revoke", decisions);
-        if (!problem.empty()) api.fail(place + ": " + problem, ExitCode::usage);
-        return problem.empty();
+Result<void, ExitCode> read_decision_flags(const Api& api, const std::string& flag,
+                                           TypedDecisions& decisions) {
+    const auto add = [&](const std::string& list,
+                         const std::string& place) -> Result<void, ExitCode> {
+        const auto added = add_decisions(list, flag == "revoke", decisions);
+        if (!added) return api.fail(place + ": " + added.error(), ExitCode::usage);
+        return {};
     };
-    for (const std::string& list : api.line().values(flag))
-        if (!add(list, "--" + flag)) return ExitCode::usage;
+    for (const std::string& list : api.line().values(flag)) TRY(add(list, "--" + flag));
     for (const std::string& file : api.line().values(flag + "-file")) {
         const ListedLines read = read_lines(file);
         if (!read.problem.empty()) return api.fail(read.problem, ExitCode::error);
         for (const ListedLine& row : read.lines)
-            if (!add(row.text, file + ": line " + std::to_string(row.number)))
-                return ExitCode::usage;
+            TRY(add(row.text, file + ": line " + std::to_string(row.number)));
     }
-    return ExitCode::success;
+    return {};
 }
 
 // Checks all decisions before any is sent. The current revision is no default: the user may never
@@ -149,9 +148,8 @@ ExitCode run_reviews_open(Api& api) {
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     const HttpCall call = api.call("POST", "/v1/reviews", body.text());
     if (!api.line().has("quiet") || api.prints_curl()) return api.show(call, {"id", "status"});
-    const Understood review = api.understand(api.ask(call), {"id"});
-    if (!review.value) return review.exit_code;
-    const bool is_printed = print_all(cell_text(review.value->find("id")) + "\n");
+    const JsonValue review = TRY(api.understand(api.ask(call), {"id"}));
+    const bool is_printed = print_all(cell_text(review.find("id")) + "\n");
     return is_printed ? ExitCode::success : ExitCode::error;
 }
 
@@ -177,10 +175,7 @@ ExitCode run_reviews_decide(Api& api) {
     };
     if (reads_input("keep-file") && reads_input("revoke-file"))
         return api.fail("only one of the files can be standard input", ExitCode::usage);
-    for (const char* flag : {"keep", "revoke"}) {
-        const ExitCode code = read_decision_flags(api, flag, decisions);
-        if (code != ExitCode::success) return code;
-    }
+    for (const char* flag : {"keep", "revoke"}) TRY(read_decision_flags(api, flag, decisions));
     if (decisions.empty()) {
         return api.fail("name keys with --keep, --revoke, --keep-file or --revoke-file",
                         ExitCode::usage);
@@ -196,12 +191,12 @@ ExitCode run_reviews_decide(Api& api) {
     }
     for (std::size_t done = 0;; done += decisions_per_command_max) {
         const HttpCall call = take_decision_call(api, decisions);
-        const Understood review = api.understand(api.ask(call), {"id", "counts"});
-        if (review.value && decisions.empty()) return api.show(*review.value);
-        if (review.value) continue;
-        if (done == 0) return review.exit_code;
+        const auto review = api.understand(api.ask(call), {"id", "counts"});
+        if (review && decisions.empty()) return api.show(*review);
+        if (review) continue;
+        if (done == 0) return review.error();
         return api.fail(std::to_string(done) + " decisions were recorded; repeating them is safe",
-                        review.exit_code);
+                        review.error());
     }
 }
 

@@ -60,9 +60,10 @@ std::optional<JsonValue> Results::ask(const HttpCall& call, Promised promised,
         if (printed != ExitCode::success) failed = printed;
         return std::nullopt;
     }
-    Understood answer = api_.understand(api_.ask(call), promised);
-    if (!answer.value) failed = answer.exit_code;
-    return std::move(answer.value);
+    auto answer = api_.understand(api_.ask(call), promised);
+    if (answer) return std::move(*answer);
+    failed = answer.error();
+    return std::nullopt;
 }
 
 std::optional<ExitCode> Results::take_key(const HttpCall& call) {

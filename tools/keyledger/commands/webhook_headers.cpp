@@ -19,12 +19,13 @@ constexpr std::size_t headers_file_bytes_max = 64 * 1024;
 
 }  // namespace
 
-ColonLines read_colon_lines(const std::string& path, const std::string& form) {
+Result<std::vector<HttpHeader>, std::string> read_colon_lines(const std::string& path,
+                                                              const std::string& form) {
     const FileText file = path == "-" ? read_descriptor(STDIN_FILENO, headers_file_bytes_max)
                                       : read_file(path, headers_file_bytes_max);
-    if (!file.problem.empty()) return {.problem = "can't be read: " + file.problem};
-    if (!is_utf8(file.text)) return {.problem = "is not UTF-8"};
-    ColonLines read;
+    if (!file.problem.empty()) return "can't be read: " + file.problem;
+    if (!is_utf8(file.text)) return "is not UTF-8";
+    std::vector<HttpHeader> lines;
     std::string_view rest = file.text;
     for (std::size_t number = 1; !rest.empty(); ++number) {
         const std::size_t end = std::min(rest.find_first_of("\r\n"), rest.size());
@@ -32,36 +33,34 @@ ColonLines read_colon_lines(const std::string& path, const std::string& form) {
         rest.remove_prefix(std::min(end + (rest.substr(end, 2) == "\r\n" ? 2 : 1), rest.size()));
         if (line.empty()) continue;
         const std::size_t colon = line.find(':');
-        if (colon == line.npos)
-            return {.problem = "line " + std::to_string(number) + " is not " + form};
-        read.lines.push_back({line.substr(0, colon), line.substr(colon + 1)});
+        if (colon == line.npos) return "line " + std::to_string(number) + " is not " + form;
+        lines.push_back({line.substr(0, colon), line.substr(colon + 1)});
     }
-    if (read.lines.empty()) read.problem = "is empty";
-    return read;
+    if (lines.empty()) return "is empty";
+    return lines;
 }
 
-std::string read_headers_file(const std::string& path, JsonValue& headers) {
-    const ColonLines read = read_colon_lines(path, "NAME: VALUE");
-    headers = json_object();
-    for (const HttpHeader& line : read.lines) {
+Result<JsonValue, std::string> read_headers_file(const std::string& path) {
+    const auto lines = TRY(read_colon_lines(path, "NAME: VALUE"));
+    JsonValue headers = json_object();
+    for (const HttpHeader& line : lines) {
         const std::string name(trimmed(line.name));
         if (headers.find(name)) return "names a header twice";
         add_member(headers, name, json_text(std::string(trimmed(line.value))));
     }
-    return read.problem;
+    return headers;
 }
 
-std::string read_basic_auth_file(const std::string& path, JsonValue& basic) {
-    const ColonLines read = read_colon_lines(path, "USER:PASSWORD");
-    if (!read.problem.empty()) return read.problem;
-    if (read.lines.size() > 1) return "has more than one line";
-    basic = json_object();
-    add_member(basic, "username", json_text(read.lines.front().name));
-    add_member(basic, "password", json_text(read.lines.front().value));
-    return {};
+Result<JsonValue, std::string> read_basic_auth_file(const std::string& path) {
+    const auto lines = TRY(read_colon_lines(path, "USER:PASSWORD"));
+    if (lines.size() > 1) return "has more than one line";
+    JsonValue basic = json_object();
+    add_member(basic, "username", json_text(lines.front().name));
+    add_member(basic, "password", json_text(lines.front().value));
+    return basic;
 }
 
-std::string add_webhook_headers(const Api& api, RequestBody& body) {
+Result<void, std::string> add_webhook_headers(const Api& api, RequestBody& body) {
     const auto headers_file = api.line().value("headers-file");
     const auto basic_file = api.line().value("basic-auth-file");
     if (api.line().has("no-headers")) {
@@ -72,15 +71,15 @@ std::string add_webhook_headers(const Api& api, RequestBody& body) {
     if ((headers_file || basic_file) && api.prints_curl())
         return "--curl would print the credentials; add `headers` or `basicAuth` to its body "
                "yourself";
-    if (JsonValue headers; headers_file) {
-        const std::string problem = read_headers_file(*headers_file, headers);
-        if (!problem.empty()) return "--headers-file: " + problem;
-        body.set("headers", std::move(headers));
+    if (headers_file) {
+        auto headers = read_headers_file(*headers_file);
+        if (!headers) return "--headers-file: " + headers.error();
+        body.set("headers", std::move(*headers));
     }
-    if (JsonValue basic; basic_file) {
-        const std::string problem = read_basic_auth_file(*basic_file, basic);
-        if (!problem.empty()) return "--basic-auth-file: " + problem;
-        body.set("basicAuth", std::move(basic));
+    if (basic_file) {
+        auto basic = read_basic_auth_file(*basic_file);
+        if (!basic) return "--basic-auth-file: " + basic.error();
+        body.set("basicAuth", std::move(*basic));
     }
     return {};
 }

@@ -27,15 +27,15 @@ std::string webhook_path(const Api& api) {
 }
 
 // Adds the headers, and the URL of --to or --to-file. They are never repeated in a message.
-std::optional<ExitCode> add_receiver(const Api& api, RequestBody& body) {
-    if (const std::string problem = add_webhook_headers(api, body); !problem.empty())
-        return api.fail(problem, ExitCode::usage);
+Result<void, ExitCode> add_receiver(const Api& api, RequestBody& body) {
+    if (const auto added = add_webhook_headers(api, body); !added)
+        return api.fail(added.error(), ExitCode::usage);
     const std::optional<std::string> file = api.line().value("to-file");
     std::optional<std::string> url = api.line().value("to");
     if (url && file) return api.fail("--to and --to-file exclude each other", ExitCode::usage);
     if (file && api.prints_curl()) {
         body.set("url", json_text(std::string(webhook_url_placeholder)));
-        return std::nullopt;
+        return {};
     }
     if (file) {
         FileText read = read_token_file(*file);
@@ -43,14 +43,14 @@ std::optional<ExitCode> add_receiver(const Api& api, RequestBody& body) {
             return api.fail("--to-file: can't be read: " + read.problem, ExitCode::error);
         url = std::move(read.text);
     }
-    if (!url) return std::nullopt;
+    if (!url) return {};
     const std::string flag = file ? "--to-file" : "--to";
     if (url->empty()) return api.fail(flag + ": is empty", ExitCode::usage);
     if (!is_utf8(*url)) return api.fail(flag + ": is not UTF-8", ExitCode::usage);
     // The server takes a bare origin for the shortened URL that it showed, and changes nothing.
     if (origin_of_url(*url) == *url) *url += '/';
     body.set("url", json_text(std::move(*url)));
-    return std::nullopt;
+    return {};
 }
 
 void add_notice_types(const Api& api, RequestBody& body) {
@@ -62,12 +62,12 @@ void add_notice_types(const Api& api, RequestBody& body) {
         body.words("types", "types");
 }
 
-std::optional<ExitCode> add_after(Api& api, RequestBody& body) {
+Result<void, ExitCode> add_after(Api& api, RequestBody& body) {
     const std::optional<std::string> after = api.line().value("after");
     if (after == "") return api.fail("--after: is not a whole number", ExitCode::usage);
     if (after != "now") {
         body.number("after", "after");
-        return std::nullopt;
+        return {};
     }
     // Asked of the leader, which knows the newest event.
     const HttpAnswer answer = api.ask({"GET", webhook_path(api), {}, {}});
@@ -76,7 +76,7 @@ std::optional<ExitCode> add_after(Api& api, RequestBody& body) {
     if (seq.empty() || seq.find_first_not_of("0123456789") != std::string::npos)
         return api.fail("the server's response does not name its newest event", ExitCode::error);
     body.set("after", json_number(seq));
-    return std::nullopt;
+    return {};
 }
 
 std::string webhook_and_secret(const JsonValue& webhook) {
@@ -88,17 +88,16 @@ std::string webhook_and_secret(const JsonValue& webhook) {
 
 ExitCode show_new_webhook_secret(Api& api, const HttpCall& call) {
     if (api.prints_curl()) return api.print_curl(call);
-    const Understood made = api.understand(api.ask(call), {"id", "secret"});
-    if (!made.value) return made.exit_code;
-    const std::string secret = text_at(*made.value, "secret");
+    const JsonValue made = TRY(api.understand(api.ask(call), {"id", "secret"}));
+    const std::string secret = text_at(made, "secret");
     if (secret.empty() || !may_be_token(secret)) {
         return api.fail(
             "the server's response does not contain a valid secret; get one with `keyledger "
             "webhooks rotate " +
-                cell_text(made.value->find("id")) + "`",
+                cell_text(made.find("id")) + "`",
             ExitCode::error);
     }
-    if (!api.line().has("quiet")) return api.show(*made.value, webhook_and_secret);
+    if (!api.line().has("quiet")) return api.show(made, webhook_and_secret);
     return print_all(secret + "\n") ? ExitCode::success : ExitCode::error;
 }
 
@@ -114,7 +113,7 @@ ExitCode create_webhook(Api& api) {
     if (line.value("workspace") == "")
         return api.fail("--workspace: is empty; leave it out for all workspaces", ExitCode::usage);
     RequestBody body(line);
-    if (const auto failed = add_receiver(api, body)) return *failed;
+    TRY(add_receiver(api, body));
     body.text("workspace", "workspace");
     body.text("name", "name");
     add_notice_types(api, body);
@@ -127,9 +126,8 @@ ExitCode create_webhook(Api& api) {
 ExitCode list_webhooks(Api& api) {
     const HttpCall call = api.call("GET", webhooks_path);
     if (api.prints_curl()) return api.print_curl(call);
-    const Understood list = api.understand(api.ask(call), {"items"});
-    if (!list.value) return list.exit_code;
-    const std::vector<JsonValue>* const items = api.items_of(*list.value);
+    const JsonValue list = TRY(api.understand(api.ask(call), {"items"}));
+    const std::vector<JsonValue>* const items = api.items_of(list);
     if (!items) return ExitCode::error;
     const bool is_table = api.list_format() == OutputFormat::table;
     if (items->empty() && is_table && is_terminal(STDERR_FILENO)) print_error("none");
@@ -143,10 +141,10 @@ ExitCode show_webhook(Api& api) {
 
 ExitCode change_webhook(Api& api) {
     RequestBody body(api.line());
-    if (const auto failed = add_receiver(api, body)) return *failed;
+    TRY(add_receiver(api, body));
     body.text("name", "name");
     add_notice_types(api, body);
-    if (const auto failed = add_after(api, body)) return *failed;
+    TRY(add_after(api, body));
     const bool has_change = !body.is_empty();
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
@@ -176,9 +174,7 @@ ExitCode remove_webhook(Api& api) {
 ExitCode test_webhook(Api& api) {
     const HttpCall call = api.call("POST", webhook_path(api) + ":test");
     if (api.prints_curl()) return api.print_curl(call);
-    const Understood answer = api.understand(api.ask(call), {"delivered", "error"});
-    if (!answer.value) return answer.exit_code;
-    const JsonValue& attempt = *answer.value;
+    const JsonValue attempt = TRY(api.understand(api.ask(call), {"delivered", "error"}));
     const ExitCode shown =
         api.show(attempt, [](const JsonValue& value) { return attempt_text(value) + "\n"; });
     if (attempt.find("delivered")->truth) return shown;

@@ -57,9 +57,9 @@ std::optional<ExitCode> start_from_profile(Api& api, RequestBody& body) {
     if (!name) return {};
     if (api.line().has("file"))
         return api.fail("--file and --profile can't be combined", ExitCode::usage);
-    const Understood answer = api.understand(api.ask(api.call("GET", "/v1/profiles")), {"items"});
-    if (!answer.value) return answer.exit_code;
-    const std::vector<JsonValue>* const profiles = api.items_of(*answer.value);
+    const JsonValue answer =
+        TRY(api.understand(api.ask(api.call("GET", "/v1/profiles")), {"items"}));
+    const std::vector<JsonValue>* const profiles = api.items_of(answer);
     if (!profiles) return ExitCode::error;
     std::string known;
     for (const JsonValue& profile : *profiles) {

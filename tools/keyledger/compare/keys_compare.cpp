@@ -6,6 +6,7 @@
 #include "ledger/rules/sign_in.hpp"
 #include "tools/keyledger/api/api.hpp"
 #include "tools/keyledger/api/own_key.hpp"
+#include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/compare/lost_changes.hpp"
 #include "tools/keyledger/compare/other_copy.hpp"
 #include "tools/keyledger/compare/repairs.hpp"
@@ -88,10 +89,9 @@ private:
             lost_.is_exact = false;
             return false;
         }
-        const Understood here = api_.understand(answer, {"id"});
-        if (!here.value) failed_ = here.exit_code;
-        const bool is_same =
-            here.value && text_at(*here.value, "id") == text_at(document_of(event), "id");
+        const auto here = api_.understand(answer, {"id"});
+        if (!here) failed_ = here.error();
+        const bool is_same = here && text_at(*here, "id") == text_at(document_of(event), "id");
         if (is_same) lost_.shared_until = std::max(lost_.shared_until, event.seq + 1);
         return is_same;
     }
@@ -120,8 +120,7 @@ Result<LostChanges, ExitCode> find_lost_changes(Api& api, const std::string& fro
     if (first.status != 200) return api.fail(first);
     LossSifter sifter(api, decimal_number(first.header("X-Ledger-Seq")).value_or(0));
     const auto take = [&sifter](OtherEvent event) { return sifter.take(std::move(event)); };
-    if (const auto failure = read_other_copy(from, take))
-        return api.fail(failure->what, failure->exit_code);
+    if (const auto read = read_other_copy(from, take); !read) return say(api.line(), read.error());
     return sifter.finish();
 }
 
@@ -140,8 +139,7 @@ public:
 
     ExitCode run() {
         const HttpAnswer me = api_.ask_patiently(api_.call("GET", "/v1/me"));
-        const OwnKey caller = read_own_key(api_, me);
-        if (caller.exit_code != ExitCode::success) return caller.exit_code;
+        const OwnKey caller = TRY(read_own_key(api_, me));
         caller_ = caller.id;
         now_ = server_time_at(me);
         bound_to_ = caller.bound_to;
@@ -177,9 +175,10 @@ private:
             api_.ask_patiently(api_.call("GET", collection + url_encoded(id)));
         now_ = server_time_at(answer);
         if (answer.status == 404 && !answer.header("X-Ledger-Seq").empty()) return {};
-        Understood understood = api_.understand(answer, {"revision"});
-        if (!understood.value) failed_ = understood.exit_code;
-        return std::move(understood.value).value_or(JsonValue{});
+        auto understood = api_.understand(answer, {"revision"});
+        if (understood) return std::move(*understood);
+        failed_ = understood.error();
+        return {};
     }
 
     // For workspaces, plans and accounts, which many keys share.

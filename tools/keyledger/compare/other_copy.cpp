@@ -27,8 +27,8 @@ OtherEvent other_event_of(Event event) {
     return other;
 }
 
-std::optional<Failure> read_other_directory(const std::string& data, const TakeOtherEvent& take) {
-    if (auto failure = why_no_ledger(data, Access::read)) return failure;
+Result<void, Failure> read_other_directory(const std::string& data, const TakeOtherEvent& take) {
+    TRY(require_ledger(data, Access::read));
     if (const auto irregular = irregular_in(data)) return Failure{*irregular, ExitCode::integrity};
     const OpenedLedger ledger = open_ledger_to_read(data, {});
     if (!ledger.log) return Failure{ledger.problem, ledger.exit_code};
@@ -81,7 +81,7 @@ std::optional<OtherEvent> other_event_in(std::string_view line) {
     return other;
 }
 
-std::optional<Failure> read_other_export(const std::string& name, const TakeOtherEvent& take) {
+Result<void, Failure> read_other_export(const std::string& name, const TakeOtherEvent& take) {
     InputFile file(name);
     TextFile text(file);
     std::string rest;
@@ -112,7 +112,7 @@ std::optional<Failure> read_other_export(const std::string& name, const TakeOthe
 
 }  // namespace
 
-std::optional<Failure> read_other_copy(const std::string& from, const TakeOtherEvent& take) {
+Result<void, Failure> read_other_copy(const std::string& from, const TakeOtherEvent& take) {
     std::error_code error;
     return std::filesystem::is_directory(from, error) ? read_other_directory(from, take)
                                                       : read_other_export(from, take);

@@ -2,6 +2,7 @@
 // Reads the events of another copy of the ledger, from its data directory or from an export.
 
 #include "http/json/json_document.hpp"
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
 #include <cstdint>
@@ -24,6 +25,6 @@ using TakeOtherEvent = std::function<bool(OtherEvent)>;
 
 // `from` is a data directory, a backup, or a file of `audit export` or `events -o ndjson`. It is
 // only read.
-std::optional<Failure> read_other_copy(const std::string& from, const TakeOtherEvent& take);
+Result<void, Failure> read_other_copy(const std::string& from, const TakeOtherEvent& take);
 
 }}  // namespace keyledger::tools

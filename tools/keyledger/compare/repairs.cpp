@@ -139,8 +139,8 @@ private:
         if (method == "PATCH" || method == "PUT") call.headers.push_back({"If-Match", etag_});
         const HttpAnswer answer = api_.ask(call);
         if (method == "DELETE" && answer.status == 204) return answer.status;
-        if (const Understood understood = api_.understand(answer, {}); !understood.value) {
-            worst_ = understood.exit_code;
+        if (const auto understood = api_.understand(answer, {}); !understood) {
+            worst_ = understood.error();
             ++failures_;
             return answer.status == 200 ? 0 : answer.status;
         }

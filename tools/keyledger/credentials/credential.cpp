@@ -8,29 +8,30 @@
 
 namespace keyledger { inline namespace tools {
 
-std::optional<Failure> Credential::choose(const ServerUrl& server,
-                                          const std::optional<std::string>& token_file) {
+Result<void, Failure> Credential::choose(const ServerUrl& server,
+                                         const std::optional<std::string>& token_file) {
     session_.token = trimmed_token(variable_text("KEYLEDGER_TOKEN"));
     if (token_file) {
         const FileText read = read_token_file(*token_file);
         if (!read.problem.empty()) return Failure{"--token-file: can't be read: " + read.problem};
         session_.token = read.text;
     }
-    std::string problem;
     if (!session_.token.empty()) {
         source_ = token_file ? "--token-file" : "KEYLEDGER_TOKEN";
-        if (!may_be_token(session_.token)) problem = std::string(source_) + ": is not a token";
+        if (!may_be_token(session_.token))
+            return Failure{std::string(source_) + ": is not a token", ExitCode::usage};
     } else if (token_file) {
         advice_ = "the file given with --token-file is empty";
     } else if (!variable_text("KEYLEDGER_WORKLOAD").empty()) {
         source_ = "KEYLEDGER_WORKLOAD";
         is_session_ = true;
-        workload_.emplace(server, problem);
+        auto workload = Workload::from_environment(server);
+        if (!workload) return Failure{workload.error(), ExitCode::usage};
+        workload_ = std::move(*workload);
     } else {
         choose_login(server);
     }
-    if (problem.empty()) return {};
-    return Failure{problem, ExitCode::usage};
+    return {};
 }
 
 void Credential::choose_login(const ServerUrl& server) {
@@ -41,18 +42,17 @@ void Credential::choose_login(const ServerUrl& server) {
         advice_ += " (" + name + " is set but empty, so no saved session is used)";
         return;
     }
-    std::string problem;
-    const SavedSession saved = LoginFile(server).read(problem);
-    if (!problem.empty())
-        advice_ = "the saved session is not used: " + problem;
-    else if (saved.token.empty())
+    const auto saved = LoginFile(server).read();
+    if (!saved)
+        advice_ = "the saved session is not used: " + saved.error();
+    else if (saved->token.empty())
         advice_ += ", or run `keyledger login`";
     else
         advice_ = "your session has ended; run `keyledger login`";
-    if (!saved.is_current()) return;
+    if (!saved || !saved->is_current()) return;
     source_ = "login";
     is_session_ = true;
-    session_ = saved;
+    session_ = *saved;
 }
 
 HttpAnswer Credential::send_with_token(HttpClient& client, HttpCall call,
@@ -77,11 +77,7 @@ HttpAnswer Credential::send(HttpClient& client, const HttpCall& call, const Http
     if (!workload_) return send_with_token(client, call, take, limits);
     std::string rejected;
     for (int attempt = 0;; ++attempt) {
-        if (!session_.is_current()) {
-            auto opened = workload_->session(client, rejected);
-            if (const auto* failure = std::get_if<HttpAnswer>(&opened)) return *failure;
-            session_ = std::get<SavedSession>(std::move(opened));
-        }
+        if (!session_.is_current()) session_ = TRY(workload_->session(client, rejected));
         HttpAnswer answer = send_with_token(client, call, take, limits);
         if (answer.status != 401 || attempt == 4) return answer;
         // Any change of the workload ends its session. If the new one is refused too, the request

@@ -1,6 +1,7 @@
 #pragma once
 // Chooses what a command authenticates with, and adds it to requests.
 
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/credentials/workload.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
@@ -15,8 +16,8 @@ class Credential {
 public:
     // Takes the first of --token-file, KEYLEDGER_TOKEN, KEYLEDGER_WORKLOAD and the saved login.
     // It makes no request, and no failure repeats a secret.
-    std::optional<Failure> choose(const ServerUrl& server,
-                                  const std::optional<std::string>& token_file);
+    Result<void, Failure> choose(const ServerUrl& server,
+                                 const std::optional<std::string>& token_file);
 
     bool exists() const { return !source_.empty(); }
     std::string_view source() const { return source_; }

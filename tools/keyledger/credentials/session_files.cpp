@@ -34,15 +34,16 @@ std::string sessions_directory() {
     return home.starts_with('/') ? home + "/.local/state/keyledger/sessions" : "";
 }
 
-std::string why_not_private(const std::string& path) {
+Result<void, std::string> check_private(const std::string& path) {
     struct stat status {};
     if (::lstat(path.c_str(), &status) != 0) return path + ": " + std::strerror(errno);
     if (S_ISLNK(status.st_mode)) return path + " is a symbolic link";
     if (status.st_uid != ::geteuid()) return path + " belongs to another user";
-    return (status.st_mode & 077) != 0 ? path + " is open to other users (use chmod go=)" : "";
+    if ((status.st_mode & 077) != 0) return path + " is open to other users (use chmod go=)";
+    return {};
 }
 
-std::string make_sessions_directory(const std::string& path) {
+Result<void, std::string> make_sessions_directory(const std::string& path) {
     if (path.empty()) return "set HOME or XDG_STATE_HOME to an absolute path";
     std::filesystem::path made;
     for (const std::filesystem::path& part : std::filesystem::path(path)) {
@@ -51,7 +52,7 @@ std::string make_sessions_directory(const std::string& path) {
             return made.string() + ": " + std::strerror(errno);
     }
     if (::access(path.c_str(), W_OK) != 0) return path + ": " + std::strerror(errno);
-    return why_not_private(path);
+    return check_private(path);
 }
 
 JsonValue saved_session_json(const SavedSession& session) {
@@ -116,31 +117,29 @@ LoginFile::LoginFile(const ServerUrl& url)
         path_ = directory_ + "/" + to_hex(ledger::view_of(sha256(server_))).substr(0, 32) + ".json";
 }
 
-SavedSession LoginFile::read(std::string& problem) const {
-    if (::access(path_.c_str(), F_OK) != 0) return {};
-    problem = why_not_private(directory_);
-    if (problem.empty()) problem = why_not_private(path_);
-    if (!problem.empty()) return {};
+Result<SavedSession, std::string> LoginFile::read() const {
+    if (::access(path_.c_str(), F_OK) != 0) return SavedSession{};
+    TRY(check_private(directory_));
+    TRY(check_private(path_));
     const FileBytes file = read_regular_file(path_, session_file_bytes_max);
     const JsonValue json = parse_answer(file.bytes).value_or(JsonValue{});
     SavedSession session = saved_session_in(json);
     if (!session.token.empty() && text_at(json, "url") == server_) return session;
-    problem = path_ + " is damaged, or is for another server";
-    return {};
+    return path_ + " is damaged, or is for another server";
 }
 
-std::string LoginFile::make_directory() const {
+Result<void, std::string> LoginFile::make_directory() const {
     return make_sessions_directory(directory_);
 }
 
-std::string LoginFile::write(const SavedSession& session) const {
+Result<void, std::string> LoginFile::write(const SavedSession& session) const {
     JsonValue json = saved_session_json(session);
     add_member(json, "url", json_text(server_));
-    const std::optional<LogFault> fault = replace_private_file(path_, to_json(json) + "\n");
-    return fault ? fault->what : "";
+    if (const auto fault = replace_private_file(path_, to_json(json) + "\n")) return fault->what;
+    return {};
 }
 
-std::string LoginFile::remove() const {
+Result<void, std::string> LoginFile::remove() const {
     if (::unlink(path_.c_str()) == 0 || errno == ENOENT) return {};
     return path_ + " can't be deleted: " + std::strerror(errno);
 }
@@ -158,7 +157,7 @@ std::optional<JobFile> JobFile::open(std::string_view job_secret) {
     if (!temporary.starts_with('/')) temporary = P_tmpdir;
     temporary += "/keyledger-sessions-" + std::to_string(::geteuid());
     for (const std::string& directory : {sessions_directory(), temporary})
-        if (make_sessions_directory(directory).empty()) return JobFile(directory, job_secret);
+        if (make_sessions_directory(directory)) return JobFile(directory, job_secret);
     return {};
 }
 

@@ -2,6 +2,7 @@
 // Keeps sessions between commands, in files that only their user can read.
 
 #include "http/client/server_url.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/base/time.hpp"
 
 #include <optional>
@@ -26,17 +27,17 @@ struct SavedSession {
     bool is_current() const;
 };
 
-// The session of `keyledger login` for one server. A returned problem is empty on success.
+// The session of `keyledger login` for one server.
 class LoginFile {
 public:
     explicit LoginFile(const ServerUrl& url);
 
     const std::string& path() const { return path_; }
-    // A missing file gives an empty session, and no problem.
-    SavedSession read(std::string& problem) const;
-    std::string make_directory() const;
-    std::string write(const SavedSession& session) const;
-    std::string remove() const;
+    // A missing file gives an empty session.
+    Result<SavedSession, std::string> read() const;
+    Result<void, std::string> make_directory() const;
+    Result<void, std::string> write(const SavedSession& session) const;
+    Result<void, std::string> remove() const;
 
 private:
     std::string server_, directory_, path_;

@@ -76,17 +76,20 @@ Duration time_until_renewal(std::uint64_t seconds) {
 
 }  // namespace
 
-Workload::Workload(const ServerUrl& server, std::string& problem)
+Workload::Workload(const ServerUrl& server)
     : id_(trimmed_token(variable_text("KEYLEDGER_WORKLOAD"))),
       server_(server_name(server)),
-      token_file_(variable_text("KEYLEDGER_IDENTITY_TOKEN_FILE")) {
-    if (!parse_key_id(id_))
-        problem = "KEYLEDGER_WORKLOAD: must be an ID from `keyledger workloads list`";
-    else if (token_file_.empty())
-        problem = read_github_variables();
+      token_file_(variable_text("KEYLEDGER_IDENTITY_TOKEN_FILE")) {}
+
+Result<Workload, std::string> Workload::from_environment(const ServerUrl& server) {
+    Workload workload(server);
+    if (!parse_key_id(workload.id_))
+        return "KEYLEDGER_WORKLOAD: must be an ID from `keyledger workloads list`";
+    if (workload.token_file_.empty()) TRY(workload.read_github_variables());
+    return workload;
 }
 
-std::string Workload::read_github_variables() {
+Result<void, std::string> Workload::read_github_variables() {
     const std::string url = variable_text("ACTIONS_ID_TOKEN_REQUEST_URL");
     github_token_ = variable_text("ACTIONS_ID_TOKEN_REQUEST_TOKEN");
     if (url.empty() || github_token_.empty())
@@ -106,7 +109,7 @@ std::string Workload::read_github_variables() {
 }
 
 // The file is read each time, because Kubernetes replaces it before its token expires.
-std::variant<std::string, HttpAnswer> Workload::read_job_secret() const {
+Result<std::string, HttpAnswer> Workload::read_job_secret() const {
     if (token_file_.empty()) return github_token_;
     const FileText file = read_file(token_file_, platform_token_bytes_max);
     if (!file.problem.empty())
@@ -120,7 +123,7 @@ std::optional<JobFile> Workload::file_for(const std::string& job_secret) const {
     return JobFile::open(server_ + '\0' + id_ + '\0' + github_target_ + '\0' + job_secret);
 }
 
-std::variant<std::string, HttpAnswer> Workload::ask_github() const {
+Result<std::string, HttpAnswer> Workload::ask_github() const {
     HttpClient client(github_, {});
     client.name_authority_option("SSL_CERT_FILE");
     HttpCall call;
@@ -137,8 +140,8 @@ std::variant<std::string, HttpAnswer> Workload::ask_github() const {
                             "ACTIONS_ID_TOKEN_REQUEST_URL: " + exchange_status_text(answer));
 }
 
-std::variant<SavedSession, HttpAnswer> Workload::exchange(HttpClient& server,
-                                                          const std::string& token) const {
+Result<SavedSession, HttpAnswer> Workload::exchange(HttpClient& server,
+                                                    const std::string& token) const {
     const std::string form =
         query_text({{"grant_type", "urn:ietf:params:oauth:grant-type:token-exchange"},
                     {"client_id", id_},
@@ -164,11 +167,10 @@ std::variant<SavedSession, HttpAnswer> Workload::exchange(HttpClient& server,
     return exchange_failure(answer, why);
 }
 
-std::variant<SavedSession, HttpAnswer> Workload::session(HttpClient& server,
-                                                         const std::string& rejected) const {
-    const auto secret = read_job_secret();
-    if (const auto* failure = std::get_if<HttpAnswer>(&secret)) return *failure;
-    const std::optional<JobFile> file = file_for(std::get<std::string>(secret));
+Result<SavedSession, HttpAnswer> Workload::session(HttpClient& server,
+                                                   const std::string& rejected) const {
+    const std::string secret = TRY(read_job_secret());
+    const std::optional<JobFile> file = file_for(secret);
     std::optional<Descriptor> lock;
     if (file) {
         const auto is_usable = [&](const SavedSession& saved) {
@@ -178,21 +180,19 @@ std::variant<SavedSession, HttpAnswer> Workload::session(HttpClient& server,
         wait_for_exchange_turn(lock.emplace(file->directory(), O_RDONLY | O_DIRECTORY), server);
         if (SavedSession saved = file->read(); is_usable(saved)) return saved;
     }
-    const auto token = token_file_.empty() ? ask_github() : secret;
-    if (const auto* failure = std::get_if<HttpAnswer>(&token)) return *failure;
-    auto result = exchange(server, std::get<std::string>(token));
-    const auto* made = std::get_if<SavedSession>(&result);
-    if (made && (!file || !file->write(*made)))
+    std::string token = secret;
+    if (token_file_.empty()) token = TRY(ask_github());
+    SavedSession made = TRY(exchange(server, token));
+    if (!file || !file->write(made))
         print_error(
             "keyledger: warning: the workload's session can't be saved, so each command needs a "
             "new one; set XDG_STATE_HOME to a writable directory");
-    return result;
+    return made;
 }
 
 SavedSession Workload::take_saved_session() const {
     const auto secret = read_job_secret();
-    const auto* text = std::get_if<std::string>(&secret);
-    const std::optional<JobFile> file = text ? file_for(*text) : std::nullopt;
+    const std::optional<JobFile> file = secret ? file_for(*secret) : std::nullopt;
     if (!file) return {};
     SavedSession saved = file->read();
     file->remove();

@@ -13,9 +13,9 @@ namespace keyledger { inline namespace tools {
 namespace fs = std::filesystem;
 
 // Files with rows in order never change, so that a second name will do for them.
-std::optional<LogFault> copy_ledger(const std::string& data, const std::string& to) {
+Result<void, LogFault> copy_ledger(const std::string& data, const std::string& to) {
     const std::string copy = ledger_path(to);
-    if (auto fault = make_private_directory(copy)) return fault;
+    if (auto fault = make_private_directory(copy)) return *fault;
     std::error_code error;
     for (const auto& file : fs::directory_iterator(ledger_path(data), error)) {
         const fs::path target = fs::path(copy) / file.path().filename();
@@ -36,7 +36,7 @@ Result<std::unique_ptr<CopiedLedger>, LogFault> CopiedLedger::make(const std::st
                                                                    const std::string& to) {
     if (auto fault = check_unused(to)) return std::move(*fault);
     std::unique_ptr<CopiedLedger> copied(new CopiedLedger(to));
-    if (auto fault = copy_ledger(data, to)) return std::move(*fault);
+    TRY(copy_ledger(data, to));
     return copied;
 }
 

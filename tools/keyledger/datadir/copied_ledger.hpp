@@ -7,14 +7,13 @@
 #include "ledger/log/event_log.hpp"
 
 #include <memory>
-#include <optional>
 #include <string>
 
 namespace keyledger { inline namespace tools {
 
 // Copies the ledger of `data`, which no process uses, into the data directory `to`, which is made.
 // On the same file system most of its files only get a second name.
-std::optional<LogFault> copy_ledger(const std::string& data, const std::string& to);
+Result<void, LogFault> copy_ledger(const std::string& data, const std::string& to);
 
 // Such a copy, which is gone with this object.
 class CopiedLedger {

@@ -77,10 +77,10 @@ std::optional<std::string> read_keys(const ServingFiles& files, ServedLedger& se
     std::error_code error;
     const bool is_missing = !std::filesystem::exists(files.key, error) && !error;
     if (is_edge(log) || (is_missing && is_one_of_several(log))) {
-        DirectoryKeys keys = known_keys(files.data, {});
-        served.keys.verifiers = std::move(keys.keys);
-        if (!served.keys.verifiers.empty()) return {};
-        return keys.problem + (is_edge(log) ? "" : "; the other nodes have the same log.key");
+        auto known = known_keys(files.data, {});
+        served.keys.verifiers = known ? std::move(known->keys) : std::vector<VerifierKey>();
+        if (known) return {};
+        return known.error() + (is_edge(log) ? "" : "; the other nodes have the same log.key");
     }
     SigningKeyFile key = read_signing_key_file(files.key);
     if (!key.key) return why_no_signing_key(files.data, files.key).value_or(key.fault->what);
@@ -195,10 +195,11 @@ OpenedLedger open_ledger_to_read(const std::string& data,
 OpenedLedger open_ledger(const std::string& data,
                          std::function<void(const LogFault&)> on_read_fault,
                          std::vector<Family> to_clear, std::uint64_t write_ahead_bytes_max) {
-    if (auto failure = why_no_ledger(data, Access::write)) {
+    if (const auto found = require_ledger(data, Access::write); !found) {
+        Failure failure = found.error();
         if (is_ledger_missing(data))
-            failure->what += "; create one with `keyledger init --data " + data + "`";
-        return {nullptr, std::move(failure->what), failure->exit_code};
+            failure.what += "; create one with `keyledger init --data " + data + "`";
+        return {nullptr, std::move(failure.what), failure.exit_code};
     }
     if (auto irregular = irregular_in(data))
         return {nullptr, std::move(*irregular), ExitCode::integrity};
@@ -266,8 +267,8 @@ MadeLedger make_ledger(const std::string& data, const std::string& origin,
         SignerKey::generate(origin.empty() ? made_up_origin() : origin, system_random());
     if (const auto fault = make_signing_key_file(signing_key_path(data), key))
         return {{}, fault->what, ExitCode::error};
-    if (const auto fault = keep_public_half(data, std::span(&key.verifier(), 1)))
-        return {{}, fault->what, ExitCode::error};
+    if (const auto kept = keep_public_half(data, std::span(&key.verifier(), 1)); !kept)
+        return {{}, kept.error().what, ExitCode::error};
     Bootstrapped made =
         begin_ledger(*ledger.log, clock, system_random(), workspaces, std::move(root));
     if (!made)

@@ -146,7 +146,7 @@ bool holds_ledger(const std::string& data) {
     return fs::exists(ledger_in(data), error);
 }
 
-std::optional<Failure> why_no_ledger(const std::string& data, Access wanted) {
+Result<void, Failure> require_ledger(const std::string& data, Access wanted) {
     if (auto problem = why_no_access(data, wanted))
         return Failure{std::move(*problem), ExitCode::error};
     if (holds_ledger(data)) return {};

@@ -2,6 +2,7 @@
 // Whether this process may use a data directory, and whether there is a ledger in it. Asked first:
 // what is kept from it looks to the rest of the program as if it were damaged, or not there.
 
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/settings/settings.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
@@ -37,8 +38,8 @@ std::optional<std::string> why_inside_ledger(const std::string& data);
 std::optional<std::string> why_not_for_ledger(const std::string& data);
 // There is none: known for sure, and no ledger lies around `data`.
 bool is_ledger_missing(const std::string& data);
-// That there is none, or that this process is kept from it: then nobody knows.
-std::optional<Failure> why_no_ledger(const std::string& data, Access wanted);
+// Fails if there is none, or if this process is kept from it: then nobody knows.
+Result<void, Failure> require_ledger(const std::string& data, Access wanted);
 
 // What to do where a ledger is missing in the directory of the settings.
 std::string how_to_begin(const Settings& settings);

@@ -32,43 +32,46 @@ std::string way_on_without_key(const std::string& data) {
 
 }  // namespace
 
-DirectoryKeys directory_keys(const std::string& data, const std::optional<std::string>& file) {
+Result<DirectoryKeys, std::string> directory_keys(const std::string& data,
+                                                  const std::optional<std::string>& file) {
     std::error_code error;
     const std::string own = signing_key_path(data);
     const std::string restored = verifier_keys_path(data);
     if (file || std::filesystem::exists(own, error) || !std::filesystem::exists(restored, error)) {
         const SigningKeyFile key = read_signing_key_file(file.value_or(own));
-        if (key.key) return {key.verifiers(), {}};
-        return {{}, why_no_signing_key(data, file.value_or(own)).value_or(key.fault->what)};
+        if (key.key) return DirectoryKeys{key.verifiers()};
+        return why_no_signing_key(data, file.value_or(own)).value_or(key.fault->what);
     }
     const FileBytes read = read_regular_file(restored, backup_text_bytes_max);
-    if (read.fault) return {{}, read.fault->what};
+    if (read.fault) return read.fault->what;
     auto keys = parse_verifier_keys(read.bytes);
-    if (!keys) return {{}, restored + " contains no verifier keys"};
-    return {std::move(*keys), {}, true};
+    if (!keys) return restored + " contains no verifier keys";
+    return DirectoryKeys{std::move(*keys), true};
 }
 
-DirectoryKeys known_keys(const std::string& data, const std::optional<std::string>& file) {
+Result<DirectoryKeys, std::string> known_keys(const std::string& data,
+                                              const std::optional<std::string>& file) {
     std::error_code error;
     const bool is_lost =
         !std::filesystem::exists(file.value_or(signing_key_path(data)), error) && !error;
-    DirectoryKeys known = directory_keys(data, is_lost ? std::nullopt : file);
-    if (!known.keys.empty() || !is_lost) return known;
+    auto known = directory_keys(data, is_lost ? std::nullopt : file);
+    if (known || !is_lost) return known;
     const FileBytes read = read_regular_file(public_half_path(data), backup_text_bytes_max);
-    if (auto keys = parse_verifier_keys(read.bytes)) return {std::move(*keys), {}, true};
-    if (auto named = key_named_by_ledger(data)) return {{std::move(*named)}, {}, true};
-    known.problem +=
-        ". The verifier key is not known either: copy log.vkey there from a backup, or from an "
-        "earlier response of GET /v1/ledger/key";
-    return known;
+    if (auto keys = parse_verifier_keys(read.bytes)) return DirectoryKeys{std::move(*keys), true};
+    if (auto named = key_named_by_ledger(data)) return DirectoryKeys{{std::move(*named)}, true};
+    return known.error() +
+           ". The verifier key is not known either: copy log.vkey there from a backup, or from an "
+           "earlier response of GET /v1/ledger/key";
 }
 
-std::optional<LogFault> keep_public_half(const std::string& data,
-                                         std::span<const VerifierKey> keys) {
+Result<void, LogFault> keep_public_half(const std::string& data,
+                                        std::span<const VerifierKey> keys) {
     const std::string file = public_half_path(data);
     const std::string lines = verifier_key_lines(keys);
     if (read_regular_file(file, backup_text_bytes_max).bytes == lines) return {};
-    return replace_private_file(file, lines);
+    const auto fault = replace_private_file(file, lines);
+    if (fault) return *fault;
+    return {};
 }
 
 std::string name_by_checkpoint(const std::string& data) {

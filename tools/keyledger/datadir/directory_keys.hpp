@@ -1,6 +1,7 @@
 #pragma once
 // The log's keys in a data directory: log.key signs; log.key.pub, its public half, outlives it.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/proof/checkpoint.hpp"
 #include "ledger/proof/signed_note.hpp"
@@ -14,23 +15,22 @@ namespace keyledger { inline namespace tools {
 
 // Whose signatures may stand under a directory's checkpoint, the newest first.
 struct DirectoryKeys {
-    std::vector<VerifierKey> keys;
-    // None can be read, and why.
-    std::string problem;
+    std::vector<VerifierKey> keys;  // never empty
     // The directory has no signing key, as on an edge: these came with the events, from a backup or
     // a cluster, where anybody can have put them.
     bool came_with_events = false;
 };
 // Those of the signing key in `file`, or else in the directory; where there is none, and none was
 // named, those of log.vkey.
-DirectoryKeys directory_keys(const std::string& data, const std::optional<std::string>& file);
+Result<DirectoryKeys, std::string> directory_keys(const std::string& data,
+                                                  const std::optional<std::string>& file);
 // The same for what goes on where the signing key is lost: then those of its public half, or the
 // one that the ledger itself names last.
-DirectoryKeys known_keys(const std::string& data, const std::optional<std::string>& file);
+Result<DirectoryKeys, std::string> known_keys(const std::string& data,
+                                              const std::optional<std::string>& file);
 
 // Keeps the public half of the signing key.
-std::optional<LogFault> keep_public_half(const std::string& data,
-                                         std::span<const VerifierKey> keys);
+Result<void, LogFault> keep_public_half(const std::string& data, std::span<const VerifierKey> keys);
 
 // The log's name by its last checkpoint, whoever signed that; empty if there is none.
 std::string name_by_checkpoint(const std::string& data);

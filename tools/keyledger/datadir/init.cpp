@@ -91,8 +91,8 @@ ExitCode recover_served(const std::string& data, RootKeyPlace& place) {
                    ExitCode::unavailable);
     if (const auto fault = place.make()) return say(fault->what, ExitCode::error);
     const MintedRootKey made = mint_root_key(system_clock(), system_random());
-    if (const auto fault = want_root_key(data, made.wanted))
-        return say(fault->what, ExitCode::error);
+    if (const auto wanted = want_root_key(data, made.wanted); !wanted)
+        return say(wanted.error().what, ExitCode::error);
     const auto end = std::chrono::steady_clock::now() + served_deadline;
     std::error_code error;
     while (std::filesystem::exists(wanted_root_key_path(data), error)) {
@@ -110,9 +110,9 @@ ExitCode recover_served(const std::string& data, RootKeyPlace& place) {
 
 // Why nobody could write a key to the ledger as it is. Changes nothing.
 std::optional<Failure> why_not_recovered(const std::string& data, bool is_served) {
-    auto failure = why_no_ledger(data, Access::write);
-    if (!is_served && (failure || irregular_in(data))) return {};  // open_ledger says it
-    if (failure) return failure;
+    const auto found = require_ledger(data, Access::write);
+    if (!is_served && (!found || irregular_in(data))) return {};  // open_ledger says it
+    TRY(found);
     const OpenedLedger ledger = open_ledger_to_read(data, {});
     if (!ledger.log) return Failure{ledger.problem, ledger.exit_code};
     if (is_edge(*ledger.log))

@@ -10,8 +10,11 @@ std::string trial_mark_path(const std::string& data) {
     return (std::filesystem::path(data) / "trial.copy").string();
 }
 
-std::optional<LogFault> mark_as_trial_copy(const std::string& data) {
-    return replace_private_file(trial_mark_path(data), std::string(trial_copy_notice) + "\n");
+Result<void, LogFault> mark_as_trial_copy(const std::string& data) {
+    const auto fault =
+        replace_private_file(trial_mark_path(data), std::string(trial_copy_notice) + "\n");
+    if (fault) return *fault;
+    return {};
 }
 
 bool is_trial_copy(const std::string& data) {

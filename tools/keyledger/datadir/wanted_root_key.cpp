@@ -44,12 +44,14 @@ std::string wanted_root_key_path(const std::string& data) {
     return (std::filesystem::path(data) / "root-key.wanted").string();
 }
 
-std::optional<LogFault> want_root_key(const std::string& data, const WantedRootKey& root) {
+Result<void, LogFault> want_root_key(const std::string& data, const WantedRootKey& root) {
     const std::string_view digest(reinterpret_cast<const char*>(root.digest.data()),
                                   root.digest.size());
-    return replace_private_file(
-        wanted_root_key_path(data),
-        to_text(root.key) + "\n" + to_hex(digest) + "\n" + root.hint + "\n");
+    const auto fault =
+        replace_private_file(wanted_root_key_path(data),
+                             to_text(root.key) + "\n" + to_hex(digest) + "\n" + root.hint + "\n");
+    if (fault) return *fault;
+    return {};
 }
 
 std::optional<WantedRootKey> wanted_root_key(const std::string& data) {

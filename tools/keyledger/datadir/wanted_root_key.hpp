@@ -7,6 +7,7 @@
 //
 // The leader accepts no such request from an edge, and creates nothing but a root key from it.
 
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "replication/cluster/bootstrap.hpp"
 
@@ -18,7 +19,7 @@ namespace keyledger { inline namespace tools {
 std::string wanted_root_key_path(const std::string& data);
 
 // Durable, and for the directory's owner alone.
-std::optional<LogFault> want_root_key(const std::string& data, const WantedRootKey& root);
+Result<void, LogFault> want_root_key(const std::string& data, const WantedRootKey& root);
 
 // Nothing if there is no such file, it is older than a minute, or anybody but the directory's owner
 // and root may have written it.

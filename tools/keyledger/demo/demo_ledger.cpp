@@ -162,9 +162,8 @@ private:
     Submission current_;
 };
 
-// Empty, or what went wrong.
-std::string write_story(EventLog& log, Tables& tables, const KeyId& root, Timestamp begin,
-                        Timestamp now, const WebhookSet& webhook) {
+Result<void, std::string> write_story(EventLog& log, Tables& tables, const KeyId& root,
+                                      Timestamp begin, Timestamp now, const WebhookSet& webhook) {
     const std::uint64_t node = *node_id(log);
     const auto boot = next_boot(log, tables, node);
     if (!boot) return boot.error().what;
@@ -177,13 +176,15 @@ std::string write_story(EventLog& log, Tables& tables, const KeyId& root, Timest
     Story story(plan(root, begin, now, run, webhook, dice), begin, now, run, clock, dice);
     const auto written =
         (*opened)->commit_each([&story](const LedgerView& state) { return story.next(state); });
-    return written ? "" : reason_of(written.error(), "the ledger refused its sample data");
+    if (written) return {};
+    return reason_of(written.error(), "the ledger refused its sample data");
 }
 
 }  // namespace
 
-std::string fill_demo_ledger(const std::string& data, const KeyId& root, Timestamp begin,
-                             Timestamp now, const std::string& webhook_url) {
+Result<void, std::string> fill_demo_ledger(const std::string& data, const KeyId& root,
+                                           Timestamp begin, Timestamp now,
+                                           const std::string& webhook_url) {
     const OpenedLedger opened = open_ledger(data, {});
     if (!opened.log) return opened.problem;
     EventLog& log = *opened.log;
@@ -197,13 +198,13 @@ std::string fill_demo_ledger(const std::string& data, const KeyId& root, Timesta
     webhook.url = webhook_url;
     webhook.types = key_notice_types;
     webhook.log_key = signer.key->verifier().key_id();
-    std::string problem = write_story(log, tables, root, begin, now, webhook);
-    if (!problem.empty()) return problem;
+    TRY(write_story(log, tables, root, begin, now, webhook));
     const auto tree = stored_range(log, log.next_seq());
     if (!tree) return "the sample data can't be signed";
     const auto fault =
         write_checkpoint_file(checkpoint_path(data), sign_checkpoint(tree->head(), *signer.key));
-    return fault ? fault->what : std::string();
+    if (fault) return fault->what;
+    return {};
 }
 
 }}  // namespace keyledger::tools

@@ -210,10 +210,10 @@ void look_at_server(const AskedServer& server, Credential credential, const Sett
 
 ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
     const Settings& settings = loaded.settings;
-    const ApiAccess access = api_access(line);
-    if (!access.problem.empty()) {
-        print_error("keyledger doctor: " + access.problem);
-        return access.exit_code;
+    const auto access = api_access(line);
+    if (!access) {
+        print_error("keyledger doctor: " + access.error().what);
+        return access.error().exit_code;
     }
     DoctorReport report;
     report.add(look_at_file_limit(settings.limits.connections_max));
@@ -234,11 +234,11 @@ ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
         report.add(certificates);
         return report.exit_code();
     }
-    HttpClient client(access.url, access.authority);
+    HttpClient client(access->url, access->authority);
     const AskedServer server = ask_server(client);
     doubt_certificates(certificates, server);
     report.add(certificates);
-    look_at_server(server, access.credential, settings, is_ledger_bad, report);
+    look_at_server(server, access->credential, settings, is_ledger_bad, report);
     return report.exit_code();
 }
 

@@ -38,10 +38,10 @@ std::vector<CertificateSetting> certificate_settings(const Settings& settings) {
     return all;
 }
 
-std::vector<CertificateInUse> certificates_in(const CertificateSetting& setting,
-                                              std::string& problem) {
-    CertificateFile read = read_certificates(setting.file);
-    problem = std::move(read.problem);
+Result<std::vector<CertificateInUse>, std::string> certificates_in(
+    const CertificateSetting& setting) {
+    const CertificateFile read = read_certificates(setting.file);
+    if (read.certificates.empty()) return read.problem;
     std::vector<CertificateInUse> found;
     found.reserve(read.certificates.size());
     for (const Certificate& one : read.certificates) found.push_back(describe(*one, setting.use));
@@ -53,9 +53,9 @@ sys_seconds now_in_seconds() {
 }
 
 Finding judge_setting(const CertificateSetting& setting) {
-    std::string problem;
-    const std::vector<CertificateInUse> found = certificates_in(setting, problem);
-    if (found.empty()) return {Health::fail, setting.subject, problem, "check the file"};
+    const auto read = certificates_in(setting);
+    if (!read) return {Health::fail, setting.subject, read.error(), "check the file"};
+    const std::vector<CertificateInUse>& found = *read;
     const auto first = std::ranges::min_element(found, {}, &CertificateInUse::ends);
     const sys_seconds now = now_in_seconds();
     Finding finding = judge_certificate(setting.file, first->begins, first->ends, now);
@@ -225,11 +225,11 @@ std::vector<Finding> look_at_loaded_certificates(const Settings& settings,
                                                  std::string_view metrics) {
     std::vector<Finding> findings;
     for (const CertificateSetting& setting : certificate_settings(settings)) {
-        std::string problem;
-        const std::vector<CertificateInUse> in_file = certificates_in(setting, problem);
+        const auto read = certificates_in(setting);
+        if (!read) continue;
+        const std::vector<CertificateInUse>& in_file = *read;
         const std::vector<CertificateInUse> in_use = certificates_in_metrics(metrics, setting.use);
-        if (in_file.empty() || in_use.empty() || !is_of_same_server(setting, in_file, in_use))
-            continue;
+        if (in_use.empty() || !is_of_same_server(setting, in_file, in_use)) continue;
         if (const auto old = first_lacking(in_use, in_file)) {
             findings.push_back({old->ends <= now_in_seconds() ? Health::fail : Health::warn,
                                 setting.subject,

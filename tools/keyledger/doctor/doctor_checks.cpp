@@ -211,10 +211,10 @@ Finding judge_ledger_fault(std::string what, bool is_damage, const std::string& 
 
 std::vector<Finding> look_at_directory(const Settings& settings) {
     const std::string& data = settings.data;
-    if (const auto failure = why_no_ledger(data, Access::read)) {
+    if (const auto found = require_ledger(data, Access::read); !found) {
         std::string advice;
         if (is_ledger_missing(data)) advice = how_to_begin(settings);
-        return {{Health::fail, "directory", failure->what, std::move(advice)}};
+        return {{Health::fail, "directory", found.error().what, std::move(advice)}};
     }
     return {look_at_sync(data), look_at_room(settings), look_at_mode(data), look_at_times(data)};
 }

@@ -39,14 +39,14 @@ std::vector<Finding> judge_provider_test(const HttpAnswer& answer) {
 std::vector<Finding> look_at_identity_files(const Settings& settings) {
     const std::string& path = settings.identity.client_secret_file;
     if (path.empty()) return {};
-    const ClientSecretFile file = read_client_secret_file(path);
-    if (!file.problem.empty())
-        return {{Health::fail, "client secret", path + " " + file.problem,
+    const auto file = read_client_secret_file(path);
+    if (!file)
+        return {{Health::fail, "client secret", path + " " + file.error(),
                  "single sign-on fails while this node leads"}};
-    if (file.issuer.empty())
+    if (file->issuer.empty())
         return {{Health::warn, "client secret", "it is sent to any issuer that sso.issuer names",
                  "add the issuer's URL as the second line of " + path}};
-    return {{Health::ok, "client secret", "only " + file.issuer + " gets it", {}}};
+    return {{Health::ok, "client secret", "only " + file->issuer + " gets it", {}}};
 }
 
 std::vector<Finding> look_at_own_session(HttpClient& client, Credential& credential) {

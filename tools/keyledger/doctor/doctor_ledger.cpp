@@ -55,7 +55,7 @@ void read_newest(const EventLog& log) {
 
 std::vector<Finding> look_at_ledger(const Settings& settings) {
     const std::string& data = settings.data;
-    if (why_no_ledger(data, Access::read)) return {};
+    if (!require_ledger(data, Access::read)) return {};
     if (auto irregular = irregular_in(data))
         return {judge_ledger_fault(std::move(*irregular), true, data)};
     if (const auto process = process_using(ledger_path(data)))

@@ -75,13 +75,14 @@ Finding look_at_checkpoint(const Settings& settings) {
     const std::string& data = settings.data;
     const std::string file = checkpoint_path(data);
     const std::string& key = settings.signing_key;
-    const DirectoryKeys known = known_keys(data, key.empty() ? std::nullopt : std::optional(key));
-    const CheckpointFile read = read_checkpoint_file(file, known.keys);
-    const bool is_own_key = !known.keys.empty() && !known.came_with_events;
+    const auto known = known_keys(data, key.empty() ? std::nullopt : std::optional(key));
+    const CheckpointFile read =
+        read_checkpoint_file(file, known ? known->keys : std::vector<VerifierKey>());
+    const bool is_own_key = known && !known->came_with_events;
     if (read.fault && is_own_key && !process_using(ledger_path(data))) {
         const OpenedLedger ledger = open_ledger_to_read(data, {});
         const auto replaced =
-            ledger.log ? other_key_than_stated(*ledger.log, known.keys) : std::nullopt;
+            ledger.log ? other_key_than_stated(*ledger.log, known->keys) : std::nullopt;
         if (replaced)
             return {Health::fail, "log.key", signing_key_file(settings) + ": " + *replaced, {}};
     }
@@ -90,7 +91,7 @@ Finding look_at_checkpoint(const Settings& settings) {
         return {Health::fail, "checkpoint",
                 file + " is missing, so events may have been removed from the ledger",
                 advice_on_checkpoint(data)};
-    if (known.keys.empty())
+    if (!known)
         return {Health::warn, "checkpoint", "not checked: the verifier key is not known", {}};
     return {Health::fail, "checkpoint", read.fault->what, advice_on_checkpoint(data)};
 }
@@ -98,7 +99,7 @@ Finding look_at_checkpoint(const Settings& settings) {
 }  // namespace
 
 std::vector<Finding> look_at_log_files(const Settings& settings) {
-    if (why_no_ledger(settings.data, Access::read)) return {};
+    if (!require_ledger(settings.data, Access::read)) return {};
     return {look_at_key(settings), look_at_checkpoint(settings)};
 }
 

@@ -1,6 +1,8 @@
 #pragma once
 // Reads identity.client_secret_file: the secret, and optionally its issuer on a second line.
 
+#include "ledger/base/result.hpp"
+
 #include <string>
 
 namespace keyledger { inline namespace tools {
@@ -8,10 +10,10 @@ namespace keyledger { inline namespace tools {
 struct ClientSecretFile {
     std::string secret{};
     std::string issuer{};  // the only one that may get the secret; empty for any
-    // Completes a sentence about the file. Strangers may see it, so it has no path or content.
-    std::string problem{};
 };
 
-ClientSecretFile read_client_secret_file(const std::string& path);
+// The error completes a sentence about the file. Strangers may see it, so it has no path or
+// content.
+Result<ClientSecretFile, std::string> read_client_secret_file(const std::string& path);
 
 }}  // namespace keyledger::tools

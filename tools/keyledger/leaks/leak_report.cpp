@@ -70,21 +70,21 @@ public:
             return ask(std::move(items), answers);
         });
         while (std::optional<LeakedLine> line = text.next()) {
-            if (const auto failed = masked.add(*line)) return *failed;
+            TRY(masked.add(*line));
             add_line(*line);
             if (suspects_.size() < leaks_per_call) continue;
-            if (const auto failed = finish_part()) return *failed;
+            TRY(finish_part());
         }
-        if (const auto failed = finish_part()) return *failed;
+        TRY(finish_part());
         if (!stream_.end()) return ExitCode::error;
         if (!file.problem().empty())
             return api_.fail("the file can't be read: " + file.problem(), ExitCode::error);
-        std::optional<ExitCode> unread = masked.finish(api_, text.report());
+        Result<void, ExitCode> all_read = masked.finish(api_, text.report());
         // Any word on a line of its own gets a result, so those don't count as tokens.
         const bool has_token = kept_.size() > counts_["unknown"] || has_minted_;
-        if (const auto doubt = text.report().doubt(); doubt && !unread && !has_token)
-            unread = api_.fail(*doubt, ExitCode::error);
-        return judge(unread);
+        if (const auto doubt = text.report().doubt(); doubt && all_read && !has_token)
+            all_read = api_.fail(*doubt, ExitCode::error);
+        return judge(all_read);
     }
 
 private:
@@ -124,38 +124,37 @@ private:
     }
 
     // Reports all suspects so far. What was revoked is shown even if a later call fails.
-    std::optional<ExitCode> finish_part() {
-        std::optional<ExitCode> failed;
+    Result<void, ExitCode> finish_part() {
+        Result<void, ExitCode> outcome;
         std::span<const Suspect> left(suspects_);
-        while (!left.empty() && !failed) {
+        while (!left.empty() && outcome) {
             const std::size_t count = std::min(left.size(), leaks_per_call);
-            failed = send(left.first(count));
+            outcome = send(left.first(count));
             left = left.subspan(count);
         }
         for (auto& [line, answer] : listed_) {
-            if (!answer || failed) continue;
+            if (!answer || !outcome) continue;
             shapeless_.add(line);
             keep(std::move(*answer), line);
         }
         std::ranges::stable_sort(results_, {},
                                  [](const JsonValue& item) { return number_at(item, "line"); });
-        if (!stream_.show(results_) && !failed) failed = ExitCode::error;
+        if (!stream_.show(results_) && outcome) outcome = ExitCode::error;
         suspects_.clear();
         listed_.clear();
         results_.clear();
-        return failed;
+        return outcome;
     }
 
-    std::optional<ExitCode> ask(std::vector<JsonValue> items, std::vector<JsonValue>& into) {
+    Result<void, ExitCode> ask(std::vector<JsonValue> items, std::vector<JsonValue>& into) {
         const std::size_t count = items.size();
         const HttpCall call =
             api_.call("POST", leaks_path, leaks_body(api_, std::move(items)).text());
         HttpAnswer response = api_.ask(call);
         // Slow hashes of imported keys may keep the server busy.
         if (response.status == 429) response = api_.ask_patiently(call);
-        const Understood answer = api_.understand(response, {"items"});
-        if (!answer.value) return answer.exit_code;
-        const std::vector<JsonValue>* const answers = api_.items_of(*answer.value);
+        const JsonValue answer = TRY(api_.understand(response, {"items"}));
+        const std::vector<JsonValue>* const answers = api_.items_of(answer);
         if (!answers) return ExitCode::error;
         const auto has_result = [](const JsonValue& item) {
             return !text_at(item, "result").empty() && !text_at(item, "digest").empty();
@@ -165,19 +164,19 @@ private:
                              ExitCode::error);
         }
         into = *answers;
-        return std::nullopt;
+        return {};
     }
 
-    std::optional<ExitCode> send(std::span<const Suspect> suspects) {
+    Result<void, ExitCode> send(std::span<const Suspect> suspects) {
         std::vector<JsonValue> items, answers;
         for (const Suspect& suspect : suspects)
             items.push_back(leak_item(suspect.text, prefix_ + std::to_string(suspect.line)));
-        if (const auto failed = ask(std::move(items), answers)) return failed;
+        TRY(ask(std::move(items), answers));
         for (std::size_t i = 0; i < suspects.size(); ++i) take(answers[i], suspects[i]);
         // More answers follow where one word held several tokens.
         for (const JsonValue& further : std::span(answers).subspan(suspects.size()))
             keep(further, std::nullopt);
-        return std::nullopt;
+        return {};
     }
 
     void take(const JsonValue& answer, const Suspect& suspect) {
@@ -198,12 +197,12 @@ private:
     }
 
     // Names lines by their numbers, since what they hold may be a secret.
-    ExitCode judge(std::optional<ExitCode> unread) {
+    ExitCode judge(const Result<void, ExitCode>& all_read) {
         const auto say = [this](const std::string& text) { api_.fail(text, ExitCode::error); };
         const std::uint64_t unknown = counts_["unknown"] + malformed_.count() + digests_.count();
         const std::uint64_t refused = counts_["last_administrator"];
         if (kept_.empty() && unknown == 0) {
-            if (unread) return *unread;
+            TRY(all_read);
             print_error("found no tokens to report");
             return ExitCode::success;
         }
@@ -218,7 +217,7 @@ private:
                     counted(counts_["secret_ended"], "older secret", "older secrets") + " ended, " +
                     std::to_string(unknown) + " unknown, " + std::to_string(refused) + " refused");
         if (refused > 0) return ExitCode::conflict;
-        if (unread) return *unread;
+        TRY(all_read);
         // A line of a log may be a single word too: that must not fail a CI job.
         return unknown > shapeless_.count() ? ExitCode::error : ExitCode::success;
     }

@@ -71,12 +71,12 @@ public:
             return ask_by("tokens", stubs, answers);
         });
         while (std::optional<LeakedLine> line = text.next()) {
-            if (const auto failed = masked.add(*line)) return *failed;
+            TRY(masked.add(*line));
             ++lines_;
             expect(*line);
             part_.push_back(std::move(*line));
             if (std::max(asked_.size(), part_.size()) < question_.digests_a_call) continue;
-            if (const auto failed = finish_part()) return *failed;
+            TRY(finish_part());
         }
         if (!file.problem().empty())
             return api_.fail(file.name() + ": can't be read: " + file.problem(), ExitCode::error);
@@ -85,14 +85,14 @@ public:
                 std::string("found no tokens to ") + (question_.revokes ? "revoke" : "find"),
                 ExitCode::usage);
         }
-        if (const auto failed = finish_part()) return *failed;
+        TRY(finish_part());
         if (!api_.line().has("quiet") && !items_.end()) return ExitCode::error;
-        const std::optional<ExitCode> unread = masked.finish(api_, text.report());
+        const auto all_read = masked.finish(api_, text.report());
         if (found_ + unknown_ + malformed_.count() > 0) {
             const ExitCode judged = judge();
-            return judged == ExitCode::success ? unread.value_or(judged) : judged;
+            return judged == ExitCode::success && !all_read ? all_read.error() : judged;
         }
-        if (unread) return *unread;
+        TRY(all_read);
         if (const auto doubt = text.report().doubt()) return api_.fail(*doubt, ExitCode::error);
         if (!text.report().is_clean()) return judge();
         print_error("the report has no findings");
@@ -133,14 +133,14 @@ private:
     }
 
     // Asks about all lines so far, and shows what came of them.
-    std::optional<ExitCode> finish_part() {
+    Result<void, ExitCode> finish_part() {
         std::vector<JsonValue> answers;
         for (std::size_t begin = 0; begin < asked_.size(); begin += question_.digests_a_call) {
             const std::size_t count = std::min(asked_.size() - begin, question_.digests_a_call);
             const std::span<const Digest> digests = std::span(asked_).subspan(begin, count);
-            if (const auto failed = ask(digests, answers)) return *failed;
+            TRY(ask(digests, answers));
         }
-        if (const auto failed = ask_again_by_tokens(answers)) return *failed;
+        TRY(ask_again_by_tokens(answers));
         std::vector<JsonValue> shown;
         JsonValue* answer = answers.data();
         for (const LeakedLine& line : part_) {
@@ -151,7 +151,8 @@ private:
         tokens_.clear();
         words_.clear();
         part_.clear();
-        return show_answers(shown) ? std::nullopt : std::optional(ExitCode::error);
+        if (!show_answers(shown)) return ExitCode::error;
+        return {};
     }
 
     bool show_answers(const std::vector<JsonValue>& answers) {
@@ -166,7 +167,7 @@ private:
 
     // Only digests are sent, unless the server refuses them: a digest revokes no admin key that is
     // stronger than the caller's, while the token itself does.
-    std::optional<ExitCode> ask(std::span<const Digest> digests, std::vector<JsonValue>& answers) {
+    Result<void, ExitCode> ask(std::span<const Digest> digests, std::vector<JsonValue>& answers) {
         std::vector<std::string> all, tokens, others;
         for (const Digest& digest : digests) {
             all.push_back("sha256:" + to_hex(view_of(digest)));
@@ -175,21 +176,21 @@ private:
         }
         bool is_forbidden = false;
         const bool may_show = question_.revokes && !tokens.empty();
-        const auto failed = ask_by("digests", all, answers, may_show ? &is_forbidden : nullptr);
-        if (!is_forbidden) return failed;
+        auto asked = ask_by("digests", all, answers, may_show ? &is_forbidden : nullptr);
+        if (!is_forbidden) return asked;
         std::vector<JsonValue> of_tokens, of_others;
-        if (const auto code = ask_by("tokens", tokens, of_tokens)) return code;
-        if (const auto code = ask_by("digests", others, of_others)) return code;
+        TRY(ask_by("tokens", tokens, of_tokens));
+        TRY(ask_by("digests", others, of_others));
         auto next_token = of_tokens.begin(), next_other = of_others.begin();
         for (const Digest& digest : digests)
             answers.push_back(std::move(tokens_.contains(digest) ? *next_token++ : *next_other++));
-        return std::nullopt;
+        return {};
     }
 
     // The server doesn't know the SHA-256 of a token that was imported with another hash until its
     // first use. While it has such keys, it is shown the words that their digests didn't find.
-    std::optional<ExitCode> ask_again_by_tokens(std::vector<JsonValue>& answers) {
-        if (!std::exchange(needs_tokens_, false)) return std::nullopt;
+    Result<void, ExitCode> ask_again_by_tokens(std::vector<JsonValue>& answers) {
+        if (!std::exchange(needs_tokens_, false)) return {};
         constexpr std::size_t words_a_call = 2'000;
         words_.merge(tokens_);
         for (std::size_t next = 0; next < asked_.size();) {
@@ -202,18 +203,18 @@ private:
                 places.push_back(next);
             }
             std::vector<JsonValue> again;
-            if (const auto failed = ask_by("tokens", words, again)) return failed;
+            TRY(ask_by("tokens", words, again));
             for (std::size_t i = 0; i < places.size(); ++i) {
                 if (names_key(again[i])) answers[places[i]] = std::move(again[i]);
             }
         }
-        return std::nullopt;
+        return {};
     }
 
     // With `is_forbidden`, a 403 is noted there and not reported.
-    std::optional<ExitCode> ask_by(const char* member, const std::vector<std::string>& texts,
-                                   std::vector<JsonValue>& answers, bool* is_forbidden = nullptr) {
-        if (texts.empty()) return std::nullopt;
+    Result<void, ExitCode> ask_by(const char* member, const std::vector<std::string>& texts,
+                                  std::vector<JsonValue>& answers, bool* is_forbidden = nullptr) {
+        if (texts.empty()) return {};
         RequestBody body(api_.line());
         body.set(member, json_array(texts));
         if (question_.revokes) body.remarks();
@@ -225,9 +226,8 @@ private:
             *is_forbidden = true;
             return ExitCode::not_authorised;
         }
-        Understood answer = api_.understand(std::move(response), {"items"});
-        if (!answer.value) return answer.exit_code;
-        const std::vector<JsonValue>* const items = api_.items_of(*answer.value);
+        JsonValue answer = TRY(api_.understand(std::move(response), {"items"}));
+        const std::vector<JsonValue>* const items = api_.items_of(answer);
         if (!items) return ExitCode::error;
         const auto is_answered = [&](const JsonValue& item) {
             return item.find(question_.answered) != nullptr;
@@ -240,9 +240,8 @@ private:
                              ExitCode::error);
         }
         answers.insert(answers.end(), items->begin(), items->begin() + std::ssize(texts));
-        if (const JsonValue* needs = answer.value->find("needsTokens"))
-            needs_tokens_ |= needs->truth;
-        return std::nullopt;
+        if (const JsonValue* needs = answer.find("needsTokens")) needs_tokens_ |= needs->truth;
+        return {};
     }
 
     // What came of a line whose answers begin at `answer`: those of keys and of sure tokens.

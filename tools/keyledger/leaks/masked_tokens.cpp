@@ -17,7 +17,7 @@ std::string_view why_no_key_matches(std::string_view hint) {
 
 }  // namespace
 
-std::optional<ExitCode> MaskedTokens::add(const LeakedLine& line) {
+Result<void, ExitCode> MaskedTokens::add(const LeakedLine& line) {
     constexpr std::size_t stubs_per_call = 2'000;
     for (const std::string& token : line.minted) {
         if (const auto parts = inspect_token(token)) clear_hints_.emplace(parts->hint);
@@ -31,18 +31,18 @@ std::optional<ExitCode> MaskedTokens::add(const LeakedLine& line) {
         const std::string text = stub.lead + stub.hint + (stub.is_masked ? "..." : "_");
         if (!masked_.contains(text)) waiting_.try_emplace(text, Masked{line.number, stub.hint});
         if (waiting_.size() < stubs_per_call) continue;
-        if (const auto failed = ask_about_waiting()) return failed;
+        TRY(ask_about_waiting());
     }
-    return std::nullopt;
+    return {};
 }
 
-std::optional<ExitCode> MaskedTokens::ask_about_waiting() {
-    if (waiting_.empty()) return std::nullopt;
+Result<void, ExitCode> MaskedTokens::ask_about_waiting() {
+    if (waiting_.empty()) return {};
     std::vector<std::string> texts;
     texts.reserve(waiting_.size());
     for (const auto& entry : waiting_) texts.push_back(entry.first);
     std::vector<JsonValue> answers;
-    if (const auto failed = ask_(texts, answers)) return failed;
+    TRY(ask_(texts, answers));
     for (std::size_t i = 0; i < texts.size(); ++i) {
         // Only the server knows that "run_all_tests..." doesn't begin like one of its tokens.
         if (!answers[i].find("candidates")) continue;
@@ -51,11 +51,11 @@ std::optional<ExitCode> MaskedTokens::ask_about_waiting() {
             keys += (keys.empty() ? "" : ", ") + cell_text(&key);
     }
     waiting_.clear();
-    return std::nullopt;
+    return {};
 }
 
-std::optional<ExitCode> MaskedTokens::finish(const Api& api, ScannerReport& report) {
-    std::optional<ExitCode> failed = ask_about_waiting();
+Result<void, ExitCode> MaskedTokens::finish(const Api& api, ScannerReport& report) {
+    Result<void, ExitCode> outcome = ask_about_waiting();
     std::vector<std::string> problems = report.finish();
     std::vector<Masked> tokens;
     for (const auto& entry : masked_) {
@@ -87,8 +87,8 @@ std::optional<ExitCode> MaskedTokens::finish(const Api& api, ScannerReport& repo
                                "; to end it sooner, rotate that key with --grace 0s");
     }
     for (const std::string& problem : problems)
-        failed = api.fail(problem, failed.value_or(ExitCode::error));
-    return failed;
+        outcome = api.fail(problem, outcome ? ExitCode::error : outcome.error());
+    return outcome;
 }
 
 }}  // namespace keyledger::tools

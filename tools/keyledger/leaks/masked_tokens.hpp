@@ -2,6 +2,7 @@
 // Collects what masks have left of tokens, and asks the server whose they may be. Nothing behind a
 // token's hint is sent. It also names the keys of derived tokens, which can't be revoked.
 
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/api/api.hpp"
 #include "tools/keyledger/leaks/leaked_text.hpp"
 #include "tools/keyledger/leaks/line_numbers.hpp"
@@ -9,7 +10,6 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -20,14 +20,14 @@ namespace keyledger { inline namespace tools {
 class MaskedTokens {
 public:
     // Appends the server's answer for each text, or returns the exit code of a failure.
-    using Ask = std::function<std::optional<ExitCode>(const std::vector<std::string>& texts,
-                                                      std::vector<JsonValue>& answers)>;
+    using Ask = std::function<Result<void, ExitCode>(const std::vector<std::string>& texts,
+                                                     std::vector<JsonValue>& answers)>;
     explicit MaskedTokens(Ask ask) : ask_(std::move(ask)) {}
 
-    std::optional<ExitCode> add(const LeakedLine& line);
+    Result<void, ExitCode> add(const LeakedLine& line);
     // Prints each reason why tokens of the text may have been missed. Returns an exit code if there
     // is one.
-    std::optional<ExitCode> finish(const Api& api, ScannerReport& report);
+    Result<void, ExitCode> finish(const Api& api, ScannerReport& report);
 
 private:
     struct Masked {
@@ -39,7 +39,7 @@ private:
         LineNumbers lines{};
         Timestamp last_expiry{};
     };
-    std::optional<ExitCode> ask_about_waiting();
+    Result<void, ExitCode> ask_about_waiting();
 
     Ask ask_;
     std::map<std::string, Masked> waiting_, masked_;  // by the text that is sent

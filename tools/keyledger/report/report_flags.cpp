@@ -32,8 +32,7 @@ ReportOptions read_report_flags(const CommandLine& line) {
 
 Result<ReportCaller, ExitCode> ask_report_caller(Api& api) {
     const HttpAnswer answer = api.ask(api.call("GET", "/v1/me"));
-    const OwnKey me = read_own_key(api, answer);
-    if (me.exit_code != ExitCode::success) return me.exit_code;
+    const OwnKey me = TRY(read_own_key(api, answer));
     const auto newest = decimal_number(answer.header("X-Ledger-Seq"));
     const auto date = answer.date();
     if (!newest || !date)

@@ -71,8 +71,11 @@ MadeDevLedger make_dev_ledger(std::vector<WorkspaceDocument> workspaces,
     const Timestamp now = system_clock().now();
     const StandingClock begin(data ? now - demo_length : now);
     MadeLedger made = make_ledger(name, "", workspaces, {}, begin);
-    if (made.root && data)
-        made.problem = fill_demo_ledger(name, made.root->key, begin.now(), now, data->webhook_url);
+    if (made.root && data) {
+        const auto filled =
+            fill_demo_ledger(name, made.root->key, begin.now(), now, data->webhook_url);
+        if (!filled) made.problem = filled.error();
+    }
     if (!made.problem.empty()) {
         std::filesystem::remove_all(name, error);
         return {{}, std::move(made.problem)};

@@ -71,8 +71,7 @@ std::optional<std::string> keep_keys(const Settings& settings, const JoinBase& b
         const auto fault = replace_signing_key_file(signing_key_path(settings.data), keys);
         if (fault) return fault->what;
     }
-    const DirectoryKeys keys = directory_keys(settings.data, {});
-    if (keys.keys.empty()) return keys.problem;
+    const DirectoryKeys keys = TRY(directory_keys(settings.data, {}));
     const auto opened = open_checkpoint(base.checkpoint, keys.keys);
     if (!opened) return "the cluster's checkpoint is not signed by the ledger's key";
     if (auto wrong = contradiction_with_tail(log, opened->checkpoint.tree)) return wrong;

@@ -85,7 +85,7 @@ RunningEdge::~RunningEdge() {
     context_.shutdown();
 }
 
-std::string RunningEdge::read_credentials() {
+Result<void, std::string> RunningEdge::read_credentials() {
     const UpstreamFlags& upstream = settings_.upstream;
     const FileText token = read_token_file(upstream.token_file);
     if (!token.problem.empty()) return "--upstream-token-file: " + token.problem;
@@ -102,17 +102,17 @@ std::string RunningEdge::read_credentials() {
 }
 
 std::string RunningEdge::reload_files() {
-    const std::string upstream = read_credentials();
-    if (upstream.empty())
+    const auto read = read_credentials();
+    if (read)
         logger_.info("upstream_credentials_reloaded");
     else
-        logger_.error("upstream_credentials_not_reloaded what=\"{}\"", upstream);
+        logger_.error("upstream_credentials_not_reloaded what=\"{}\"", read.error());
     return server_->reload_certificates();
 }
 
-std::optional<Failure> RunningEdge::begin() {
-    if (const std::string problem = read_credentials(); !problem.empty())
-        return Failure{problem, ExitCode::configuration};
+Result<void, Failure> RunningEdge::begin() {
+    if (const auto read = read_credentials(); !read)
+        return Failure{read.error(), ExitCode::configuration};
     if (const auto fault = process_.keys.load(settings_.data + "/upstream.keys"))
         return Failure{fault->what};
     const Started listening = server_->start();
@@ -121,7 +121,7 @@ std::optional<Failure> RunningEdge::begin() {
     return load_next_run();
 }
 
-std::optional<Failure> RunningEdge::load_next_run() {
+Result<void, Failure> RunningEdge::load_next_run() {
     next_load_ = std::chrono::steady_clock::now() + std::chrono::seconds(1);
     auto opened = open_edge_identity(settings_.data);
     if (!opened) return Failure{opened.error().what + "; an empty directory starts a new edge"};
@@ -156,11 +156,11 @@ void RunningEdge::switch_runs() {
 
 // A voter that lags may not know a new token or key yet, so one refusal proves nothing. An edge
 // that has been ready never gives up: it may still have reports to send.
-std::optional<Failure> RunningEdge::judge_refusals(Run& run) {
+Result<void, Failure> RunningEdge::judge_refusals(Run& run) {
     const std::size_t refusals = run.edge.standing().refusals;
     if (std::exchange(run.refusals_seen, refusals) >= refusals) return {};
     // A rotated secret replaces the file without a signal. If it is unreadable, the old one stays.
-    read_credentials();
+    (void)read_credentials();
     if (was_ready_ || refusals < settings_.upstream.urls.size() + 2) return {};
     if (run.edge.standing().refusal == FeedFailure::wrong_key)
         return Failure{
@@ -174,15 +174,15 @@ std::optional<Failure> RunningEdge::judge_refusals(Run& run) {
                    ExitCode::configuration};
 }
 
-std::optional<Failure> RunningEdge::keep_up() {
+Result<void, Failure> RunningEdge::keep_up() {
     if (loading_ && loading_->edge.standing().must_reload) retire(loading_);
     if (loading_ && loading_->edge.standing().may_begin) switch_runs();
     for (Run* const run : {serving_.get(), loading_.get()})
-        if (auto failure = run ? judge_refusals(*run) : std::nullopt) return failure;
+        if (run) TRY(judge_refusals(*run));
     const bool needs_run = !loading_ && (!serving_ || serving_->edge.standing().must_reload);
     if (needs_run && std::chrono::steady_clock::now() >= next_load_) {
-        if (const auto failure = load_next_run())
-            logger_.error("edge_not_reloaded what=\"{}\"", failure->what);
+        if (const auto loaded = load_next_run(); !loaded)
+            logger_.error("edge_not_reloaded what=\"{}\"", loaded.error().what);
     }
     if (!was_ready_ && serving_ && serving_->edge.standing().had_lease) {
         was_ready_ = true;

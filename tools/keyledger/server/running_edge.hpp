@@ -4,6 +4,7 @@
 #include "http/edge_application.hpp"
 #include "http/front_door.hpp"
 #include "http/server/server.hpp"
+#include "ledger/base/result.hpp"
 #include "tools/keyledger/settings/settings.hpp"
 #include "tools/keyledger/terminal/failure.hpp"
 
@@ -11,7 +12,6 @@
 
 #include <chrono>
 #include <memory>
-#include <optional>
 #include <thread>
 
 namespace keyledger { inline namespace tools {
@@ -26,9 +26,9 @@ public:
     RunningEdge(const RunningEdge&) = delete;
     RunningEdge& operator=(const RunningEdge&) = delete;
 
-    std::optional<Failure> begin();
+    Result<void, Failure> begin();
     // Acts on what the runs have reported. It fails only before the edge was ready once.
-    std::optional<Failure> keep_up();
+    Result<void, Failure> keep_up();
     // Makes /readyz say 503. Returns whether the edge has ever been ready.
     bool announce_end();
 
@@ -43,11 +43,11 @@ private:
         using io_context::io_context;
     };
 
-    std::string read_credentials();
-    std::optional<Failure> load_next_run();
+    Result<void, std::string> read_credentials();
+    Result<void, Failure> load_next_run();
     void switch_runs();
     void retire(std::unique_ptr<Run>& run);
-    std::optional<Failure> judge_refusals(Run& run);
+    Result<void, Failure> judge_refusals(Run& run);
     std::string metrics(const LightEdge& edge) const;
 
     const Settings& settings_;

@@ -106,11 +106,11 @@ std::vector<OwnListener> listeners_here(const Settings& settings,
 Result<std::string, ProviderProblem> read_client_secret(const std::string& path,
                                                         const std::string& issuer) {
     if (path.empty()) return std::string();
-    ClientSecretFile file = read_client_secret_file(path);
-    if (!file.issuer.empty() && !issuer.empty() && file.issuer != issuer)
-        file.problem = "names an issuer that differs from sso.issuer";
-    if (file.problem.empty()) return file.secret;
-    return ProviderProblem{"identity.client_secret_file " + file.problem + "."};
+    auto file = read_client_secret_file(path);
+    if (file && !file->issuer.empty() && !issuer.empty() && file->issuer != issuer)
+        file = "names an issuer that differs from sso.issuer";
+    if (file) return file->secret;
+    return ProviderProblem{"identity.client_secret_file " + file.error() + "."};
 }
 
 }  // namespace
@@ -208,8 +208,7 @@ RunningNode::~RunningNode() {
 }
 
 std::string RunningNode::begin(const std::vector<std::uint16_t>& ports) {
-    if (std::string problem = read_pepper_file(settings_, old_hashes_.peppers); !problem.empty())
-        return problem;
+    old_hashes_.peppers = TRY(read_pepper_file(settings_));
     watch_disk();
     if (!member_) {
         application_.set_quarantine(ledger_.quarantine);

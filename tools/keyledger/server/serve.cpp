@@ -116,11 +116,11 @@ StartedLedger start_ledger(const Settings& settings, Tables& tables, AppliedSign
         started.exit_code = exit_code;
         return std::move(started);
     };
-    if (const auto failure = why_no_ledger(settings.data, Access::write)) {
+    if (const auto found = require_ledger(settings.data, Access::write); !found) {
         const bool is_missing = is_ledger_missing(settings.data);
-        logger.critical("ledger_not_opened what=\"{}{}\"", failure->what,
+        logger.critical("ledger_not_opened what=\"{}{}\"", found.error().what,
                         is_missing ? "; " + how_to_begin(settings) : std::string());
-        return refuse(failure->exit_code);
+        return refuse(found.error().exit_code);
     }
     started.ledger = open_with_tables(settings, tables, logger);
     ServedLedger& ledger = started.ledger;

@@ -89,7 +89,7 @@ void give_back_memory() {
 #endif
 }
 
-std::string read_pepper_file(const Settings& settings, std::vector<Pepper>& peppers) {
+Result<std::vector<Pepper>, std::string> read_pepper_file(const Settings& settings) {
     const std::string& path = settings.import_pepper_file;
     if (path.empty()) return {};
     FileText file = read_file(path, token_file_bytes_max);
@@ -97,8 +97,7 @@ std::string read_pepper_file(const Settings& settings, std::vector<Pepper>& pepp
     wipe(file.text);
     if (const auto* problem = std::get_if<std::string>(&parsed))
         return "can't use import.pepper_file " + path + ": " + *problem;
-    peppers = std::get<std::vector<Pepper>>(std::move(parsed));
-    return {};
+    return std::get<std::vector<Pepper>>(std::move(parsed));
 }
 
 }}  // namespace keyledger::tools

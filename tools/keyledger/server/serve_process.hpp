@@ -2,6 +2,7 @@
 // What the main thread of `serve` does, for a node and for a light edge alike.
 
 #include "http/hashes/peppers.hpp"
+#include "ledger/base/result.hpp"
 #include "replication/net/certificates.hpp"
 #include "tools/keyledger/settings/settings.hpp"
 
@@ -34,7 +35,7 @@ void linger(const Settings& settings, spdlog::logger& logger);
 // Returns to the system what loading has freed: a tenth of all memory, with a million keys.
 void give_back_memory();
 
-// Reads `import.pepper_file`, if it is set. Returns the problem, if any.
-std::string read_pepper_file(const Settings& settings, std::vector<Pepper>& peppers);
+// Reads `import.pepper_file`, if it is set.
+Result<std::vector<Pepper>, std::string> read_pepper_file(const Settings& settings);
 
 }}  // namespace keyledger::tools

@@ -79,33 +79,30 @@ WitnessAnswer WitnessClient::submit(const PublishedCheckpoint& checkpoint) {
         if (cosigned_size_ > size) return ahead();
         auto proof = consistency_proof({cosigned_size_, size},
                                        [&](Subtree subtree) { return tree.subtree(subtree); });
-        if (!proof) return {.cosigned = {}, .problem = "the ledger's tree can't be read"};
+        if (!proof) return "the ledger's tree can't be read";
         const HttpAnswer answer = ask(shown, std::move(*proof));
         if (answer.status == 200) {
             auto cosigned = open_cosignatures(answer.body, note.text, witness_.key);
-            if (!cosigned)
-                return {.cosigned = {},
-                        .problem = "its response has no valid signature by the configured key"};
+            if (!cosigned) return "its response has no valid signature by the configured key";
             cosigned_size_ = size;
-            return {.cosigned = std::move(cosigned), .problem = {}};
+            return cosigned;
         }
         const auto has = answer.status == 409 ? parse_witnessed_size(answer.body) : std::nullopt;
-        if (!has || *has == cosigned_size_) return {.cosigned = {}, .problem = refusal_of(answer)};
+        if (!has || *has == cosigned_size_) return refusal_of(answer);
         cosigned_size_ = *has;
     }
     // Another node, which led before, has submitted one meanwhile.
-    return {};
+    return std::nullopt;
 }
 
 // Another node may have led until now, and have had more signed than this one has published yet.
 WitnessAnswer WitnessClient::ahead() {
     const std::uint64_t events = log_.next_seq();
-    if (cosigned_size_ <= events) return {};
+    if (cosigned_size_ <= events) return std::nullopt;
     // Asked again next time: this may be set right there.
     const std::uint64_t size = std::exchange(cosigned_size_, 0);
-    return {.cosigned = {},
-            .problem = "it has signed " + std::to_string(size) +
-                       " events, but this ledger has only " + std::to_string(events) + restored};
+    return "it has signed " + std::to_string(size) + " events, but this ledger has only " +
+           std::to_string(events) + restored;
 }
 
 }}  // namespace keyledger::tools

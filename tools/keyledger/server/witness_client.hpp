@@ -2,6 +2,7 @@
 // Asks one outside witness for its cosignatures (C2SP tlog-witness).
 
 #include "http/client/http_client.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/log/event_log.hpp"
 #include "ledger/proof/signed_note.hpp"
 #include "replication/commit/recent_checkpoints.hpp"
@@ -13,11 +14,8 @@
 
 namespace keyledger { inline namespace tools {
 
-struct WitnessAnswer {
-    std::optional<SignedNote> cosigned;  // the checkpoint with the witness's signature alone
-    // Otherwise, why there is none, for people. Empty where a newer checkpoint will do.
-    std::string problem;
-};
+// The checkpoint with the witness's signature alone, or nothing where a newer checkpoint will do.
+using WitnessAnswer = Result<std::optional<SignedNote>, std::string>;
 
 // Lives on one thread. `log` outlives it.
 class WitnessClient {

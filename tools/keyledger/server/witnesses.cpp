@@ -107,12 +107,11 @@ CheckpointSigner::Published Witnesses::checkpoint_of_round(Steady::time_point no
 void Witnesses::submit(One& one, const PublishedCheckpoint& checkpoint) {
     const WitnessAnswer answer = one.client.submit(checkpoint);
     if (one.thread.is_stopping()) return;
-    if (answer.cosigned) {
-        signer_.attach(to_text(*answer.cosigned), one.client.witness().key);
-        tell_signed(one);
-    } else if (!answer.problem.empty()) {
-        tell_failed(one, answer.problem);
-    }
+    if (!answer) return tell_failed(one, answer.error());
+    const std::optional<SignedNote>& cosigned = *answer;
+    if (!cosigned) return;
+    signer_.attach(to_text(*cosigned), one.client.witness().key);
+    tell_signed(one);
 }
 
 void Witnesses::tell_signed(One& one) {

@@ -19,42 +19,25 @@ bool read_url(std::string_view text, WitnessSetting& witness) {
     return true;
 }
 
-struct Read {
-    std::string_view problem;
-    WitnessSetting witness;
-};
-
-Read read_witness(std::string_view text) {
-    Read result;
-    const std::size_t space = text.find(' ');
-    if (space == text.npos) {
-        result.problem = "must be a verifier key, a space and a URL";
-        return result;
-    }
-    const auto key = parse_verifier_key(text.substr(0, space));
-    if (!key) {
-        result.problem =
-            "has no valid verifier key: the witness's operator publishes it, as NAME+ID+KEY";
-    } else if (key->type != SignatureType::cosignature_v1) {
-        result.problem = "has the verifier key of a log, not of a witness";
-    } else if (!read_url(text.substr(space + 1), result.witness)) {
-        result.problem = "must end in an http:// or https:// URL, without a query";
-    } else {
-        result.witness.key = *key;
-    }
-    return result;
-}
-
 }  // namespace
 
-std::optional<WitnessSetting> parse_witness(std::string_view text) {
-    Read result = read_witness(text);
-    if (!result.problem.empty()) return {};
-    return std::move(result.witness);
+Result<WitnessSetting, std::string_view> parse_witness(std::string_view text) {
+    const std::size_t space = text.find(' ');
+    if (space == text.npos) return "must be a verifier key, a space and a URL";
+    const auto key = parse_verifier_key(text.substr(0, space));
+    if (!key)
+        return "has no valid verifier key: the witness's operator publishes it, as NAME+ID+KEY";
+    if (key->type != SignatureType::cosignature_v1)
+        return "has the verifier key of a log, not of a witness";
+    WitnessSetting witness{*key, {}, {}};
+    if (!read_url(text.substr(space + 1), witness))
+        return "must end in an http:// or https:// URL, without a query";
+    return witness;
 }
 
 std::string_view witness_problem(std::string_view text) {
-    return read_witness(text).problem;
+    const auto witness = parse_witness(text);
+    return witness ? "" : witness.error();
 }
 
 }}  // namespace keyledger::tools

@@ -2,10 +2,10 @@
 // An outside witness as the setting `witness` names it: "VKEY URL".
 
 #include "http/client/server_url.hpp"
+#include "ledger/base/result.hpp"
 #include "ledger/proof/signed_note.hpp"
 
 #include <cstddef>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -20,8 +20,7 @@ struct WitnessSetting {
     ServerUrl server;
 };
 
-// Nothing where witness_problem finds fault.
-std::optional<WitnessSetting> parse_witness(std::string_view text);
+Result<WitnessSetting, std::string_view> parse_witness(std::string_view text);
 
 // What is wrong with it; empty if nothing is.
 std::string_view witness_problem(std::string_view text);

@@ -79,7 +79,7 @@ bool warn_about_usage(const Api& api, const JsonValue& totals, Timestamp now) {
 
 // Without this, a mistyped filter would pass for a period without usage, and nobody would be
 // billed.
-std::optional<ExitCode> refuse_unknown_usage_filter(Api& api) {
+Result<void, ExitCode> check_usage_filters(Api& api) {
     struct Filter {
         const char *flag, *list, *problem;
     };
@@ -94,19 +94,15 @@ std::optional<ExitCode> refuse_unknown_usage_filter(Api& api) {
         const std::optional<std::string> value = api.line().value(filter.flag);
         if (!value) continue;
         const HttpCall call = api.call("GET", home + filter.list + url_encoded(*value));
-        const Understood page = api.understand(api.ask(call), {"items"});
-        if (!page.value) return page.exit_code;
-        if (items_at(*page.value, "items").empty())
-            return api.fail(filter.problem, ExitCode::not_found);
+        const JsonValue page = TRY(api.understand(api.ask(call), {"items"}));
+        if (items_at(page, "items").empty()) return api.fail(filter.problem, ExitCode::not_found);
     }
     return {};
 }
 
 ExitCode show_usage_answer(Api& api, const JsonValue& answer, const std::vector<JsonValue>& rows,
                            std::span<const Column> columns) {
-    if (rows.empty()) {
-        if (const auto refused = refuse_unknown_usage_filter(api)) return *refused;
-    }
+    if (rows.empty()) TRY(check_usage_filters(api));
     if (api.list_format() == OutputFormat::json) return api.show(answer);
     ItemStream out(api.list_format(), columns);
     const bool is_shown = out.show(rows) && out.end();
@@ -136,9 +132,7 @@ ExitCode export_usage_rows(Api& api) {
     if (usage.problem().empty() && answer.status != 200) return api.fail(answer);
     const JsonValue* totals = usage.finish();
     if (!totals) return api.fail(usage.problem(), ExitCode::error);
-    if (number_at(*totals, "rows") == 0U) {
-        if (const auto refused = refuse_unknown_usage_filter(api)) return *refused;
-    }
+    if (number_at(*totals, "rows") == 0U) TRY(check_usage_filters(api));
     const Timestamp now = answer.date() ? Timestamp(*answer.date()) : system_clock().now();
     if (warn_about_usage(api, *totals, now) && line.has("strict"))
         return api.fail("nothing was exported, because of --strict", ExitCode::conflict);
@@ -167,11 +161,10 @@ ExitCode show_top_usage(Api& api) {
     }
     const HttpCall call = api.call("GET", usage_path_of(api.line()) + query_text(*parameters));
     if (api.prints_curl()) return api.print_curl(call);
-    const Understood ranking = api.understand(api.ask(call), {"items", "rows"});
-    if (!ranking.value) return ranking.exit_code;
-    const std::vector<JsonValue>* items = api.items_of(*ranking.value);
+    const JsonValue ranking = TRY(api.understand(api.ask(call), {"items", "rows"}));
+    const std::vector<JsonValue>* items = api.items_of(ranking);
     if (!items) return ExitCode::error;
-    return show_usage_answer(api, *ranking.value, *items, columns);
+    return show_usage_answer(api, ranking, *items, columns);
 }
 
 ExitCode show_usage_refusals(Api& api) {
@@ -195,11 +188,10 @@ ExitCode show_usage_refusals(Api& api) {
     const HttpCall call =
         api.call("GET", usage_path_of(line) + ":refusals" + query_text(parameters));
     if (api.prints_curl()) return api.print_curl(call);
-    const Understood found = api.understand(api.ask(call), {"causes", "complete"});
-    if (!found.value) return found.exit_code;
-    if (!found.value->find("complete")->truth)
+    const JsonValue found = TRY(api.understand(api.ask(call), {"causes", "complete"}));
+    if (!found.find("complete")->truth)
         api.fail("warning: there are too many keys to find every cause", ExitCode::success);
-    return show_usage_answer(api, *found.value, items_at(*found.value, "causes"), columns);
+    return show_usage_answer(api, found, items_at(found, "causes"), columns);
 }
 
 }}  // namespace keyledger::tools
