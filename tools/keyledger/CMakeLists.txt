@@ -108,7 +108,6 @@ add_library(tools_server STATIC
     server/dev_ledger.cpp
     server/join.cpp
     server/newest_backup.cpp
-    server/running_edge.cpp
     server/running_node.cpp
     server/serve.cpp
     server/serve_edge.cpp
