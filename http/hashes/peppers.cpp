@@ -9,7 +9,7 @@
 
 namespace keyledger { inline namespace http {
 
-std::variant<std::vector<Pepper>, std::string> parse_peppers(std::string_view text) {
+Result<std::vector<Pepper>, std::string> parse_peppers(std::string_view text) {
     constexpr std::string_view utf8_mark = "\xef\xbb\xbf", hex_label = "hex:";
     constexpr std::size_t peppers_max = 8;  // an unknown token is hashed with each
     if (text.starts_with(utf8_mark)) text.remove_prefix(utf8_mark.size());

@@ -1,10 +1,11 @@
 #pragma once
 // The secret keys of other systems' HMACs, from the file in the setting import.pepper_file.
 
+#include "ledger/base/result.hpp"
+
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace keyledger { inline namespace http {
@@ -18,6 +19,6 @@ struct Pepper {
 
 // Reads one pepper from each line, as text or as "hex:" and digits. Otherwise returns the problem,
 // which never quotes the file.
-std::variant<std::vector<Pepper>, std::string> parse_peppers(std::string_view text);
+Result<std::vector<Pepper>, std::string> parse_peppers(std::string_view text);
 
 }}  // namespace keyledger::http

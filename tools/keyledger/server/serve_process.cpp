@@ -95,9 +95,8 @@ Result<std::vector<Pepper>, std::string> read_pepper_file(const Settings& settin
     FileText file = read_file(path, token_file_bytes_max);
     auto parsed = file.problem.empty() ? parse_peppers(file.text) : file.problem;
     wipe(file.text);
-    if (const auto* problem = std::get_if<std::string>(&parsed))
-        return "can't use import.pepper_file " + path + ": " + *problem;
-    return std::get<std::vector<Pepper>>(std::move(parsed));
+    if (!parsed) return "can't use import.pepper_file " + path + ": " + parsed.error();
+    return parsed;
 }
 
 }}  // namespace keyledger::tools
