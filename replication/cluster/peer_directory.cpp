@@ -64,6 +64,8 @@ void PeerDirectory::hear_of(std::string_view introduced) {
     if (introduced.size() <= 8 || introduced.size() > 8 + peer_address_bytes_max) return;
     const NodeId node{load_u64(introduced)};
     if (node == no_node || node == self_) return;
+    // A voter that lags introduces a new edge too. A new voter dials this edge by itself.
+    if (is_edge(self_) && is_newcomer(node)) return;
     Met& met = met_[node];
     if (met.is_here) return;
     met.address = introduced.substr(8);
@@ -75,6 +77,13 @@ void PeerDirectory::hear_of(std::string_view introduced) {
 bool PeerDirectory::is_edge(NodeId node) const {
     const auto named = seen_nodes_->find(static_cast<std::uint64_t>(node));
     return named != seen_nodes_->end() && named->second.edge &&
+           !std::ranges::binary_search(replica_.members().voters, node);
+}
+
+// The tables don't say yet whether such a node is an edge. That can be this node itself, if it
+// fetched the ledger from a voter that lagged.
+bool PeerDirectory::is_newcomer(NodeId node) const {
+    return !seen_nodes_->contains(static_cast<std::uint64_t>(node)) &&
            !std::ranges::binary_search(replica_.members().voters, node);
 }
 
@@ -114,7 +123,7 @@ void PeerDirectory::know_peers() {
     for (const auto& [node, met] : met_)
         if (!seen_nodes_->contains(static_cast<std::uint64_t>(node)))
             peers.push_back({node, met.address});
-    if (is_edge(self_))
+    if (is_edge(self_) || is_newcomer(self_))
         std::erase_if(peers, [this](const PeerAddress& peer) { return is_edge(peer.node); });
     network_->know(peers);
 }

@@ -55,6 +55,7 @@ private:
 
     void know_peers();
     bool is_edge(NodeId node) const;
+    bool is_newcomer(NodeId node) const;
     void introduce(NodeId to, const PeerAddress& other);
     std::string named_address(NodeId node) const;
 
