@@ -83,9 +83,19 @@ function(instrument_for_fuzzers)
     endforeach()
 endfunction()
 
-# The files of a target are compiled in batches (CMAKE_UNITY_BUILD). Most of a file's time goes
-# into headers and templates, which a batch pays for once. Larger batches would need more than 2 GB of memory.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
+# The files of a target are compiled as one batch (CMAKE_UNITY_BUILD). Most of a file's time goes into
+# headers and templates, which a batch pays for once. So each further library costs up to ten seconds a build.
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
+
+# For a target on which GCC would need more than 2 GiB of memory.
+function(compile_in_halves target)
+    if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+        get_target_property(sources ${target} SOURCES)
+        list(LENGTH sources count)
+        math(EXPR half "(${count} + 1) / 2")
+        set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE ${half})
+    endif()
+endfunction()
 
 # Takes files out of the batches.
 function(compile_alone)

@@ -1,5 +1,9 @@
 # The doors: HTTP in, commands and questions out.
 
+# GCC 12 at -O2 inlines Asio's operator new for coroutines, not its operator delete, and takes them for a
+# pair that does not match.
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
+
 # From bytes to requests and from answers to bytes, without a socket.
 add_library(http_messages STATIC
     wire/body_buffer.cpp
@@ -12,21 +16,8 @@ add_library(http_messages STATIC
     wire/response_writer.cpp)
 target_link_libraries(http_messages PUBLIC project_options boost_net)
 
-# Connections: knows nothing of routes, keys or JSON.
+# Connections in both directions. They know nothing of routes, keys or JSON.
 add_library(http_transport STATIC
-    server/conversation.cpp
-    door/history_thread.cpp
-    server/listener.cpp
-    server/server.cpp
-    server/session.cpp
-    server/session_pool.cpp
-    server/tls.cpp)
-target_link_libraries(http_transport
-    PUBLIC http_messages net_base
-    PRIVATE ledger spdlog::spdlog)
-
-# For commands that ask a server, and for nodes that tell others.
-add_library(http_client STATIC
     client/address_rules.cpp
     client/client_messages.cpp
     client/client_tls.cpp
@@ -40,64 +31,72 @@ add_library(http_client STATIC
     client/reply_reader.cpp
     client/resolver.cpp
     client/server_url.cpp
-    client/webhook_url.cpp)
-target_link_libraries(http_client PUBLIC ledger net_base PRIVATE http_messages)
-target_compile_options(http_client PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
+    client/webhook_url.cpp
+    door/history_thread.cpp
+    server/conversation.cpp
+    server/listener.cpp
+    server/server.cpp
+    server/session.cpp
+    server/session_pool.cpp
+    server/tls.cpp)
+target_link_libraries(http_transport
+    PUBLIC http_messages ledger net
+    PRIVATE spdlog::spdlog)
 
-# What goes in and out as JSON and text: pure functions, without routes or sockets.
+# What goes in and out as JSON and text, without routes. Commands use it too, and fuzzers reach it.
 add_library(http_documents STATIC
-    api/backups/backup_bodies.cpp
-    requests/bodies.cpp
-    api/keys/key_bodies.cpp
-    api/workspaces/workspace_document.cpp
-    verify/key_document.cpp
-    api/edges/edge_signature.cpp
-    requests/common_fields.cpp
-    requests/field_reader.cpp
-    api/edges/group_body.cpp
-    api/reviews/review_bodies.cpp
-    api/keys/key_patch.cpp
     api/accounts/limit_bodies.cpp
-    api/plans/plan_body.cpp
-    api/keys/key_settings.cpp
+    api/backups/backup_bodies.cpp
     api/cluster/node_body.cpp
+    api/edges/edge_signature.cpp
+    api/edges/group_body.cpp
+    api/keys/key_bodies.cpp
+    api/keys/key_patch.cpp
+    api/keys/key_settings.cpp
     api/keys/own_names.cpp
-    api/portal/portal_brand.cpp
-    verify/portal_session.cpp
-    api/portal/portal_settings.cpp
-    responses/problem.cpp
-    requests/read_only.cpp
-    api/retention/retention_body.cpp
-    api/keys/trust_body.cpp
     api/keys/revocation_bodies.cpp
     api/keys/selection_bodies.cpp
-    api/workspaces/workspace_body.cpp
+    api/keys/trust_body.cpp
+    api/leaks/github_keys.cpp
+    api/leaks/leak_bodies.cpp
     api/oauth/token_form.cpp
-    verify/caller_trust.cpp
-    requests/client_address.cpp
-    verify/credential.cpp
-    verify/session_cookie.cpp
-    verify/browser.cpp
-    verify/limit_headers.cpp
-    verify/verify_body.cpp
-    requests/if_match.cpp
+    api/plans/plan_body.cpp
+    api/portal/portal_brand.cpp
+    api/portal/portal_settings.cpp
+    api/retention/retention_body.cpp
+    api/reviews/review_bodies.cpp
+    api/sso/oidc_messages.cpp
+    api/sso/provider_keys.cpp
+    api/sso/provider_token.cpp
+    api/sso/sign_on_limit.cpp
+    api/webhooks/webhook_body.cpp
+    api/workspaces/workspace_body.cpp
+    api/workspaces/workspace_document.cpp
+    edge/edge_identity.cpp
+    forward/passed_request.cpp
+    hashes/peppers.cpp
+    hashes/token_hashing.cpp
     json/json_document.cpp
     json/loose_json.cpp
     json/merge_patch.cpp
+    notices/courier.cpp
+    notices/deliveries.cpp
+    notices/sealed_headers.cpp
+    notices/signature.cpp
+    requests/bodies.cpp
+    requests/client_address.cpp
+    requests/common_fields.cpp
+    requests/field_reader.cpp
+    requests/if_match.cpp
     requests/query.cpp
-    verify/error_dialect.cpp
-    responses/messages.cpp
+    requests/read_only.cpp
     responses/api_error_rows.cpp
     responses/field_problem_rows.cpp
+    responses/messages.cpp
     responses/outcome_rows.cpp
+    responses/problem.cpp
     responses/refusal_rows.cpp
-    responses/transport_fault_rows.cpp)
-target_link_libraries(http_documents
-    PUBLIC projections http_messages
-    PRIVATE Boost::json simdjson::simdjson)
-
-# Text that people read and write: tables, CSV, and files in any encoding.
-add_library(http_text STATIC
+    responses/transport_fault_rows.cpp
     text/csv.cpp
     text/input_file.cpp
     text/json_build.cpp
@@ -105,15 +104,26 @@ add_library(http_text STATIC
     text/json_view.cpp
     text/single_byte_text.cpp
     text/table.cpp
-    text/text_width.cpp)
-target_link_libraries(http_text PUBLIC http_documents PRIVATE PkgConfig::utf8proc)
-
-# Calls of the API, by a command or by a job.
-add_library(http_calls STATIC calls/api_calls.cpp calls/call_failure.cpp calls/page_fetcher.cpp)
-target_link_libraries(http_calls PUBLIC http_client http_text)
+    text/text_width.cpp
+    verify/browser.cpp
+    verify/caller_trust.cpp
+    verify/credential.cpp
+    verify/error_dialect.cpp
+    verify/key_document.cpp
+    verify/limit_headers.cpp
+    verify/portal_session.cpp
+    verify/session_cookie.cpp
+    verify/verify_body.cpp)
+target_link_libraries(http_documents
+    PUBLIC projections http_transport
+    PRIVATE passed_schema Boost::json OpenSSL::Crypto PkgConfig::cjose PkgConfig::password_hashes
+        PkgConfig::sodium PkgConfig::utf8proc simdjson::simdjson)
 
 # Imports and reports, for commands and routes alike. Fuzzers reach their parsers.
-add_library(http_import STATIC
+add_library(http_jobs STATIC
+    calls/api_calls.cpp
+    calls/call_failure.cpp
+    calls/page_fetcher.cpp
     import/import_batches.cpp
     import/import_cells.cpp
     import/import_columns.cpp
@@ -133,9 +143,9 @@ add_library(http_import STATIC
     import/import_row.cpp
     import/import_sources.cpp
     import/import_time.cpp
-    import/run_import.cpp)
-target_link_libraries(http_import PUBLIC http_calls)
-add_library(http_reports STATIC
+    import/run_import.cpp
+    jobs/job_orders.cpp
+    jobs/job_runs.cpp
     reports/audit_bundle.cpp
     reports/consistency.cpp
     reports/event_detail.cpp
@@ -153,43 +163,9 @@ add_library(http_reports STATIC
     reports/report_writer.cpp
     reports/review_report.cpp
     reports/run_report.cpp)
-target_link_libraries(http_reports PUBLIC http_calls)
-
-# Both as jobs of the server, without their threads.
-add_library(http_jobs STATIC jobs/job_orders.cpp jobs/job_runs.cpp)
-target_link_libraries(http_jobs PUBLIC http_import http_reports)
-
-# The hashes of other systems.
-add_library(http_hashes STATIC hashes/peppers.cpp hashes/token_hashing.cpp)
-target_link_libraries(http_hashes PUBLIC ledger PRIVATE OpenSSL::Crypto PkgConfig::password_hashes)
-
-# A light edge's data directory, which commands recognize without linking the server.
-add_library(http_edge_identity STATIC edge/edge_identity.cpp)
-target_link_libraries(http_edge_identity PUBLIC http_documents)
-
-# Reports of leaked tokens: their bodies and signatures.
-add_library(http_leaks STATIC api/leaks/github_keys.cpp api/leaks/leak_bodies.cpp)
-target_link_libraries(http_leaks PUBLIC http_documents PRIVATE OpenSSL::Crypto)
-
-# What is sent to webhooks, where to and when; without the network.
-add_library(http_notices STATIC
-    notices/courier.cpp
-    notices/deliveries.cpp
-    notices/sealed_headers.cpp
-    notices/signature.cpp
-    api/webhooks/webhook_body.cpp)
-target_link_libraries(http_notices PUBLIC http_client http_documents PRIVATE PkgConfig::sodium)
-target_compile_options(http_notices PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
-
-# The tokens, keys and messages of identity providers, without the network.
-add_library(http_oidc STATIC
-    api/sso/oidc_messages.cpp
-    api/sso/provider_keys.cpp
-    api/sso/provider_token.cpp
-    api/sso/sign_on_limit.cpp)
-target_link_libraries(http_oidc
-    PUBLIC http_client http_documents
-    PRIVATE OpenSSL::Crypto PkgConfig::cjose)
+target_link_libraries(http_jobs
+    PUBLIC http_documents)
+target_compile_options(http_jobs PRIVATE ${KEYLEDGER_TOOLS_OPTIONS})
 
 # What nodes ask each other for their clients.
 set(CAPNPC_OUTPUT_DIR ${PROJECT_BINARY_DIR}/generated/http)
@@ -199,10 +175,6 @@ capnp_generate_cpp(passed_schema_sources passed_schema_headers forward/passed.ca
 add_library(passed_schema STATIC ${passed_schema_sources} ${passed_schema_headers})
 target_include_directories(passed_schema SYSTEM PUBLIC ${PROJECT_BINARY_DIR}/generated)
 target_link_libraries(passed_schema PUBLIC CapnProto::capnp)
-add_library(http_passed STATIC forward/passed_request.cpp)
-target_link_libraries(http_passed
-    PUBLIC ledger http_messages
-    PRIVATE passed_schema)
 
 # The description of all routes is written as YAML and served as JSON.
 add_executable(openapi_to_json openapi_to_json.cpp)
@@ -219,56 +191,21 @@ add_subdirectory(console)
 # The routes and their handlers.
 add_compile_options(${unfuzzed})
 add_library(http STATIC
+    ${openapi_source}
+    api/accounts/limit_handlers.cpp
     api/audit/access_handler.cpp
-    door/admin_change.cpp
-    door/admin_door.cpp
     api/audit/audit_handlers.cpp
-    api/backups/backup_handler.cpp
-    api/cluster/cluster_handlers.cpp
+    api/audit/entry_prover.cpp
     api/audit/event_format.cpp
     api/audit/event_progress.cpp
     api/audit/event_query.cpp
-    api/keys/import_handler.cpp
-    api/keys/imported_keys.cpp
-    api/keys/incident_handlers.cpp
     api/audit/explanation_handler.cpp
-    api/keys/customer_cursor.cpp
-    api/retention/erasure_handlers.cpp
-    api/keys/find_tokens_handler.cpp
-    api/keys/key_counts.cpp
-    api/keys/key_handlers.cpp
-    api/keys/shown_tokens.cpp
-    hashes/hash_pool.cpp
-    hashes/hash_search.cpp
-    hashes/rehasher.cpp
-    api/identity/session_handlers.cpp
-    api/accounts/limit_handlers.cpp
-    api/plans/plan_handlers.cpp
-    door/past_reader.cpp
-    api/keys/key_list_handler.cpp
-    api/keys/selection_handlers.cpp
-    api/keys/health_json.cpp
-    api/keys/list_request.cpp
     api/audit/key_proof_handler.cpp
     api/audit/ledger_handlers.cpp
     api/audit/proof_cursor.cpp
     api/audit/proof_page.cpp
-    api/audit/entry_prover.cpp
-    api/reviews/review_handlers.cpp
-    api/reviews/review_items.cpp
-    api/reviews/review_receipts.cpp
-    api/keys/masked_texts.cpp
-    api/keys/owned_keys.cpp
-    door/paging.cpp
-    api/portal/portal_handlers.cpp
-    api/usage/usage_handler.cpp
-    api/usage/usage_export.cpp
-    api/usage/usage_ranking.cpp
-    api/usage/usage_refusals.cpp
-    api/usage/usage_request.cpp
-    api/usage/usage_json.cpp
-    api/oauth/oauth_answers.cpp
-    api/oauth/token_handlers.cpp
+    api/backups/backup_handler.cpp
+    api/cluster/cluster_handlers.cpp
     api/edges/allowance_handlers.cpp
     api/edges/edge_access.cpp
     api/edges/edge_list_handlers.cpp
@@ -278,12 +215,54 @@ add_library(http STATIC
     api/edges/lease_handler.cpp
     api/edges/rehash_handler.cpp
     api/edges/usage_handler.cpp
-    api/retention/retention_handlers.cpp
-    api/retention/retention_preview.cpp
     api/identity/claims.cpp
     api/identity/identity_bodies.cpp
     api/identity/identity_handlers.cpp
+    api/identity/session_handlers.cpp
     api/identity/verified_sign_in.cpp
+    api/keys/customer_cursor.cpp
+    api/keys/find_tokens_handler.cpp
+    api/keys/health_json.cpp
+    api/keys/import_handler.cpp
+    api/keys/imported_keys.cpp
+    api/keys/incident_handlers.cpp
+    api/keys/key_counts.cpp
+    api/keys/key_handlers.cpp
+    api/keys/key_list_handler.cpp
+    api/keys/list_request.cpp
+    api/keys/masked_texts.cpp
+    api/keys/owned_keys.cpp
+    api/keys/selection_handlers.cpp
+    api/keys/shown_tokens.cpp
+    api/leaks/leak_handlers.cpp
+    api/oauth/oauth_answers.cpp
+    api/oauth/token_handlers.cpp
+    api/plans/plan_handlers.cpp
+    api/portal/portal_handlers.cpp
+    api/retention/erasure_handlers.cpp
+    api/retention/retention_handlers.cpp
+    api/retention/retention_preview.cpp
+    api/reviews/review_handlers.cpp
+    api/reviews/review_items.cpp
+    api/reviews/review_receipts.cpp
+    api/sso/issuer_cache.cpp
+    api/sso/provider_calls.cpp
+    api/sso/relying_party.cpp
+    api/sso/sso_handlers.cpp
+    api/usage/usage_export.cpp
+    api/usage/usage_handler.cpp
+    api/usage/usage_json.cpp
+    api/usage/usage_ranking.cpp
+    api/usage/usage_refusals.cpp
+    api/usage/usage_request.cpp
+    api/webhooks/webhook_handlers.cpp
+    api/workspaces/workspace_handlers.cpp
+    application.cpp
+    body_memory.cpp
+    door/admin_change.cpp
+    door/admin_door.cpp
+    door/paging.cpp
+    door/past_reader.cpp
     door/stale_answers.cpp
     edge/background_calls.cpp
     edge/edge_limits.cpp
@@ -295,45 +274,34 @@ add_library(http STATIC
     edge/report_spool.cpp
     edge/upstream_client.cpp
     edge/usage_reporter.cpp
-    api/workspaces/workspace_handlers.cpp
-    application.cpp
-    body_memory.cpp
     edge_application.cpp
+    forward/follower_requests.cpp
+    forward/leader.cpp
+    front_door.cpp
+    hashes/hash_pool.cpp
+    hashes/hash_search.cpp
+    hashes/rehasher.cpp
+    jobs/job_handlers.cpp
+    jobs/job_stream.cpp
+    metrics_page.cpp
     node_pages.cpp
-    router.cpp
-    routes.cpp
-    verify/authenticate.cpp
-    verify/account_limits.cpp
-    verify/check_writer.cpp
-    verify/answers.cpp
-    verify/derived_lookup.cpp
-    verify/checker.cpp
-    verify/data_plane.cpp
-    verify/portal_sessions.cpp
-    verify/check_reader.cpp
+    notices/webhook_channel.cpp
+    notices/webhook_sender.cpp
     responses/exchange.cpp
     responses/request_problem.cpp
     responses/transport_answer.cpp
-    front_door.cpp
-    forward/leader.cpp
-    metrics_page.cpp
-    forward/follower_requests.cpp
-    jobs/job_handlers.cpp
-    jobs/job_stream.cpp
-    api/leaks/leak_handlers.cpp
-    notices/webhook_channel.cpp
-    api/webhooks/webhook_handlers.cpp
-    notices/webhook_sender.cpp
-    api/sso/issuer_cache.cpp
-    api/sso/provider_calls.cpp
-    api/sso/relying_party.cpp
-    api/sso/sso_handlers.cpp
-    ${openapi_source})
+    router.cpp
+    routes.cpp
+    verify/account_limits.cpp
+    verify/answers.cpp
+    verify/authenticate.cpp
+    verify/check_reader.cpp
+    verify/check_writer.cpp
+    verify/checker.cpp
+    verify/data_plane.cpp
+    verify/derived_lookup.cpp
+    verify/portal_sessions.cpp)
+compile_in_halves(http)
 target_link_libraries(http
-    PUBLIC http_edge_identity
-        replication http_console http_documents http_leaks http_notices http_passed
-        http_hashes http_jobs http_oidc http_transport
+    PUBLIC replication http_console http_jobs
     PRIVATE prometheus-cpp::core spdlog::spdlog)
-# GCC 12 at -O2 inlines Asio's operator new for coroutines, not its operator delete, and takes them for a
-# pair that does not match.
-target_compile_options(http PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)

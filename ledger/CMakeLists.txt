@@ -158,6 +158,7 @@ add_library(ledger STATIC
     stored/personal.cpp
     stored/removed_event.cpp
     base/periodic_thread.cpp)
+compile_in_halves(ledger)
 compile_alone(base/openssl_random.cpp base/sha256.cpp)  # want OpenSSL without its warnings
 target_link_libraries(ledger
     PUBLIC project_options Boost::headers

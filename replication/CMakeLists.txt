@@ -17,17 +17,6 @@ add_library(entry_schema STATIC ${entry_schema_sources} ${entry_schema_headers})
 target_include_directories(entry_schema SYSTEM PUBLIC ${PROJECT_BINARY_DIR}/generated)
 target_link_libraries(entry_schema PUBLIC CapnProto::capnp)
 
-# What connections of clients and of peers have in common.
-add_library(net_base STATIC
-    async/reply.cpp
-    async/reply_state.cpp
-    net/certificate_watch.cpp
-    net/certificates.cpp
-    async/coroutines.cpp
-    net/tls_files.cpp
-    net/tls_identity.cpp)
-target_link_libraries(net_base PUBLIC project_options boost_net PRIVATE ledger spdlog::spdlog)
-
 # The messages between light edges and voters: apart from `replication`, so that fuzzers see them.
 add_library(edge_protocol STATIC
     edges/allowance_messages.cpp
@@ -43,11 +32,18 @@ add_library(edge_protocol STATIC
     edges/usage_report.cpp)
 target_link_libraries(edge_protocol PUBLIC projections)
 
-# Links between the nodes of a cluster: what they say as bytes, without a socket, and the links.
+# What the nodes of a cluster say to each other, as bytes and without a socket.
 add_library(peer_format STATIC net/peer_frame.cpp net/peer_hello.cpp)
 target_link_libraries(peer_format PUBLIC ledger)
 add_compile_options(${unfuzzed})
-add_library(peer_net STATIC
+
+# Links between nodes, and what they have in common with the connections of clients.
+add_library(net STATIC
+    async/coroutines.cpp
+    async/reply.cpp
+    async/reply_state.cpp
+    net/certificate_watch.cpp
+    net/certificates.cpp
     net/peer_dialer.cpp
     net/peer_door.cpp
     net/peer_hub.cpp
@@ -55,8 +51,12 @@ add_library(peer_net STATIC
     net/peer_lookout.cpp
     net/peer_network.cpp
     net/peer_outbox.cpp
-    net/peer_stream.cpp)
-target_link_libraries(peer_net PUBLIC peer_format net_base PRIVATE spdlog::spdlog)
+    net/peer_stream.cpp
+    net/tls_files.cpp
+    net/tls_identity.cpp)
+target_link_libraries(net
+    PUBLIC peer_format boost_net
+    PRIVATE spdlog::spdlog)
 
 add_library(replication STATIC
     commit/applied_signal.cpp
@@ -129,10 +129,6 @@ add_library(replication STATIC
     raft/read_rounds.cpp
     raft/replica.cpp
     cluster/jump_guard.cpp)
-# GCC 12 takes the answer that a coroutine is resumed with for uninitialized.
-compile_alone(sequencer/sequencer.cpp)
-set_source_files_properties(sequencer/sequencer.cpp PROPERTIES
-    COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 target_link_libraries(replication
-    PUBLIC projections boost_net edge_protocol peer_net
+    PUBLIC projections boost_net edge_protocol net
     PRIVATE entry_schema raft_engine spdlog::spdlog)

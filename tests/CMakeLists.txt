@@ -51,6 +51,11 @@ if(KEYLEDGER_TESTS)
     target_link_libraries(test_support
         PUBLIC test_events replication RocksDB::rocksdb-shared spdlog::spdlog)
 
+    # These only read the sources, so they can run before anything else is built.
+    add_executable(rules_tests folders_test.cpp support/project_sources.cpp tidy_test.cpp)
+    target_link_libraries(rules_tests PRIVATE project_root Catch2::Catch2WithMain)
+    add_test_files(rules_tests LABELS rules)
+
     add_executable(ledger_tests
         ledger/values/address_test.cpp
         ledger/base/base62_test.cpp
@@ -98,10 +103,7 @@ if(KEYLEDGER_TESTS)
         ledger/base/unicode_test.cpp
         ledger/base/utf8_test.cpp
         ledger/rules/workspace_test.cpp
-        folders_test.cpp
-        support/project_sources.cpp
-        support/random_command.cpp
-        tidy_test.cpp)
+        support/random_command.cpp)
     target_link_libraries(ledger_tests PRIVATE
         project_root test_support Boost::json OpenSSL::Crypto Catch2::Catch2WithMain)
     add_test_files(ledger_tests)
@@ -217,7 +219,7 @@ if(KEYLEDGER_TESTS)
         http/tls_test.cpp
         support/net/running_server.cpp)
     target_link_libraries(http_transport_tests PRIVATE
-        http_client http_transport spdlog::spdlog Catch2::Catch2WithMain)
+        http_transport spdlog::spdlog Catch2::Catch2WithMain)
     target_compile_options(http_transport_tests PRIVATE
         $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
     add_threaded_test_files(http_transport_tests)
@@ -254,8 +256,8 @@ if(KEYLEDGER_TESTS)
         http/workspace_body_test.cpp
         projections/exported_event_test.cpp)
     target_link_libraries(http_tests PRIVATE
-        project_root test_support http_console http_documents http_leaks http_notices http_passed
-        http_oidc Catch2::Catch2WithMain)
+        project_root test_support http_console http_documents
+        Catch2::Catch2WithMain)
     add_test_files(http_tests)
 
     # Whole nodes in one process, and what else needs all of the layer.
@@ -376,7 +378,7 @@ if(KEYLEDGER_TESTS)
         replication/cluster/peer_refusal_test.cpp
         replication/net/tls_files_test.cpp
         support/net/test_peer.cpp)
-    target_link_libraries(peer_tests PRIVATE peer_net spdlog::spdlog Catch2::Catch2WithMain)
+    target_link_libraries(peer_tests PRIVATE net spdlog::spdlog Catch2::Catch2WithMain)
     add_threaded_test_files(peer_tests)
 
     add_executable(lease_tests
@@ -493,7 +495,7 @@ if(KEYLEDGER_FUZZERS)
     endfunction()
 
     add_fuzzer(fuzz_backup ledger)
-    add_fuzzer(fuzz_bodies http_documents http_leaks http_notices)
+    add_fuzzer(fuzz_bodies http_documents)
     target_sources(fuzz_bodies PRIVATE ../http/api/identity/claims.cpp ../http/api/identity/identity_bodies.cpp)
     add_fuzzer(fuzz_derived_token http_documents)
     add_fuzzer(fuzz_feed edge_protocol)
@@ -501,17 +503,17 @@ if(KEYLEDGER_FUZZERS)
     add_fuzzer(fuzz_packed_sums)
     target_sources(fuzz_packed_sums PRIVATE ../projections/usage/packed_sums.cpp)
     add_fuzzer(fuzz_event_codec ledger)
-    add_fuzzer(fuzz_import http_import)
+    add_fuzzer(fuzz_import http_jobs)
     add_fuzzer(fuzz_notes ledger)
     add_fuzzer(fuzz_peer_frame peer_format)
-    add_fuzzer(fuzz_passed_request http_passed edge_protocol)
+    add_fuzzer(fuzz_passed_request http_documents edge_protocol)
     add_fuzzer(fuzz_proof_text tools_base)
-    add_fuzzer(fuzz_provider http_oidc)
+    add_fuzzer(fuzz_provider http_documents)
     add_fuzzer(fuzz_request_reader http_messages)
-    add_fuzzer(fuzz_review_report http_reports tools_base)
-    add_fuzzer(fuzz_store tools_store)
+    add_fuzzer(fuzz_review_report http_jobs tools_base)
+    add_fuzzer(fuzz_store tools_base)
     add_fuzzer(fuzz_text ledger)
     add_fuzzer(fuzz_token_finder tools_base)
     add_fuzzer(fuzz_verify_body http_documents)
-    add_fuzzer(fuzz_yaml tools_yaml)
+    add_fuzzer(fuzz_yaml tools_base)
 endif()

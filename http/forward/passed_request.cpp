@@ -43,7 +43,7 @@ capnp::Data::Reader data_of(const Address& address) {
     return {address.bytes.data(), address.bytes.size()};
 }
 
-std::string_view view_of(capnp::Data::Reader data) {
+std::string_view text_in(capnp::Data::Reader data) {
     return {reinterpret_cast<const char*>(data.begin()), data.size()};
 }
 
@@ -82,33 +82,33 @@ bool read_address(bool is_there, capnp::Data::Reader data, std::optional<Address
     return true;
 }
 
-bool is_token(std::string_view text) {
+bool is_http_token(std::string_view text) {
     return !text.empty() && consists_of<is_token_character>(text);
 }
 
 bool is_header(const Header& header) {
-    return is_token(header.name) && consists_of<is_value_character>(header.value);
+    return is_http_token(header.name) && consists_of<is_value_character>(header.value);
 }
 
 bool read_request(passed::Request::Reader in, std::vector<Header>& headers, Request& request) {
     // One more than a client can send: the request's id.
     if (in.getHeaders().size() > header_fields_max + 1) return false;
     for (const passed::Header::Reader header : in.getHeaders())
-        headers.push_back({view_of(header.getName()), view_of(header.getValue())});
+        headers.push_back({text_in(header.getName()), text_in(header.getValue())});
     request.headers = headers;
-    request.method_text = view_of(in.getMethod());
+    request.method_text = text_in(in.getMethod());
     request.method = method_of(request.method_text);
-    request.target = view_of(in.getTarget());
+    request.target = text_in(in.getTarget());
     const std::optional<TargetParts> parts = split_target(request.target, request.method);
     if (!parts) return false;
     request.path = parts->path;
     request.query = parts->query;
-    request.body = view_of(in.getBody());
+    request.body = text_in(in.getBody());
     request.body_discarded = in.getBodyDiscarded();
     request.passed_by = in.getNode();
     request.peer.unix_socket = in.getUnixSocket();
     request.peer.client_certificate = in.getClientCertificate();
-    return is_token(request.method_text) && request.passed_by != 0 &&
+    return is_http_token(request.method_text) && request.passed_by != 0 &&
            std::ranges::all_of(headers, is_header) &&
            read_address(in.hasAddress(), in.getAddress(), request.peer.address);
 }
@@ -160,20 +160,20 @@ std::optional<UseKey> use_of(passed::Use::Reader in) {
     UseKey use;
     if (in.getDigest().size() != use.digest.size()) return {};
     std::ranges::copy(in.getDigest(), use.digest.begin());
-    if (in.hasWorkspace()) use.workspace = view_of(in.getWorkspace());
-    if (in.hasEnvironment()) use.environment = view_of(in.getEnvironment());
-    for (const capnp::Data::Reader scope : in.getScopes()) use.scopes.emplace_back(view_of(scope));
+    if (in.hasWorkspace()) use.workspace = text_in(in.getWorkspace());
+    if (in.hasEnvironment()) use.environment = text_in(in.getEnvironment());
+    for (const capnp::Data::Reader scope : in.getScopes()) use.scopes.emplace_back(text_in(scope));
     if (in.hasResourceKind()) {
-        use.resource = Resource{std::string(view_of(in.getResourceKind())),
-                                std::string(view_of(in.getResourceId()))};
+        use.resource = Resource{std::string(text_in(in.getResourceKind())),
+                                std::string(text_in(in.getResourceId()))};
     }
     if (!read_address(in.hasAddress(), in.getAddress(), use.address)) return {};
     use.record_address = in.getRecordAddress();
     use.cost = in.getCost();
-    use.origin = view_of(in.getOrigin());
+    use.origin = text_in(in.getOrigin());
     if (in.hasRepeatSlot()) {
-        const auto slot = digest_from_bytes(view_of(in.getRepeatSlot()));
-        const auto request = digest_from_bytes(view_of(in.getRepeatRequest()));
+        const auto slot = digest_from_bytes(text_in(in.getRepeatSlot()));
+        const auto request = digest_from_bytes(text_in(in.getRepeatRequest()));
         if (!slot || !request) return {};
         use.idempotency = Idempotency{.slot = *slot, .request = *request};
     }
@@ -236,8 +236,8 @@ void write(const Response& response, passed::Response::Builder out) {
 std::optional<PassedAnswer> response_of(passed::Response::Reader in) {
     Response response;
     response.status = in.getStatus();
-    response.headers = view_of(in.getHeaders());
-    response.body = view_of(in.getBody());
+    response.headers = text_in(in.getHeaders());
+    response.body = text_in(in.getBody());
     if (response.status < 200 || response.status > 599 || !are_headers(response.headers)) return {};
     return response;
 }

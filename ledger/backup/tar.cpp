@@ -6,19 +6,19 @@
 namespace keyledger { inline namespace ledger {
 namespace {
 
-struct Field {
+struct TarField {
     std::size_t at, bytes;
 };
 
 // POSIX.1-2017, pax, "ustar Interchange Format".
-constexpr Field name_field{0, 100}, mode_field{100, 8}, owner_field{108, 8}, group_field{116, 8},
+constexpr TarField name_field{0, 100}, mode_field{100, 8}, owner_field{108, 8}, group_field{116, 8},
     size_field{124, 12}, time_field{136, 12}, checksum_field{148, 8}, magic_field{257, 8};
 constexpr std::size_t type_at = 156;
 constexpr char regular_file = '0';
 constexpr std::string_view magic{"ustar\00000", 8};  // with its version
 constexpr std::uint64_t member_mode = 0600;
 
-void put(std::string& block, Field field, std::string_view text) {
+void put(std::string& block, TarField field, std::string_view text) {
     assert(text.size() <= field.bytes);
     std::copy(text.begin(), text.end(), block.begin() + static_cast<std::ptrdiff_t>(field.at));
 }
@@ -31,7 +31,7 @@ std::string octal(std::uint64_t number, std::size_t digits) {
     return text;
 }
 
-void put_number(std::string& block, Field field, std::uint64_t number) {
+void put_number(std::string& block, TarField field, std::uint64_t number) {
     put(block, field, octal(number, field.bytes - 1));  // a NUL follows
 }
 

@@ -1,10 +1,9 @@
 # The program. Each library uses only those above it.
 
-# These files are light, so slightly larger batches fit in memory, and two fewer are needed.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 35)
-
-# The command line, settings, input and output.
+# The command line, settings, input and output, the S3 client and age. Fuzzers reach their parsers.
 add_library(tools_base STATIC
+    apply/read_documents.cpp
+    apply/yaml_text.cpp
     cli/command_help.cpp
     cli/command_line.cpp
     cli/command_output.cpp
@@ -18,8 +17,8 @@ add_library(tools_base STATIC
     input/client_secret.cpp
     input/json_sequence.cpp
     input/read_file.cpp
-    logging/log_line.cpp
     leaks/scanner_report.cpp
+    logging/log_line.cpp
     logging/logging.cpp
     settings/endpoint.cpp
     settings/setting_names.cpp
@@ -30,23 +29,6 @@ add_library(tools_base STATIC
     settings/settings_text.cpp
     settings/settings_toml.cpp
     settings/witness_setting.cpp
-    terminal/item_stream.cpp
-    terminal/nearest.cpp
-    terminal/progress.cpp
-    terminal/sign_in_prompt.cpp
-    terminal/terminal.cpp)
-target_link_libraries(tools_base
-    PUBLIC ledger http_client http_documents http_notices http_text
-    PRIVATE CLI11::CLI11 spdlog::spdlog tomlplusplus::tomlplusplus)
-
-# Reads the files of `apply`. A fuzzer reaches it.
-add_library(tools_yaml STATIC
-    apply/read_documents.cpp
-    apply/yaml_text.cpp)
-target_link_libraries(tools_yaml PUBLIC tools_base PRIVATE PkgConfig::yaml)
-
-# The S3 client and age. A fuzzer reaches them.
-add_library(tools_store STATIC
     store/age.cpp
     store/age_keys.cpp
     store/bucket.cpp
@@ -54,30 +36,20 @@ add_library(tools_store STATIC
     store/program_output.cpp
     store/s3_answers.cpp
     store/s3_credentials.cpp
-    store/s3_signature.cpp)
-target_link_libraries(tools_store
-    PUBLIC tools_base PRIVATE OpenSSL::Crypto PkgConfig::sodium pugixml::pugixml)
+    store/s3_signature.cpp
+    terminal/item_stream.cpp
+    terminal/nearest.cpp
+    terminal/progress.cpp
+    terminal/sign_in_prompt.cpp
+    terminal/terminal.cpp)
+target_link_libraries(tools_base
+    PUBLIC http_documents
+    PRIVATE CLI11::CLI11 OpenSSL::Crypto PkgConfig::sodium PkgConfig::yaml pugixml::pugixml
+        spdlog::spdlog tomlplusplus::tomlplusplus)
 
 if(KEYLEDGER_FUZZERS)
-    instrument_for_fuzzers(tools_yaml tools_store)
+    instrument_for_fuzzers(tools_base)
 endif()
-
-# The data directory, which the benchmarks use too.
-add_library(tools_datadir STATIC
-    datadir/checkpoint_age.cpp
-    datadir/copied_ledger.cpp
-    datadir/data_directory.cpp
-    datadir/directory_access.cpp
-    datadir/directory_in_use.cpp
-    datadir/directory_keys.cpp
-    datadir/init.cpp
-    datadir/last_events.cpp
-    datadir/living_cluster.cpp
-    datadir/regular_files.cpp
-    datadir/wanted_root_key.cpp
-    datadir/trial_copy.cpp)
-target_link_libraries(tools_datadir PUBLIC tools_base replication
-    PRIVATE http_edge_identity spdlog::spdlog)
 
 # The program has the published contracts in it, so that it finds them wherever it is installed.
 set(profiles horneross hostreach)
@@ -92,8 +64,21 @@ endforeach()
 set(shipped_profiles_source ${PROJECT_BINARY_DIR}/generated/tools/shipped_profiles.cpp)
 configure_file(profiles/shipped_profiles.cpp.in ${shipped_profiles_source} @ONLY)
 
-# `keyledger serve`.
+# `keyledger serve`, and the data directory.
 add_library(tools_server STATIC
+    ${shipped_profiles_source}
+    datadir/checkpoint_age.cpp
+    datadir/copied_ledger.cpp
+    datadir/data_directory.cpp
+    datadir/directory_access.cpp
+    datadir/directory_in_use.cpp
+    datadir/directory_keys.cpp
+    datadir/init.cpp
+    datadir/last_events.cpp
+    datadir/living_cluster.cpp
+    datadir/regular_files.cpp
+    datadir/trial_copy.cpp
+    datadir/wanted_root_key.cpp
     demo/demo_ledger.cpp
     demo/dice.cpp
     demo/plan.cpp
@@ -104,6 +89,7 @@ add_library(tools_server STATIC
     demo/products.cpp
     demo/requests.cpp
     profiles/profile.cpp
+    server/clock_file.cpp
     server/cluster_door.cpp
     server/dev_ledger.cpp
     server/join.cpp
@@ -119,10 +105,10 @@ add_library(tools_server STATIC
     server/stop_while_starting.cpp
     server/unsaid_file.cpp
     server/witness_client.cpp
-    server/witnesses.cpp
-    ${shipped_profiles_source}
-    server/clock_file.cpp)
-target_link_libraries(tools_server PUBLIC tools_datadir http PRIVATE spdlog::spdlog)
+    server/witnesses.cpp)
+target_link_libraries(tools_server
+    PUBLIC tools_base http
+    PRIVATE spdlog::spdlog)
 if(KEYLEDGER_TCMALLOC)
     # Its calls take the place of the C library's in the whole process, RocksDB's too.
     target_link_libraries(tools_server PRIVATE PkgConfig::tcmalloc)
@@ -260,7 +246,7 @@ add_library(tools_commands STATIC
     usage/billing.cpp
     usage/exported_usage.cpp
     doctor/doctor_clocks.cpp)
-target_link_libraries(tools_commands PUBLIC tools_yaml tools_server tools_store http_import http_reports
+target_link_libraries(tools_commands PUBLIC tools_base tools_server http_jobs
     PRIVATE http_transport PkgConfig::sodium spdlog::spdlog)
 
 add_executable(keyledger main.cpp)

@@ -31,7 +31,7 @@ bool is_from_owner(const std::string& data, const std::string& file) {
            (found.st_uid == directory.st_uid || found.st_uid == 0);
 }
 
-std::string_view take_line(std::string_view& text) {
+std::string_view take_key_line(std::string_view& text) {
     const std::size_t end = std::min(text.find('\n'), text.size());
     const std::string_view line = text.substr(0, end);
     text.remove_prefix(std::min(end + 1, text.size()));
@@ -59,9 +59,9 @@ std::optional<WantedRootKey> wanted_root_key(const std::string& data) {
     if (!is_from_owner(data, file)) return {};
     const FileBytes read = read_regular_file(file, wanted_bytes_max);
     std::string_view text = read.bytes;
-    const auto key = parse_key_id(take_line(text));
-    const auto bytes = from_hex(take_line(text));
-    const std::string_view hint = take_line(text);
+    const auto key = parse_key_id(take_key_line(text));
+    const auto bytes = from_hex(take_key_line(text));
+    const std::string_view hint = take_key_line(text);
     Digest digest{};
     const bool is_hint = !hint.empty() && hint.size() <= hint_bytes_max &&
                          std::ranges::all_of(hint, [](unsigned char c) { return std::isalnum(c); });
