@@ -48,7 +48,8 @@ unsigned field_of(std::string_view name) {
     return fields_count;
 }
 
-bool read(ondemand::value value, std::string_view& out, bool (*fits)(std::string_view)) {
+[[gnu::flatten]] bool read(ondemand::value value, std::string_view& out,
+                           bool (*fits)(std::string_view)) {
     return value.get_string().get(out) == simdjson::SUCCESS && fits(out);
 }
 

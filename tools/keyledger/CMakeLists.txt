@@ -250,5 +250,9 @@ target_link_libraries(tools_commands PUBLIC tools_base tools_server http_jobs
     PRIVATE http_transport PkgConfig::sodium spdlog::spdlog)
 
 add_executable(keyledger main.cpp)
+# The linker keeps the first copy of a template. Checks must not run one from a less optimized library.
+foreach(library ledger projections http_transport http_documents replication http)
+    target_link_libraries(keyledger PRIVATE $<TARGET_OBJECTS:${library}>)
+endforeach()
 target_link_libraries(keyledger PRIVATE tools_commands)
 set_target_properties(keyledger PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
