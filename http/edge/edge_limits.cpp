@@ -33,10 +33,10 @@ HttpCall limits_call(std::string target, std::string body) {
             .body = std::move(body)};
 }
 
-HttpCall allowance_call(AllowanceRequest request) {
+HttpCall allowance_call(const AllowanceRequest& request) {
     // Places that were returned twice would be handed out twice.
     const bool may_repeat = request.draws.empty();
-    HttpCall call = limits_call("/v1/edge/allowance", encode_limits(std::move(request)));
+    HttpCall call = limits_call("/v1/edge/allowance", encode_limits(request));
     call.may_repeat = may_repeat;
     return call;
 }
@@ -254,7 +254,7 @@ void EdgeLimits::send_uses() {
         // Queued checks would wait out a second deadline.
         if (!answer) fail_uses();
     };
-    HttpCall call = limits_call("/v1/edge/check", encode_limits(std::move(request)));
+    HttpCall call = limits_call("/v1/edge/check", encode_limits(request));
     call.may_repeat = may_repeat;
     send(std::move(call), limit_wait_max, use_calls_, std::move(finish));
 }
@@ -268,7 +268,7 @@ void EdgeLimits::send_reads() {
         for (const Parked& parked : sent)
             replies_.add(parked.reply, answer ? Woken::has_balances : Woken::try_again);
     };
-    send(allowance_call(std::move(request)), allowance_deadline, read_calls_, std::move(finish));
+    send(allowance_call(request), allowance_deadline, read_calls_, std::move(finish));
 }
 
 void EdgeLimits::queue_changes(const std::vector<Command>& commands) {
@@ -295,7 +295,7 @@ void EdgeLimits::send_changes() {
             changes_.pop_front();
         }
     };
-    send(allowance_call(std::move(request)), leader_deadline, change_calls_, finish);
+    send(allowance_call(request), leader_deadline, change_calls_, finish);
 }
 
 // A holder must learn when a quota runs low or is charged, so that it returns its units.
@@ -313,7 +313,7 @@ void EdgeLimits::poll_balances() {
     oldest.resize(std::min(oldest.size(), allowance_items_max));
     AllowanceRequest request;
     for (const auto& [at, key] : oldest) request.balances.push_back(key);
-    send(allowance_call(std::move(request)), allowance_deadline, poll_calls_,
+    send(allowance_call(request), allowance_deadline, poll_calls_,
          [](const LimitsAnswer* /*answer*/) {});
 }
 

@@ -124,7 +124,7 @@ TEST_CASE_METHOD(LoopbackPeers, "a client checks the certificate, and sees bytes
     const SharedConnection link = connect();
     const std::shared_ptr<SSL> server(SSL_new(identity.get()), SSL_free);
     SSL_set_fd(server.get(), peers.back().native_handle());
-    const auto serving = std::async(std::launch::async, [&server] {
+    [[maybe_unused]] const auto serving = std::async(std::launch::async, [&server] {
         if (SSL_accept(server.get()) == 1) SSL_write(server.get(), "ab", 2);
     });
     const TlsLoaded tls = client_tls(is_trusted ? authority.authority() : "", false);

@@ -179,7 +179,7 @@ void AllowanceHandlers::respond(Exchange& exchange, const EdgeCaller& caller, Li
     }
     exchange.response.status = 200;
     exchange.response.content_type = "application/octet-stream";
-    exchange.response.body = encode_limits(std::move(answer));
+    exchange.response.body = encode_limits(answer);
 }
 
 }}  // namespace keyledger::http

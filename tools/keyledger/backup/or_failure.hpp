@@ -7,7 +7,6 @@
 #include "tools/keyledger/terminal/failure.hpp"
 
 #include <optional>
-#include <type_traits>
 #include <utility>
 
 namespace keyledger { inline namespace tools {
@@ -21,10 +20,13 @@ inline Failure failure_of(const BackupFault& fault) {
 template <class T>
 Result<T, Failure> or_failure(Result<T, LogFault> result, ExitCode code = ExitCode::error) {
     if (!result) return Failure{result.error().what, code};
-    if constexpr (std::is_void_v<T>)
-        return {};
-    else
-        return std::move(*result);
+    return std::move(*result);
+}
+
+inline Result<void, Failure> or_failure(const Result<void, LogFault>& result,
+                                        ExitCode code = ExitCode::error) {
+    if (!result) return Failure{result.error().what, code};
+    return {};
 }
 
 inline Result<void, Failure> or_failure(const std::optional<LogFault>& fault,
