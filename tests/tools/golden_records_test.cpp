@@ -45,7 +45,7 @@ void check_golden_bytes(const std::string& name, const std::string& bytes,
     CHECK(rewrite(bytes + 'x').empty() != may_be_longer);
 }
 
-void check_golden(const std::string& name, const auto& value, auto write, auto read) {
+void check_golden(const std::string& name, auto&& value, auto write, auto read) {
     check_golden_bytes(name, write(value), [&](const std::string& bytes) {
         auto again = read(bytes);
         return again ? write(*again) : std::string();
@@ -277,7 +277,7 @@ TEST_CASE("the state of audit watch keeps its bytes") {
         one.append_to(bytes);
         return bytes;
     };
-    check_golden("running_check", std::move(check), write, RunningCheck::read);
+    check_golden("running_check", check, write, RunningCheck::read);
 }
 
 }  // namespace keyledger

@@ -19,7 +19,7 @@ Timestamp at(std::int64_t milliseconds) {
 constexpr std::int64_t year_1 = -62'135'596'800'000;
 constexpr std::int64_t last_of_9999 = 253'402'300'799'999;
 
-struct Moment {
+struct Sample {
     std::int64_t milliseconds;
     const char* text;
 };
@@ -28,14 +28,14 @@ struct Moment {
 
 TEST_CASE("a moment is written in UTC with milliseconds") {
     const auto [milliseconds, text] = GENERATE(  // by python3's datetime
-        Moment{0, "1970-01-01T00:00:00.000Z"}, Moment{-1, "1969-12-31T23:59:59.999Z"},
-        Moment{482'196'050'520, "1985-04-12T23:20:50.520Z"},
-        Moment{951'827'696'789, "2000-02-29T12:34:56.789Z"},
-        Moment{1'709'164'800'000, "2024-02-29T00:00:00.000Z"},
-        Moment{1'795'294'384'123, "2026-11-21T20:53:04.123Z"},
-        Moment{-2'203'891'201'000, "1900-02-28T23:59:59.000Z"},
-        Moment{year_1, "0001-01-01T00:00:00.000Z"},
-        Moment{last_of_9999, "9999-12-31T23:59:59.999Z"});
+        Sample{0, "1970-01-01T00:00:00.000Z"}, Sample{-1, "1969-12-31T23:59:59.999Z"},
+        Sample{482'196'050'520, "1985-04-12T23:20:50.520Z"},
+        Sample{951'827'696'789, "2000-02-29T12:34:56.789Z"},
+        Sample{1'709'164'800'000, "2024-02-29T00:00:00.000Z"},
+        Sample{1'795'294'384'123, "2026-11-21T20:53:04.123Z"},
+        Sample{-2'203'891'201'000, "1900-02-28T23:59:59.000Z"},
+        Sample{year_1, "0001-01-01T00:00:00.000Z"},
+        Sample{last_of_9999, "9999-12-31T23:59:59.999Z"});
     CHECK(to_rfc3339(at(milliseconds)) == text);
     CHECK(parse_rfc3339(text) == at(milliseconds));
     std::string out = "at ";
