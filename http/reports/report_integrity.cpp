@@ -102,6 +102,9 @@ private:
             note("event " + seq, "not checked", "the retention rule has removed its details");
             return {};
         }
+        if (answer.status == 202)
+            return call_failure("no checkpoint covers event " + seq + " yet; try again",
+                                FailureKind::unavailable);
         if (answer.status != 200) return run_.api.refusal(answer);
         const auto receipt = parse_receipt(answer.body);
         const bool is_it = receipt && receipt->index == source_.seq;
