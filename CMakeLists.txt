@@ -87,7 +87,7 @@ endfunction()
 # headers and templates, which a batch pays for once. So each further library costs up to ten seconds a build.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 
-# For a target on which GCC would need more than 2 GiB of memory.
+# For a target on which GCC would need about 3 GiB of memory.
 function(compile_in_halves target)
     if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
         get_target_property(sources ${target} SOURCES)

@@ -5,9 +5,9 @@ export LC_ALL=C.UTF-8
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
-# One compiler a core, but no more than one for every 2 GiB that are free: a batch of files takes nearly that.
+# One compiler a core, but no more than one for every 3 GiB that are free: a batch of files takes nearly that.
 jobs=$(nproc)
-room=$(awk '/^MemAvailable/ { print int($2 / 1024 / 1024 / 2) }' /proc/meminfo 2>/dev/null || true)
+room=$(awk '/^MemAvailable/ { print int($2 / 1024 / 1024 / 3) }' /proc/meminfo 2>/dev/null || true)
 if [ -n "$room" ] && [ "$room" -lt "$jobs" ]; then jobs=$room; fi
 if [ "$jobs" -lt 1 ]; then jobs=1; fi
 
