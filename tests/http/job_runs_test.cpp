@@ -83,6 +83,14 @@ TEST_CASE_METHOD(FakedReport, "a report follows all pages, with the filters that
     CHECK((target.find("neverExpires") != target.npos) == caller.has_newest_filters);
 }
 
+TEST_CASE_METHOD(FakedReport, "an integrity report is unavailable until its receipt is ready") {
+    options.name = "integrity";
+    api.add("/v1/ledger/receipts/7", 202, "");
+    const auto written = run();
+    REQUIRE_FALSE(written.has_value());
+    CHECK(written.error().kind == FailureKind::unavailable);
+}
+
 TEST_CASE_METHOD(FakedReport, "a report is refused before its output is opened") {
     SECTION("for an option of another report") {
         options.since = "-1d";
