@@ -47,6 +47,7 @@ FeedCopy::FeedCopy(std::string own, std::string copy, spdlog::logger& logger)
         const std::string problem = refreshed ? "" : refreshed.error().what;
         const bool is_new = std::exchange(logged_problem_, problem) != problem;
         if (refreshed) return std::chrono::milliseconds(500);
+        if (may_hold_personal_values()) stuck_at_ = clean_until();
         if (is_new) logger.error("feed_not_copied what={}", log_value(problem));
         is_cleaning_ = false;
         return std::chrono::seconds(10);
@@ -80,6 +81,7 @@ Result<void, LogFault> FeedCopy::refresh() {
                           (cleans && may_hold_erased_values(*header, *copied)))) {
         if (header->clean_until) clean_until_ = std::min(clean_until_.load(), *header->clean_until);
         TRY(own.copy_to(*header, copy_));
+        clean_until_ = header->clean_until.value_or(Timestamp::max());
     }
     if (cleans) is_cleaning_ = false;
     return {};

@@ -23,6 +23,11 @@ public:
     void set_unwanted(bool is_unwanted) { is_unwanted_ = is_unwanted; }
     // As FeedKeeper::clean_until. It stands still while the copy can't be read or replaced.
     Timestamp clean_until() const { return clean_until_; }
+    bool may_hold_personal_values() const { return clean_until() != Timestamp::max(); }
+    // Whether it may hold such values, and nobody has replaced it since the last failure.
+    bool is_stuck() const {
+        return may_hold_personal_values() && clean_until() <= stuck_at_.load();
+    }
     // Replaces the copy at once if it may hold personal values that the edge's own file has lost.
     void begin_cleaning();
     bool is_cleaning() const { return is_cleaning_; }
@@ -33,6 +38,7 @@ private:
     std::string own_, copy_, logged_problem_;
     std::atomic<bool> is_unwanted_{false}, is_cleaning_{false};
     std::atomic<Timestamp> clean_until_{Timestamp::max()};
+    std::atomic<Timestamp> stuck_at_{Timestamp{}};  // `clean_until_` at the last failure
     PeriodicThread thread_{"feed-copy", Pace::busy};
 };
 

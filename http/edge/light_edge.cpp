@@ -64,8 +64,10 @@ LeaseHooks LightEdge::lease_hooks() {
         return std::min(
             {reporter_.recorded_until(), keeper_.clean_until(), process_.feed_copy.clean_until()});
     };
+    // The mark makes erasures wait for what earlier runs left on disk, which includes the copy.
     hooks.spools_addresses = [this] {
-        return process_.settings.detail == UsageDetail::each || has_spooled_reports(identity_);
+        return process_.settings.detail == UsageDetail::each || has_spooled_reports(identity_) ||
+               process_.feed_copy.may_hold_personal_values();
     };
     hooks.settings = [this] { return process_.settings.recorded; };
     hooks.keeps_restrictions = [this] { return tables_.is_restricted(); };
@@ -161,8 +163,9 @@ void LightEdge::begin(bool expects_lease) {
     hooks.done = [this] { lease_.start(feed_.group()); };
     hooks.patience = [this] { return patience_for_reports(); };
     hooks.version = [this] { return lease_.version(); };
+    hooks.may_stop_cleanly = [this] { return !process_.feed_copy.is_stuck(); };
     registrar_.start(longest_stale_for(tables_) > Duration::zero(), std::move(hooks));
-    // A run's start ends the wait of earlier erasures. A volume that hangs must not prevent it.
+    // A run's start says whether erasures wait for the copy. A hanging volume must not prevent it.
     keeper_.start([this] {
         process_.feed_copy.begin_cleaning();
         awaits_copy_until_ = std::chrono::steady_clock::now() + std::chrono::seconds(10);
@@ -215,10 +218,11 @@ asio::awaitable<void> LightEdge::stop(bool has_successor) {
     const bool has_reported_all = co_await reporter_.stop(!hands_over);
     co_await registrar_.note_stop();
     co_await balances_.stop();
-    std::optional<LeaseStep> step = has_reported_all ? LeaseStep::stop : LeaseStep::abandon;
-    if (hands_over || (is_cut_off() && !has_reported_all)) step.reset();
+    const bool is_clean = has_reported_all && !process_.feed_copy.is_stuck();
+    std::optional<LeaseStep> step = is_clean ? LeaseStep::stop : LeaseStep::abandon;
+    if (hands_over || (is_cut_off() && !is_clean)) step.reset();
     const bool has_ended = co_await lease_.stop(step);
-    if (has_ended && has_reported_all) {
+    if (has_ended && is_clean) {
         registrar_.forget();
         // No erasure waits for an edge that has stopped cleanly.
         if (keeper_.has_personal_values() && !has_successor) keeper_.discard();

@@ -115,7 +115,7 @@ asio::awaitable<void> RunRegistrar::settle(RunNote note) {
         has_reports = co_await reporter_.has_reports_of(note.boot);
     }
     if (has_reports) co_return;
-    if (note.last_report) co_await tell(note, true);
+    if (note.last_report && hooks_.may_stop_cleanly()) co_await tell(note, true);
     const std::function<void()> remove = [&] { remove_run_note(identity_.directory, note.boot); };
     if (!cancel_.is_cancelled) co_await reporter_.on_worker(remove);
 }

@@ -22,6 +22,8 @@ struct RegistrarHooks {
     // How long that may wait for earlier reports. Later ones still count, but inside a gap.
     std::function<Duration()> patience{};
     std::function<std::string()> version{};
+    // Whether an earlier run may be recorded as stopped, after which no erasure waits for it.
+    std::function<bool()> may_stop_cleanly = [] { return true; };
 };
 
 // Lives on the upstream thread, and uses the disk on the reporter's thread.

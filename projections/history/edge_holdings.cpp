@@ -128,19 +128,20 @@ void EdgeHoldings::apply(const Envelope& envelope, const EdgeGroupSet& set) {
     }
 }
 
-// A new run loads its keys again, but inherits the reports on the disk.
+// A new run loads its keys again, but one with the mark inherits reports or a copy of the feed.
 void EdgeHoldings::apply(const Envelope& envelope, const EdgeStarted& started) {
     Holding& holding = holdings_[started.edge];
     holding.edge = {.run = {started.edge, started.boot}, .name = started.name};
     holding.group = started.group;
-    holding.values_since.clear();
-    disclose_to(holding, envelope.seq);
-    if (may_spool_addresses(started.version))
+    if (may_spool_addresses(started.version)) {
         holding.addresses_since = holding.addresses_since.value_or(envelope.seq);
-    else
+        if (*holding.addresses_since < erasures_until_) holding.due_until = erasures_until_;
+    } else {
+        holding.values_since.clear();
         holding.addresses_since.reset();
-    const bool is_due = holding.addresses_since.value_or(erasures_until_) < erasures_until_;
-    holding.due_until = is_due ? erasures_until_ : 0;
+        holding.due_until = 0;
+    }
+    disclose_to(holding, envelope.seq);
 }
 
 void EdgeHoldings::apply(const Envelope& envelope, const EdgeStopped& stopped) {

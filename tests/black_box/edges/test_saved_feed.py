@@ -229,6 +229,15 @@ class Erasures(SavedFeedCase):
             return any(e["reportLagMs"] > 5000 for e in edges if e["groupId"] == group.id)
 
         eventually(is_held_back, 20, "an edge that holds the erasure back")
+        for restart in (edge.crash, edge.restart, edge.restart):
+            restart()
+            edge.wait_until_ready()
+            self.assertFalse(self.root.get(f"{PATH}/{seq}").json["finished"])
+        with self.outage():
+            edge.restart()
+        edge.wait_until_ready()
+        self.assertFalse(self.root.get(f"{PATH}/{seq}").json["finished"])
+        self.assertIn(b"turing", self.copy.read_bytes())
         obstacle.rmdir()
         edge.crash()  # skips the pause after a failure
         finished(self.root, seq)
