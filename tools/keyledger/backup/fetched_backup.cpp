@@ -102,7 +102,8 @@ private:
     Result<void, Failure> choose(const std::optional<Moment>& until) {
         if (const auto text = line_.value("backup")) {
             if (const auto name = parse_backup_name(*text)) return choose_named(*name);
-            return Failure{"--backup must be a name from `keyledger backup list`", ExitCode::usage};
+            return Failure{"--backup must be a name from `keyledger backups list`",
+                           ExitCode::usage};
         }
         TRY(choose_named(newest()));
         if (!until) return {};
@@ -279,7 +280,7 @@ Result<FetchedBackup, Failure> fetch_from_bucket(const CommandLine& line,
     auto fetched = reader.fetch(until, room);
     if (fetched || fetched.error().exit_code != ExitCode::integrity) return fetched;
     return Failure{
-        fetched.error().what + "; --backup chooses another one from `keyledger backup list`",
+        fetched.error().what + "; --backup chooses another one from `keyledger backups list`",
         ExitCode::integrity};
 }
 
