@@ -5,6 +5,7 @@
 #include "http/client/connection.hpp"
 #include "http/client/reply_reader.hpp"
 #include "http/client/resolver.hpp"
+#include "http/client/webhook_url.hpp"
 #include "ledger/base/clock.hpp"
 #include "replication/async/ledger_coroutines.hpp"
 
@@ -113,6 +114,21 @@ struct HttpClient::Waits {
         return finish(std::move(operation), [&link] { link.close(); });
     }
 
+    Result<void, std::string> open_tunnel(ClientConnection& link, Time end) {
+        if (const auto error = finish(link, end, link.write(link.path().tunnel_request)))
+            return link.text_of(error);
+        ReplyReader reader;
+        while (reader.wants_head()) {
+            const auto read = finish(link, end, link.read(4096));
+            if (!read) return link.text_of(read.error());
+            reader.put(*read);
+        }
+        const int status = reader.head().status;
+        if (status / 100 == 2) return {};
+        if (status == 0) return "its response is not HTTP";
+        return "it answered " + std::to_string(status);
+    }
+
 private:
     // With these two, all operations share one instance of co_spawn, which is slow to compile.
     template <class T>
@@ -166,17 +182,30 @@ Result<void, std::string> HttpClient::connect() {
         if (!tls.context) return tls.error;
         if (trusts_anybody_) SSL_CTX_set_verify(tls.context.get(), SSL_VERIFY_NONE, nullptr);
     }
+    const bool is_proxied = tls.context && proxy_.carries(url_.host, parse_address(url_.host));
+    const ServerUrl first_hop = is_proxied ? proxy_.server.value_or(url_) : url_;
     const std::string where =
-        "can't reach " + base_url(url_) + (url_.path.empty() ? "" : " on unix:" + url_.path) + ": ";
+        "can't reach " + base_url(url_) + (url_.path.empty() ? "" : " on unix:" + url_.path) +
+        (is_proxied ? " through the proxy " + base_url(first_hop) : "") + ": ";
     const Waits::Time end = waits_->after(connect_timeout);
     // The look-up has no deadline, because the system's own error says more than a timeout.
     HostAddresses found;
     if (url_.scheme != UrlScheme::unix_socket)
-        found = waits_->finish(waits_->resolver.resolve(url_.host));
+        found = waits_->finish(waits_->resolver.resolve(first_hop.host));
     if (found.error) return where + found.error.message();
-    const std::vector<SendPath> paths = paths_without_rules(url_, found);
+    std::vector<SendPath> paths = paths_without_rules(first_hop, found);
+    if (is_proxied) {
+        for (SendPath& path : paths) {
+            path.receiver = url_;
+            path.tunnel_request = proxy_.tunnel_request(url_.host, port_number_of(url_));
+        }
+    }
     auto link = std::make_unique<ClientConnection>(waits_->context.get_executor());
     ClientConnection::Error error = waits_->finish(*link, end, link->connect(paths));
+    if (!error && is_proxied) {
+        const auto opened = waits_->open_tunnel(*link, end);
+        if (!opened) return where + opened.error();
+    }
     if (!error && tls.context) error = waits_->finish(*link, end, link->shake_hands(tls.context));
     if (error) {
         const std::string why = link->why_distrusted(authority_option_);

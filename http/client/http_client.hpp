@@ -2,6 +2,7 @@
 // A blocking client of HTTP/1.1 that keeps its connection: one call after the other, on one thread.
 
 #include "http/client/http_call.hpp"
+#include "http/client/proxy_rules.hpp"
 #include "http/client/server_url.hpp"
 #include "ledger/base/result.hpp"
 
@@ -32,7 +33,7 @@ std::chrono::milliseconds retry_pause(const HttpAnswer& answer, std::chrono::mil
 
 class HttpClient {
 public:
-    // `url` is the operator's choice, so no address rules apply, and no proxy is used.
+    // `url` is the operator's choice, so no address rules apply.
     // `authority` is a PEM file of certificates to trust in place of the system's; may be empty.
     HttpClient(ServerUrl url, std::string authority);
     ~HttpClient();
@@ -54,6 +55,8 @@ public:
     void trust_anybody() { trusts_anybody_ = true; }
     // The option that a message recommends if a certificate is not trusted.
     void name_authority_option(std::string_view name) { authority_option_ = name; }
+    // Applies only to https, where the certificate shows that the proxy has reached the right host.
+    void use_proxy(const ProxyRules& proxy) { proxy_ = proxy; }
     // From here on Ctrl-C (and SIGTERM) ends the waits instead of the program.
     void stop_on_interrupt();
     // Ends the call that runs, and all later ones. Any thread.
@@ -72,6 +75,7 @@ private:
     Result<void, std::string> write(std::string_view bytes);
 
     ServerUrl url_;
+    ProxyRules proxy_;
     std::string authority_;
     std::string authority_option_ = "--ca or KEYLEDGER_CA";
     bool trusts_system_ = authority_.empty();

@@ -7,6 +7,7 @@ from harness.identity_provider import AUDIENCE, query_of
 from harness.moved_clock import clock_off_by
 from harness.program import Child, Server, in_threads, run_program
 from harness.terminal import NOT_AUTHORISED, UNAVAILABLE, USAGE
+from harness.tunnel_proxy import tunnel_proxy
 
 from identity.command_cases import IdentityCommandCase
 
@@ -52,6 +53,19 @@ class Workloads(IdentityCommandCase):
             [query_of(r.path) for r in asked], [{"version": "2", "audience": self.url}]
         )
         self.assertNotIn(self.whoami(ACTIONS_ID_TOKEN_REQUEST_TOKEN="job-2")["session"], sessions)
+
+    def test_github_is_asked_through_a_proxy(self):
+        self.use_github()
+        proxy = tunnel_proxy(self, self.provider.origin)
+        self.variables |= {
+            "ACTIONS_ID_TOKEN_REQUEST_URL": f"{proxy.origin}/1//id",
+            "KEYLEDGER_IDENTITY_AUDIENCE": AUDIENCE,
+            "KEYLEDGER_PROXY": proxy.url,
+            "NO_PROXY": "",
+            "no_proxy": "",
+        }
+        self.assertIn("certificate", self.user("whoami", status=UNAVAILABLE))
+        self.assertEqual(self.whoami(SSL_CERT_FILE=proxy.authority)["id"], self.job)
 
     def test_failures_at_github_name_their_cause(self):
         self.use_github()

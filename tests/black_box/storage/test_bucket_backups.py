@@ -1,5 +1,6 @@
 """Backups in a bucket: increments, pruning, restores to any moment, and a store that misbehaves."""
 
+import base64
 import hashlib
 import http.server
 import io
@@ -13,7 +14,8 @@ import time
 
 from harness.cases import rfc3339, seconds_of, wait_past
 from harness.object_store import age_decrypt, age_key
-from harness.program import Server, eventually
+from harness.program import Server, eventually, free_port
+from harness.tunnel_proxy import tunnel_proxy
 
 from storage.backups import CONFLICT, INTEGRITY, NOT_FOUND, USAGE
 from storage.bucket_backups import BucketBackupCase
@@ -112,6 +114,31 @@ class Backups(BucketBackupCase):
         self.backups.run("restore", "--from", self.bucket.url, "--data", self.place("data"))
         self.bucket.spoil("corrupt", method="GET", name="files/")
         self.bring_back(status=INTEGRITY)
+
+    def test_a_proxy_is_used_only_on_request(self):
+        proxy = tunnel_proxy(self, self.bucket.endpoint)
+        proxied = self.backups.environment = self.backups.environment | {
+            "AWS_ENDPOINT_URL": proxy.origin,
+            "AWS_CA_BUNDLE": proxy.authority,
+            "AWS_MAX_ATTEMPTS": "1",
+            "KEYLEDGER_PROXY": proxy.url,
+            "NO_PROXY": "",
+            "no_proxy": "",
+        }
+        self.back_up()
+        self.assertEqual(proxy.logins, {"Basic " + base64.b64encode(b"ana:p@ss").decode()})
+        proxy.status = 407
+        closed = {"AWS_ENDPOINT_URL": f"https://127.0.0.1:{free_port()}"}
+        for variables, cause in (
+            ({}, "through the proxy .* 407"),
+            ({"KEYLEDGER_PROXY": proxy.url.replace("http", "socks5")}, "KEYLEDGER_PROXY must be"),
+            (closed | {"NO_PROXY": "localhost, 127.0.0.0/8"}, "refused"),
+            (closed | {"KEYLEDGER_PROXY": "", "HTTPS_PROXY": proxy.url}, "refused"),
+        ):
+            self.backups.environment = proxied | variables
+            said = self.backups.take(self.server, status=None)
+            self.assertRegex(said, cause)
+            self.assertNotIn("ana:", said)
 
     def test_pruning_leaves_exactly_the_newest_backup_and_foreign_objects(self):
         self.bucket.put("files/notes", b"mine")

@@ -6,6 +6,7 @@
 #include "ledger/values/identifiers.hpp"
 #include "ledger/values/trust.hpp"
 #include "tools/keyledger/input/read_file.hpp"
+#include "tools/keyledger/settings/command_proxy.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <fcntl.h>
@@ -124,7 +125,10 @@ std::optional<JobFile> Workload::file_for(const std::string& job_secret) const {
 }
 
 Result<std::string, HttpAnswer> Workload::ask_github() const {
+    const auto proxy = command_proxy();
+    if (!proxy) return exchange_refusal(proxy.error());
     HttpClient client(github_, {});
+    client.use_proxy(*proxy);
     client.name_authority_option("SSL_CERT_FILE");
     HttpCall call;
     call.target = github_target_;

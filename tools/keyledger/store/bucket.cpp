@@ -4,6 +4,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/sha256.hpp"
+#include "tools/keyledger/settings/command_proxy.hpp"
 #include "tools/keyledger/store/s3_signature.hpp"
 
 #include <openssl/evp.h>
@@ -88,7 +89,11 @@ Result<std::unique_ptr<Bucket>, Failure> Bucket::open(std::string_view url,
     const auto attempts = given.empty() ? attempts_default : parse_whole_number(given).value_or(0);
     if (attempts < 1 || attempts > attempts_max)
         return Failure{"AWS_MAX_ATTEMPTS must be a number from 1 to 100", ExitCode::configuration};
-    return std::make_unique<Bucket>(address, credentials, static_cast<unsigned>(attempts));
+    const auto proxy = command_proxy();
+    if (!proxy) return Failure{proxy.error(), ExitCode::configuration};
+    auto bucket = std::make_unique<Bucket>(address, credentials, static_cast<unsigned>(attempts));
+    bucket->client_.use_proxy(*proxy);
+    return bucket;
 }
 
 Bucket::Bucket(BucketAddress address, S3CredentialSource credentials, unsigned attempts)

@@ -2,6 +2,7 @@
 
 #include "http/client/http_client.hpp"
 #include "tools/keyledger/input/read_file.hpp"
+#include "tools/keyledger/settings/command_proxy.hpp"
 #include "tools/keyledger/store/s3_answers.hpp"
 
 #include <arpa/inet.h>
@@ -130,6 +131,9 @@ Result<std::string, Failure> ask_role_endpoint(const RoleEndpoint& endpoint) {
         call.headers.push_back({"Authorization", token});
     HttpClient client(endpoint.server, endpoint.authority);
     client.name_authority_option("AWS_CA_BUNDLE");
+    const auto proxy = command_proxy();
+    if (!proxy) return role_mistake(proxy.error());
+    if (is_sts) client.use_proxy(*proxy);
     HttpAnswer answer = client.call(call, {role_bytes_max, role_time_max});
     if (answer.status != 200) return role_refusal(answer, token);
     return std::move(answer.body);
