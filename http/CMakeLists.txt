@@ -147,10 +147,12 @@ add_library(http_jobs STATIC
     import/import_limits.cpp
     import/import_lists.cpp
     import/import_options.cpp
+    import/import_phrases.cpp
     import/import_plan.cpp
     import/import_rehearsal.cpp
     import/import_row.cpp
     import/import_sources.cpp
+    import/import_translation.cpp
     import/run_import.cpp
     jobs/job_orders.cpp
     jobs/job_runs.cpp

@@ -46,7 +46,7 @@ std::string fate_of_column(const ImportColumn& column) {
 }
 
 // Returns "LINE: problem" of the first key that the server would not parse.
-std::string first_invalid_key(const ImportPart& part) {
+std::string first_invalid_key(const ImportPart& part, Locale locale) {
     constexpr std::string_view first_item = "/items/0";
     for (std::size_t i = 0; i < part.lines.size(); ++i) {
         const std::string body = "{\"items\":[" + std::string(part.item(i)) + "]}";
@@ -58,7 +58,7 @@ std::string first_invalid_key(const ImportPart& part) {
         if (pointer == "/scopes" || pointer == "/environment")
             pointer += " (or --" + pointer.substr(1) + ")";
         return std::to_string(part.lines[i]) + ": " + pointer + ": " +
-               text_of(Locale::en, fault.problem, fault.arguments);
+               text_of(locale, fault.problem, fault.arguments);
     }
     return part.problem;
 }
@@ -97,7 +97,7 @@ Called<JsonValue> rehearse_import(const ImportOptions& options, TextFile& text,
     for (bool more = true; more;) {
         ImportBatch batch;
         const ImportPart& part = batch.part = cutter.next();
-        if (const std::string problem = first_invalid_key(part); !problem.empty())
+        if (const std::string problem = first_invalid_key(part, options.locale); !problem.empty())
             return call_failure(options.file_name + ":" + problem);
         TRY(judge(batch));
         add_to_sample(sample, part, options.sample_keys);
@@ -328,6 +328,7 @@ private:
             if (answer.status / 100 == 2) return judge(answer, left.size());
             const std::vector<std::size_t> existing = existing_in(answer);
             const bool may_skip = !existing.empty() && existing.back() < left.size();
+            met_existing_ = may_skip && !options_.skips_existing;
             if (!may_skip || !options_.skips_existing) return refuse(answer, batch.part, left);
             erase_at(left, existing);
             // The answer may name one of many; a question names all at once.
@@ -394,6 +395,13 @@ private:
     }
 
     CallFailure with_how_far(CallFailure failure) const {
+        // A run that is killed early saves nothing, and only the same batches count as repeats.
+        if (options_.resumes && state_.lines == 0 && met_existing_) {
+            failure.lines.emplace_back(
+                "no progress was saved, but an earlier run may have imported these keys; use the "
+                "same --batch-size and other flags as then, or add --skip-existing");
+            return failure;
+        }
         std::string how_far = grouped(state_.keys + state_.skipped) + " keys from the first " +
                               grouped(state_.lines) + " lines are imported";
         if (state_.lines == 0) how_far = "0 keys are imported";
@@ -439,6 +447,7 @@ private:
     std::size_t unsaved_keys_ = 0;    // as if each batch were full
     std::uint64_t resumed_keys_ = 0;  // by the runs before
     std::uint64_t there_before_ = 0;  // calls of before that were answered again
+    bool met_existing_ = false;       // keys that exist already have stopped the import
     bool none_means_none_ = false;    // keys without scopes may do nothing
 };
 

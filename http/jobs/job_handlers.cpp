@@ -1,6 +1,7 @@
 #include "http/jobs/job_handlers.hpp"
 
 #include "http/door/private_query.hpp"
+#include "http/import/import_translation.hpp"
 #include "http/jobs/job_orders.hpp"
 #include "http/jobs/job_stream.hpp"
 #include "http/reports/report_options.hpp"
@@ -93,7 +94,8 @@ asio::awaitable<void> JobHandlers::run(Exchange& exchange, const Caller& caller,
                                                  content_type.ends_with("json") ? "\n" : "");
     if (!start(std::move(work), std::move(asker), job->channel())) {
         answer_failed_job(exchange, ApiError::too_many_requests,
-                          "This node is busy with other reports or imports.");
+                          import_message_in(exchange.locale(),
+                                            "This node is busy with other reports or imports."));
         co_return;
     }
     co_await job->begin();
@@ -126,8 +128,8 @@ asio::awaitable<void> JobHandlers::report(Exchange& exchange, const Caller& call
 asio::awaitable<void> JobHandlers::import_table(Exchange& exchange, const Caller& caller) {
     std::optional<Parsed<Job>> order;
     const auto parse = [&] {
-        order.emplace(
-            parse_import_order(exchange.captures.front(), exchange.request.body, door_.now()));
+        order.emplace(parse_import_order(exchange.captures.front(), exchange.request.body,
+                                         door_.now(), exchange.locale()));
     };
     co_await door_.work_on_body(exchange, parse);
     if (!*order) co_return answer_problem(exchange, order->faults());

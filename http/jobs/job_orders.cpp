@@ -92,10 +92,12 @@ ReportOrder read_report_order(const std::string& name, std::string_view paramete
     return asked;
 }
 
-Parsed<Job> parse_import_order(const std::string& workspace, std::string_view body, Timestamp now) {
+Parsed<Job> parse_import_order(const std::string& workspace, std::string_view body, Timestamp now,
+                               Locale locale) {
     const auto read = [&](Members& members, Job& job) {
         TableUpload upload;
         upload.options.workspace = workspace;
+        upload.options.locale = locale;
         if (const JsonField file = members.required("file").as_string())
             upload.file = from_base64(file->text);
         const JsonField columns = members.optional("columns");

@@ -1,5 +1,6 @@
 #include "http/jobs/job_runs.hpp"
 
+#include "http/import/import_translation.hpp"
 #include "http/import/run_import.hpp"
 #include "http/reports/run_report.hpp"
 
@@ -74,6 +75,11 @@ private:
     std::optional<ReportWriter> writer_;
 };
 
+std::vector<std::string> import_messages_in(Locale locale, std::vector<std::string> messages) {
+    for (std::string& message : messages) message = import_message_in(locale, message);
+    return messages;
+}
+
 class ImportJob final : JobCalls, ImportSink {
 public:
     explicit ImportJob(JobLink& link) : JobCalls(link) {}
@@ -96,8 +102,9 @@ public:
             if (failure.kind == FailureKind::error) failure.kind = FailureKind::usage;
             return failure;
         }
-        add_member(summary_, "problems", json_array(failure.lines));
-        add_member(summary_, "notices", json_array(notices_));
+        add_member(summary_, "problems",
+                   json_array(import_messages_in(options.locale, failure.lines)));
+        add_member(summary_, "notices", json_array(import_messages_in(options.locale, notices_)));
         return check_written(link().write(to_json(summary_)));
     }
 
@@ -122,8 +129,13 @@ Job report_job(ReportOptions options, ReportForm form) {
 }
 
 Job import_job(TableUpload upload) {
-    return [own = std::move(upload)](const ReportCaller&, JobLink& link) {
-        return ImportJob(link).run(own);
+    return [own = std::move(upload)](const ReportCaller&, JobLink& link) -> JobEnd {
+        JobEnd end = ImportJob(link).run(own);
+        if (end) return end;
+        CallFailure failure = end.error();
+        failure.places = import_messages_in(own.options.locale, failure.places);
+        failure.lines = import_messages_in(own.options.locale, failure.lines);
+        return failure;
     };
 }
 

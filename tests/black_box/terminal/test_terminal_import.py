@@ -80,6 +80,17 @@ class Import(TerminalCase):
         again = json.loads(self.run_import(path, slug, "--batch-size=3").stdout)
         self.assertEqual((again["thereBefore"], self.count(slug)), (8, 8))
 
+    def test_another_batch_size_after_an_early_kill_is_explained(self):
+        slug, path = self.workspace(), self.file(8)
+        # Such a kill leaves the first batches, and no state file.
+        self.run_import("-", slug, text_in="".join(path.read_text().splitlines(True)[:3]))
+        resume = path, slug, "--resume", "--batch-size=4"
+        said = self.run_import(*resume, status=CONFLICT).stderr
+        self.assertRegex(said, "same --batch-size.*--skip-existing")
+        self.assertNotIn("0 keys are imported", said)
+        self.run_import(*resume, "--skip-existing")
+        self.assertEqual(self.count(slug), 8)
+
     def test_standard_input(self):
         slug = self.workspace()
         text = self.file(3).read_text()
