@@ -224,6 +224,14 @@ class Support(CustomerCase):
         expect(opened.value.get_by_text("This view is read-only.")).to_be_visible()
         self.assert_quiet()
 
+    def test_whoever_may_change_keys_can_open_a_portal(self):
+        self.key(name="supported", owner="hooli")
+        _, token = self.admin_key("support", ["keys:read", "keys:write", "workspaces:read"])
+        page = self.signed_in("#/customers/owner?owner=hooli", token=token)
+        with page.context.expect_page() as opened:
+            page.get_by_role("button", name="Open their portal").click()
+        expect(opened.value.get_by_role("button", name="supported", exact=True)).to_be_visible()
+
     def test_a_new_key_is_offered_the_account_of_its_owner(self):
         account = self.account("Vandelay", owner="cus_77", rateLimit={"limit": 7, "window": "1m"})
         job = self.job()

@@ -4,7 +4,7 @@ import secrets
 
 from browser_case import expect
 from harness.program import eventually
-from job_case import JobCase
+from job_case import PHONE, JobCase
 from playwright.sync_api import Page
 
 
@@ -75,6 +75,18 @@ class Privacy(JobCase):
 
 
 class Importing(JobCase):
+    def test_errors_are_in_the_language_of_the_page(self) -> None:
+        page = self.signed_in("#/data/import", context=self.context(**PHONE))
+        digest = secrets.token_hex(32)
+        for table, said in (
+            (f"digest,sunset\n{digest},1\n", "“sunset”"),
+            (f"digest,expires\n{digest},pronto\n", '2: columna expires: "pronto" no es una fecha'),
+        ):
+            file = {"name": "keys.csv", "mimeType": "text/csv", "buffer": table.encode()}
+            page.locator("input[type=file]").set_input_files(file)
+            expect(page.locator(".banner.warn")).to_contain_text(said)
+        self.screenshot(page, "import-error")
+
     def test_a_bound_admin_imports_a_table_that_excel_saved(self) -> None:
         token, ended = secrets.token_hex(20), secrets.token_hex(20)
         table = (

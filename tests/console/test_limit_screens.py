@@ -46,7 +46,7 @@ class Limits(BrowserCase):
         dialog.get_by_role("button", name="Create customer").click()
         expect(facts).to_contain_text("1,000 per calendar month (Europe/Madrid)")
         expect(history).to_contain_text("Complete and unchanged")
-        expect(history).not_to_contain_text("without scopes")
+        expect(history).not_to_contain_text("Created. Scopes")
         expect(page.get_by_role("button", name="Revoke…")).to_have_count(0)
 
         page.goto(f"{self.url}#/keys/{key['id']}")

@@ -1,7 +1,38 @@
 """What the console's lists share: rows that open, and layouts that survive long names."""
 
 from browser_case import BrowserCase, expect
+from harness.program import eventually
 from job_case import PHONE, TOO_WIDE
+
+CELL_EDGES = "(row) => [...row.cells].map((cell) => Math.round(cell.getBoundingClientRect().x))"
+IS_LAID_OUT = "(row) => row.cells[0].checkVisibility({ contentVisibilityAuto: true })"
+
+
+class LongTables(BrowserCase):
+    def test_rows_out_of_sight_are_skipped_but_still_within_reach(self) -> None:
+        key = {"environment": "live", "scopes": ["leads:read"]}
+        items = [key | {"name": f"row-{n:03}", "digest": f"sha256:{n:064x}"} for n in range(150)]
+        items[-1]["scopes"] = ["campaigns:write", "leads:read"]  # needs a wider column
+        self.root.post("/v1/workspaces/hostreach/keys:import", {"items": items})
+        page = self.signed_in("#/keys?order=name")
+        rows, head = page.locator("tbody tr"), page.locator("thead tr")
+        for count in (100, 150):
+            page.locator(".pages button").click()
+            expect(rows).to_have_count(count)
+        eventually(lambda: not rows.first.evaluate(IS_LAID_OUT))
+        expect(head).to_be_in_viewport()
+        self.assertTrue(page.evaluate("find('row-003', false, false, true)"))
+        page.get_by_role("checkbox", name="row-000").press("Space")
+        page.keyboard.press("ArrowDown")
+        expect(rows.nth(1).get_by_role("checkbox")).to_be_focused()
+        rows.nth(139).get_by_role("checkbox").click(modifiers=["Shift"])
+        expect(page.locator("tbody :checked")).to_have_count(140)
+        for width in (1280, 800, 375):
+            page.set_viewport_size({"width": width, "height": 720})
+            eventually(lambda: page.evaluate(TOO_WIDE) == 0)
+            rows.last.scroll_into_view_if_needed()
+            if width > 375:
+                eventually(lambda: rows.last.evaluate(CELL_EDGES) == head.evaluate(CELL_EDGES))
 
 
 class Tables(BrowserCase):

@@ -136,6 +136,7 @@ void write_scopes(JsonWriter& writer, const WorkspaceDocument& workspace,
     writer.end_array();
     const bool grants_all = workspace.empty_scopes == EmptyScopes::all;
     writer.field("fullAccess", grants_all && bounds.scopes.empty());
+    if (grants_all) writer.field("emptyScopes", "all");
 }
 
 void write_resources(JsonWriter& writer, const WorkspaceDocument& workspace,

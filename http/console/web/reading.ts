@@ -5,14 +5,15 @@ import { readShared } from './answers';
 import { asProblem, caller, type Answer, type Call, type Problem } from './api';
 import { Shared } from './store';
 
+// One listener serves all readers, because adding another takes longer the more there are.
+const returns = new Shared(0);
+const countReturn = () => document.hidden || returns.set(returns.value + 1);
+
 // Calls it when the tab is looked at again.
 export function useReturn(again: () => void): void {
   useEffect(() => {
-    const look = (): void => {
-      if (!document.hidden) again();
-    };
-    document.addEventListener('visibilitychange', look);
-    return () => document.removeEventListener('visibilitychange', look);
+    document.addEventListener('visibilitychange', countReturn);
+    return returns.listen(() => again());
   }, [again]);
 }
 

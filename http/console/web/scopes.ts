@@ -41,5 +41,7 @@ export function limitedScopes(held: string[], emptyIsAll: boolean, limit?: strin
   return { of: withinLimit(!held.length && emptyIsAll ? ['*'] : held, limit), emptyIsAll: false };
 }
 
-export const scopesInForce = ({ scopes, resource }: Key, workspace?: Workspace | null) =>
-  limitedScopes(scopes, workspace?.emptyScopes === 'all', scopeLimit(workspace, resource?.kind));
+export const scopesInForce = (
+  { scopes, resource }: Pick<Key, 'scopes' | 'resource'>,
+  workspace?: Workspace | null,
+) => limitedScopes(scopes, workspace?.emptyScopes === 'all', scopeLimit(workspace, resource?.kind));

@@ -116,6 +116,7 @@ function Answer({ path, day, ofAdmins }: AnswerProperties): ReactElement {
           caption={title}
           items={items}
           keyOf={(item) => `${item.keyId} ${item.scope} ${item.from} ${item.boundTo}`}
+          mark={() => [day, ofAdmins]}
           columns={[
             [
               text.keysKey,

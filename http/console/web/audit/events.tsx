@@ -144,7 +144,7 @@ export function Events(): ReactElement {
           busy={found.busy}
           classOf={(event) => (open === event.seq ? 'open' : undefined)}
           below={(event) => open === event.seq && <Opened event={event} />}
-          mark={(event) => String(open === event.seq)}
+          mark={(event) => [open === event.seq]}
           columns={[
             [
               text.eventsEvent,

@@ -53,6 +53,7 @@ export function Readings({ query }: ScreenProperties): ReactElement {
             caption={text.screens.readings}
             items={found.items}
             keyOf={(event) => event.seq}
+            mark={() => []}
             columns={[
               [text.auditReader, 'c2 wide', (event) => <Who actor={event.actor} />],
               [text.auditWhat, 'wraps', (event) => <What event={event} />],

@@ -141,6 +141,7 @@ function Owners({ of, head }: { of: AdoptedOwner[]; head: string }): ReactElemen
         caption={head}
         items={of.slice(0, shown)}
         keyOf={({ owner }) => owner}
+        mark={() => []}
         columns={[
           [text.keysOwner, 'wide', ({ owner }) => <a href={pageOf(owner)}>{owner}</a>],
           [head, 'wide', (one) => obstacleOf(one) ?? termsOf(one)],

@@ -52,6 +52,7 @@ export function CustomerKeys(properties: Properties): ReactElement {
           caption={text.keysTitle}
           items={keys.isWhole === null ? null : keys.items}
           keyOf={(key) => key.id}
+          mark={() => []}
           classOf={(key) => (/revoked|expired/.test(key.status) ? 'ended' : undefined)}
           columns={[
             [

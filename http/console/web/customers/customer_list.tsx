@@ -48,7 +48,8 @@ export function CustomerList({ workspace }: { workspace: Workspace }): ReactElem
   const found = usePages<Key>(path(isNow ? byAge[order] ?? order : 'newest'), 50);
   const loose = query({ ...withoutAccount, ...asked, order: 'newest' });
   const keys = usePages<Key>(isNow ? `workspaces/${slug}/keys${loose}` : null, 100, 30);
-  const plans = usePlans(slug).body?.items ?? [];
+  const knownPlans = usePlans(slug).body;
+  const plans = knownPlans?.items ?? [];
   const owners = ownersOf(keys.items, q);
   usePublicFilter('q', q, [found, keys].some((one) => one.isCurrent && one.items.length > 0));
   const isEmpty = found.isWhole && found.items.length === 0;
@@ -96,6 +97,7 @@ export function CustomerList({ workspace }: { workspace: Workspace }): ReactElem
           caption={text.screens.customers}
           items={found.isWhole === null ? null : found.items}
           keyOf={({ id }) => id}
+          mark={() => [knownPlans]}
           busy={found.busy}
           columns={customerColumns(plans)}
           sorting={isNow ? { order, onChange: (next) => change({ order: next }) } : undefined}

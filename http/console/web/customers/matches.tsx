@@ -25,14 +25,15 @@ interface Properties {
 
 export function CustomerMatches({ workspace, q, keys = [] }: Properties): ReactElement | null {
   const { body } = useReading<Page<Key>>(q ? `${accountsPath(workspace, q)}&limit=${shown}` : null);
-  const accounts = body?.items ?? [];
+  if (!q || !body) return null;
+  const accounts = body.items;
   const links = [
     ...accounts.map((one) => [address('customers', one.id), customerName(one)]),
     ...ownersOf(keys, q)
       .filter((owner) => !accounts.some((one) => one.owner === owner))
       .map((owner) => [address('customers', 'owner', { workspace, owner }), owner]),
   ];
-  if (!q || !body || links.length === 0) return null;
+  if (links.length === 0) return null;
   return (
     <section className="chips owners" aria-label={text.customerMatches}>
       <span className="muted">{text.customerMatches}</span>

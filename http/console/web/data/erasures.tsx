@@ -36,6 +36,7 @@ function Earlier({ pages }: { pages: Pages<Erasure> }): ReactElement {
           caption={text.erasuresTitle}
           items={pages.items.slice(-count).reverse()}
           keyOf={(one) => String(one.seq)}
+          mark={() => []}
           columns={[
             [text.erasuresTime, 'c2', (one) => <When at={one.time} />],
             [text.eraseNodes, '', (one) => <ErasureState of={one} />],

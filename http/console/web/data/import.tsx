@@ -34,13 +34,13 @@ function base64Of(file: File): Promise<string> {
 function obstacleOf({ problems, columns = [], keys }: ImportedTable): string {
   if (problems.length === 0) return keys ? '' : text.importEmpty;
   const said = problems.join('\n');
-  if (said.includes('has no keys')) return text.importEmpty;
+  if (/has no keys|no contiene claves/.test(said)) return text.importEmpty;
   const unknown = columns.filter(stops).map(({ name }) => `“${name}”`);
   if (columns.some(isAmbiguous) && said.includes('--tokens')) return text.importAmbiguous;
-  if (unknown.length > 0 && said.includes('not understood')) {
+  if (unknown.length > 0 && /not understood|no se entiende/.test(said)) {
     return text.importDecide(list(unknown));
   }
-  if (said.includes('names no column')) return text.importNoKeyColumn;
+  if (/names no column|no nombra ninguna/.test(said)) return text.importNoKeyColumn;
   return inFormsWords(said);
 }
 
@@ -134,7 +134,7 @@ function Plan({ workspace, upload }: { workspace: Workspace; upload: Upload }): 
         )}
         <ImportOptions {...{ field, workspace }} lacksKeyColumn={plan?.columns?.length === 0} />
       </div>
-      {plan?.sample?.[0] && <Sample keys={plan.sample as Row[]} />}
+      {plan?.sample?.[0] && <Sample keys={plan.sample as Row[]} workspace={workspace.slug} />}
     </>
   );
 }

@@ -59,12 +59,12 @@ export function Columns({ columns, chosen, onChange }: Properties): ReactElement
   );
 }
 
-export function Sample({ keys }: { keys: Row[] }): ReactElement {
+export function Sample({ keys, workspace }: { keys: Row[]; workspace: string }): ReactElement {
   const columns = (['name', 'owner', 'environment', 'scopes', 'expiresAt'] as const).map(
     (field): Column<Row> => [
       text.reportFields[field],
       'wide named',
-      (row) => cellOf(row, field) || '–',
+      (row) => cellOf({ ...row, workspace }, field) || '–',
     ],
   );
   return (

@@ -47,7 +47,8 @@ export function readingOf(form: Options): object {
 
 // The server's messages name the command's flags, and this names the form's fields instead.
 export function inFormsWords(message: string): string {
-  const guess = /is not UTF-8, and is read as (\S+), with (.+) in line/.exec(message);
+  const guess =
+    /(?:is read as|se lee como) (\S+), (?:with|con) (.+) (?:in line|en la línea)/.exec(message);
   if (guess) return text.importReadAs(guess[1], guess[2]);
   const labels: Record<string, string> = {
     scopes: text.keysScopes,
@@ -63,7 +64,7 @@ export function inFormsWords(message: string): string {
   };
   return message
     .replace(/\bfile:(\d+):/g, (_, line) => `${text.importLine} ${line}:`)
-    .replace(/^file: /, `${text.importFile}: `)
+    .replace(/(^|\. )file: /, `$1${text.importFile}: `)
     .replace(/--([a-z-]+)/g, (flag, name) => (labels[name] ? `“${labels[name]}”` : flag));
 }
 

@@ -27,22 +27,23 @@ interface Properties {
   selection: Selection<Key>;
 }
 
-function weekPaths(workspace: string, keys: Key[]): Map<Key, string | null> {
-  const paths = new Map<Key, string | null>();
-  for (let at = 0; at < keys.length; at += pageSize) {
-    const page = keys.slice(at, at + pageSize);
-    const path = weekPath(workspace, page);
-    for (const key of page) paths.set(key, path);
+// For each row, the path that reads the weeks of its page. Only new pages cost anything.
+function useWeekPaths(workspace: string, keys: Key[]): (row: number) => string | null {
+  const pages = useMemo((): { keys: Key[]; path: string | null }[] => [], [workspace]);
+  for (let at = 0; at * pageSize < keys.length; at++) {
+    const page = keys.slice(at * pageSize, (at + 1) * pageSize);
+    if (page.every((key, index) => key === pages[at]?.keys[index])) continue;
+    pages[at] = { keys: page, path: weekPath(workspace, page) };
   }
-  return paths;
+  return (row) => pages[Math.floor(row / pageSize)].path;
 }
 
 export function KeyTable({ workspace, keys, busy, sorting, selection }: Properties): ReactElement {
-  const paths = useMemo(() => weekPaths(workspace.slug, keys ?? []), [workspace.slug, keys]);
+  const pathOf = useWeekPaths(workspace.slug, keys ?? []);
   const week: Column<Key> = [
     text.keysWeek,
     'fit named',
-    (key) => <Week id={key.id} path={paths.get(key) ?? null} />,
+    (key, row) => <Week id={key.id} path={pathOf(row)} />,
   ];
   const access = (key: Key): ReactElement => (
     <>
@@ -65,7 +66,7 @@ export function KeyTable({ workspace, keys, busy, sorting, selection }: Properti
         selection={may('keys:write') ? selection : undefined}
         canSelect={canChange}
         classOf={(key) => (/revoked|expired/.test(key.status) ? 'ended' : undefined)}
-        mark={(key) => paths.get(key) ?? ''}
+        mark={(_, row) => [pathOf(row), workspace]}
         columns={[
           [text.keysName, 'c2 wide', nameCell, 'name'],
           [text.keysOwner, 'wide', ownerCell],

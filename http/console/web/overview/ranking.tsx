@@ -111,6 +111,7 @@ function Rows({ workspace, question, onOrder }: RowsProperties): ReactElement {
         caption={text.rankingTitle}
         items={found.isWhole === null ? null : rows}
         keyOf={(row) => subjectOf(row, by) ?? ''}
+        mark={(_, place) => [place, all, workspace, order]}
         busy={!found.isCurrent || found.busy}
         columns={columnsOf(workspace, question, all)}
         sorting={{ order, onChange: onOrder }}

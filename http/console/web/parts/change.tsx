@@ -5,6 +5,7 @@ import { signInOf, type SignIn } from '../sign_ins';
 import { text } from '../text';
 import { clock, date, fill, list, number } from '../text/formats';
 import type { Key, LedgerEvent, NoticeType } from '../types';
+import { EmptyScopes } from './scopes';
 
 type Fields = Record<string, unknown>;
 
@@ -37,7 +38,12 @@ function until(time: unknown, from: string): string {
   return isNear ? clock(end) : `${date(end)}, ${clock(end)}`;
 }
 
-function scopes(before: string[], after: string[]): ReactNode {
+function scopes(before: string[], after: string[], empty: ReactNode): ReactNode {
+  // Removing the last scope can grant everything, and adding the first can take that away.
+  if (!before.length || !after.length) {
+    const [from, to] = [before, after].map((held) => (held.length ? <Codes of={held} /> : empty));
+    return fill(`${text.eventTypes.KeyScoped}: {from} → {to}`, { from, to });
+  }
   const added = after.filter((name) => !before.includes(name));
   const removed = before.filter((name) => !after.includes(name));
   const parts = { added: <Codes of={added} />, removed: <Codes of={removed} /> };
@@ -133,17 +139,18 @@ export function changeOf(event: LedgerEvent, hintBefore?: unknown): ReactNode {
   const { data, type, time } = event;
   const before = isRecord(data.before) ? data.before : {};
   const after = isRecord(data.after) ? data.after : {};
+  const empty = <EmptyScopes workspace={event.workspace} seq={event.seq} />;
   switch (type) {
     case 'KeyCreated': {
       if (data.origin === 'account') return text.eventTypes.KeyCreated;
       const signIn = signInIn(event);
       if (signIn) return signIn.isLink ? text.changeLinkCreated : text.changeSignedIn;
       const held = strings(data.scopes);
-      if (!held.length) return text.changeCreatedWithout;
+      if (!held.length) return fill(text.changeCreatedWithout, { empty });
       return fill(text.changeCreatedWith, { scopes: <Codes of={held} /> });
     }
     case 'KeyScoped':
-      return scopes(strings(before.scopes), strings(after.scopes));
+      return scopes(strings(before.scopes), strings(after.scopes), empty);
     case 'KeyChanged':
       return settings(before, after, text.eventTypes.KeyChanged);
     case 'KeyRotated': {

@@ -2,6 +2,7 @@
 
 import type { MouseEvent, ReactElement } from 'react';
 import type { Sorting } from '../sorting';
+import { useLongTable } from './long_table';
 import { onTableKey, useBoxes, type Selectable } from './table_boxes';
 import { headingOf, SortMenu } from './table_head';
 import { TableLayout, type Column, type TableProperties } from './table_layout';
@@ -23,18 +24,19 @@ function openRow({ target, currentTarget, ctrlKey, metaKey, shiftKey }: MouseEve
 }
 
 export function Table<Item>(properties: Properties<Item>): ReactElement {
-  const { mark, sorting, selection } = properties;
+  const { mark, sorting, selection, canSelect } = properties;
   const columns = [useBoxes(properties), ...properties.columns].filter(
     (one): one is Column<Item> => one !== undefined,
   );
+  const table = useLongTable(properties.items?.length ?? 0, columns.length);
   return (
     <>
       {sorting && <SortMenu {...{ columns, sorting }} />}
       <TableLayout
         {...properties}
-        columns={columns}
+        {...{ columns, table }}
         heading={(column) => headingOf(column, sorting)}
-        mark={mark && ((item) => `${mark(item)} ${selection?.has(item)} ${columns.length}`)}
+        mark={mark && ((item, at) => [...mark(item, at), selection?.has(item), canSelect?.(item)])}
         onClick={openRow}
         onKeyDown={selection && ((event) => onTableKey(event, selection))}
       />

@@ -1,7 +1,8 @@
 // The layout of a table, without any text of its own. On phones each row is a card: its cells are
 // placed by the classes c1 to c3, and all others have a line of their own.
 
-import { memo, type HTMLAttributes, type Key, type ReactElement, type ReactNode } from 'react';
+import { memo } from 'react';
+import type { HTMLAttributes, Key, ReactElement, ReactNode, Ref } from 'react';
 
 // A heading, the classes of the cells below it, and what is in them. With the class `named` the
 // heading stands on the cards too. The first column that is headed by a text names the row.
@@ -24,22 +25,25 @@ export interface TableProperties<Item> {
   classOf?: (item: Item) => string | undefined;
   // What is opened below a row.
   below?: (item: Item) => ReactNode;
-  // Of long tables: a row is rendered again only if its item has changed, or this.
-  mark?: (item: Item) => string;
+  // For tables that grow: everything besides its item that a row shows or its handlers use. The
+  // row is then rendered again only if one of these has changed.
+  mark?: (item: Item, index: number) => unknown[];
 }
 
 interface Properties<Item> extends TableProperties<Item> {
+  table?: Ref<HTMLTableElement>;
   heading?: (column: Column<Item>) => HTMLAttributes<HTMLElement>;
   onKeyDown?: HTMLAttributes<HTMLElement>['onKeyDown'];
   onClick?: HTMLAttributes<HTMLElement>['onClick'];
 }
 
 export function TableLayout<Item>(properties: Properties<Item>): ReactElement {
-  const { caption, items, keyOf, busy, classOf, below, mark, heading, onKeyDown } = properties;
+  const { caption, items, keyOf, busy, classOf, below, mark } = properties;
+  const { table, heading, onKeyDown } = properties;
   const columns = properties.columns.filter((one): one is Column<Item> => one !== undefined);
   const named = columns.findIndex(([head]) => typeof head === 'string');
   return (
-    <table role="table" className="table" aria-busy={busy} onKeyDown={onKeyDown}>
+    <table ref={table} role="table" className="table" aria-busy={busy} onKeyDown={onKeyDown}>
       <caption className="unseen">{caption}</caption>
       <thead role="rowgroup">
         <tr role="row">
@@ -57,10 +61,13 @@ export function TableLayout<Item>(properties: Properties<Item>): ReactElement {
         {items?.map((item, index) => (
           <Row
             key={keyOf(item, index)}
-            {...{ item, index, columns, named }}
+            item={item}
+            index={index}
+            columns={columns}
+            named={named}
             className={classOf?.(item)}
             below={below?.(item)}
-            mark={mark?.(item)}
+            mark={mark?.(item, index)}
           />
         )) ?? <Skeleton columns={columns.length} />}
       </tbody>
@@ -75,7 +82,7 @@ interface RowProperties<Item> {
   named: number;
   className?: string;
   below?: ReactNode;
-  mark?: string;
+  mark?: unknown[];
 }
 
 function TableRow<Item>(properties: RowProperties<Item>): ReactElement {
@@ -110,7 +117,9 @@ function TableRow<Item>(properties: RowProperties<Item>): ReactElement {
 const Row = memo(
   TableRow,
   (before, after) =>
-    after.mark !== undefined && before.mark === after.mark && before.item === after.item,
+    before.item === after.item &&
+    before.columns.length === after.columns.length &&
+    !!after.mark?.every((one, at) => one === before.mark?.[at]),
 ) as typeof TableRow;
 
 function Skeleton({ columns }: { columns: number }): ReactElement {

@@ -185,16 +185,15 @@ function Expiry({ of }: { of: Key }): ReactElement | null {
   );
 }
 
-function scopesOf({ scopes, resource }: Key, { resources, fullAccess }: Session) {
+function scopesOf({ scopes, resource }: Key, { resources, fullAccess, emptyScopes }: Session) {
   const limit = resource ? resources?.find((one) => one?.kind === resource.kind) : null;
-  return limitedScopes(scopes, fullAccess, limit?.scopes);
+  return limitedScopes(scopes, fullAccess || !!emptyScopes, limit?.scopes);
 }
 
-// Whether an empty list means everything is known only where the session may make such keys.
 function Scopes({ of, emptyIsAll }: { of: string[]; emptyIsAll: boolean }): ReactElement {
   const [first, ...others] = of;
   if (of.includes('*') || (!first && emptyIsAll)) return <strong>{text.list.fullAccess}</strong>;
-  if (!first) return <>–</>;
+  if (!first) return <>{text.list.noScopes}</>;
   return (
     <span title={of.join('\n')}>
       <code>{first}</code> {others.length > 0 && <span className="muted">+{others.length}</span>}

@@ -29,6 +29,8 @@ export interface Session extends Wording {
   environments: string[];
   // Empty if the workspace has no catalogue.
   scopes: Scope[];
+  // Present where a key without scopes has full access, even if the page offers no such key.
+  emptyScopes?: 'all';
   // A key without scopes is allowed, and grants everything.
   fullAccess: boolean;
   // What a new key can be bound to; null among them: nothing. Without a list there is no choice.

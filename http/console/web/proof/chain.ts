@@ -1,4 +1,4 @@
-// Follows the events of one key: steps 4 and 9 of docs/key-proofs.md.
+// Follows the events of one key: steps 4 and 9 of docs/contributing/key-proofs.md.
 
 import { Entry, Struct } from './entry';
 import { Bytes, ensure, isSame } from './tree';

@@ -1,5 +1,5 @@
 // Reads an event from the bytes that the ledger has hashed: a Cap'n Proto message of one segment.
-// docs/key-proofs.md explains the format; ledger/stored/event.capnp names all fields.
+// docs/contributing/key-proofs.md explains the format; ledger/stored/event.capnp names all fields.
 
 import { BODIES, shapeOf } from './layout';
 import { Bytes, isSame, ensure } from './tree';

@@ -1,5 +1,6 @@
-// Verifies the history of a key as the server proves it (docs/key-proofs.md), step by step. It uses
-// nothing but SHA-256 and Ed25519 of the browser, and trusts nothing but the ledger's verifier key.
+// Verifies the history of a key as the server proves it (docs/contributing/key-proofs.md), step by
+// step. It uses nothing but SHA-256 and Ed25519 of the browser, and trusts nothing but the ledger's
+// verifier key.
 
 import { Chain, Period, State } from './chain';
 import { commitment, Entry, eventIn, readEntry } from './entry';

@@ -6,7 +6,7 @@ import { readFilter } from '../audit/read_filter';
 import { changeOf } from '../parts/change';
 import { Facts } from '../parts/facts';
 import { More } from '../parts/more';
-import { Scope } from '../parts/scopes';
+import { EmptyScopes, Scope } from '../parts/scopes';
 import { KeyLink } from '../parts/subject';
 import { Table, type Column } from '../parts/table';
 import { Trouble } from '../parts/trouble';
@@ -38,7 +38,7 @@ function plain(value: unknown): string {
   return value && typeof value === 'object' ? JSON.stringify(value) : String(value ?? '');
 }
 
-export function cellOf(row: Row, field: FieldName, asOf = ''): ReactNode {
+export function cellOf(row: Row, field: FieldName, asOf?: Head['asOf']): ReactNode {
   const value = row[field];
   const words = plain(value);
   const least = row[field.replace(/After$/, 'AtLeast')];
@@ -51,7 +51,9 @@ export function cellOf(row: Row, field: FieldName, asOf = ''): ReactNode {
     );
   }
   if (row.unknown && field === 'refusedAfter') return `≥ ${words}`;
-  if (field === 'to' && Date.parse(words) > Date.parse(asOf)) return text.reportOngoing;
+  if (field === 'to' && asOf && Date.parse(words) > Date.parse(asOf.time)) {
+    return text.reportOngoing;
+  }
   if (isTime(field)) {
     if (Number.isNaN(Date.parse(words))) return words || capital(common().never);
     return (
@@ -90,7 +92,7 @@ export function cellOf(row: Row, field: FieldName, asOf = ''): ReactNode {
       );
     case 'scopes':
       if (row.effective) return effectiveScopes(row.effective as Grants);
-      return words && <Scope name={words} />;
+      return words ? <Scope name={words} /> : <EmptyScopes {...row} seq={asOf?.seq} />;
     case 'route':
       return <code>{words}</code>;
     case 'filter':
@@ -107,7 +109,7 @@ export function cellOf(row: Row, field: FieldName, asOf = ''): ReactNode {
   }
 }
 
-function columnOf(field: FieldName, index: number, asOf?: string): Column<Row> {
+function columnOf(field: FieldName, index: number, asOf?: Head['asOf']): Column<Row> {
   const isShort = isTime(field) || /^(workspace|status|result|proved|decision)$/.test(field);
   const look = isNumber(field) ? 'number' : isShort ? 'fit' : 'wide';
   const order = isTime(field) || isNumber(field) ? `-${field}` : field;
@@ -154,7 +156,7 @@ export function Rows({ kind, asked }: { kind: Kind; asked: Asked }): ReactElemen
   const shown = (isWhole ? sorted : rows).slice(0, count);
   const columns = kind.fields
     .filter((field) => field !== 'workspace' || !asked.workspace)
-    .map((field, index) => columnOf(field, index, head?.asOf?.time));
+    .map((field, index) => columnOf(field, index, head?.asOf));
   const opener = (row: Row): ReactNode => (
     <button
       type="button"
@@ -181,6 +183,7 @@ export function Rows({ kind, asked }: { kind: Kind; asked: Asked }): ReactElemen
           busy={state === 'reading'}
           items={rows.length > 0 ? shown : null}
           keyOf={(_, index) => index}
+          mark={(row) => [row === opened, kind, head]}
           sorting={isWhole ? sorting : undefined}
           columns={[...columns, [null, 'fit c3', opener]]}
           below={(row) => row === opened && <AllFields row={row} />}

@@ -13,7 +13,7 @@ export function effectiveScopes(grants: Grants): ReactElement {
     <>
       {grants.map(({ scopes, workspace, unknown }, index) => (
         <div key={index}>
-          {scopes.includes('*') ? (
+          {!scopes.length || scopes.includes('*') ? (
             <Scopes of={scopes} emptyIsAll={false} />
           ) : (
             <code>{scopes.join(', ')}</code>

@@ -36,8 +36,7 @@ function scopes(item: ReviewItem, { emptyIsAll }: Circumstances): ReactElement {
   if (item.effective) return effectiveScopes(item.effective);
   const held = item.scopes;
   if (held.length && !held.includes('*')) return <code>{held.join(', ')}</code>;
-  if (!held.length && emptyIsAll === undefined) return <>{text.reviewEmptyScopes}</>;
-  return <Scopes of={held} emptyIsAll={!!emptyIsAll} />;
+  return <Scopes of={held} emptyIsAll={emptyIsAll} />;
 }
 
 function created(item: ReviewItem): ReactElement {

@@ -86,6 +86,7 @@ export function ItemTable(properties: Properties): ReactElement | null {
         items={found.slice(0, shown)}
         matches={found}
         keyOf={(item) => item.keyId}
+        mark={() => [given]}
         nameOf={(item) => item.name ?? text.keysErased}
         columns={itemColumns(given)}
         sorting={sorting}

@@ -45,6 +45,7 @@ function ReviewList(): ReactElement {
           caption={text.reviewsTitle}
           items={found.items}
           keyOf={(one) => one.id}
+          mark={() => []}
           columns={[
             [
               text.keysName,

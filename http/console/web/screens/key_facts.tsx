@@ -3,6 +3,7 @@
 import type { ReactElement } from 'react';
 import { useKey } from '../names';
 import { Facts } from '../parts/facts';
+import { Scopes } from '../parts/scopes';
 import { KeyLink } from '../parts/subject';
 import { When } from '../parts/words';
 import { usePlanOf } from '../plans/known_plans';
@@ -40,7 +41,7 @@ export function KeyFacts({ item, workspace, onOpen, onMetadata }: Properties): R
   const isKey = item.origin !== 'account';
   const isPerson = item.origin === 'person';
   const inForce = scopesInForce(item, workspace);
-  const hasAll = inForce.of.length === 0 && inForce.emptyIsAll;
+  const emptyIsAll = workspace || isAdmin ? inForce.emptyIsAll : undefined;
   const signIn = signInOf(item);
   const claim = claimOf(item, useKey(signIn?.admin));
   return (
@@ -62,7 +63,7 @@ export function KeyFacts({ item, workspace, onOpen, onMetadata }: Properties): R
           ],
           isKey && !isAdmin && [text.keysEnvironment, item.environment],
           isAdmin && !!role && [text.adminsRole, roleName(role)],
-          isKey && [text.keysScopes, <HeldScopes of={inForce.of} hasAll={hasAll} />],
+          isKey && [text.keysScopes, <HeldScopes of={inForce.of} emptyIsAll={emptyIsAll} />],
           (isKey || !!item.expiresAt) && [text.newKeyExpires, <When at={item.expiresAt} />],
           (!isKey || !!plan) && [text.planOne, <strong>{planName}</strong>],
           !item.closedAt && quota && [text.keyQuota, <QuotaUsed of={item} />],
@@ -117,9 +118,8 @@ function unitsKindsOf(item: Key): UnitsKind[] {
   return mayRefund ? [...kinds, 'refund'] : kinds;
 }
 
-function HeldScopes({ of, hasAll }: { of: string[]; hasAll: boolean }): ReactElement {
-  if (hasAll || of.includes('*')) return <strong>{text.keysFullAccess}</strong>;
-  if (of.length === 0) return <>{text.keysNoScopes}</>;
+function HeldScopes({ of, emptyIsAll }: { of: string[]; emptyIsAll?: boolean }): ReactElement {
+  if (!of.length || of.includes('*')) return <Scopes {...{ of, emptyIsAll }} />;
   return (
     <ul>
       {of.map((scope) => (

@@ -224,6 +224,7 @@ function StatementTable({ rows, step, sorting }: TableProperties): ReactElement 
         caption={text.screens.statements}
         items={rows && rows.slice(0, shown)}
         keyOf={({ id }) => id}
+        mark={({ id }) => [id === open]}
         columns={[sorting && name, ...statementColumns(open, setOpen)]}
         below={(one) => one.id === open && <Details of={one} />}
         sorting={sorting}

@@ -135,6 +135,7 @@ function MemberTable({ items, arePeople, sorting, onChanged }: TableProperties):
         items={items}
         sorting={sorting}
         keyOf={(key) => key.id}
+        mark={() => [roles.body, busy, arePeople, onChanged]}
         classOf={(key) => (key.status === 'revoked' ? 'ended' : undefined)}
         columns={[
           [

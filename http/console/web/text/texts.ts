@@ -790,7 +790,7 @@ export const text = {
     ),
   } as Record<string, string>,
   changeCreatedWith: t('Created with {scopes}', 'Creación con {scopes}'),
-  changeCreatedWithout: t('Created without scopes', 'Creación sin permisos'),
+  changeCreatedWithout: t('Created. Scopes: {empty}', 'Creación. Permisos: {empty}'),
   changeScopesAdded: t('Added {added}', 'Permisos añadidos: {added}'),
   changeScopesRemoved: t('Removed {removed}', 'Permisos retirados: {removed}'),
   changeScopesReplaced: t(
