@@ -7,6 +7,7 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
+#include <regex>
 #include <sstream>
 
 namespace keyledger::command_line_test {
@@ -22,7 +23,7 @@ CommandLine line_of(const Texts& arguments) {
 }
 
 std::string problem_of(const Texts& arguments, ExitCode expected) {
-    const ParsedCommandLine parsed = parse_command_line(commands_table(), arguments);
+    const ParsedCommandLine parsed = parse_command_line(commands_with_aliases(), arguments);
     CHECK(parsed.exit_code == expected);
     return parsed.problem;
 }
@@ -89,6 +90,78 @@ TEST_CASE("every command can be given with what it needs, and without any of it 
         Texts less = words;
         less.erase(std::find(less.begin(), less.end(), "x"));
         CHECK(problem_of(less, ExitCode::usage).find("is missing") != std::string::npos);
+    }
+}
+
+bool matches(std::string_view text, const std::string& pattern) {
+    return std::regex_search(std::string(text), std::regex(pattern));
+}
+
+TEST_CASE("every command follows the convention") {
+    for (const CommandRow& row : commands_table()) {
+        INFO(row.words);
+        CHECK(matches(row.words, "^[a-z-]+( [a-z-]+)?$"));
+        const std::size_t space = row.words.find(' ');
+        if (space == std::string_view::npos) continue;
+        const std::string_view noun = row.words.substr(0, space);
+        CHECK(find_command(commands_table(), noun) == nullptr);
+        if (!noun.ends_with('s') && noun != "people") {
+            CHECK(
+                matches(noun, "^(archive|audit|cluster|config|identity|ledger|retention|usage)$"));
+            continue;
+        }
+        CHECK_FALSE(matches(row.words, " (show|view|new|add|open|change|edit|remove|create-)"));
+        if (matches(row.words, " (get|update|delete|set)$")) CHECK_FALSE(row.argument.empty());
+        if (row.words.ends_with(" list")) CHECK(row.argument.empty());
+        for (const CommandFlag& flag : row.flags)
+            if (flag.name == "slug" || flag.name == "id") CHECK(flag.help == unlisted_flag);
+    }
+}
+
+TEST_CASE("each spelling runs its command, but only the regular one is listed") {
+    const CommandTable table = commands_with_aliases();
+    for (const CommandRow& row : table) {
+        INFO(row.words);
+        const ParsedCommandLine parsed = parse_command_line(table, words_of(row));
+        CHECK(parsed.problem.empty());
+        CHECK(parsed.line.command == &row);
+        const std::string_view noun = row.words.substr(0, row.words.find(' '));
+        if (noun == row.words) continue;
+        const std::string entry = "\n  " + std::string(row.words) + " ";
+        CHECK(matches(*help_text(table, noun), entry) == row.alias_of.empty());
+    }
+}
+
+TEST_CASE("the overview names every noun on one screen") {
+    const std::string overview = *help_text(commands_table(), "");
+    CHECK(std::ranges::count(overview, '\n') < 24);
+    CHECK_FALSE(matches(overview, ".{81}"));
+    for (const CommandRow& row : commands_table()) {
+        const std::string noun(row.words.substr(0, row.words.find(' ')));
+        INFO(noun);
+        if (noun != "help") CHECK(matches(overview, "[ ,] " + noun + "(,|\n|  )"));
+    }
+}
+
+TEST_CASE("the default workspace is no filter, and reaches no destructive command or audit") {
+    const CommandTable table = commands_with_aliases();
+    for (const CommandRow& row : table) {
+        INFO(row.words);
+        Texts words = words_of(row);
+        const auto flag = std::ranges::find(words, "--workspace");
+        const bool is_needed = flag != words.end();
+        if (is_needed) {
+            CHECK(parse_command_line(table, words, "acme").line.value("workspace") == "x");
+            words.erase(flag, flag + 2);
+        }
+        const bool is_used = parse_command_line(table, words, "acme").line.has("workspace");
+        const bool is_grave =
+            matches(row.words, "revoke|suspend|close|delete|import|adopt|access|audit|reviews");
+        CHECK(is_used == ((is_needed && !is_grave) || row.words == "keys create"));
+    }
+    for (const char* like : {"--like", "--like-ids-file", "--like-owner"}) {
+        const Texts words{"keys", "create", like, "x"};
+        CHECK_FALSE(parse_command_line(table, words, "acme").line.has("workspace"));
     }
 }
 
@@ -199,10 +272,8 @@ TEST_CASE("a flag without its value is refused") {
 }
 
 TEST_CASE("a command line that makes no sense is refused") {
-    CHECK(problem_of({}, ExitCode::usage) ==
-          "keyledger: no command given; `keyledger help` lists the commands");
-    CHECK(problem_of({"config"}, ExitCode::usage) ==
-          "keyledger: no command given; `keyledger help config` lists the commands");
+    CHECK(problem_of({}, ExitCode::usage) == "keyledger: no command given");
+    CHECK(problem_of({"config"}, ExitCode::usage) == "keyledger: no command given");
     CHECK(problem_of({"srve"}, ExitCode::usage) ==
           "keyledger: unknown command: srve; did you mean serve?");
     CHECK(problem_of({"config", "chekc"}, ExitCode::usage) ==
@@ -278,7 +349,7 @@ TEST_CASE("help and version have flags as well") {
 }
 
 TEST_CASE("help names every command, and every flag of a command") {
-    const std::string all = *help_text(commands_table(), "");
+    const std::string all = all_commands_help(commands_table());
     for (const CommandRow& row : commands_table()) {
         INFO(row.words);
         CHECK(all.find("  " + std::string(row.words) + " ") != std::string::npos);

@@ -22,6 +22,7 @@ add_library(tools_base STATIC
     leaks/scanner_report.cpp
     logging/log_line.cpp
     logging/logging.cpp
+    settings/command_proxy.cpp
     settings/endpoint.cpp
     settings/recorded_settings.cpp
     settings/setting_names.cpp
@@ -252,6 +253,7 @@ add_library(tools_commands STATIC
     program/backup_commands.cpp
     program/client_commands.cpp
     program/cluster_commands.cpp
+    program/command_aliases.cpp
     program/commands_table.cpp
     program/customer_commands.cpp
     program/edge_commands.cpp

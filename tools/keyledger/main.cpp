@@ -12,7 +12,9 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <cstdlib>
 #include <exception>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -21,10 +23,14 @@ namespace keyledger { inline namespace tools {
 namespace {
 
 ExitCode run_arguments(const std::vector<std::string>& arguments) {
-    const ParsedCommandLine parsed = parse_command_line(commands_table(), arguments);
+    const char* const workspace = std::getenv("KEYLEDGER_WORKSPACE");
+    const ParsedCommandLine parsed =
+        parse_command_line(commands_with_aliases(), arguments, workspace ? workspace : "");
     for (const std::string& warning : parsed.warnings) print_error(warning);
     if (parsed.problem.empty()) return parsed.line.command->run(parsed.line);
     print_error(parsed.problem);
+    std::istringstream help(parsed.help);
+    for (std::string line; std::getline(help, line);) print_error(line);
     return parsed.exit_code;
 }
 

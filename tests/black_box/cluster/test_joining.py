@@ -1,4 +1,4 @@
-"""A node that joins: whom it believes, by the certificates of docs/cluster.md; what it has then."""
+"""A node that joins: whom it believes, by the certificates of docs/operate/cluster.md; what it has then."""
 
 import contextlib
 import http.client
@@ -107,6 +107,16 @@ class Joining(unittest.TestCase):
         node.arguments += ["--join", "http://127.0.0.1:1", "--join-token-file", "none"]
         node.start()
         self.assertIn("join_ignored", node.log_tail())
+
+    def test_a_member_of_another_cluster_says_where_it_stays(self):
+        old = self.enterContext(contextlib.closing(Cluster(voters=2)))
+        new = self.enterContext(contextlib.closing(Cluster(voters=1)))
+        node = old.nodes[1]
+        cluster_id = eventually(node.status, 20, "a status")["clusterId"]
+        self.assertNotIn("join_ignored", node.log_tail())
+        node.kill()
+        node.join(new.nodes[0], new.token)
+        self.assertRegex(node.log_tail(), f"join_ignored .*stays in cluster {cluster_id}")
 
     def test_a_join_without_a_token_says_what_it_wants(self):
         node = Node()

@@ -73,6 +73,20 @@ class OverdraftField(LimitSteps, TerminalCase):
         plan = "plans", "create", "pro", "--workspace", self.home, "--overdraft", "10"
         self.assertIn("--overdraft: needs a quota", self.cli(*plan, status=USAGE).stderr)
 
+    def test_the_command_line_sets_a_lease_instead(self):
+        update = "keys", "update", self.key(self.home, quota=quota(5000)).id
+        for flags, is_leased in (
+            (("--quota-lease", "true"), True),
+            (("--quota", "6000"), True),
+            (("--quota-lease", "false", "--overdraft", "5"), False),
+            (("--quota-lease", "true", "--overdraft", "0"), True),
+        ):
+            self.assertEqual(self.one(*update, *flags)["quota"].get("lease", False), is_leased)
+        self.assertIn("true or false", self.cli(*update, "--quota-lease=1", status=USAGE).stderr)
+        plan = "plans", "create", "leased", "--workspace", self.home, "--quota-lease", "true"
+        self.assertIn("--quota-lease", self.cli(*plan, status=USAGE).stderr)
+        self.assertTrue(self.one(*plan, "--quota", "5000/month")["quota"]["lease"])
+
     def test_it_is_imported(self):
         table = self.server.directory / "keys.csv"
         table.write_text(f"digest,name,quota,quota_overdraft\n{secrets.token_hex(32)},a,90/day,4\n")

@@ -117,6 +117,9 @@ class KeysCompare(MovedClockCase):
         self.change(lowered, quota=per(5, "1d"))
         self.change(moved, plan="free")
         self.restore()
+        table = self.command("keys", "compare", "--with", self.export, "-o", "table").stdout
+        heading, row = table.splitlines()[:2]
+        self.assertRegex(row[heading.index("CHANGED THERE") :], r"^\d{4}-\d\d-\d\d")
         found = self.repeat(code=CONFLICT)
         self.assertEqual(found[moved]["manual"], ["plan"])
         self.assertEqual(found[f"{self.home}/free"]["lost"], ["created"])

@@ -131,7 +131,7 @@ class CommandLine(unittest.TestCase):
                  (["serve", "--pl"], ["--plain-http"]), (["init", "--ori"], ["--origin"]),
                  (["config", "check", "--log-f"], ["--log-format", "--log-file"]),
                  (["completion", "b"], ["bash"]), (["init", "--dev"], []),
-                 (["keys", "re"], ["reclaim", "refund", "resume", "retire", "revoke"]), (["tok"], ["token", "tokens"]),
+                 (["keys", "re"], ["reclaim", "refund", "resume", "retire", "revoke"]), (["tok"], ["tokens"]),
                  (["keys", "list", "--rot"], ["--rotated-before"]), (["keys", "get", "--cu"], ["--curl"]),
                  (["events", "--fo"], ["--follow"]), (["keys", "list", "-o", "t"], ["table"]),
                  (["keys", "list", "--workspace", "--"], []), (["serve", "--data", "--"], []),

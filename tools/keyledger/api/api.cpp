@@ -278,7 +278,7 @@ CallFailure Api::explain(const HttpAnswer& answer, const PlaceNames& names) cons
         if (names) return names(place);
         const std::string flag = flag_at(line_, place);
         of_flags += flag.starts_with("--") ? 1 : 0;
-        return flag;
+        return flag == place ? source_of_member(line_, place) : flag;
     };
     CallFailure failure = ApiCalls::explain(answer, named);
     // What is wrong about flags alone is wrong on the command line, whoever finds it.

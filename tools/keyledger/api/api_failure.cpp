@@ -2,6 +2,8 @@
 
 #include "http/text/key_members.hpp"
 
+#include <algorithm>
+
 namespace keyledger { inline namespace tools {
 
 namespace {
@@ -31,8 +33,19 @@ std::string flag_at(const CommandLine& line, std::string_view place) {
     if (place == "/quota/overdraft" && line.has("overdraft")) return "--overdraft";
     if (name == "quota" && !line.has("quota")) flag = line.has("anchor") ? "anchor" : "time-zone";
     if (name == "quota" && !line.has(flag)) flag = "overdraft";
+    if (name == "quota" && !line.has(flag)) flag = "quota-lease";
     if (!line.has(flag)) return std::string(place);
     return "--" + flag + (name == bare ? "" : " (" + std::string(place) + ")");
+}
+
+std::string source_of_member(const CommandLine& line, std::string_view place) {
+    const CommandRow& row = *line.command;
+    if (!row.words.ends_with(" create") || line.has("file") || !place.starts_with('/'))
+        return std::string(place);
+    if (place == "/slug") return "SLUG";
+    const std::string flag = place == "/environments" ? "environment" : flag_name(place.substr(1));
+    const bool is_own = std::ranges::count(row.flags, flag, &CommandFlag::name) > 0;
+    return is_own ? "--" + flag : std::string(place);
 }
 
 std::string said_by_flags(const CommandLine& line, std::string text) {

@@ -19,6 +19,10 @@ ExitCode exit_code_of(int status);
 // the command was not given such a flag.
 std::string flag_at(const CommandLine& line, std::string_view place);
 
+// For a command that creates something from flags alone: the flag or argument that supplies the
+// member at `place`, even if it was left out. Otherwise `place` as it is.
+std::string source_of_member(const CommandLine& line, std::string_view place);
+
 // What a server says to who writes a body, to who writes flags: `"force": true` is --force, where
 // the command has that.
 std::string said_by_flags(const CommandLine& line, std::string text);

@@ -101,6 +101,12 @@ void RequestBody::text(const std::string& flag, std::string_view member) {
     if (const auto value = given(flag, member)) set(member, json_text(*value));
 }
 
+void RequestBody::argument(const std::string& name, std::string_view member) {
+    if (line_.arguments.empty()) return;
+    if (!is_utf8(line_.arguments.front())) return refuse(name, "is not UTF-8");
+    set(member, json_text(line_.arguments.front()));
+}
+
 void RequestBody::words(const std::string& flag, std::string_view member) {
     const auto found = line_.flags.find(flag);
     if (found == line_.flags.end()) return;
@@ -156,6 +162,7 @@ void RequestBody::quota() {
             return refuse("--" + flag, "needs a quota, such as --quota 10000/month");
     }
     overdraft(changed);
+    quota_lease(changed);
     if (!changed.items.empty()) set("quota", std::move(changed));
 }
 
@@ -174,6 +181,18 @@ void RequestBody::overdraft(JsonValue& quota) {
                                          ", which " + units.error());
     }
     add(quota, "overdraft", json_number(*units));
+}
+
+void RequestBody::quota_lease(JsonValue& quota) {
+    const std::optional<std::string> text = line_.value("quota-lease");
+    if (!text) return;
+    const bool is_leased = *text == "true";
+    if (!is_leased && !text->empty() && *text != "false")
+        return refuse("--quota-lease", "must be true or false, not " + log_value(*text));
+    if (quota.kind == JsonKind::object)
+        add(quota, "lease", is_leased ? json_truth(true) : JsonValue{});
+    else if (is_leased)
+        refuse("--quota-lease", "needs a quota, such as --quota 10000/month");
 }
 
 void RequestBody::resource(const std::string& flag, std::string_view member) {

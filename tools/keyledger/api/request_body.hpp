@@ -29,6 +29,9 @@ public:
     // The members of a document that is there already; the same holds for flags.
     void start_from(JsonValue document) { value_ = std::move(document); }
 
+    // The first argument, if there is one. Help calls it `name`.
+    void argument(const std::string& name, std::string_view member);
+
     void text(const std::string& flag, std::string_view member);
     void words(const std::string& flag, std::string_view member);  // a list
     void number(const std::string& flag, std::string_view member);
@@ -36,7 +39,7 @@ public:
     void limit(const std::string& flag, std::string_view member);     // N[/WINDOW]
     void resource(const std::string& flag, std::string_view member);  // KIND/ID
     void truth(const std::string& flag, std::string_view member);     // of a switch
-    void quota();    // --quota, --time-zone, --anchor and --overdraft
+    void quota();    // --quota, --time-zone, --anchor, --overdraft and --quota-lease
     void remarks();  // --reason and --force, where the command has them
     // Reads the flag of each field of a key.
     void key_settings();
@@ -54,6 +57,7 @@ public:
 
 private:
     void overdraft(JsonValue& quota);
+    void quota_lease(JsonValue& quota);
     // The flag's value; an empty one is taken care of.
     std::optional<std::string> given(const std::string& flag, std::string_view member);
     std::optional<JsonValue> parsed(const std::string& place, const std::string& text);

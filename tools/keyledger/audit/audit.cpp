@@ -154,8 +154,8 @@ Audited open_audited(const CommandLine& line) {
         return refuse(
             ExitCode::unavailable,
             *data + " is in use by process " + std::to_string(*process) +
-                ". Stop that server first, or query it: `keyledger events -o ndjson` shows the "
-                "history, `keyledger keys get KEY --as-of` shows a key at an earlier time");
+                ". Stop that server first, or query it: `keyledger events list -o ndjson` shows "
+                "the history, `keyledger keys get KEY --as-of` shows a key at an earlier time");
     }
     OpenedLedger opened = open_ledger_to_read(
         *data, [fault = audited.fault](const LogFault& what) { *fault = what; });

@@ -3,6 +3,8 @@
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/settings/settings_table.hpp"
 
+#include <algorithm>
+
 namespace keyledger { inline namespace tools {
 
 namespace {
@@ -59,30 +61,45 @@ std::string command_line_of(const CommandRow& row) {
     return two_columns(std::string(row.words), row.summary);
 }
 
-std::string program_help(CommandTable table) {
-    std::string out =
-        "keyledger: issue, check and revoke API keys, with a tamper-evident ledger\n\n"
-        "usage: keyledger COMMAND [FLAGS]\n\n"
-        "Try it out:\n"
-        "  keyledger serve --dev --demo\n\n"
-        "Commands:\n";
+// One screen of 24 lines and 80 columns. A test checks that it names every noun.
+constexpr std::string_view program_overview =
+    R"(usage: keyledger NOUN VERB [ID] [FLAGS]     Try it: keyledger serve --dev --demo
+
+  keys         Create, list, rotate and revoke API keys
+  customers    Manage customers, their balances and their portal
+  plans        Define rate limits and quotas
+  workspaces   Keep products or tenants apart
+  usage        Export and rank usage
+  statements   Print what to bill each customer
+  events       List, follow and forward the ledger's events
+  webhooks     Notify your systems of changes
+  verify       Check a token
+  serve        Start the server
+
+More on keys:  explain, tokens, leaks, accounts
+Signing in:    login, logout, whoami, console, people, workloads, identity
+Auditing:      audit, access, reviews, retention, archive, erase, erasures
+Setting up:    init, config, apply, completion, version
+Operating:     doctor, health, backups, restore, recover, ledger
+Scaling:       cluster, edges, edge-groups
+
+Set KEYLEDGER_URL, and sign in with `keyledger login` or KEYLEDGER_TOKEN.
+`keyledger help NOUN [VERB]` has details; `help --all` lists every command.
+)";
+
+// The verbs of a noun, including those that have moved to another noun. Empty if it has none.
+std::string noun_help(CommandTable table, std::string_view noun) {
+    const std::string prefix = std::string(noun) + " ";
+    std::string lines;
     for (const CommandRow& row : table) {
-        if (row.client == ClientUse::none) out += command_line_of(row);
+        const auto is_old_verb = [&](const CommandRow& old) {
+            return old.alias_of == row.words && old.words.starts_with(prefix);
+        };
+        if (!row.alias_of.empty()) continue;
+        if (row.words.starts_with(prefix) || std::ranges::any_of(table, is_old_verb))
+            lines += command_line_of(row);
     }
-    out +=
-        "\nClient commands (set KEYLEDGER_URL; sign in with `login` or KEYLEDGER_TOKEN):\n";
-    for (const CommandRow& row : table) {
-        if (row.client != ClientUse::none) out += command_line_of(row);
-    }
-    out +=
-        "\n"
-        "Run `keyledger help COMMAND` for details.\n\n"
-        "Exit codes:";
-    for (const auto& [code, what] : exit_code_meanings) {
-        out += code == 0 ? " " : code == 6 ? ",\n" : ", ";
-        out += std::to_string(code) + " " + std::string(what);
-    }
-    return out + ".\n";
+    return lines.empty() ? lines : "Commands:\n" + lines;
 }
 
 std::string command_help(const CommandRow& row) {
@@ -105,7 +122,11 @@ std::string command_help(const CommandRow& row) {
     }
     if (row.settings || !flags.empty()) out += "\nFlags:\n";
     for (const CommandFlag& flag : flags) {
-        out += two_columns(flag_text(flag.name, flag.value, flag.letter), flag.help);
+        if (flag.help == unlisted_flag) continue;
+        std::string help(flag.help);
+        if (flag.name == "workspace" && row.uses_default_workspace)
+            help += " [KEYLEDGER_WORKSPACE]";
+        out += two_columns(flag_text(flag.name, flag.value, flag.letter), help);
     }
     if (row.settings) out += settings_help(*row.settings);
     return out;
@@ -114,15 +135,28 @@ std::string command_help(const CommandRow& row) {
 }  // namespace
 
 std::optional<std::string> help_text(CommandTable table, std::string_view words) {
-    if (words.empty()) return program_help(table);
-    std::string group;
-    for (const CommandRow& row : table) {
-        if (row.words == words) return command_help(row);
-        if (!row.words.starts_with(std::string(words) + " ")) continue;
-        group += two_columns(std::string(row.words), row.summary);
+    if (words.empty()) return std::string(program_overview);
+    const std::string verbs = noun_help(table, words);
+    const CommandRow* row = find_command(table, words);
+    if (row && !row->alias_of.empty()) row = find_command(table, row->alias_of);
+    // `events` is both a noun and an alias.
+    if (row) return command_help(*row) + (verbs.empty() ? "" : "\n" + verbs);
+    if (verbs.empty()) return std::nullopt;
+    return "usage: keyledger " + std::string(words) + " VERB [FLAGS]\n\n" + verbs;
+}
+
+std::string all_commands_help(CommandTable table) {
+    std::vector<std::string> lines;
+    for (const CommandRow& row : table) lines.push_back(command_line_of(row));
+    std::ranges::sort(lines);
+    std::string out = "Commands:\n";
+    for (const std::string& line : lines) out += line;
+    out += "\nExit codes:";
+    for (const auto& [code, what] : exit_code_meanings) {
+        out += code == 0 ? " " : code == 6 ? ",\n" : ", ";
+        out += std::to_string(code) + " " + std::string(what);
     }
-    if (group.empty()) return std::nullopt;
-    return "usage: keyledger " + std::string(words) + " COMMAND [FLAGS]\n\nCommands:\n" + group;
+    return out + ".\n";
 }
 
 }}  // namespace keyledger::tools

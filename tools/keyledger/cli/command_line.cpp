@@ -3,6 +3,7 @@
 #include "http/text/wording.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/proof/signed_note.hpp"
+#include "tools/keyledger/cli/completion_parts.hpp"
 #include "tools/keyledger/cli/flag_values.hpp"
 #include "tools/keyledger/cli/token_inspect.hpp"
 #include "tools/keyledger/settings/settings_table.hpp"
@@ -149,18 +150,20 @@ std::string shown_part(const std::string& text) {
 }
 
 // No command at all, or one that there is not.
-ParsedCommandLine unknown_command(const CLI::App& group) {
+ParsedCommandLine unknown_command(CommandTable table, const CLI::App& group) {
     const std::string before = words_of(&group);
     const std::string see =
         "; `keyledger help" + (before.empty() ? before : " " + before) + "` lists the commands";
     const std::vector<std::string> rest = group.remaining();
-    if (rest.empty()) return usage("keyledger: no command given" + see);
+    if (rest.empty()) {
+        ParsedCommandLine parsed = usage("keyledger: no command given");
+        parsed.help = help_text(table, before).value_or("");
+        return parsed;
+    }
     if (any_is_secret(rest)) return usage("keyledger" + std::string(secret_given));
     const std::string word = shown_part(rest.front());
     std::vector<std::string> known;
-    for (const CLI::App* app : group.get_subcommands([](const CLI::App*) { return true; })) {
-        known.push_back(app->get_name());
-    }
+    for (const CompletedWord& next : words_after(table, before)) known.push_back(next.word);
     const std::string suggestion = did_you_mean(word, known);
     return usage("keyledger: unknown command: " + log_value(word) +
                  (suggestion.empty() ? see : suggestion));
@@ -281,7 +284,15 @@ void settle_repeated_flags(const Leaf& leaf, ParsedCommandLine& parsed) {
     }
 }
 
-ParsedCommandLine line_of(const CLI::App& root, const Leaf& leaf) {
+void add_default_workspace(CommandLine& line, std::string_view workspace) {
+    // With these flags, --workspace would move the new key or select the keys to copy.
+    const bool copies = line.has("like") || line.has("like-ids-file") || line.has("like-owner");
+    if (workspace.empty() || !line.command->uses_default_workspace || copies) return;
+    if (!line.has("workspace")) line.flags["workspace"].emplace_back(workspace);
+}
+
+ParsedCommandLine line_of(const CLI::App& root, const Leaf& leaf,
+                          std::string_view default_workspace) {
     ParsedCommandLine parsed;
     CommandLine& line = parsed.line;
     line.command = leaf.row;
@@ -292,6 +303,7 @@ ParsedCommandLine line_of(const CLI::App& root, const Leaf& leaf) {
     for (const auto& [name, option] : leaf.flags) {
         if (option->count() > 0) line.flags[name] = option->results();
     }
+    add_default_workspace(line, default_workspace);
     if (has_secret(root, leaf, line)) {
         const std::string command = "keyledger " + std::string(leaf.row->words);
         const bool reads_file = std::ranges::count(leaf.own_flags, "file", &CommandFlag::name) > 0;
@@ -304,6 +316,9 @@ ParsedCommandLine line_of(const CLI::App& root, const Leaf& leaf) {
         return usage("keyledger " + std::string(leaf.row->words) + ": put flags after both words");
     parsed.problem = take_unknown(root, leaf, line);
     if (parsed.problem.empty()) parsed.problem = fault_of_line(*leaf.row, line);
+    if (!default_workspace.empty() &&
+        parsed.problem.find("--workspace is missing") != std::string::npos)
+        parsed.help = "For safety, this command ignores KEYLEDGER_WORKSPACE.\n";
     if (parsed.problem.empty()) settle_repeated_flags(leaf, parsed);
     if (parsed.problem.empty()) parsed.problem = normalize_flag_values(line);
     if (!parsed.problem.empty()) parsed.exit_code = ExitCode::usage;
@@ -372,7 +387,8 @@ std::span<const std::string> CommandLine::values(const std::string& flag) const 
 }
 
 ParsedCommandLine parse_command_line(CommandTable table,
-                                     const std::vector<std::string>& arguments) {
+                                     const std::vector<std::string>& arguments,
+                                     std::string_view default_workspace) {
     CLI::App root;
     root.allow_extras();
     root.require_subcommand(0, 1);
@@ -390,9 +406,9 @@ ParsedCommandLine parse_command_line(CommandTable table,
     const CLI::App& chosen = innermost(root);
     for (const Leaf& leaf : leaves) {
         const bool asked_by_flag = root.count("--version") > 0 && leaf.row->words == "version";
-        if (leaf.app == &chosen || asked_by_flag) return line_of(root, leaf);
+        if (leaf.app == &chosen || asked_by_flag) return line_of(root, leaf, default_workspace);
     }
-    return unknown_command(chosen);
+    return unknown_command(table, chosen);
 }
 
 }}  // namespace keyledger::tools

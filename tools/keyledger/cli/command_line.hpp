@@ -39,6 +39,9 @@ struct CommandFlag {
     Repeated repeated = usual_repeat(value);
 };
 
+// In place of the help of a flag that only remains for released scripts.
+inline constexpr std::string_view unlisted_flag;
+
 constexpr CommandFlag with_repeat(CommandFlag flag, Repeated repeated) {
     flag.repeated = repeated;
     return flag;
@@ -68,7 +71,7 @@ struct CommandLine;
 
 struct CommandRow {
     ExitCode (&run)(const CommandLine&);    // a reference, so that no row can lack one
-    std::string_view words;                 // "token inspect"
+    std::string_view words;                 // "keys create"
     std::string_view summary;               // a line in the list of commands
     std::string_view about{};               // what a newcomer must know, in whole lines
     std::string_view example;               // lines that can be typed
@@ -82,6 +85,11 @@ struct CommandRow {
     // A stray argument of such a command may be a token, so no message repeats it.
     bool reads_token = false;
     std::span<const std::string_view> more_outputs{};  // formats beside json, ndjson and table
+    // Only for commands that fail without --workspace, so that the default is never a filter. Those
+    // that end access, change keys in bulk or audit always need the flag.
+    bool uses_default_workspace = false;
+    // The regular words, if `words` is an older spelling. Help and completion don't offer it.
+    std::string_view alias_of{};
 };
 
 // A table must have the commands `help` and `version`, and outlive the lines parsed with it.
@@ -115,16 +123,21 @@ struct ParsedCommandLine {
     std::string problem;  // empty if there is none
     ExitCode exit_code = ExitCode::success;
     std::vector<std::string> warnings{};
+    std::string help{};  // whole lines that follow the problem
 };
 
 // `arguments` without the program's name. `--help` anywhere is the command `help` with the
 // command's words as its argument. What has the shape of a token or of a signing key is refused
 // wherever it stands, and not repeated: all users of a machine can see arguments. Nor is the value
 // of a flag that is unknown.
-ParsedCommandLine parse_command_line(CommandTable table, const std::vector<std::string>& arguments);
+ParsedCommandLine parse_command_line(CommandTable table, const std::vector<std::string>& arguments,
+                                     std::string_view default_workspace = {});
 
-// The help of one command (its words), or of all; nothing if there is no such command.
+// The help of a command or a noun, or without words the overview; nothing for unknown words.
 std::optional<std::string> help_text(CommandTable table, std::string_view words);
+
+// A line for each command, and the exit codes.
+std::string all_commands_help(CommandTable table);
 
 // All commands and settings as a page for man(1).
 std::string man_page(CommandTable table);

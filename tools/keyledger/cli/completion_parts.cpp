@@ -18,7 +18,8 @@ using Words = std::vector<std::string>;
 Words words_of(const CommandRow& row, const CommandFlag& flag) {
     if (flag.name == "output") return outputs_of(row);
     if (flag.name == "checks") return {"denied", "all", "none"};
-    if (flag.name == "period" && row.words.ends_with("statements")) return {"last", "current"};
+    if (flag.name == "period" && row.words.find("statements") != row.words.npos)
+        return {"last", "current"};
     if (flag.name == "status") {
         if (row.words == "accounts list") return {"active", "suspended"};
         if (row.words == "customers list") return {"active", "suspended", "expired", "closed"};
@@ -51,6 +52,7 @@ CompletedFlag completed(const SettingRow& setting) {
 std::vector<CompletedWord> words_after(CommandTable table, std::string_view before) {
     std::map<std::string, std::string> found;
     for (const CommandRow& row : table) {
+        if (!row.alias_of.empty()) continue;
         const std::size_t space = row.words.find(' ');
         const bool has_two = space != std::string_view::npos;
         const std::string_view first = row.words.substr(0, space);
@@ -84,6 +86,7 @@ std::vector<std::reference_wrapper<const CommandRow>> subcommands_first(CommandT
 std::vector<CompletedFlag> completed_flags(const CommandRow& row) {
     std::vector<CompletedFlag> flags;
     for (const CommandFlag& flag : flags_of(row)) {
+        if (flag.help == unlisted_flag) continue;
         flags.push_back({.name = std::string(flag.name),
                          .letter = flag.letter,
                          .value = std::string(flag.value),

@@ -73,7 +73,8 @@ std::string command_entry(const CommandRow& row) {
     if (!row.argument.empty()) out += " " + escaped(row.argument);
     out += "\n" + escaped(row.summary) + ".\n";
     if (!row.about.empty()) out += ".PP\n" + lines_of(row.about);
-    for (const CommandFlag& flag : row.flags) out += flag_entry(flag);
+    for (const CommandFlag& flag : row.flags)
+        if (flag.help != unlisted_flag) out += flag_entry(flag);
     if (row.settings) out += ".PP\nIts other flags are settings; see \\fBSETTINGS\\fR.\n";
     return out + ".PP\n.EX\n" + lines_of(row.example) + ".EE\n";
 }
@@ -127,6 +128,9 @@ std::string man_page(CommandTable table) {
     out += ".SH ENVIRONMENT\n";
     for (const auto& [name, what] : {std::pair("URL", "The server that commands ask."),
                                      std::pair("TOKEN", "The token of whoever asks."),
+                                     std::pair("WORKSPACE",
+                                               "The default of --workspace, for the "
+                                               "commands whose --help says so."),
                                      std::pair("CA", "A PEM file of whom to trust for https.")})
         out += std::string(".TP\n\\fBKEYLEDGER_") + name + "\\fR\n" + what + "\n";
     out += ".SH EXIT STATUS\n";

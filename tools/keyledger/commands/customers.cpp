@@ -1,6 +1,7 @@
 #include "tools/keyledger/commands/customers.hpp"
 
 #include "tools/keyledger/api/customer_path.hpp"
+#include "tools/keyledger/cli/command_output.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 
 #include <string>
@@ -66,6 +67,30 @@ ExitCode charge_named_customer(Api& api) {
 ExitCode refund_named_customer(Api& api) {
     const std::string path = TRY(named_customer_path(api));
     return change_balance(api, path, "refund", "cost", {"keyId", "refunded"});
+}
+
+ExitCode open_customer_portal(Api& api) {
+    const CommandLine& line = api.line();
+    RequestBody body(line);
+    body.start_from_file();
+    body.argument("OWNER", "owner");
+    body.text("person", "person");
+    for (const char* list : {"rights", "scopes", "environments"}) body.words(list, list);
+    body.text("expires-in", "expiresIn");
+    if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
+    const std::string home = "/v1/workspaces/" + url_encoded(*line.value("workspace"));
+    HttpCall call = api.call("POST", home + "/portal-sessions", body.text());
+    // Behind a proxy, the server doesn't know the address at which it was reached.
+    if (const ServerUrl& url = api.client().url(); url.scheme != UrlScheme::unix_socket)
+        call.headers.push_back({"X-Keyledger-Url", base_url(url)});
+    if (api.prints_curl()) return api.print_curl(call);
+    const JsonValue session = TRY(api.understand(api.ask(call), {"url", "expiresAt"}));
+    const std::string link = text_at(session, "url");
+    if (line.has("quiet")) return show(link + "\n");
+    // A table would cut the link to the width of the terminal.
+    return api.show(session, [&link](const JsonValue& shown) {
+        return link + "\nThe link works until " + text_at(shown, "expiresAt") + ".\n";
+    });
 }
 
 ExitCode list_customer_history(Api& api) {

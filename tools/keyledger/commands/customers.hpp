@@ -16,6 +16,7 @@ ExitCode close_named_customer(Api& api);
 ExitCode credit_named_customer(Api& api);
 ExitCode charge_named_customer(Api& api);
 ExitCode refund_named_customer(Api& api);
+ExitCode open_customer_portal(Api& api);
 ExitCode list_customer_history(Api& api);
 
 }}  // namespace keyledger::tools

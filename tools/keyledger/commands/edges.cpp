@@ -206,7 +206,7 @@ ExitCode run_edges_change_group(Api& api) {
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     if (!has_change) {
-        return api.fail("nothing to change; see `keyledger help edges change-group`",
+        return api.fail("nothing to change; see `keyledger help edge-groups update`",
                         ExitCode::usage);
     }
     const std::string group = TRY(resolve_edge_group(api, api.line().arguments.front()));

@@ -49,7 +49,7 @@ bool has_remaining(const JsonValue& erasure, std::string_view why) {
 }
 
 constexpr std::string_view advice_on_uncertain =
-    "Read an uncertain value with `keyledger events --from EVENT --limit 1 -o json`.\n"
+    "Read an uncertain value with `keyledger events list --from EVENT --limit 1 -o json`.\n"
     "If it means the person, erase again and give --mention the name as it is spelled there,\n"
     "with all that is joined to it: for 'old key_jo@x.org', use --mention 'key_jo@x.org'.\n";
 

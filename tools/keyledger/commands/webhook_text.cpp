@@ -45,7 +45,7 @@ constexpr KnownFault known_delivery_faults[] = {
 
 std::string status_advice(std::uint64_t status) {
     if (status / 100 == 3)
-        return "redirects are not followed: set the final URL with `keyledger webhooks change "
+        return "redirects are not followed: set the final URL with `keyledger webhooks update "
                "--to`";
     if (status == 400 || status == 401 || status == 403)
         return "check that the receiver has this webhook's secret, verifies the raw body, and has "

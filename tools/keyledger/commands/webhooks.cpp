@@ -149,7 +149,7 @@ ExitCode change_webhook(Api& api) {
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     if (!has_change) {
-        return api.fail("nothing to change; see `keyledger help webhooks change`", ExitCode::usage);
+        return api.fail("nothing to change; see `keyledger help webhooks update`", ExitCode::usage);
     }
     return api.show(api.call("PATCH", webhook_path(api), body.text()), webhook_members,
                     webhook_text);

@@ -94,9 +94,12 @@ ExitCode save_workspace(Api& api, const HttpCall& call) {
 }  // namespace
 
 ExitCode create_workspace(Api& api) {
+    if (api.line().has("slug") && !api.line().arguments.empty())
+        return api.fail("SLUG and --slug can't be combined", ExitCode::usage);
     RequestBody body(api.line());
     if (const auto ended = start_from_profile(api, body)) return *ended;
     body.start_from_file();
+    body.argument("SLUG", "slug");
     body.text("slug", "slug");
     body.text("name", "name");
     body.text("prefix", "prefix");
@@ -111,8 +114,7 @@ ExitCode create_workspace(Api& api) {
     add_catalogue(api.line(), body);
     if (body.is_empty() && body.problem().empty()) {
         return api.fail(
-            "nothing to create; use --file, --profile, or --slug, --name, --prefix and "
-            "--environment",
+            "nothing to create; use --file, --profile, or SLUG, --name, --prefix and --environment",
             ExitCode::usage);
     }
     body.remarks();

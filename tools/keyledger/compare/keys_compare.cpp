@@ -135,7 +135,7 @@ constexpr std::size_t differences_shown_at_once = 1000;
 
 constexpr Column missing_columns[] = {
     {"ID", "id"},          {"WORKSPACE", "workspace"}, {"MISSING HERE", "missing"},
-    {"ALSO LOST", "lost"}, {"THERE", "time"},          {"REASON", "reason"},
+    {"ALSO LOST", "lost"}, {"CHANGED THERE", "time"},  {"REASON", "reason"},
     {"NAME", "name"},
 };
 
@@ -303,7 +303,7 @@ private:
             if (std::ranges::any_of(lost_.others, is_final))
                 api_.fail(
                     "warning: statements became final in the other copy. If you invoiced "
-                    "them, their lost units will be billed again: see docs/backup.md",
+                    "them, their lost units will be billed again: see docs/operate/backup.md",
                     ExitCode::success);
             const std::string question = "Bill the lost units of " + payers + "?";
             if (const auto refused = refused_by_person(api_, "bill", question)) return *refused;

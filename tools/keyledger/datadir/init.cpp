@@ -150,7 +150,7 @@ void print_next_steps(const Settings& settings) {
         print_error("It won't record admin requests until you run `keyledger ledger upgrade`.");
     print_error("Start the server, set KEYLEDGER_TOKEN to the root key, and create a workspace:");
     print_error(
-        "  keyledger workspaces create --slug acme --name Acme --prefix ac --environment live");
+        "  keyledger workspaces create acme --name Acme --prefix ac --environment live");
 }
 
 MadeLedger make_configured_ledger(const Settings& settings, std::optional<MintedRootKey> root) {
@@ -173,7 +173,8 @@ ExitCode make_with_key(const Settings& settings) {
         return say(place + " can't be read: " + read.problem, ExitCode::error);
     auto root = root_key_of(read.text, system_clock(), system_random());
     if (!root)
-        return say(place + " holds no root key; `keyledger token new` makes one", ExitCode::usage);
+        return say(place + " holds no root key; `keyledger tokens generate` makes one",
+                   ExitCode::usage);
     const MadeLedger made = make_configured_ledger(settings, std::move(root));
     return made.root ? ExitCode::success : say(made.problem, made.exit_code);
 }

@@ -36,7 +36,7 @@ Finding look_at_hidden_pieces(Bucket& bucket) {
     return {Health::warn, "old versions",
             counted(hidden.size(), "deleted piece remains", "deleted pieces remain") +
                 ", with any erased data",
-            "`backup --keep` deletes them, or says why it can't"};
+            "`backups create --keep` deletes them, or says why it can't"};
 }
 
 Finding look_at_backup_locks(Bucket& bucket, const BucketManifest& manifest) {

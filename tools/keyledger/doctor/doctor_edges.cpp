@@ -47,7 +47,7 @@ Finding judge_edge_readiness(const HttpAnswer& readiness, std::string_view metri
     if (gauge_of(metrics, "keyledger_edge_feed_mismatch") == 1) {
         return {Health::fail, "light edge",
                 "it refuses checks: its feed doesn't match what the ledger has signed",
-                "keep its log; see docs/runbooks.md, A light edge reports a mismatch"};
+                "keep its log; see docs/operate/runbooks.md, A light edge reports a mismatch"};
     }
     const std::string advice =
         "its log says why; doctor with the edge's --config tests its upstream URLs and token, "
@@ -189,7 +189,7 @@ std::vector<Finding> look_at_upstreams(const UpstreamFlags& upstream) {
     const FileText token = read_token_file(upstream.token_file);
     if (!token.problem.empty() || token.text.empty() || !may_be_token(token.text)) {
         return {{Health::fail, "upstream", upstream.token_file + " doesn't hold a token",
-                 "store only the token that `keyledger edges create-group` printed"}};
+                 "store only the token that `keyledger edge-groups create` printed"}};
     }
     std::vector<Finding> findings;
     findings.reserve(upstream.urls.size());

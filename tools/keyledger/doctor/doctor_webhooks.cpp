@@ -45,7 +45,7 @@ void judge_webhook(const JsonValue& webhook, std::vector<Finding>& findings) {
                                 " --after now` skips the notices that are waiting"});
     } else if (behind_of(webhook) >= webhook_behind_told) {
         findings.push_back({Health::warn, "webhook", name + " is " + behind + latest_error(webhook),
-                            test + "; `keyledger webhooks show " + id + "` lists what failed"});
+                            test + "; `keyledger webhooks get " + id + "` lists what failed"});
     }
     if (const std::string end = text_at(webhook, "secretExpiresAt"); !end.empty()) {
         findings.push_back(

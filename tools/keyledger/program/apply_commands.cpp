@@ -25,7 +25,12 @@ constexpr CommandRow rows[] = {
          "The sections are workspaces, plans, edgeGroups, webhooks, retention and identity, with\n"
          "the API's field names. An omitted section stays as it is; an omitted field gets its\n"
          "default. The command validates the file and shows the differences before it writes.\n"
-         "A concurrent change ends it with exit code 5. A shorter retention rule needs --yes.\n",
+         "A concurrent change ends it with exit code 5. A shorter retention rule needs --yes.\n"
+         "In a directory it reads the .yaml, .yml and .json files, but no hidden files or\n"
+         "subdirectories. Files are UTF-8 or UTF-16, up to 16 MiB (128 MiB with YAML\n"
+         "anchors expanded; top-level x- fields can hold anchors). Each object may appear\n"
+         "once. Tags such as !include are refused. Quote texts like 2026 or true. A plan's\n"
+         "timeZone must be known on this machine too.\n",
      .example = "keyledger apply --export > keyledger.yaml\n"
                 "keyledger apply --file keyledger.yaml --dry-run\n"
                 "keyledger apply --file config --prune --secrets-to secrets --yes\n",

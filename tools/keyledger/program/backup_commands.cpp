@@ -1,4 +1,4 @@
-// `keyledger backup`, `restore` and `recover`.
+// `keyledger backups create`, `restore` and `recover`.
 
 #include "tools/keyledger/backup/backup.hpp"
 #include "tools/keyledger/backup/recover.hpp"
@@ -48,7 +48,8 @@ constexpr CommandFlag restore_flags[] = {
     {"origin", "NAME", "Make it a separate ledger, with this name and a new signing key"},
     {"trial", "", "Make a separate ledger that calls no webhooks or witnesses; checks --log-key"},
     {"identity", "FILE", "For a bucket: secret key from age-keygen"},
-    {"backup", "NAME", "For a bucket: a name from `backup list` [the newest, or as --until needs]"},
+    {"backup", "NAME",
+     "For a bucket: a name from `backups list` [the newest, or as --until needs]"},
     credentials_command_flag,
 };
 
@@ -74,7 +75,7 @@ constexpr CommandFlag recover_flags[] = {
 
 constexpr CommandRow rows[] = {
     {.run = run_backup,
-     .words = "backup",
+     .words = "backups create",
      .summary = "Back up a ledger, even while the server runs",
      .about =
          "Downloads everything from the server at --url or KEYLEDGER_URL; this needs a key of the\n"
@@ -89,17 +90,18 @@ constexpr CommandRow rows[] = {
          "A bucket gets only the files that it lacks. Set AWS_ACCESS_KEY_ID, AWS_REGION and\n"
          "AWS_SECRET_ACCESS_KEY, and AWS_ENDPOINT_URL for other stores than Amazon's. New files\n"
          "wait in TMPDIR. Exit code 5 if the prefix has another ledger or other recipients.\n",
-     .example = "keyledger backup --url https://keys.example.com --to 2026-12-01\n"
-                "keyledger backup --to s3://acme/keys --encrypt-to age1... --every 5m --keep 30d\n"
-                "keyledger backup --data /var/lib/keyledger --to 2026-12-01 --with-log-key\n",
+     .example =
+         "keyledger backups create --url https://keys.example.com --to 2026-12-01\n"
+         "keyledger backups create --to s3://acme/keys --encrypt-to age1... --every 5m --keep 30d\n"
+         "keyledger backups create --data /var/lib/keyledger --to 2026-12-01 --with-log-key\n",
      .flags = backup_flags,
      .client = ClientUse::reaches},
     {.run = run_backup_list,
-     .words = "backup list",
+     .words = "backups list",
      .summary = "List the backups in a bucket",
      .about = "Oldest first. It needs neither a server nor the key that decrypts the backups.\n"
               "Exit code 3 if there are none, 6 if a manifest is damaged.\n",
-     .example = "keyledger backup list --from s3://acme/keys --limit 10\n",
+     .example = "keyledger backups list --from s3://acme/keys --limit 10\n",
      .flags = backup_list_flags},
     {.run = run_restore,
      .words = "restore",

@@ -40,7 +40,7 @@ constexpr CommandFlag derived_tokens = {
 constexpr CommandFlag create_flags[] = {
     document,
     {"profile", "NAME", "Start from this built-in profile, such as hostreach"},
-    {"slug", "SLUG", "Identifier of the workspace, used in paths"},
+    {"slug", "SLUG", unlisted_flag},
     {"name", "TEXT", "Display name"},
     {"prefix", "PREFIX", "Prefix of all its tokens"},
     repeatable({"environment", "NAME[:TAG]", "An environment, and its tag in tokens; repeatable"}),
@@ -85,7 +85,7 @@ constexpr CommandFlag verify_flags[] = {
     address,
     web_origin,
     {"cost", "NUMBER", "Quota units to consume [1]"},
-    {"durable", "", "Record the check in the ledger before answering"},
+    {"durable", "", "Record an allowed check before answering; for denials, see above"},
 };
 constexpr CommandFlag accept_gap{
     "accept-gap", "SEQ", "Continue although retention has removed details before this event"};
@@ -152,12 +152,14 @@ constexpr CommandRow rows[] = {
      .words = "workspaces create",
      .summary = "Create a workspace",
      .about =
-         "A workspace is a product or a tenant, with its own prefix, environments and scopes.\n",
-     .example =
-         "keyledger workspaces create --file workspace.json\n"
-         "keyledger workspaces create --profile hostreach --slug acme --name Acme --prefix ac\n"
-         "keyledger workspaces create --slug acme --name Acme --prefix ac --environment live\n",
+         "A workspace is a product or a tenant, with its own prefix, environments and scopes.\n"
+         "SLUG identifies it in paths and in --workspace. Without --file or --profile, it\n"
+         "needs SLUG, --name, --prefix and --environment.\n",
+     .example = "keyledger workspaces create --file workspace.json\n"
+                "keyledger workspaces create acme --profile hostreach --name Acme --prefix ac\n"
+                "keyledger workspaces create acme --name Acme --prefix ac --environment live\n",
      .flags = create_flags,
+     .argument = "[SLUG]",
      .client = ClientUse::commands},
     {.run = via_api<list_workspaces>,
      .words = "workspaces list",
@@ -192,24 +194,26 @@ constexpr CommandRow rows[] = {
          "Exit code 0 if the token is valid for the request, 4 if it is not. This is a real "
          "check:\n"
          "it counts toward usage, rate limit and quota. On the server's own machine you need no\n"
-         "KEYLEDGER_TOKEN.\n",
+         "KEYLEDGER_TOKEN.\n"
+         "With --durable, a denial is also recorded first, unless that takes over 1.5 s or\n"
+         "the node is stale or short of disk space. Unknown tokens leave no record.\n",
      .example = "keyledger verify < token.txt\n"
                 "keyledger verify --file token.txt --workspace acme --scopes leads:read\n",
      .flags = verify_flags,
      .client = ClientUse::reads,
      .reads_token = true},
     {.run = via_api<show_events>,
-     .words = "events",
+     .words = "events list",
      .summary = "List events",
      .about = "With --follow it shows new events as they happen, starting at --from or --since if "
               "given.\n"
               "With a new --state file it starts at the first event by default.\n"
               "For a SIEM, use -o ocsf, -o cloudevents, or `keyledger events forward`.\n",
-     .example = "keyledger events --since -1h\n"
-                "keyledger events --type KeyRevoked --workspace acme -o ndjson\n"
-                "keyledger events --order newest --limit 10\n"
-                "keyledger events --follow --from 120\n"
-                "keyledger events --follow -o ocsf --state events.state\n",
+     .example = "keyledger events list --since -1h\n"
+                "keyledger events list --type KeyRevoked --workspace acme -o ndjson\n"
+                "keyledger events list --order newest --limit 10\n"
+                "keyledger events list --follow --from 120\n"
+                "keyledger events list --follow -o ocsf --state events.state\n",
      .flags = events_flags,
      .client = ClientUse::lists,
      .more_outputs = event_outputs},
@@ -218,7 +222,8 @@ constexpr CommandRow rows[] = {
      .summary = "Send events to an OpenTelemetry collector",
      .about = "Runs until it is stopped, and needs the scope events:read. Each event arrives at\n"
               "least once, as a log record with an OCSF document as its body. Records that the\n"
-              "collector rejects are reported, and left out.\n",
+              "collector rejects are reported, and left out.\n"
+              "If the collector has a private CA, name its file in SSL_CERT_FILE.\n",
      .example = "keyledger events forward --otlp http://localhost:4318 --state siem.state\n",
      .flags = forward_flags,
      .client = ClientUse::reaches},

@@ -83,9 +83,9 @@ ExitCode inspect_token_given(const CommandLine& line) {
 
 ExitCode print_completion(const CommandLine& line) {
     const std::string shell = line.arguments.empty() ? "" : line.arguments.front();
-    if (shell == "bash") return show(bash_completion(commands_table()));
-    if (shell == "zsh") return show(zsh_completion(commands_table()));
-    if (shell == "fish") return show(fish_completion(commands_table()));
+    if (shell == "bash") return show(bash_completion(commands_with_aliases()));
+    if (shell == "zsh") return show(zsh_completion(commands_with_aliases()));
+    if (shell == "fish") return show(fish_completion(commands_with_aliases()));
     return say(line, "unsupported shell; use bash, zsh or fish", ExitCode::usage);
 }
 
@@ -96,7 +96,9 @@ ExitCode print_version(const CommandLine& /*line*/) {
 
 ExitCode print_help(const CommandLine& line) {
     if (line.has("man")) return show(man_page(commands_table()));
-    if (const auto text = help_text(commands_table(), joined(line.arguments))) return show(*text);
+    if (line.has("all")) return show(all_commands_help(commands_table()));
+    if (const auto text = help_text(commands_with_aliases(), joined(line.arguments)))
+        return show(*text);
     return say(line, "no such command; `keyledger help` lists them", ExitCode::usage);
 }
 
@@ -106,6 +108,7 @@ constexpr CommandFlag token_inspect_flags[] = {
 };
 
 constexpr CommandFlag help_flags[] = {
+    {"all", "", "List all commands, and the exit codes"},
     {"man", "", "Print all commands and settings, as a page for man(1)"},
 };
 
@@ -160,14 +163,14 @@ constexpr CommandRow local_rows[] = {
      .summary = "Print a reference of all settings, in Markdown",
      .example = "keyledger config table\n"},
     {.run = print_new_token,
-     .words = "token new",
+     .words = "tokens generate",
      .summary = "Create a token for `init --root-key-from`",
      .about = "For machines that are set up from secrets that exist before they do. The token "
               "works once\n"
               "a ledger was created with it.\n",
-     .example = "keyledger token new > root.key\n"},
+     .example = "keyledger tokens generate > root.key\n"},
     {.run = inspect_token_given,
-     .words = "token inspect",
+     .words = "tokens inspect",
      .summary = "Check a token's format offline",
      .about =
          "Shows a token's prefix, tag and hint, and whether its checksum is correct, which "
@@ -176,8 +179,8 @@ constexpr CommandRow local_rows[] = {
          "valid. Exit code 1 if the text is not an intact keyledger token.\n\n"
          "For a derived token, it shows the claims, without checking the signature.\n\n"
          "Never pass a token as an argument: all users of the machine can see arguments.\n",
-     .example = "keyledger token inspect < token.txt\n"
-                "keyledger token inspect --file token.txt\n",
+     .example = "keyledger tokens inspect < token.txt\n"
+                "keyledger tokens inspect --file token.txt\n",
      .flags = token_inspect_flags,
      .reads_token = true},
     {.run = print_completion,

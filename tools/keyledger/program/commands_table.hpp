@@ -7,7 +7,11 @@
 
 namespace keyledger { inline namespace tools {
 
+// A command is NOUN VERB [ID], or one word. Collections are plural, and their verbs are list, get,
+// create, update and delete; `set` creates or replaces, and any other verb names an action.
 CommandTable commands_table();
+// The same, and a row for each older spelling.
+CommandTable commands_with_aliases();
 
 // The parts of the table follow. Each has its own file and namespace, because many of their flags
 // have the same names.
@@ -53,6 +57,8 @@ inline constexpr CommandFlag anchor_flag = {
     "anchor", "DAY", "Day on which the quota's month, week or year starts: 17, sunday or 03-17"};
 inline constexpr CommandFlag overdraft_flag = {
     "overdraft", "N|N%", "Units of the quota that each node may allow without asking [0]"};
+inline constexpr CommandFlag quota_lease_flag = {
+    "quota-lease", "BOOL", "With true, each node reserves up to 1% of the quota [false]"};
 inline constexpr CommandFlag fields_file_flag = {
     "file", "FILE", "JSON file with these fields, named as in the API; - reads standard input"};
 

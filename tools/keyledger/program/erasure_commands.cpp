@@ -9,8 +9,8 @@ namespace erasure_commands {
 
 constexpr CommandFlag erase_flags[] = {
     only_once({"owner", "TEXT", "Owner whose personal data to erase, in all workspaces"}),
-    repeatable(
-        {"mention", "TEXT", "Erase the values that contain this name or IP address; repeatable"}),
+    repeatable({"mention", "TEXT",
+                "Erase values that contain this name or IP address; repeatable, up to 10"}),
     only_once({"account", "ID", "Erase this account's owner, name, metadata and reasons"}),
     only_once(
         {"webhook", "ID", "Erase this webhook's earlier URLs and headers; all, if it was removed"}),

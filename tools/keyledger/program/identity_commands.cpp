@@ -45,7 +45,10 @@ constexpr CommandRow rows[] = {
          "Opens a page of the console, and asks for the code that it shows. The browser may be on\n"
          "another machine. Standard input or --token-file can supply the code instead. Later\n"
          "commands for the same URL use the session, unless KEYLEDGER_TOKEN or\n"
-         "KEYLEDGER_WORKLOAD is set.\n",
+         "KEYLEDGER_WORKLOAD is set.\n"
+         "The code works once, within 10 minutes. Without a terminal, end it with Enter\n"
+         "and Ctrl-D. The session is saved in $XDG_STATE_HOME/keyledger/sessions; a file\n"
+         "that others can read is ignored.\n",
      .example = "keyledger login\n"
                 "keyledger login --url https://keys.example.com --no-browser\n",
      .flags = login_flags,
@@ -87,15 +90,17 @@ constexpr CommandRow rows[] = {
      .words = "workloads create",
      .summary = "Let a CI job or pod sign in with its platform's token",
      .about = "In the job, set KEYLEDGER_WORKLOAD to the new ID. Commands then get a token from\n"
-              "GitHub Actions, or from the file that KEYLEDGER_IDENTITY_TOKEN_FILE names.\n",
+              "GitHub Actions, or from the file that KEYLEDGER_IDENTITY_TOKEN_FILE names.\n"
+              "KEYLEDGER_IDENTITY_AUDIENCE sets the audience to ask GitHub for; the default is\n"
+              "the server's URL.\n",
      .example = "keyledger workloads create --name ci --role support --issuer https://ci.example "
                 "--claim sub=app\n",
      .flags = workload_flags,
      .client = ClientUse::commands},
     {.run = via_api<run_identity_show>,
-     .words = "identity show",
+     .words = "identity get",
      .summary = "Show the configuration of single sign-on and workloads",
-     .example = "keyledger identity show > identity.json\n",
+     .example = "keyledger identity get > identity.json\n",
      .client = ClientUse::reads},
     {.run = via_api<run_identity_set>,
      .words = "identity set",

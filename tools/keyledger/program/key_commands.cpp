@@ -47,6 +47,7 @@ constexpr CommandFlag field_flags[] = {
     time_zone_flag,
     anchor_flag,
     overdraft_flag,
+    quota_lease_flag,
     field_flag(Setting::plan, "SLUG", "Plan whose limits apply where the key has none of its own"),
     field_flag(Setting::billing_anchor, "DATE",
                "A day on which the plan's calendar quota resets, such as 2026-03-17"),
@@ -236,7 +237,8 @@ constexpr CommandRow rows[] = {
          "keyledger keys create --workspace acme --like-owner globex --as-of "
          "2026-12-22T09:59:00Z\n",
      .flags = create_flags,
-     .client = ClientUse::commands},
+     .client = ClientUse::commands,
+     .uses_default_workspace = true},
     {.run = via_api<list_keys>,
      .words = "keys list",
      .summary = "List keys",
@@ -247,7 +249,8 @@ constexpr CommandRow rows[] = {
                 "keyledger keys list --workspace acme --rotated-before -365d --as-of "
                 "2026-01-01T00:00:00Z\n",
      .flags = list_flags,
-     .client = ClientUse::lists},
+     .client = ClientUse::lists,
+     .uses_default_workspace = true},
     {.run = via_api<get_key>,
      .words = "keys get",
      .summary = "Show a key, now or at an earlier time",
@@ -399,7 +402,10 @@ constexpr CommandRow rows[] = {
               "the output of `audit export`. --revoke repeats those that restricted access:\n"
               "revocations, suspensions, ended tokens, narrower scopes and lower limits. It\n"
               "never widens access, and running it again changes nothing. It exits with 5 if\n"
-              "a restriction is left for you to repeat.\n",
+              "a restriction is left for you to repeat.\n"
+              "In JSON, `missing` names the restrictions that this ledger lacks, `manual` those\n"
+              "left to you, and `lost` other changes; `there` has the other copy's values.\n"
+              "It exits with 1 if an event isn't understood.\n",
      .example = "keyledger keys compare --with /mnt/old/keyledger\n"
                 "keyledger keys compare --with history.ndjson --revoke --bill --yes\n",
      .flags = compare_flags,

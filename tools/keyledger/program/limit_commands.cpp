@@ -44,13 +44,15 @@ constexpr CommandFlag create_flags[] = {
     time_zone_flag,
     anchor_flag,
     overdraft_flag,
+    quota_lease_flag,
     fields_file_flag,
     {"quiet", "", "Print only the account's ID"},
     no_wait_flag,
 };
 constexpr CommandFlag update_flags[] = {
-    name,  owner,          metadata,    plan,           billing_anchor,   rate,
-    quota, time_zone_flag, anchor_flag, overdraft_flag, fields_file_flag, if_match};
+    name,    owner,          metadata,    plan,           billing_anchor,   rate,
+    quota,   time_zone_flag, anchor_flag, overdraft_flag, quota_lease_flag, fields_file_flag,
+    if_match};
 constexpr CommandFlag get_flags[] = {as_of_flag};
 constexpr CommandFlag suspend_flags[] = {if_match};
 constexpr CommandFlag close_flags[] = {
@@ -132,14 +134,16 @@ constexpr CommandRow rows[] = {
      .example = "keyledger accounts create --workspace acme --name Globex --environment live "
                 "--quota 10000/month\n",
      .flags = create_flags,
-     .client = ClientUse::commands},
+     .client = ClientUse::commands,
+     .uses_default_workspace = true},
     {.run = via_api<list_shared_accounts>,
      .words = "accounts list",
      .summary = "List accounts",
      .about = "`keys list --account ID` lists the keys of one.\n",
      .example = "keyledger accounts list --workspace acme --search globex\n",
      .flags = list_flags,
-     .client = ClientUse::lists},
+     .client = ClientUse::lists,
+     .uses_default_workspace = true},
     {.run = via_api<get_shared_account>,
      .words = "accounts get",
      .summary = "Show an account, now or at an earlier time",
@@ -153,7 +157,8 @@ constexpr CommandRow rows[] = {
      .about =
          "Fields that you leave out stay as they are, and so does what was used. The account's "
          "own\n"
-         "limits override those of its plan: remove them with --quota '' and --rate-limit ''.\n",
+         "limits override those of its plan: remove them with --quota '' and --rate-limit ''.\n"
+         "Also needs keys:read; without it, give the account's ID to `keys update`.\n",
      .example = "keyledger accounts update key_01J00000000000000000000000 --plan pro\n",
      .flags = update_flags,
      .argument = "ACCOUNT",
@@ -161,6 +166,7 @@ constexpr CommandRow rows[] = {
     {.run = via_api<suspend_shared_account>,
      .words = "accounts suspend",
      .summary = "Deny all keys of an account until it is resumed",
+     .about = "Also needs keys:read; without it, give the account's ID to `keys suspend`.\n",
      .example =
          "keyledger accounts suspend key_01J00000000000000000000000 --reason 'invoice 118'\n",
      .flags = suspend_flags,
@@ -169,7 +175,8 @@ constexpr CommandRow rows[] = {
     {.run = via_api<resume_shared_account>,
      .words = "accounts resume",
      .summary = "Re-enable a suspended account",
-     .about = "Keys that were suspended individually stay suspended.\n",
+     .about = "Keys that were suspended individually stay suspended.\n"
+              "Also needs keys:read; without it, give the account's ID to `keys resume`.\n",
      .example = "keyledger accounts resume key_01J00000000000000000000000\n",
      .flags = resume_flags,
      .argument = "ACCOUNT",

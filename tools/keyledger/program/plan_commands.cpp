@@ -18,14 +18,15 @@ constexpr CommandFlag quota = {"quota", "N[/WINDOW]",
 constexpr CommandFlag if_match = {"if-match", "REVISION",
                                   "Proceed only if the plan is still at this revision"};
 
-constexpr CommandFlag create_flags[] = {workspace,   name,           rate,
-                                        key_rate,    quota,          time_zone_flag,
-                                        anchor_flag, overdraft_flag, fields_file_flag};
+constexpr CommandFlag create_flags[] = {
+    workspace,      name,        rate,           key_rate,         quota,
+    time_zone_flag, anchor_flag, overdraft_flag, quota_lease_flag, fields_file_flag};
 constexpr CommandFlag list_flags[] = {workspace};
 constexpr CommandFlag get_flags[] = {workspace, as_of_flag};
-constexpr CommandFlag update_flags[] = {
-    workspace,      name,        rate,           key_rate,         quota,
-    time_zone_flag, anchor_flag, overdraft_flag, fields_file_flag, if_match};
+constexpr CommandFlag update_flags[] = {workspace,        name,           rate,
+                                        key_rate,         quota,          time_zone_flag,
+                                        anchor_flag,      overdraft_flag, quota_lease_flag,
+                                        fields_file_flag, if_match};
 constexpr CommandFlag delete_flags[] = {
     workspace, {"yes", "", "Skip the confirmation; required without a terminal"}, if_match};
 
@@ -39,20 +40,23 @@ constexpr CommandRow rows[] = {
          "--overdraft 1%\n",
      .flags = create_flags,
      .argument = "SLUG",
-     .client = ClientUse::commands},
+     .client = ClientUse::commands,
+     .uses_default_workspace = true},
     {.run = via_api<list_limit_plans>,
      .words = "plans list",
      .summary = "List plans, and how many keys and accounts have each",
      .example = "keyledger plans list --workspace acme\n",
      .flags = list_flags,
-     .client = ClientUse::lists},
+     .client = ClientUse::lists,
+     .uses_default_workspace = true},
     {.run = via_api<get_limit_plan>,
      .words = "plans get",
      .summary = "Show a plan, now or at an earlier time",
      .example = "keyledger plans get pro --workspace acme --as-of -30d\n",
      .flags = get_flags,
      .argument = "SLUG",
-     .client = ClientUse::reads},
+     .client = ClientUse::reads,
+     .uses_default_workspace = true},
     {.run = via_api<update_limit_plan>,
      .words = "plans update",
      .summary = "Change a plan for all its keys and accounts",
@@ -62,7 +66,8 @@ constexpr CommandRow rows[] = {
      .example = "keyledger plans update pro --workspace acme --quota 20000\n",
      .flags = update_flags,
      .argument = "SLUG",
-     .client = ClientUse::commands},
+     .client = ClientUse::commands,
+     .uses_default_workspace = true},
     {.run = via_api<delete_limit_plan>,
      .words = "plans delete",
      .summary = "Delete a plan that is not in use",
@@ -77,7 +82,8 @@ constexpr CommandRow rows[] = {
      .example = "keyledger plans events pro --workspace acme\n",
      .flags = list_flags,
      .argument = "SLUG",
-     .client = ClientUse::lists},
+     .client = ClientUse::lists,
+     .uses_default_workspace = true},
 };
 
 }  // namespace plan_commands

@@ -22,9 +22,9 @@ constexpr CommandFlag confirm_flags[] = {
 
 constexpr CommandRow rows[] = {
     {.run = via_api<show_retention_rule>,
-     .words = "retention show",
+     .words = "retention get",
      .summary = "Show how long details are kept, and what was removed",
-     .example = "keyledger retention show\n",
+     .example = "keyledger retention get\n",
      .client = ClientUse::reads},
     {.run = via_api<set_retention_rule>,
      .words = "retention set",

@@ -36,17 +36,17 @@ constexpr CommandFlag decide_flags[] = {
 };
 constexpr CommandFlag cancel_flags[] = {yes};
 constexpr CommandFlag sign_flags[] = {
-    {"rules-as-of", "SEQ", "Approve widened rules; `keyledger reviews show` prints rulesAsOf"},
+    {"rules-as-of", "SEQ", "Approve widened rules; `keyledger reviews get` prints rulesAsOf"},
     yes,
 };
 
 constexpr CommandRow rows[] = {
     {.run = via_api<run_reviews_open>,
-     .words = "reviews open",
+     .words = "reviews create",
      .summary = "Start an access review of a workspace's keys",
      .about = "The list has all matching keys that aren't revoked now, at most 10,000. Needs the\n"
               "scope reviews:write.\n",
-     .example = "keyledger reviews open --workspace acme --name 'First quarter' --due-at +14d\n",
+     .example = "keyledger reviews create --workspace acme --name 'First quarter' --due-at +14d\n",
      .flags = open_flags,
      .client = ClientUse::commands},
     {.run = via_api<run_reviews_list>,
@@ -56,9 +56,9 @@ constexpr CommandRow rows[] = {
      .flags = list_flags,
      .client = ClientUse::lists},
     {.run = via_api<run_reviews_show>,
-     .words = "reviews show",
+     .words = "reviews get",
      .summary = "Show a review and its progress",
-     .example = "keyledger reviews show rev_01J00000000000000000000000\n",
+     .example = "keyledger reviews get rev_01J00000000000000000000000\n",
      .argument = "REVIEW",
      .client = ClientUse::reads},
     {.run = via_api<run_reviews_items>,

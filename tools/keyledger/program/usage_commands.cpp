@@ -65,7 +65,8 @@ constexpr CommandRow rows[] = {
      .example = "keyledger usage export --workspace acme --month 2026-11 --by owner -o csv\n",
      .flags = export_flags,
      .client = ClientUse::reads,
-     .more_outputs = export_outputs},
+     .more_outputs = export_outputs,
+     .uses_default_workspace = true},
     {.run = via_api<show_top_usage>,
      .words = "usage top",
      .summary = "Rank keys, owners or accounts by their usage",
@@ -73,14 +74,16 @@ constexpr CommandRow rows[] = {
      .example = "keyledger usage top --workspace acme --by account --previous\n"
                 "keyledger usage top --workspace acme --order=-denied --limit 20\n",
      .flags = top_flags,
-     .client = ClientUse::reads},
+     .client = ClientUse::reads,
+     .uses_default_workspace = true},
     {.run = via_api<show_usage_refusals>,
      .words = "usage refusals",
      .summary = "Show why and since when a customer is refused",
      .about = "Needs one of --account, --owner and --key. The most pressing cause comes first.\n",
      .example = "keyledger usage refusals --workspace acme --owner globex\n",
      .flags = refusals_flags,
-     .client = ClientUse::reads},
+     .client = ClientUse::reads,
+     .uses_default_workspace = true},
 };
 
 }  // namespace usage_commands

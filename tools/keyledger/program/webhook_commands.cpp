@@ -84,15 +84,15 @@ constexpr CommandRow rows[] = {
      .example = "keyledger webhooks list\n",
      .client = ClientUse::reads},
     {.run = via_api<show_webhook>,
-     .words = "webhooks show",
+     .words = "webhooks get",
      .summary = "Show a webhook, and the notices that failed",
      .about = "Lists the notices that are set aside for another attempt, and the newest 100 that\n"
-              "were given up. `webhooks change --after` sends them again.\n",
-     .example = "keyledger webhooks show wh_01J00000000000000000000000\n",
+              "were given up. `webhooks update --after` sends them again.\n",
+     .example = "keyledger webhooks get wh_01J00000000000000000000000\n",
      .argument = "WEBHOOK",
      .client = ClientUse::reads},
     {.run = via_api<change_webhook>,
-     .words = "webhooks change",
+     .words = "webhooks update",
      .summary = "Change a webhook, send notices again, or skip them",
      .about =
          "What you leave out stays as it is. Headers and Basic credentials are replaced together,\n"
@@ -100,10 +100,10 @@ constexpr CommandRow rows[] = {
          "--after continues with the first notice after that event, and forgets those that were\n"
          "set aside. An earlier event sends notices again, with the same webhook-id; `now` skips\n"
          "all that are waiting.\n",
-     .example = "keyledger webhooks change wh_01J00000000000000000000000 --to-file url.txt\n"
-                "keyledger webhooks change wh_01J00000000000000000000000 --types api_key.revoked\n"
-                "keyledger webhooks change wh_01J00000000000000000000000 --after 48210\n"
-                "keyledger webhooks change wh_01J00000000000000000000000 --after now\n",
+     .example = "keyledger webhooks update wh_01J00000000000000000000000 --to-file url.txt\n"
+                "keyledger webhooks update wh_01J00000000000000000000000 --types api_key.revoked\n"
+                "keyledger webhooks update wh_01J00000000000000000000000 --after 48210\n"
+                "keyledger webhooks update wh_01J00000000000000000000000 --after now\n",
      .flags = change_flags,
      .argument = "WEBHOOK",
      .client = ClientUse::commands},
@@ -117,10 +117,10 @@ constexpr CommandRow rows[] = {
      .argument = "WEBHOOK",
      .client = ClientUse::commands},
     {.run = via_api<remove_webhook>,
-     .words = "webhooks remove",
+     .words = "webhooks delete",
      .summary = "Remove a webhook",
      .about = "Asks for confirmation. Notices that are still waiting are not sent.\n",
-     .example = "keyledger webhooks remove wh_01J00000000000000000000000 --reason replaced\n",
+     .example = "keyledger webhooks delete wh_01J00000000000000000000000 --reason replaced\n",
      .flags = remove_flags,
      .argument = "WEBHOOK",
      .client = ClientUse::commands},

@@ -51,7 +51,7 @@ Trial trial_of(const std::vector<WorkspaceDocument>& workspaces) {
 
 // In the manual that the deb or the tar has installed, or else in the source tree.
 std::string quick_start_path() {
-    constexpr const char* page = "docs/quick-start.md";
+    constexpr const char* page = "docs/start/quick-start.md";
     std::error_code error;
     const auto program = std::filesystem::read_symlink("/proc/self/exe", error);
     const auto installed = program.parent_path().parent_path() / "share/doc/keyledger" / page;

@@ -87,14 +87,21 @@ bool was_removed(const EventLog& log, const Tables& tables, std::uint64_t node) 
            !is_member(log, NodeId{node});
 }
 
-// What the settings ask for, and the directory does not allow.
-void warn_of_ignored(const Settings& settings, const EventLog& log, spdlog::logger& logger) {
-    // Who has joined is one of several from then on.
-    if (!settings.cluster.join.empty() && !is_one_of_several(log))
+// The other node isn't asked for its cluster: that would use an admin token at every start.
+void warn_of_ignored_join(const Settings& settings, const EventLog& log, spdlog::logger& logger) {
+    if (is_one_of_several(log))
+        logger.warn(
+            "join_ignored what=\"this node stays in cluster {}, whose ledger is in {}; if {} has "
+            "another clusterId, as after a restore, move the directory away and start again\"",
+            cluster_id(log).value_or(""), settings.data, settings.cluster.join);
+    else
         logger.warn(
             "join_ignored what=\"{} already contains a ledger of its own: to join a cluster, move "
             "it away and start again\"",
             settings.data);
+}
+
+void warn_of_ignored_edge(const Settings& settings, const EventLog& log, spdlog::logger& logger) {
     if (settings.cluster.edge && !is_edge(log))
         logger.warn(
             "edge_ignored what=\"{} belongs to a voting node; to run an edge, use an empty data "
@@ -137,7 +144,7 @@ StartedLedger start_ledger(const Settings& settings, Tables& tables, AppliedSign
             settings.data);
         return refuse(ExitCode::configuration);
     }
-    warn_of_ignored(settings, *ledger.opened.log, logger);
+    warn_of_ignored_edge(settings, *ledger.opened.log, logger);
     applier.emplace(*ledger.opened.log, tables, signal);
     if (!ledger.quarantine.empty()) return started;
     started.replica = open_replica(settings, ledger, tables, *applier, logger);
@@ -152,6 +159,7 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLe
         logger.critical("not_serving what=\"{}\"", listening.error);
         return ExitCode::error;
     }
+    const bool ignores_join = !asked.cluster.join.empty() && holds_ledger(asked.data);
     if (!asked.cluster.join.empty()) {
         const ExitCode joined = join_cluster(asked, logger);
         if (joined != ExitCode::success) return joined;
@@ -173,6 +181,7 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLe
     StartedLedger started = start_ledger(settings, tables, signal, applier, logger);
     stop.reset();
     if (started.exit_code != ExitCode::success) return started.exit_code;
+    if (ignores_join) warn_of_ignored_join(settings, *started.ledger.opened.log, logger);
     RunningNode running(settings, started.ledger, tables, signal, started.replica.get(),
                         std::move(server), disk_watch, logger);
     give_back_memory();

@@ -18,7 +18,7 @@ constexpr int calls_max = 2;
 constexpr std::size_t detail_bytes_max = 80;
 
 constexpr const char* restored =
-    "; if the ledger was restored from a backup, docs/audits.md explains what to do";
+    "; if the ledger was restored from a backup, docs/administer/audits.md explains what to do";
 
 std::string reason_of(const HttpAnswer& answer) {
     switch (answer.status) {

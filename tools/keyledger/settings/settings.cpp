@@ -27,7 +27,8 @@ constexpr std::string_view variable_prefix = "KEYLEDGER_";
 // server.
 constexpr std::string_view client_variables[] = {
     "KEYLEDGER_URL", "KEYLEDGER_TOKEN", "KEYLEDGER_CA", "KEYLEDGER_BINARY", "KEYLEDGER_WORKLOAD",
-    "KEYLEDGER_IDENTITY_TOKEN_FILE", "KEYLEDGER_IDENTITY_AUDIENCE"};
+    "KEYLEDGER_IDENTITY_TOKEN_FILE", "KEYLEDGER_IDENTITY_AUDIENCE", "KEYLEDGER_WORKSPACE",
+    "KEYLEDGER_PROXY"};
 
 // What Kubernetes sets in each pod for the service `keyledger`, or `keyledger-api`, as Docker did
 // for links. A setting that is misspelt has neither such a name nor such a value.

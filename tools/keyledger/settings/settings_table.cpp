@@ -145,7 +145,7 @@ const SettingRow settings[] = {
      [](Settings& s) { return path(s.checkpoint_copy); }, recorded},
     {"witness", serve, anywhere, "'VKEY URL'",
      "Outside witness that signs the checkpoints, for example 'w.example+1a2b3c4d+BA... "
-     "https://w.example' (docs/audits.md); the same on all nodes",
+     "https://w.example' (docs/administer/audits.md); the same on all nodes",
      [](Settings& s) -> Field {
          return TextsField{s.witness.witnesses, "VKEY URL", witness_problem};
      }, recorded},
@@ -179,7 +179,7 @@ const SettingRow settings[] = {
      "Write the root key to this new file, which only you can read, instead of standard output",
      [](Settings& s) { return path(s.root_key_file); }},
     {"root_key_from", init, flag, "FILE",
-     "Take this root key, which `keyledger token new` made, in place of a new one",
+     "Take this root key, which `keyledger tokens generate` made, in place of a new one",
      [](Settings& s) { return path(s.root_key_from); }},
     {"if_missing", init, flag, "",
      "Succeed without changing anything if the directory already holds a ledger",
@@ -274,7 +274,7 @@ const SettingRow settings[] = {
      "ledger",
      [](Settings& s) { return choice(jump_policies, s.clock_jumps); }, recorded},
     {"upstream", serve, anywhere, "URL",
-     "Run as a light edge of the voters with these API URLs (docs/edges.md)",
+     "Run as a light edge of the voters with these API URLs (docs/operate/edges.md)",
      [](Settings& s) -> Field {
          return TextsField{s.upstream.urls, "a URL", upstream_url_problem};
      }, recorded},
@@ -298,7 +298,7 @@ const SettingRow settings[] = {
      [](Settings& s) { return path(s.upstream.feed_copy); }, recorded},
     {"format_max", serve, anywhere, "N",
      "Highest ledger format to write, so that older versions can read the ledger "
-     "(docs/upgrading.md)",
+     "(docs/operate/upgrading.md)",
      [](Settings& s) -> Field {
          return CountField{s.format_max, ledger_format_oldest, ledger_format_newest};
      }},
@@ -398,19 +398,21 @@ const SettingRow settings[] = {
          return TextsField{s.notices.proxy_by_name, "a domain", proxy_domain_problem};
      }, recorded},
     {"identity.client_secret_file", serve, anywhere, "FILE",
-     "File with the client secret for single sign-on (docs/identity.md); read at each sign-in",
+     "File with the client secret for single sign-on (docs/administer/identity.md); "
+     "read at each sign-in. Without it, keyledger is a public client",
      [](Settings& s) { return path(s.identity.client_secret_file); }, presence_recorded},
     {"identity.ca", serve, anywhere, "FILE",
      "Certificate authorities (PEM) for identity providers, in addition to the system's",
      [](Settings& s) { return path(s.identity.ca); }, recorded},
     {"identity.allowed_networks", serve, anywhere, "CIDR",
-     "Private networks in which identity providers may be called; the same on all voters",
+     "Private networks in which identity providers may be called; the same on all voters. "
+     "Never link-local addresses, or ports below 1024 except 80 and 443",
      [](Settings& s) -> Field { return RangesField{s.identity.allowed_networks}; }, recorded},
     {"import.pepper_file", serve, anywhere, "FILE",
-     "The peppers of keys that were imported as HMAC-SHA-256, one a line (docs/migrating.md)",
+     "The peppers of keys that were imported as HMAC-SHA-256, one a line (docs/build/migrating.md)",
      [](Settings& s) { return path(s.import_pepper_file); }, presence_recorded},
     {"leaks.github_keys", serve, anywhere, "FILE",
-     "GitHub's secret scanning keys (docs/leaks.md); without them, its leak reports are refused",
+     "GitHub's secret scanning keys (docs/build/leaks.md); without them, its reports are refused",
      [](Settings& s) { return path(s.leaks.github_keys); }, recorded},
     {"leaks.self_revocation", serve, anywhere, "",
      "Let whoever holds a token revoke it at /v1/revoke; turn it off if tokens are in public pages",

@@ -17,8 +17,9 @@ problem, and exits with code 78. `keyledger config check` shows all values and w
 In flags and variables, separate list items with commas; a flag can also be repeated. In TOML, lists
 are arrays. A duration is a whole number with `ms`, `s`, `m`, `h` or `d`. A size is a whole number
 of bytes, or one with `KiB`, `MiB` or `GiB`. `KEYLEDGER_URL`, `KEYLEDGER_TOKEN`, `KEYLEDGER_CA`,
-`KEYLEDGER_WORKLOAD`, `KEYLEDGER_IDENTITY_TOKEN_FILE` and `KEYLEDGER_IDENTITY_AUDIENCE`
-are for client commands; any other `KEYLEDGER_` variable that is not in this table is an error,
+`KEYLEDGER_WORKSPACE`, `KEYLEDGER_WORKLOAD`, `KEYLEDGER_IDENTITY_TOKEN_FILE` and
+`KEYLEDGER_IDENTITY_AUDIENCE` are for client commands, as is `KEYLEDGER_PROXY`.
+Any other `KEYLEDGER_` variable that is not in this table is an error,
 except for those that Kubernetes sets for a Service named `keyledger`.
 
 `keyledger config table` prints this page.
