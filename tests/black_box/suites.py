@@ -61,6 +61,7 @@ FULL = (
     "customer_routes",
     "terminal_customers",
     "overdraft_charges",
+    "site",
 )
 
 # They need the released programs, which tests/released/build makes.

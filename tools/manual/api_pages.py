@@ -1,0 +1,290 @@
+"""The API reference, from http/openapi.yaml: an overview, and a page for each tag.
+
+The pages are Markdown, so that the site's search finds every route and field.
+"""
+
+import json
+import re
+import sys
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+Node = dict[str, Any]
+Row = tuple[str, str]
+
+METHODS = ("get", "head", "post", "put", "patch", "delete", "options", "trace")
+SHARED = "Shared"
+FACTS = {
+    "enum": "Values",
+    "const": "Always",
+    "default": "Default",
+    "minimum": "Minimum",
+    "maximum": "Maximum",
+    "minLength": "Minimum length",
+    "maxLength": "Maximum length",
+    "minItems": "Minimum items",
+    "maxItems": "Maximum items",
+    "maxProperties": "Maximum fields",
+    "pattern": "Pattern",
+    "examples": "Example",
+}
+
+
+def api_pages(api: Node) -> dict[str, str]:
+    """Ends the build if a description is on no page, as a new kind of schema could cause."""
+    reference = Reference(api)
+    pages = {"api.md": reference.overview()}
+    for tag in api["tags"]:
+        pages[f"api/{tag['name'].lower()}.md"] = reference.subject(tag)
+    pages["api/shared.md"] = reference.shared()
+    shown = letters("".join(pages.values()))
+    for text in set(texts_named("description", api | {"servers": []})):
+        if letters(text) not in shown:
+            sys.exit(f"tools/site: the API reference lacks this description: {text}")
+    return pages
+
+
+def letters(text: str) -> str:
+    return re.sub(r"<br>|\W", "", text)
+
+
+def texts_named(name: str, node: object) -> Iterator[str]:
+    if isinstance(node, list):
+        for item in node:
+            yield from texts_named(name, item)
+    elif isinstance(node, dict):
+        for key, value in node.items():
+            if key == name and isinstance(value, str):
+                yield value
+            elif key not in ("example", "examples"):
+                yield from texts_named(name, value)
+
+
+def paragraphs(*texts: str) -> str:
+    return "\n\n".join(text.strip() for text in texts if text) + "\n"
+
+
+def table(heading: str, rows: Iterable[Row]) -> str:
+    def cell(text: str) -> str:
+        text = re.sub(r"\n\n+|\n(?=- )", "<br>", text.strip())
+        return text.replace("\n", " ").replace("|", r"\|")
+
+    body = "".join(f"| {cell(name)} | {cell(text)} |\n" for name, text in rows)
+    return body and f"| {heading} | Description |\n|---|---|\n{body}"
+
+
+def literal(value: object) -> str:
+    return value if value and isinstance(value, str) else json.dumps(value, default=str)
+
+
+def parts_of(schema: Node) -> list[Node]:
+    return [part for key in ("allOf", "oneOf", "anyOf") for part in schema.get(key, [])]
+
+
+def anchor(ref: str) -> str:
+    return ref.removeprefix("#/components/").replace("/", "-")
+
+
+class Reference:
+    def __init__(self, api: Node) -> None:
+        self.api = api
+        self.uses = Counter(texts_named("$ref", api))
+        self.inlined: set[str] = set()
+        self.operations: dict[str, list[Node]] = {tag["name"]: [] for tag in api["tags"]}
+        users: dict[str, Counter[str]] = {}
+        for path, item in (api["paths"] | api.get("webhooks", {})).items():
+            for method in (key for key in item if key in METHODS):
+                operation = item[method] | {
+                    "route": f"{method.upper()} {path}" if path in api["paths"] else path,
+                    "parameters": item.get("parameters", []) + item[method].get("parameters", []),
+                    "introduction": item.get("description", ""),
+                }
+                tag = operation["tags"][0]
+                self.operations[tag].append(operation)
+                for ref in self.reachable(operation, set()):
+                    users.setdefault(ref, Counter())[tag] += 1
+        # A schema is on the page that uses it most, unless most pages use it.
+        self.homes = {
+            ref: tags.most_common(1)[0][0]
+            for ref, tags in users.items()
+            if "/schemas/" in ref and len(tags) <= len(self.operations) / 2
+        }
+
+    def overview(self) -> str:
+        subjects = (
+            (f"[{tag['name']}](api/{tag['name'].lower()}.md)", tag["description"])
+            for tag in self.api["tags"]
+        )
+        schemes = self.api["components"].get("securitySchemes", {})
+        return paragraphs(
+            "# HTTP API",
+            "This reference is generated from [openapi.yaml](../../http/openapi.yaml).",
+            table("Subject", subjects),
+            "## Conventions",
+            self.api["info"]["description"],
+            "## Credentials",
+            table(
+                "Scheme",
+                (
+                    (
+                        f"`{name}`" + (f" (`{one['name']}`)" if "name" in one else ""),
+                        one["description"],
+                    )
+                    for name, one in schemes.items()
+                ),
+            ),
+        )
+
+    def subject(self, tag: Node) -> str:
+        operations = self.operations[tag["name"]]
+        routes = ((f"[`{op['route']}`](#{op['operationId']})", op["summary"]) for op in operations)
+        return paragraphs(
+            f"# {tag['name']} API",
+            tag["description"],
+            "The [conventions](../api.md#conventions) apply to all requests.",
+            table("Request", routes),
+            *map(self.operation, operations),
+            self.components("schemas", tag["name"]),
+        )
+
+    def shared(self) -> str:
+        kinds = ("responses", "headers", "schemas")
+        return paragraphs("# Shared definitions", *(self.components(k, SHARED) for k in kinds))
+
+    def components(self, kind: str, home: str) -> str:
+        render = {"schemas": self.schema, "responses": self.message, "headers": self.meaning}[kind]
+        sections = []
+        for name, node in sorted(self.api["components"].get(kind, {}).items()):
+            ref = f"#/components/{kind}/{name}"
+            if self.homes.get(ref, SHARED) == home and ref not in self.inlined:
+                sections += [f"### {name} {{#{anchor(ref)}}}", render(node)]
+        return paragraphs(f"## {kind.title()}", *sections) if sections else ""
+
+    def operation(self, operation: Node) -> str:
+        texts = [
+            f"## {operation['summary']} {{#{operation['operationId']}}}",
+            f"```text\n{operation['route']}\n```",
+            operation["introduction"],
+            operation.get("description", ""),
+        ]
+        if "security" in operation:
+            ways = (" with ".join(way) or "none" for way in operation["security"] or [{}])
+            texts.append(f"[Credentials](../api.md#credentials): {' or '.join(ways)}.")
+        texts.append(table("Parameter", map(self.parameter, operation["parameters"])))
+        if "requestBody" in operation:
+            body = self.resolved(operation["requestBody"])
+            label = "Request body" if body.get("required") else "Optional request body"
+            texts.append(f"**{label}.** {self.message(body)}")
+        others = []
+        for status, response in operation.get("responses", {}).items():
+            if set(response) == {"$ref"} and not status.startswith("2"):
+                others.append(f"{status} {self.link(response['$ref'])}")
+            else:
+                texts.append(f"**Response {status}.** {self.message(self.resolved(response))}")
+        return paragraphs(*texts, f"**Other responses:** {', '.join(others)}." if others else "")
+
+    def parameter(self, node: Node) -> Row:
+        node = self.resolved(node)
+        notes = f"{self.type_of(node.get('schema', {}))}, in {node['in']}"
+        notes += ", **required**" if node.get("required") else ""
+        return f"`{node['name']}`<br>{notes}", self.meaning(node)
+
+    def message(self, message: Node) -> str:
+        """A request's body, or a response. A schema that nothing else uses is shown in place."""
+        texts = [message.get("description", "")]
+        for media_type, content in message.get("content", {}).items():
+            schema = content.get("schema", {})
+            if set(schema) == {"$ref"} and self.uses[schema["$ref"]] == 1:
+                self.inlined.add(schema["$ref"])
+                schema = self.resolved(schema)
+            texts.append(f"`{media_type}`: {self.schema(schema)}")
+            examples = [{"value": content["example"]}] if "example" in content else []
+            for example in (*examples, *content.get("examples", {}).values()):
+                value, language = example["value"], "text"
+                if not isinstance(value, str):
+                    value = json.dumps(value, indent=2, default=str, ensure_ascii=False)
+                    language = "json"
+                texts += [example.get("summary", ""), f"```{language}\n{value}\n```"]
+        links, rows = [], []
+        for name, header in message.get("headers", {}).items():
+            if set(header) == {"$ref"}:
+                links.append(self.link(header["$ref"], name))
+            else:
+                rows.append((f"`{name}`", self.meaning(self.resolved(header))))
+        texts += [table("Header", rows), f"Headers: {', '.join(links)}." if links else ""]
+        return paragraphs(*texts)
+
+    def schema(self, schema: Node) -> str:
+        summary = f"*{self.type_of(schema)}*. {self.meaning(schema)}"
+        return paragraphs(summary, table("Field", self.fields(schema, "")))
+
+    def fields(self, schema: object, path: str) -> Iterator[Row]:
+        if not isinstance(schema, dict):
+            return
+        members = dict(schema.get("properties", {}))
+        if isinstance(schema.get("additionalProperties"), dict):
+            members["*"] = schema["additionalProperties"]
+        for name, member in members.items():
+            if isinstance(member, dict):
+                field = f"{path}.{name}".removeprefix(".")
+                notes = ", **required**" if name in schema.get("required", []) else ""
+                notes += ", read-only" if member.get("readOnly") else ""
+                yield f"`{field}`<br>{self.type_of(member)}{notes}", self.meaning(member)
+                yield from self.fields(member, field)
+        yield from self.fields(schema.get("items"), f"{path}[]")
+        for part in schema.get("allOf", []):
+            yield from self.fields(self.resolved(part), path)
+        choices = (*schema.get("oneOf", []), *schema.get("anyOf", []))
+        forms = [rows for choice in choices if (rows := list(self.fields(choice, path)))]
+        for number, rows in enumerate(forms, 1):
+            if len(forms) > 1:
+                yield f"**Alternative {number}**", ""
+            yield from rows
+
+    def type_of(self, schema: Node) -> str:
+        if "$ref" in schema:
+            return self.link(schema["$ref"])
+        types = schema.get("type", [])
+        names = [
+            f"array of {self.type_of(schema.get('items', {}))}" if name == "array" else name
+            for name in ([types] if isinstance(types, str) else types)
+        ]
+        parts = [name for name in map(self.type_of, parts_of(schema)) if name != "value"]
+        word = " and " if "allOf" in schema else " or "
+        return word.join(dict.fromkeys(parts or names)) or "value"
+
+    def meaning(self, node: Node) -> str:
+        """The description and the bounds, with those of the unnamed schemas inside."""
+        if "$ref" in node and "description" not in node:
+            return self.meaning(self.resolved(node)).partition("\n\n")[0]
+        texts = [node.get("description", "").strip()]
+        for key, label in FACTS.items():
+            if key in node:
+                values = node[key] if key in ("enum", "examples") else [node[key]]
+                texts.append(f"{label}: {', '.join(f'`{literal(one)}`' for one in values)}.")
+        for key, label in (("schema", ""), ("items", "Each item: "), ("propertyNames", "Names: ")):
+            if key in node and set(node[key]) != {"$ref"} and (text := self.meaning(node[key])):
+                texts.append(label + text)
+        texts += [self.meaning(part) for part in parts_of(node) if set(part) != {"$ref"}]
+        if not any(texts) and "schema" in node:
+            return self.meaning(node["schema"])
+        return " ".join(filter(None, texts))
+
+    def link(self, ref: str, text: str = "") -> str:
+        page = self.homes.get(ref, SHARED).lower()
+        return f"[{text or ref.rpartition('/')[2]}]({page}.md#{anchor(ref)})"
+
+    def resolved(self, node: Node) -> Node:
+        if "$ref" not in node:
+            return node
+        kind, name = node["$ref"].split("/")[2:]
+        target: Node = self.api["components"][kind][name]
+        return target | {key: value for key, value in node.items() if key != "$ref"}
+
+    def reachable(self, node: Node, found: set[str]) -> set[str]:
+        for ref in texts_named("$ref", node):
+            if ref not in found:
+                found.add(ref)
+                self.reachable(self.resolved({"$ref": ref}), found)
+        return found

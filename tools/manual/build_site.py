@@ -1,0 +1,83 @@
+"""Builds the site with MkDocs, for tools/site: build_site.py ROOT PROGRAM OUTPUT."""
+
+import logging
+import os
+import re
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+from typing import Any
+
+import yaml  # type: ignore[import-untyped]
+from api_pages import api_pages
+from linked_pages import copy_linked
+from mkdocs.commands.build import build  # type: ignore[import-not-found]
+from mkdocs.config import load_config  # type: ignore[import-not-found]
+from mkdocs.exceptions import Abort  # type: ignore[import-not-found]
+from program_pages import command_pages, settings_page
+
+HERE = Path(__file__).parent
+MOVED = re.compile(r"This page is now \[.*\]\((.*)\)\.\n")
+REDIRECT = """<!doctype html>
+<title>keyledger</title>
+<script>location.replace("{0}" + location.hash)</script>
+<a href="{0}">Continue to the page</a>
+"""
+
+
+def main(root: Path, program: Path, output: Path) -> None:
+    logging.basicConfig(format="tools/site: %(message)s")
+    description = yaml.load((root / "http/openapi.yaml").read_text(), yaml.CSafeLoader)
+    references = api_pages(description) | command_pages(program) | settings_page(program)
+    generated = {f"docs/reference/{name}": text for name, text in references.items()}
+    addresses = page_addresses(root)
+    with tempfile.TemporaryDirectory() as folder:
+        copy_linked(root, ["README.md", *addresses.values()], generated, Path(folder))
+        for name in ("site.css", "site.js"):
+            shutil.copy(HERE / name, folder)
+        nav = navigation((root / "docs/README.md").read_text(), generated)
+        config = load_config(
+            str(HERE / "mkdocs.yml"), docs_dir=folder, site_dir=str(output), nav=nav
+        )
+        try:
+            build(config)
+        except Abort:
+            sys.exit("tools/site: the build failed; see the messages above")
+    write_redirects(addresses, output)
+
+
+def page_addresses(root: Path) -> dict[str, str]:
+    """Maps each Markdown file in docs/ to itself, or to the page that it has moved to."""
+    addresses = {}
+    for file in sorted((root / "docs").rglob("*.md")):
+        moved = MOVED.fullmatch(file.read_text())
+        page = file.parent / moved[1] if moved else file
+        addresses[os.path.relpath(file, root)] = os.path.relpath(page, root)
+    return addresses
+
+
+def navigation(contents: str, generated: dict[str, str]) -> list[Any]:
+    """A tab for each heading of docs/README.md. A reference gets the pages of its folder."""
+    tabs: list[Any] = [{"Home": [{"Overview": "README.md"}, {"Contents": "docs/README.md"}]}]
+    for part in contents.split("\n## ")[1:]:
+        entries = []
+        for title, link in re.findall(r"^- \[(.+?)\]\((.+?)\)", part, re.MULTILINE):
+            page = os.path.normpath(f"docs/{link}")
+            below = [name for name in generated if name.startswith(page.removesuffix(".md") + "/")]
+            entries.append({title: [{"Overview": page}, *below] if below else page})
+        tabs.append({part.partition("\n")[0]: entries})
+    return tabs
+
+
+def write_redirects(addresses: dict[str, str], output: Path) -> None:
+    """Makes a path that a program prints, even an old one, an address of the site."""
+    for address, page in addresses.items():
+        target = Path(page.replace("README.md", "index.md")).with_suffix(".html")
+        (output / address).mkdir()
+        redirect = REDIRECT.format(os.path.relpath(target, address))
+        (output / address / "index.html").write_text(redirect)
+
+
+if __name__ == "__main__":
+    main(*(Path(argument).resolve() for argument in sys.argv[1:]))

@@ -1,0 +1,43 @@
+# build_site.py adds the pages and the navigation.
+site_name: keyledger
+strict: true
+use_directory_urls: false
+validation:
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+theme:
+  name: material
+  font: false  # The site makes no request to another host.
+  icon:
+    logo: material/key-variant
+  palette:
+    - media: "(prefers-color-scheme)"
+      toggle: {icon: material/brightness-auto, name: Switch to light mode}
+    - media: "(prefers-color-scheme: light)"
+      scheme: default
+      toggle: {icon: material/brightness-7, name: Switch to dark mode}
+    - media: "(prefers-color-scheme: dark)"
+      scheme: slate
+      toggle: {icon: material/brightness-4, name: Follow the system}
+  features:
+    - content.code.copy
+    - navigation.footer
+    - navigation.tabs
+    - toc.follow
+extra_css: [site.css]
+extra_javascript: [site.js]
+plugins:
+  - search:
+      separator: '[\s\-,:;!?=\[\]{}()"`/.]+'
+      pipeline: [trimmer, stopWordFilter]
+markdown_extensions:
+  - attr_list
+  - tables
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - toc:
+      permalink: true
+      toc_depth: 3
+      # The same anchors as on GitHub.
+      slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}}
