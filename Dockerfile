@@ -1,4 +1,4 @@
-# Builds keyledger on any machine with Docker, Podman or buildah. See docs/install.md.
+# Builds keyledger on any machine with Docker, Podman or buildah. See docs/start/install.md.
 #
 #     docker build -t keyledger .                        the image
 #     docker build --target packages --output dist .     the deb and the tar

@@ -1,5 +1,5 @@
 # Prometheus alert rules for keyledger. Each annotation names the first thing to do.
-# They expect the job to be called "keyledger"; docs/monitoring.md has the scrape configuration.
+# They expect the job to be called "keyledger"; docs/operate/monitoring.md has the scrape configuration.
 groups:
   - name: keyledger
     rules:
@@ -9,7 +9,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} doesn't respond"
-          action: Look at the service's log; docs/runbooks.md, A node is down.
+          action: Look at the service's log; docs/operate/runbooks.md, A node is down.
 
       - alert: KeyledgerRefusesChecks
         expr: keyledger_cluster_current == 0
@@ -25,7 +25,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The cluster has no leader, so no key can be changed or revoked
-          action: Start nodes until a majority runs; docs/runbooks.md, All nodes stopped.
+          action: Start nodes until a majority runs; docs/operate/runbooks.md, All nodes stopped.
 
       - alert: KeyledgerNodeSilent
         expr: keyledger_cluster_node_live == 0
@@ -40,14 +40,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The ledger of {{ $labels.instance }} failed verification: no checks, no changes"
-          action: "Run `keyledger doctor --data DIR`; docs/backup.md has the ways back."
+          action: "Run `keyledger doctor --data DIR`; docs/operate/backup.md has the ways back."
 
       - alert: KeyledgerTwoLedgers
         expr: keyledger_cluster_other_ledger == 1
         labels: {severity: critical}
         annotations:
           summary: "A node of another ledger, {{ $labels.peer }}, connects to {{ $labels.instance }}"
-          action: docs/runbooks.md, Two ledgers are running.
+          action: docs/operate/runbooks.md, Two ledgers are running.
 
       - alert: KeyledgerSlowDisk
         expr: >-
@@ -72,7 +72,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The clock of {{ $labels.instance }} has jumped ahead"
-          action: docs/runbooks.md, A clock is wrong.
+          action: docs/operate/runbooks.md, A clock is wrong.
 
       - alert: KeyledgerClockBehind
         expr: keyledger_clock_behind_seconds > 1
@@ -80,14 +80,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The clock of {{ $labels.instance }} is behind the newest event"
-          action: docs/runbooks.md, A clock is wrong.
+          action: docs/operate/runbooks.md, A clock is wrong.
 
       - alert: KeyledgerCertificateExpires
         expr: keyledger_certificate_end_timestamp_seconds - time() < 30 * 86400
         labels: {severity: warning}
         annotations:
           summary: "The certificate {{ $labels.subject }} expires in less than 30 days"
-          action: Replace the file and reload the service; docs/cluster.md, Renew certificates.
+          action: Replace the file and reload the service; docs/operate/cluster.md, Renew certificates.
 
       - alert: KeyledgerWitnessAway
         expr: keyledger_witness_up_to_date == 0
@@ -95,7 +95,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The witness {{ $labels.witness }} doesn't sign checkpoints"
-          action: Look for witness_away in the leader's log; docs/audits.md, Outside witnesses.
+          action: Look for witness_away in the leader's log; docs/administer/audits.md, Outside witnesses.
 
       - alert: KeyledgerWebhookBehind
         expr: max by (job, webhook) (keyledger_notices_behind_seconds) > 3600
@@ -103,7 +103,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The webhook {{ $labels.webhook }} is more than an hour behind"
-          action: Run `keyledger webhooks show ID`; docs/webhooks.md, When deliveries fail.
+          action: Run `keyledger webhooks show ID`; docs/build/webhooks.md, When deliveries fail.
 
       - alert: KeyledgerNoticeGivenUp
         expr: >-
@@ -111,7 +111,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A notice for the webhook {{ $labels.webhook }} is no longer retried"
-          action: Fix the receiver; docs/webhooks.md, Send again, or skip.
+          action: Fix the receiver; docs/build/webhooks.md, Send again, or skip.
 
       - alert: KeyledgerProviderUnavailable
         expr: >-
@@ -120,7 +120,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Calls to an identity provider keep failing
-          action: Run keyledger identity test; docs/identity.md, Outages and limits.
+          action: Run keyledger identity test; docs/administer/identity.md, Outages and limits.
 
       - alert: KeyledgerWebhookGone
         expr: max by (job, webhook) (keyledger_notices_gone) == 1
@@ -128,7 +128,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The receiver of {{ $labels.webhook }} answered 410, and has accepted nothing since"
-          action: Repair it and test the webhook; docs/webhooks.md, Slow down, or stop.
+          action: Repair it and test the webhook; docs/build/webhooks.md, Slow down, or stop.
 
       - alert: KeyledgerWebhookSecretMissing
         expr: max by (job, webhook) (keyledger_notices_secret_missing) == 1
@@ -136,7 +136,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The webhook {{ $labels.webhook }} has no secret, so nothing is sent to it"
-          action: Run `keyledger webhooks rotate ID`; docs/webhooks.md, Secrets.
+          action: Run `keyledger webhooks rotate ID`; docs/build/webhooks.md, Secrets.
 
       - alert: KeyledgerTokensTried
         expr: >-
@@ -155,7 +155,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full: no new keys can be created"
-          action: Free some space, or enlarge the disk; docs/runbooks.md, A disk is full.
+          action: Free some space, or enlarge the disk; docs/operate/runbooks.md, A disk is full.
 
       - alert: KeyledgerDiskFull
         expr: predict_linear(keyledger_disk_free_bytes[6h], 86400) < 0
@@ -163,7 +163,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} will be full within a day"
-          action: Enlarge the disk, or keep fewer details of checks; docs/retention.md, Disk space.
+          action: Enlarge the disk, or keep fewer details of checks; docs/administer/retention.md, Disk space.
 
       - alert: KeyledgerSummaryMismatch
         expr: keyledger_summary_mismatch > 0
@@ -179,7 +179,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} nodes still have erased personal data in their files"
-          action: "`keyledger erasures list -o json` names them; docs/erasure.md has the reasons."
+          action: "`keyledger erasures list -o json` names them; docs/administer/erasure.md has the reasons."
 
       - alert: KeyledgerStatementsOverdue
         expr: keyledger_statements_overdue_seconds > 300 or keyledger_statements_unavailable == 1
@@ -187,7 +187,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Statements don't become final on {{ $labels.instance }}
-          action: Look for a full disk, or statements_unavailable in the leader's log and this node's; docs/statements.md.
+          action: Look for a full disk, or statements_unavailable in the leader's log and this node's; docs/build/statements.md.
 
       # Backups with --every may miss two turns. Without it, 27 hours suit one backup every night.
       # The time is 0 before the first backup.
@@ -200,7 +200,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Backups have stopped
-          action: Read the log of `keyledger backup`; docs/runbooks.md, Backups have stopped.
+          action: Read the log of `keyledger backup`; docs/operate/runbooks.md, Backups have stopped.
 
   # The leader reports keyledger_edges. The other metrics come from each light edge.
   - name: keyledger-edges
@@ -213,7 +213,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No light edge of the group {{ $labels.group }} has a lease"
-          action: docs/runbooks.md, A light edge is silent or stale.
+          action: docs/operate/runbooks.md, A light edge is silent or stale.
 
       # An edge usually recovers between two scrapes, which only the counter shows.
       - alert: KeyledgerEdgeFeedMismatch
@@ -223,7 +223,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The keys of {{ $labels.instance }} didn't match the signed feed"
-          action: docs/runbooks.md, A light edge reports a mismatch.
+          action: docs/operate/runbooks.md, A light edge reports a mismatch.
 
       - alert: KeyledgerEdgesSilent
         expr: max by (job, group) (keyledger_edges{state="silent"}) > 0
@@ -231,7 +231,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} light edges of the group {{ $labels.group }} are silent"
-          action: docs/runbooks.md, A light edge is silent or stale.
+          action: docs/operate/runbooks.md, A light edge is silent or stale.
 
       - alert: KeyledgerEdgesSlow
         expr: max by (job, group) (keyledger_edges{state="slow"}) > 0
@@ -239,7 +239,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} light edges of the group {{ $labels.group }} are too slow"
-          action: docs/runbooks.md, A light edge is slow.
+          action: docs/operate/runbooks.md, A light edge is slow.
 
       - alert: KeyledgerEdgeStale
         expr: keyledger_edge_lease_held == 0
@@ -247,7 +247,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The light edge {{ $labels.instance }} has no lease"
-          action: docs/runbooks.md, A light edge is silent or stale.
+          action: docs/operate/runbooks.md, A light edge is silent or stale.
 
       - alert: KeyledgerEdgeFeedBehind
         expr: keyledger_edge_feed_lag_seconds > 5
@@ -255,7 +255,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The light edge {{ $labels.instance }} lacks changes to its keys"
-          action: docs/runbooks.md, A light edge is slow.
+          action: docs/operate/runbooks.md, A light edge is slow.
 
       - alert: KeyledgerEdgeReportsStuck
         expr: >-
@@ -265,4 +265,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} checks of {{ $labels.instance }} are not in the ledger"
-          action: docs/runbooks.md, A light edge can't report.
+          action: docs/operate/runbooks.md, A light edge can't report.

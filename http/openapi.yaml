@@ -438,6 +438,11 @@ paths:
       description: |
         Scope `keys:read`. Returns the keys that match all given filters, without accounts. In the order of creation
         and without `counts`, all items of a page reflect the same event.
+
+        Follow `nextCursor` until it is null; the last page can be empty. Ties are sorted by creation. A use of which
+        only the day is known counts until midnight (UTC). In `health`, a quota's `total` includes credits, and leased
+        units count as used. After a restart, a `refusal` may have only its minute, and that minute's most frequent
+        code. While a node first builds its index of usage, `refused` and `revokedTried` get 503.
       parameters:
         - $ref: '#/components/parameters/limitParam'
         - $ref: '#/components/parameters/cursorParam'
@@ -717,6 +722,10 @@ paths:
       description: |
         Scope `workspaces:write`. A plan has limits for the keys and accounts that name it in `plan`. Each of them
         has its own counters. The workspace `system` has no plans. Needs ledger format 4.
+
+        A key or plain account whose own quota omits `window` copies the omitted fields from the plan once. Its
+        `billingAnchor` is copied into that quota too, unless the request gives an `anchor`. `system` has no plans
+        because a restricted administrator could raise their own limits through one.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -808,6 +817,10 @@ paths:
       description: |
         Scope `workspaces:write`. A JSON merge patch (RFC 7396). One event changes the limits of all keys and
         accounts on the plan, and what they have used stays.
+
+        Keys keep their revisions and cause no `api_key.updated`, unless a shorter window leaves a debt or spent
+        credits behind, or `nextPlanAt` moves. Each key or account that has already reached the new quota causes
+        `api_key.quota_reached`.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -865,6 +878,9 @@ paths:
       description: |
         Scope `workspaces:write`. Rejected with 409 and the rule `plan_in_use` while `usedBy` counts any key or
         account.
+
+        Revoked keys and "Shared limits" accounts keep the slug and its last limits. Creating the slug again
+        continues its history.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -1020,6 +1036,13 @@ paths:
         Scope `keys:write`. Limits, balances, credits and suspensions are kept, and an ambiguous owner is left
         unchanged. One request covers up to 1,000 owners: repeat it with `nextCursor` until that is null. It is
         safe to repeat. Needs ledger format 5, except with `dryRun`.
+
+        The customer is the owner's account, their "Shared limits", or an ownerless account that only they use.
+        Their other keys join it, and its ownerless keys become theirs. An owner with only suspended keys is
+        suspended, and one with only revoked keys and no account is skipped (`no_keys`). `mergeLimits` adds up usage
+        and credits. A key whose environment has a lower rate limit keeps a copy of the customer's, which follows
+        changes of the customer, but not of their plan. A key created later with its customer's `plan` gets none of
+        its own. `defaultPlan` never adopts existing owners, who may be paying for more.
       parameters:
         - name: limit
           in: query
@@ -1116,6 +1139,18 @@ paths:
         are, so the request is safe to repeat and never lifts a limit by omission. It reopens a closed customer, who
         keeps what they have used. With `If-Match`, the customer must exist, and with `If-None-Match: *` they must
         not. An `Idempotency-Key` can't be used for two owners (422). Needs ledger format 5.
+
+        An owner has up to 200 characters, without control characters. Case matters, but invisible characters and
+        the encoding of accents don't. keyledger neither logs nor stores the path. A new customer without `plan`
+        starts on the workspace's `defaultPlan`. If neither the quota nor the plan has a `window`, it is `month`. A
+        time in `billingAnchor` is stored as its day in the quota's time zone. Closing the customer or moving them
+        to their `nextPlan` cancels it; after any other change of plan or calendar, it waits for the end of the new
+        period.
+
+        An owner who has keys is adopted as in adoptCustomers. If the request states a plan or a limit, only
+        `several_accounts` and `account_shared` refuse it: a plan that all keys share moves to the customer, and
+        their own limits stay. For an owner without an account or limits, this request is a sign-up, which bills no
+        earlier usage.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -1250,6 +1285,10 @@ paths:
       summary: Suspend a customer until they are resumed
       description: |
         Scope `keys:write`. All their keys are denied as `suspended`.
+
+        This is one event and one notice. Keys get `accountSuspendedAt`, while their `status`, its filter and the
+        workspace's counts don't change. Explanations, reports, reviews and `tokenStatus` show them as suspended,
+        and listAccess omits them. The suspension is in the customer's proof, not in the keys' proofs.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -1478,6 +1517,8 @@ paths:
       description: |
         Scope `keys:verify` or `keys:write`. Like chargeKey, for work that belongs to no key. `keyId` in the response
         is the customer's `id`.
+
+        Light edges don't forward this request.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -1534,6 +1575,8 @@ paths:
       summary: Give back units that a customer has used
       description: |
         Scope `keys:verify` or `keys:write`. Takes up to `cost` units off the customer's bill; `refunded` says how many.
+
+        The bound is what they have used with any key. Light edges don't forward this request.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -2066,6 +2109,8 @@ paths:
         revoked. Tokens that are no longer valid need no action, and unknown tokens are skipped. At most 10,000
         tokens and 8 MiB for each request. A digest proves no possession: if it names an admin key with a scope that
         the caller lacks, the response is 403 and nothing is revoked. Send the token itself then.
+        The digest of an edge group's token needs `cluster:write`. `usesLast24h` may lack the checks of the last
+        `usage.flush_interval`.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -2683,6 +2728,12 @@ paths:
         Scopes `keys:write` and `events:read`, and not bound to a workspace. Everything but customers' keys ends in one
         step, which is refused as a whole if an item has an `obstacle`. Customers' keys follow in pages: send the same
         body with `cursor` until `nextCursor` is null. A repeat finishes what is left, and lists only that.
+
+        It revokes the administrator keys that they or their descendants created, imported or rotated, the people they
+        invited, and the workloads whose trust they set. It ends the tokens of edge groups that they created or
+        rotated, and deletes webhooks whose secret they saw or whose URL they set. Edits of the identity document,
+        added nodes, widened or resumed administrators, and people who came in by their sign-on rules are only listed
+        for review.
       parameters:
         - name: preview
           in: query
@@ -2855,6 +2906,9 @@ paths:
 
         With an `Idempotency-Key`, a repeated request takes nothing and returns the same `remaining`. Workers
         that may repeat each other's charges must use the same credential.
+
+        A charge to a plain account's own ID shows in its usage, but not in the workspace's. listKeyEvents with
+        `uses` lists charges and refunds.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -2916,6 +2970,17 @@ paths:
         Keys of `system` get no refunds (409 `workspace_reserved`).
 
         With an `Idempotency-Key`, a repeated request gives nothing back and returns the same response.
+
+        Units of earlier windows come off the bill only, and `refunded` includes them. If the key has a customer, or
+        its account has its only quota, the bound is its usage since it joined them. For a plain account, its newest
+        4,096 charges and refunds count, until retention removes them. Unused leased units are not refunded. A
+        refund changes no rate limit or count of checks, and repeats no notice; an empty one appears as a charge of
+        0.
+
+        The request waits up to 1.5 seconds for checks that are recorded after their response. With a long
+        `usage.flush_interval` or `usage.report_interval`, make those checks `durable`. Credits spent in a window
+        that retention summarized before format 4 can't be refunded once a node rebuilds its tables: credit them
+        instead.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -3356,6 +3421,9 @@ paths:
       description: |
         Scope `keys:read`. Lists the subjects that have usage, counted as in `usage:export`. The answer is 503 while
         the node builds its usage index.
+
+        A cursor is a rank, so rows can move between pages while their usage grows. The workspace's `usage` route
+        with `by` gives the same response, but generated clients need this one.
       parameters:
         - name: since
           in: query
@@ -3464,6 +3532,9 @@ paths:
       description: |
         Scope `keys:read`. One statement for each customer who has the `period`, which is `last` by default. The list
         has no pages. The answer is 503 while the node is still adding up usage after a start.
+
+        The request waits up to 5 seconds for a statement that is due. A gap that is declared late is on the next
+        statement.
       parameters:
         - name: endedAfter
           in: query
@@ -3559,10 +3630,22 @@ paths:
         Scope `keys:read`. Times are exact unless the answer says `rounded`; a distance of whole days means the start
         of that day in UTC. A unit counts for the owner and account that had the key when it was used. An unknown
         environment or account is refused. Keys without one, and those of erased owners, share a row with null.
-        Charges to an account itself appear only with `by=account`.
+        Charges to a plain account itself appear only with `by=account`.
 
         An answer without the line of totals is incomplete. Ignore empty lines. The answer is 503 while the node
         builds its usage index.
+
+        Charges and refunds to a customer also count by owner, in the environment of the customer's account. Unknown
+        tokens and credits aren't counted, nor is usage from before an import (version 0.3.0 charged it). Owners
+        that differ only in white space or invisible characters share a row. A row's `id` depends on the ledger,
+        workspace, subject, period and filters, but not on its numbers or the node. `gaps` aren't specific to the
+        workspace.
+
+        An export of a statement's period gives its `cost + adjustments`, except for late reports, and for the first
+        period of an owner who had keys before becoming a customer. After retention, a day's earliest usage may
+        count for the key's last owner and account if it moved over 200 times that day. Days that older versions
+        summarized count for the last owner too, and may lack charges to accounts; those versions recorded a cost of
+        0 where no quota applied.
       parameters:
         - name: since
           in: query
@@ -3654,6 +3737,10 @@ paths:
       description: |
         Scope `keys:read`. Name exactly one of `account`, `owner` and `key`. Keys count for the account and owner
         that they have now. An unknown subject has no refusals.
+
+        A run of denials is followed back for 90 days. It ends at a pause of an hour in which checks were allowed,
+        or at any pause of three days. The ledger doesn't record which limit denied a check, so `by` is inferred,
+        and can be `unknown`, as when both a key and its account have a limit per second.
       parameters:
         - name: account
           in: query
@@ -3712,6 +3799,9 @@ paths:
         Scopes `keys:read` and `events:read`. Returns each rule in the order in which a check evaluates them,
         with the event behind its result, for the newest token of the key or an older one. For a time in the
         future, it assumes that nothing changes until then. Also 404 if `at` is before the key was created.
+
+        It can't tell whether a rate limit was reached. An account's rate limit appears only if the key has none,
+        and without an event.
       parameters:
         - name: at
           in: query
@@ -3801,6 +3891,9 @@ paths:
 
         Events whose details were removed by the retention rule are left out. If some may be missing,
         `X-Ledger-Details-From` names the first event from which on the list is complete.
+
+        One page examines up to 16,384 events, so a short or empty page can still have a `nextCursor`. A stream is
+        cut, without its last chunk, when the reader's key loses its scope.
       parameters:
         - $ref: '#/components/parameters/limitParam'
         - $ref: '#/components/parameters/cursorParam'
@@ -4408,6 +4501,10 @@ paths:
         '204':
           description: The backup is noted.
           headers:
+            X-Backup-Unverified:
+              description: The reason, if this node gave up its last verification of a backup midway.
+              schema:
+                type: string
             X-Request-Id:
               $ref: '#/components/headers/RequestId'
         '400':
@@ -4463,6 +4560,9 @@ paths:
         Scope `*`; needs ledger format 4. Omitted members are removed. A change of `sso` ends all people's sessions,
         and a change of an issuer those of its workloads, on all nodes before the response. A caller that expires or
         is otherwise restricted can only remove `sso` and issuers, and add break-glass keys (403 `exceeds_caller`).
+
+        A list has at most 200 entries, and the document at most 60 KiB. Rules compare numbers and booleans as text,
+        have no wildcards, and can't use the claims `sub`, `oid`, `email`, `name`, `preferred_username` or `upn`.
       parameters:
         - $ref: '#/components/parameters/ifMatchParam'
         - $ref: '#/components/parameters/idempotencyKeyParam'
@@ -4585,6 +4685,16 @@ paths:
         Scope `keys:write`; needs ledger format 4. The first sign-in with this verified address takes the
         invitation. No mail is sent. Like an admin key, it can't exceed the caller's scopes, and inherits the
         caller's restrictions.
+
+        The address needs `email_verified` (Entra ID: `xms_edov`), and its ASCII case is ignored. Afterwards only the
+        subject counts. If the address belongs to a person, revoke them first.
+
+        An invitation has only its inviter's authority. It replaces a role from `roles` only if the inviter had that
+        role's scopes, or every role's if the provider left out the groups. An unclaimed one is revoked when its
+        inviter is suspended or revoked.
+
+        To resume or invite a blocked person, you need all scopes of whoever suspended or revoked them. If your access
+        came from that person, you can resume, invite or erase them only if you blocked them yourself.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -4695,6 +4805,15 @@ paths:
       description: |
         Scope `keys:write`. The issuer must be in `issuers` of the identity document. Like an admin key, a workload
         can't exceed the caller's scopes, and inherits the caller's restrictions.
+
+        A workload signs in at `/v1/token`, without `scope`. Only a token's first exchange counts against the
+        workload's rate limit, so replays can't lock out other jobs. The same limit applies to each token, and twice
+        that to all repeats; a new leader may count from zero. `allowedIps` applies to exchanges and sessions. Its
+        sessions can't open further sessions.
+
+        A claim must name your organization or project at GitHub, GitLab.com, Codeberg, Buildkite, CircleCI,
+        Codefresh, HCP Terraform, Scalr, env0, Google, Vercel and Modal. GitHub needs an ID; elsewhere
+        `project_path=acme/*` or a similar name also counts.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -4933,6 +5052,19 @@ paths:
       description: |
         A code works once, so start again after any failure. 401 `token_rejected` names the failed `check`. A 403 has
         the rule `no_role`, `groups_overage` or `person_blocked`. 503 `provider_unavailable` has its cause in `detail`.
+
+        Userinfo is asked for missing claims, but never at AD FS, and at Entra ID only if a rule reads a name or
+        `email`. If it doesn't answer with plain JSON, the sign-in goes on unless a missing claim could change the
+        result: the subject, a claim of `require` or of a rule before the first match, or a newcomer's verified
+        address while an invitation may be theirs. That is a 503, and changes nothing.
+
+        A call to the provider may take 5 seconds and return 1 MiB, and follows no redirect. At most 128 codes are
+        redeemed at a time. A token that the issuer's keys don't verify refreshes them, at most every 10 seconds. An
+        address or IPv6 /64 gets 1,200 requests a minute for people, and as many for each workload; a rejected token
+        counts as 20.
+
+        A sign-in with another role, name or address ends the person's older sessions. `no_role` removes the scopes
+        that rules gave them, which ends their sessions too.
       security: []
       requestBody:
         required: true
@@ -5046,6 +5178,10 @@ paths:
         Otherwise, a new key gets the session's `account`, `plan`, `quota` and `rateLimit`. For each that is omitted,
         and for `allowedIps`, it inherits the strictest of the owner's keys. Keys with the same limit share it.
         Other fields that are omitted set no limit.
+
+        A customer never sees their record's ID, name or metadata. Other owners see up to four meters. A rotation
+        that revives a key that expired under `maxKeyLifetime` also needs the right `create`. Origins of apps and
+        with `:*` are refused below ledger format 4, so that a customer can't prevent a downgrade.
       requestBody:
         required: true
         content:
@@ -5529,6 +5665,10 @@ paths:
         can't keep themselves or their own credentials (`own_request`).
         All decisions are made, or none. A key with another revision is
         412 `stale_revision`. Keys that are revoked already are skipped.
+
+        The last decision counts, so a kept key can still be revoked. It is reopened by more scopes, weaker
+        restrictions or limits, a new token or a resumption, also through its plan, account, workspace or sign-on
+        rule. Credits don't reopen it.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -6454,6 +6594,9 @@ paths:
 
         If the owner has keys that still work, say with `keys` what happens to them; otherwise the response is
         409 `owner_has_keys`. Keys that are kept have no owner any more.
+
+        The reason of a review's decision is erased if it covered only the owner's keys. Erasing a person of single
+        sign-on needs all their scopes; their owner is their email address, or else their ID.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - name: preview
@@ -6603,6 +6746,16 @@ paths:
 
         A report ends with the number of its items. One that fails after it has begun is cut off without that number.
         Ignore empty lines. A node runs six reports and table imports at a time, and answers 429 to more.
+
+        Callers that are bound to a workspace get at most four of the six. If a key's proof exceeds 10,000 events or
+        16 MiB, `key` leaves out the checks and says so in `remark`; if its changes alone do, the response is 400.
+        `access-log` has a `remark` if retention has removed reads of its period.
+
+        In `revocations`, `refusedAfter` and `acceptedAfter` count the denied and allowed checks after the revocation,
+        over all of the key's tokens and sessions. `acceptedAfterMs` says how late an allowed one was. Tokens that
+        ended alone get a row with `oldTokens`. If a row has `unknown`, its counts are null, and `refusedAtLeast` and
+        `acceptedAtLeast` are lower bounds. A gap that begins after every node knew of the revocation leaves the
+        counts, but `refusedAfter` may be too low.
       parameters:
         - name: report
           in: path
@@ -7122,6 +7275,20 @@ paths:
         `client_credentials` trades a key for a short-lived JWT that ends with the key and spends its limits. The
         client ID and secret are the key's ID and token, in the form or by HTTP Basic. The workspace needs
         `derivedTokens`. The request counts as a check with cost 0.
+
+        The token's lifetime is also cut to the key's expiry and to a rotation's grace period. It has no refresh token.
+        It is signed with Ed25519, and has the claims `iss`, `aud` (the workspace), `sub` (the key's ID),
+        `secret_version`, `scope`, `iat`, `exp`, `jti` and, if it is bound, `keyledger_resource` and `origin`. `iss` is
+        the `url` of the identity document, or else comes from `Host` and `X-Forwarded-Proto`. If token and key no
+        longer share a scope, every check is denied with `insufficient_scope`. A stale node doesn't forward its checks
+        to the leader, even durable ones.
+
+        - `invalid_client`: the ID or token is wrong, the key isn't active, or the token is itself derived.
+        - `unauthorized_client`: `derivedTokens` is off, the key is an admin key or has `allowedOrigins`, or
+          `allowedIps` excludes the caller.
+        - `invalid_scope`: the key lacks a scope, or the token would exceed 2,048 bytes.
+        - `invalid_target`: the key is bound to another resource.
+        - `temporarily_unavailable`: a limit denies the check.
 
         A token exchange (RFC 8693) trades a platform's token for a session of the workload `client_id`.
       security: []
@@ -8517,7 +8684,7 @@ components:
         type: string
         const: no-store
     ETag:
-      description: The revision, in quotes.
+      description: The revision, in quotes. Checks don't change it, so reads ignore `If-None-Match`.
       schema:
         type: string
         pattern: ^"[0-9]+"$
@@ -9154,6 +9321,11 @@ components:
         The day on which a calendar window starts: 1 to 31 for a `month`, a weekday such as `sunday` for a `week`,
         and `MM-DD` for a `year`. A shorter month uses its last day. Requests may also give a date or an RFC 3339
         time on such a day. Responses omit the default: the first of the month, Monday, or January 1.
+
+        `Sun`, `17th` and `last` are accepted too. Numbered weekdays and dates such as `03/04` are refused, because
+        they differ between countries. An update keeps the anchor unless it changes `window`, and null restores the
+        default. An admin key with a quota can't choose another anchor for admin keys, which would refill them
+        early.
       examples: [17, sunday, '03-17']
     TimeZone:
       type: [string, 'null']
@@ -9465,6 +9637,9 @@ components:
             set to the latest time; removing an expiry is rejected if that time has passed. Rotation moves an
             expiry that was at the latest time to the new latest time. Existing keys keep their expiry, or their
             lack of one, until it is changed. Not for `system`. Omitted if not set.
+
+            Rotation doesn't extend the old token. A `PATCH` that repeats a key's expiry changes nothing, but
+            `keys:update` always applies the maximum.
           oneOf:
             - $ref: '#/components/schemas/Duration'
             - type: 'null'
@@ -12378,7 +12553,7 @@ components:
                     type: [string, 'null']
                     description: >-
                       A SHA-512, HMAC-SHA-256, bcrypt, PBKDF2, scrypt or Argon2 hash of the token, in an encoding that
-                      docs/migrating.md lists. The `digest` in the response is then a stand-in. Not allowed in `system`.
+                      docs/build/migrating.md lists. The `digest` in the response is then a stand-in. Not allowed in `system`.
                   prefix:
                     type: [string, 'null']
                     description: With `hash`, the first 1 to 48 characters of the token. A salted hash needs it.
@@ -15028,7 +15203,7 @@ components:
       required: [problems, notices]
       properties:
         problems:
-          description: Why the file can't be imported. Only a dry run succeeds with any.
+          description: Why the file can't be imported, in the language of `Accept-Language`. Only a dry run succeeds with any.
           type: array
           items:
             type: string

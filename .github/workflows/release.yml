@@ -1,4 +1,4 @@
-# Makes the packages of a tag from tools/release, and publishes nothing. See docs/releasing.md.
+# Makes the packages of a tag from tools/release, and publishes nothing. See docs/contributing/releasing.md.
 name: release
 
 on:

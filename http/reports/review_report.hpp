@@ -1,6 +1,6 @@
 #pragma once
-// The report of a signed access review, in the format of docs/reviews.md. All its values are
-// derived from its receipts, so a verifier derives them again and compares.
+// The report of a signed access review, in the format of docs/contributing/audit-records.md. All
+// its values are derived from its receipts, so a verifier derives them again and compares.
 
 #include "http/text/json_build.hpp"
 #include "ledger/proof/signed_note.hpp"

@@ -144,12 +144,13 @@ constexpr auto field_problem_rows = std::to_array<FieldProblemRow>({
       "Debe constar de 64 dígitos hexadecimales."}},
     {FieldProblem::not_a_hash,
      {"Must be sha512: or hmac-sha256: followed by the hash, or a whole bcrypt, PBKDF2, scrypt or "
-      "Argon2 hash. docs/migrating.md lists the encodings.",
+      "Argon2 hash. docs/build/migrating.md lists the encodings.",
       "Debe ser sha512: o hmac-sha256: seguido del hash, o un hash completo de bcrypt, PBKDF2, "
-      "scrypt o Argon2. Los formatos están en docs/migrating.md."}},
+      "scrypt o Argon2. Los formatos están en docs/build/migrating.md."}},
     {FieldProblem::hash_too_costly,
-     {"This hash takes too much time or memory. docs/migrating.md lists the limits.",
-      "Este hash requiere demasiado tiempo o memoria. Los límites están en docs/migrating.md."}},
+     {"This hash takes too much time or memory. docs/build/migrating.md lists the limits.",
+      "Este hash requiere demasiado tiempo o memoria. Los límites están en "
+      "docs/build/migrating.md."}},
     {FieldProblem::hash_needs_pepper,
      {"Needs the old system's pepper: set import.pepper_file on every node.",
       "Requiere el pepper del sistema anterior: configure import.pepper_file en todos los nodos."}},

@@ -1,5 +1,5 @@
 #pragma once
-// The manifest of a backup in a bucket. docs/storage.md has the grammar.
+// The manifest of a backup in a bucket. docs/contributing/storage.md has the grammar.
 
 #include "ledger/backup/backup_base.hpp"
 #include "ledger/backup/backup_manifest.hpp"

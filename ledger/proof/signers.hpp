@@ -1,6 +1,6 @@
 #pragma once
-// Whose signature counts once the signing key has been rotated (docs/key-proofs.md, "Retired
-// keys"). The order of the given keys never matters. Everything here is pure.
+// Whose signature counts once the signing key has been rotated (docs/contributing/key-proofs.md,
+// "Retired keys"). The order of the given keys never matters. Everything here is pure.
 
 #include "ledger/base/result.hpp"
 #include "ledger/proof/signed_note.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // The settings of a key, and the one table that describes them. Code that copies, compares, reads
 // or writes settings loops over the table, and picks a codec by the type of each member.
-// docs/development.md shows how to add a field.
+// docs/contributing/development.md shows how to add a field.
 
 #include "ledger/base/time.hpp"
 #include "ledger/values/address.hpp"

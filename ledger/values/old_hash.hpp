@@ -76,7 +76,7 @@ struct OldHash {
     Digest stand_in{};
 };
 
-// Reads a hash in one of the encodings that docs/migrating.md lists.
+// Reads a hash in one of the encodings that docs/build/migrating.md lists.
 Result<OldHash, HashFault> parse_old_hash(std::string_view text, std::string_view prefix,
                                           bool skips_prefix);
 

@@ -1,6 +1,6 @@
 #pragma once
 // What the event index knows about a run of events, in memory and as rows of Family::index.
-// docs/storage.md describes the rows.
+// docs/contributing/storage.md describes the rows.
 
 #include "ledger/log/event_log.hpp"
 #include "ledger/log/usage_counts.hpp"

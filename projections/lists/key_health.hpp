@@ -1,5 +1,6 @@
 #pragma once
-// Whether a key or account works now, and what needs attention. docs/lists.md defines the states.
+// Whether a key or account works now, and what needs attention. http/openapi.yaml defines the
+// states.
 
 #include "projections/usage/usage_index.hpp"
 

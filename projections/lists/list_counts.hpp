@@ -1,5 +1,6 @@
 #pragma once
-// How many of a list's matches each further filter would leave. docs/lists.md names the filters.
+// How many of a list's matches each further filter would leave. http/openapi.yaml names the
+// filters.
 
 #include "projections/history/limited_checks.hpp"
 #include "projections/lists/key_health.hpp"

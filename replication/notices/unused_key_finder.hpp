@@ -1,6 +1,6 @@
 #pragma once
 // Finds the keys that are due for a warning or a suspension under `suspendUnusedAfter`.
-// docs/unused-keys.md has the rules.
+// docs/build/unused-keys.md has the rules.
 
 #include "ledger/rules/command.hpp"
 #include "projections/history/history.hpp"

@@ -1,7 +1,8 @@
 #pragma once
 // Holds reads of the history and admin requests until the ledger thread records them. A poller must
 // not feed itself, so alike ones share a fold: one event at once, and one at the end of the hour
-// that counts the rest. Refusals are counted every minute. docs/audit-trail.md states the bounds.
+// that counts the rest. Refusals are counted every minute. docs/contributing/audit-records.md
+// states the bounds.
 
 #include "ledger/rules/event.hpp"
 #include "replication/sequencer/record_budget.hpp"

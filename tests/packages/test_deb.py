@@ -49,6 +49,8 @@ class DebianPackage(unittest.TestCase):
         system.wait_for(lambda: "quick-start.md" in system.run("cat greeting"), "the greeting")
         self.assertEqual(system.run("head -1 $(grep -o '^/.*start.md' greeting)"), "# Quick start")
         system.run("cd /usr/share/doc/keyledger; ls README.md tools/SETTINGS.md http/openapi.yaml")
+        pages = " ".join(str(page.relative_to(ROOT)) for page in ROOT.glob("docs/**/*.md"))
+        system.run(f"cd /usr/share/doc/keyledger; ls {pages} tools/clients/python/README.md")
 
     def test_every_unit_is_installed_but_not_enabled(self) -> None:
         self.system.start(SYSTEMD)

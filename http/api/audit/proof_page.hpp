@@ -1,5 +1,5 @@
 #pragma once
-// Writes one page of a key's proof, in the format of docs/key-proofs.md.
+// Writes one page of a key's proof, in the format of docs/contributing/key-proofs.md.
 
 #include "http/api/audit/entry_prover.hpp"
 #include "http/api/audit/proof_cursor.hpp"

@@ -1,4 +1,4 @@
-"""The sizes in docs/sizes.md fit, and a refusal names the limit in both languages."""
+"""The sizes in docs/reference/sizes.md fit, and a refusal names the limit in both languages."""
 
 import re
 

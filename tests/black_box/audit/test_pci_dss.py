@@ -1,4 +1,4 @@
-"""The commands of docs/pci-dss.md find the events and details that its tables name."""
+"""The commands of docs/administer/audit-trail.md find the events and fields its tables name."""
 
 import re
 import shlex
@@ -13,7 +13,8 @@ CLIENT = "192.0.2.7"
 
 def table(heading):
     """The rows under this first heading: the first cell, and the code spans of each other cell."""
-    text = (ROOT / "docs" / "pci-dss.md").read_text().split(f"| {heading} |")[1].split("\n\n")[0]
+    page = (ROOT / "docs/administer/audit-trail.md").read_text()
+    text = page.split(f"| {heading} |")[1].split("\n\n")[0]
     rows = [line.strip("| ").split(" | ") for line in text.splitlines()[2:]]
     return [(name, *(re.findall("`(.+?)`", cell) for cell in cells)) for name, *cells in rows]
 

@@ -15,7 +15,7 @@ from audit.reports import ReportCase
 
 class Example(unittest.TestCase):
     def test_the_example_in_the_documentation_is_good(self):
-        page = (ROOT / "docs" / "key-proofs.md").read_text()
+        page = (ROOT / "docs/contributing/key-proofs.md").read_text()
         vkey = re.search(r"^keys\.example\.com\S+\+\S+$", page, re.MULTILINE)[0]
         file = ROOT / "docs" / "key-proof-example.json"
         proof = json.loads(file.read_text())

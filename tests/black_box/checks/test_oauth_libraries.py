@@ -44,7 +44,7 @@ class Libraries(LedgerCase):
 
     def test_the_example_in_the_manual_gets_a_token_and_verifies_it_offline(self):
         key = self.key(self.workspace(slug="hostreach", **DERIVING), scopes=["leads:*"])
-        page = (ROOT / "docs" / "derived-tokens.md").read_text()
+        page = (ROOT / "docs/build/derived-tokens.md").read_text()
         (example,) = re.findall(r"```python norun\n(.*?)```", page, re.DOTALL)
         shown = self.output_of(example + "print(claims['sub'], claims['scope'])", key)
         self.assertEqual(shown, [key.id, "leads:read"])

@@ -126,7 +126,7 @@ class Go(client_cases.ClientCases, client_cases.EarlierMiddlewareCases, Transpor
         self.assertEqual(run("gofmt", "-l", ROOT / FOLDER), "")
 
     def test_the_handler_of_the_manual_always_has_a_key(self):
-        (example,) = code_blocks(ROOT / "docs" / "clients.md", "go")
+        (example,) = code_blocks(ROOT / "docs/build/clients.md", "go")
         example = example.replace('"hostreach"', '"acme"')
         code = MANUAL_PROGRAM % (self.proxy.url, self.server.root_token, example)
         driver = Driver([build("package", "manual", code)], {}, self.server.directory / "go.log")

@@ -1,4 +1,4 @@
-"""Certificates as docs/cluster.md has them made."""
+"""Certificates as docs/operate/cluster.md has them made."""
 
 import subprocess
 import time

@@ -48,7 +48,9 @@ class WalkThrough(LedgerCase):
         return self.anonymous.post("/v1/sso:finish", code)
 
     def test_the_manual_leads_to_a_session_that_outlives_keycloak(self):
-        steps = [b for b in blocks_of(ROOT / "docs" / "identity.md") if "keycloak" in b.marks]
+        steps = [
+            b for b in blocks_of(ROOT / "docs/administer/identity.md") if "keycloak" in b.marks
+        ]
         self.assertEqual(len(steps), 3)
         (self.home / "root.key").write_text(self.server.root_token)
         for step in steps:

@@ -64,7 +64,12 @@ class SharedIssuers(IdentityCommandCase):
         self.assertIn("project_id, namespace_id", str(self.problem(answer, 400)))
 
     def test_the_manuals_gitlab_job_signs_in_only_from_its_project_and_branch(self):
-        recipe = (ROOT / "docs/identity.md").read_text().split("### GitLab")[1].split("\n#")[0]
+        recipe = (
+            (ROOT / "docs/administer/identity.md")
+            .read_text()
+            .split("### GitLab")[1]
+            .split("\n#")[0]
+        )
         rules = re.findall(r"--claim ([\w=/]+)", recipe)
         self.variables["KEYLEDGER_WORKLOAD"] = self.expect(self.create(GITLAB, *rules), 201)["id"]
         script = "\n".join(re.findall(r"^    - (.*)", recipe, re.M))

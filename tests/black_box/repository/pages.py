@@ -6,6 +6,8 @@ Further words:
 
     norun     not run: it needs root, another machine or a service manager
     serve     a server, which runs until the page ends
+    file=NAME saved as this file, which can import the client library of this tree
+    app       an application on port 8600, which runs until the next one starts
     exit=N    the exit code of the block, in place of 0
 """
 
@@ -18,8 +20,10 @@ import pty
 import re
 import select
 import shutil
+import socket
 import struct
 import subprocess
+import sys
 import tempfile
 import termios
 from typing import NamedTuple
@@ -34,6 +38,7 @@ from harness.program import (
     Deadline,
     HarnessError,
     environment_of,
+    eventually,
     free_port,
     running,
     stop_by_id,
@@ -43,6 +48,13 @@ BLOCK = re.compile(r"^```(\w+)([^\n]*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 INTERPRETERS = {"python": "python3", "js": "node", "go": "go run"}
 SYSTEM_FOLDERS = re.compile(r"/(?:var/lib|etc|run)/keyledger\b")
 DEFAULT_PORT = "8470"
+APP_PORT = "8600"
+LIBRARIES = ROOT / "tools" / "clients"
+GO_MODULE = f"""module example
+go 1.19
+require keyledger.example/keyledger v0.0.0
+replace keyledger.example/keyledger => "{LIBRARIES}/go"
+"""
 COLUMNS = 100
 
 # What differs from run to run, and what it is compared as.
@@ -103,6 +115,8 @@ class Reader:
     def __init__(self):
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="keyledger-page-"))
         self.port = str(free_port())
+        self.app_port = str(free_port())
+        self.app = None
         self.servers = []
         self.count = 0
         programs = self.directory / "programs"
@@ -113,10 +127,11 @@ class Reader:
         for folder in ("etc", "run"):
             (self.directory / folder / "keyledger").mkdir(parents=True)
         (self.directory / "var" / "lib").mkdir(parents=True)
+        (self.directory / "tmp").mkdir()
         self.environment = {
             "PATH": f"{programs}:{os.environ['PATH']}",
             "HOME": str(self.directory),
-            "TMPDIR": str(self.directory),
+            "TMPDIR": str(self.directory / "tmp"),  # Go ignores a go.mod in TMPDIR itself
             # Without what it has compiled before, Go takes half a minute.
             "GOCACHE": os.environ.get("GOCACHE")
             or str(pathlib.Path("~/.cache/go-build").expanduser()),
@@ -137,6 +152,8 @@ class Reader:
 
     def close(self):
         """Ends what runs and removes the directory."""
+        if self.app:
+            self.app.end()
         for server in reversed(self.servers):
             server.end()
         stop_by_id(self.shell)
@@ -149,6 +166,12 @@ class Reader:
         """Does what the block says."""
         if "serve" in block.marks:
             return self.serve(self.here(block.text))
+        if "app" in block.marks:
+            return self.start_app(self.here(block.text))
+        if "file" in block.marks:
+            self.link_library(block.language)
+            (self.directory / block.marks["file"]).write_text(self.here(block.text))
+            return Outcome(0, "", "")
         if block.language != "sh":
             name = f"example-{block.line}.{block.language}"
             (self.directory / name).write_text(self.here(block.text))
@@ -156,8 +179,9 @@ class Reader:
         return self.type(self.here(block.text), may_fail="exit" in block.marks)
 
     def here(self, text):
-        """The text with this page's port, and folders of the system below its directory."""
-        text = text.replace(DEFAULT_PORT, self.port)
+        """The text with this page's ports, and folders of the system below its directory."""
+        ports = {DEFAULT_PORT: self.port, APP_PORT: self.app_port}
+        text = re.sub("|".join(ports), lambda port: ports[port[0]], text)
         return SYSTEM_FOLDERS.sub(lambda folder: f"{self.directory}{folder[0]}", text)
 
     def type(self, text, may_fail=False):
@@ -191,12 +215,48 @@ class Reader:
                 return found
         return shown.decode("utf-8", "replace").replace("\r\n", "\n")
 
+    def link_library(self, language):
+        """Stands in for installing a release's package, which this tree doesn't have."""
+        if language == "go":
+            (self.directory / "go.mod").write_text(GO_MODULE)
+            return
+        links = {
+            "js": {"node_modules/keyledger": LIBRARIES / "typescript"},
+            "python": {
+                "keyledger": LIBRARIES / "python" / "keyledger",
+                ".venv/bin/python": sys.executable,
+            },
+        }
+        for name, target in links[language].items():
+            link = self.directory / name
+            link.parent.mkdir(parents=True, exist_ok=True)
+            link.symlink_to(target)
+
+    def start_app(self, text):
+        """Starts an application as in a new terminal, without the shell's variables."""
+        if self.app:
+            self.app.end()
+        log = self.directory / "app.log"
+        self.app = Child(
+            ["-c", f"exec {text}"], log, self.environment, binary="/bin/bash", cwd=self.directory
+        )
+
+        def has_ended():
+            return self.app.process.poll() is not None
+
+        def listens():
+            with socket.socket() as probe:
+                return probe.connect_ex(("127.0.0.1", int(self.app_port))) == 0
+
+        eventually(lambda: has_ended() or listens(), what="the application's port")
+        return Outcome(None if has_ended() else 0, "\n".join(self.app.lines), log.read_text())
+
     def have_server(self):
         """For pages that a reader comes to with a server: its ledger is in /var/lib/keyledger."""
         outcome = self.serve("keyledger serve --dev --profile hostreach")
         if outcome.code != 0:
             raise HarnessError(outcome)
-        (ledger,) = self.directory.glob("keyledger-dev-*")
+        (ledger,) = self.directory.glob("tmp/keyledger-dev-*")
         (self.directory / "var" / "lib" / "keyledger").symlink_to(ledger)
 
     def serve(self, text):

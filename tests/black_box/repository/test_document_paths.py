@@ -14,8 +14,8 @@ FROM_ROOT = re.compile(rf"(?<![\w/.$-])(?:\./)?((?:{'|'.join(FOLDERS)})/[\w./*-]
 SOURCE_NAME = re.compile(r"`([\w*][\w./*-]*\.(?:cpp|hpp|capnp|py|tsx?))`")
 # A README's table of components names folders in the same way.
 FOLDER_NAME = re.compile(r"^\| `(\w[\w/-]*)/`", re.MULTILINE)
-# These only look like paths of the repository: the reader's own file, and a Git tag.
-NOT_PATHS = {"app.py", "tools/clients/go/vVERSION"}
+# These only look like paths of the repository: the reader's own files, and a Git tag.
+NOT_PATHS = {"app.py", "website.py", "tools/clients/go/vVERSION"}
 
 
 def anchors_of(text):

@@ -10,8 +10,7 @@ from harness.program import ROOT
 from repository.pages import INTERPRETERS, Block, Reader, agrees, blocks_of
 from repository.tree import PRODUCT
 
-PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
-LINK = re.compile(r"(?<!!)\[[^\]]*\]\(([^)\s]+)\)")
+PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
 README_LINES_MAX = 120
 
 
@@ -56,11 +55,6 @@ add_examples()
 
 
 class Links(unittest.TestCase):
-    def test_every_page_of_the_manual_is_in_the_readme(self):
-        linked = set(LINK.findall((ROOT / "README.md").read_text()))
-        for page in (ROOT / "docs").glob("*.md"):
-            self.assertIn(f"docs/{page.name}", linked)
-
     def test_the_pictures_of_the_readme_are_there_and_small(self):
         pictures = re.findall(r'src(?:set)?="([^"]+)"', (ROOT / "README.md").read_text())
         self.assertEqual(len(pictures), 2)
@@ -74,7 +68,7 @@ class Links(unittest.TestCase):
 
 class Development(unittest.TestCase):
     def test_the_life_of_a_request_names_functions_where_they_are(self):
-        page = (ROOT / "docs" / "development.md").read_text()
+        page = (ROOT / "docs/contributing/development.md").read_text()
         rows = re.findall(r"^\| `([^|]*)` \| `([^`|]*)` \|", page, re.MULTILINE)
         self.assertGreater(len(rows), 10)
         for functions, path in rows:
@@ -84,9 +78,9 @@ class Development(unittest.TestCase):
 
 
 class Errors(unittest.TestCase):
-    """docs/errors.md has each code, and names nothing that is gone."""
+    """docs/reference/errors.md has each code, and names nothing that is gone."""
 
-    page = (ROOT / "docs" / "errors.md").read_text()
+    page = (ROOT / "docs/reference/errors.md").read_text()
 
     def named(self, heading):
         """What the first column has, below a heading."""

@@ -94,7 +94,7 @@ class PersonalData(unittest.TestCase):
         codes = set(re.findall(r'\{"(\w+)", "', source("ledger/rules/erasure.cpp")))
         self.assertLessEqual(set(DECLARED), codes)
         for path, spelling in (
-            ("docs/erasure.md", r"`(\w+)`"),
+            ("docs/administer/erasure.md", r"`(\w+)`"),
             ("http/openapi.yaml", r"`(\w+)`"),
             ("http/console/web/text/texts.ts", r"(?m)^    (\w+):"),
         ):

@@ -4,19 +4,21 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# An odd number. docs/containers.md says how to remove nodes.
+# An odd number. docs/operate/containers.md says how to remove nodes.
 replicas: 3
 
 ledger:
   # Makes the ledger at the first installation. Set it to false after that where charts are rendered without a
   # look at the cluster, as Argo CD does.
+  # A repeated job leaves an existing ledger alone, but needs room on the first node's machine.
+  # Argo CD neither prunes nor deletes that node's claim.
   create: true
   # Its name in its checkpoints, such as keys.example.com/ledger. It can't be changed later.
   origin: ""
   # Set it to 5, so that a new ledger records every admin request. Older versions can't read such a ledger.
   format: ""
 
-# The Secret whose `root.key` is the administrator's token, made by `keyledger token new >root.key`.
+# The Secret whose `root.key` is the administrator's token, made by `keyledger tokens generate >root.key`.
 rootKey:
   secretName: keyledger-root-key
 
@@ -26,6 +28,8 @@ tls:
   secretName: keyledger-nodes
   # Another certificate for clients, from an authority that everybody trusts. Clients that use a name which it
   # lacks, such as the Service's, still get the nodes' certificate.
+  # Leave the .svc names out of it. If it must have them, add its authority to the nodes'
+  # SSL_CERT_FILE, and name it in edges.caSecretName and backup.caSecretName.
   apiSecretName: ""
   # Has cert-manager make the first, by an issuer of this namespace.
   certManager:
@@ -67,10 +71,10 @@ podAnnotations: {}
 # Overrides fields of every pod's securityContext. runAsUser, runAsGroup and fsGroup are 10001 by default. Choose the
 # user before the first installation: it owns the ledger's files.
 podSecurityContext: {}
-# Leaves out those three defaults, as OpenShift requires.
+# Leaves out those three defaults, as OpenShift requires. The chart is untested there.
 platformAssignsUser: false
 
-# A pod that sends incremental backups to S3. docs/containers.md has the steps.
+# A pod that sends incremental backups to S3. docs/operate/containers.md has the steps.
 backup:
   enabled: false
   # s3://BUCKET/PREFIX
@@ -91,6 +95,7 @@ backup:
   # The Secret whose `token` has the scope cluster:write.
   tokenSecretName: keyledger-backup-token
   # Replaces that Secret: the ID and audience of a workload that trusts `serviceAccountName`.
+  # The workload needs the scope cluster:write, and a service account of its own.
   workload: ""
   audience: ""
   # The Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
@@ -111,7 +116,7 @@ backup:
   tolerations: []
   podAnnotations: {}
 
-# Light edges: a Deployment that checks the keys of one edge group. docs/edges.md has the steps.
+# Light edges: a Deployment that checks the keys of one edge group. docs/operate/edges.md has the steps.
 edges:
   enabled: false
   # Install only the edges, for a ledger that runs elsewhere. This needs `upstream`.
@@ -137,6 +142,7 @@ edges:
   feedClaimName: ""
   # Ignored with autoscaling.
   replicas: 2
+  # Needs the metrics server. To turn it off or roll it back, Helm 4 needs --force-conflicts.
   autoscaling:
     enabled: false
     minReplicas: 2
