@@ -14,6 +14,7 @@ from servers import FILL_SECONDS, Keyledger
 
 COLUMNS = ("digest", "name", "environment", "scopes", "owner")
 KEYS_PER_OWNER = 5
+OWNERS_DOMAIN = "@example.com"
 TABLE = """
     CREATE TABLE keys (
         id uuid PRIMARY KEY DEFAULT gen_random_uuid(),
@@ -29,7 +30,7 @@ TABLE = """
 
 
 def owner(number: int) -> str:
-    return f"user{number // KEYS_PER_OWNER:07}@example.com"
+    return f"user{number // KEYS_PER_OWNER:07}{OWNERS_DOMAIN}"
 
 
 def write_keys(path: pathlib.Path, numbers: range) -> None:
