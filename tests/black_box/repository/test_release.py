@@ -102,7 +102,8 @@ class Release(unittest.TestCase):
             self.assertIn(cause, self.release(status=1, during_build=fault))
             self.assertEqual((self.git("tag"), list(self.dist.glob("SHA256SUMS"))), ("", []))
         self.release()
-        self.assertEqual(self.git("log", "--format=%s"), f"Meanwhile\nRelease {VERSION}\nChange\n")
+        subjects = self.git("log", "--format=%s").splitlines()
+        self.assertEqual(subjects, ["Meanwhile", f"release: version {VERSION}", "Change"])
         self.assertEqual(self.git("tag", "--points-at", "HEAD").split(), TAGS)
         dated = rf"\n## Unreleased\n\n## {VERSION} \([\d-]{{10}}\)\n\nNew\.\n"
         self.assertRegex(self.git("show", "HEAD:CHANGELOG.md"), dated)
