@@ -3,7 +3,7 @@
 openapi: 3.1.0
 info:
   title: keyledger
-  version: "0.3.0"
+  version: "0.4.0"
   summary: Issues, checks and revokes API keys, and records every change and check in a tamper-evident ledger.
   description: |
     A key has an ID, a life cycle, scopes and limits. Clients send a token, which is returned only once, when it
