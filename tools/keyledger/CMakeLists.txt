@@ -16,13 +16,13 @@ add_library(tools_base STATIC
     cli/man_page.cpp
     cli/token_inspect.cpp
     input/client_secret.cpp
+    input/command_proxy.cpp
     input/json_sequence.cpp
     input/placeholder.cpp
     input/read_file.cpp
     leaks/scanner_report.cpp
     logging/log_line.cpp
     logging/logging.cpp
-    settings/command_proxy.cpp
     settings/endpoint.cpp
     settings/recorded_settings.cpp
     settings/setting_names.cpp

@@ -5,8 +5,8 @@
 #include "ledger/log/descriptor.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "ledger/values/trust.hpp"
+#include "tools/keyledger/input/command_proxy.hpp"
 #include "tools/keyledger/input/read_file.hpp"
-#include "tools/keyledger/settings/command_proxy.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <fcntl.h>

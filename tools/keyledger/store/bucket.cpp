@@ -4,7 +4,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/clock.hpp"
 #include "ledger/base/sha256.hpp"
-#include "tools/keyledger/settings/command_proxy.hpp"
+#include "tools/keyledger/input/command_proxy.hpp"
 #include "tools/keyledger/store/s3_signature.hpp"
 
 #include <openssl/evp.h>

@@ -1,8 +1,8 @@
 #include "tools/keyledger/store/role_endpoint.hpp"
 
 #include "http/client/http_client.hpp"
+#include "tools/keyledger/input/command_proxy.hpp"
 #include "tools/keyledger/input/read_file.hpp"
-#include "tools/keyledger/settings/command_proxy.hpp"
 #include "tools/keyledger/store/s3_answers.hpp"
 
 #include <arpa/inet.h>

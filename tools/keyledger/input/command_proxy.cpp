@@ -1,4 +1,4 @@
-#include "tools/keyledger/settings/command_proxy.hpp"
+#include "tools/keyledger/input/command_proxy.hpp"
 
 #include "http/requests/query.hpp"
 
