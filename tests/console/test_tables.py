@@ -1,5 +1,8 @@
 """What the console's lists share: rows that open, and layouts that survive long names."""
 
+import hashlib
+import re
+
 from browser_case import BrowserCase, expect
 from harness.program import eventually
 from job_case import PHONE, TOO_WIDE
@@ -33,6 +36,23 @@ class LongTables(BrowserCase):
             rows.last.scroll_into_view_if_needed()
             if width > 375:
                 eventually(lambda: rows.last.evaluate(CELL_EDGES) == head.evaluate(CELL_EDGES))
+
+    def test_each_page_of_rows_shows_the_weeks_of_its_own_keys(self) -> None:
+        items = [
+            {"name": f"week-{n:02}", "environment": "live", "scopes": ["leads:read"]}
+            | {"digest": "sha256:" + hashlib.sha256(b"week-%d" % n).hexdigest()}
+            for n in range(60)
+        ]
+        self.root.post("/v1/workspaces/hostreach/keys:import", {"items": items})
+        for number in (0, 59, 59):
+            self.anonymous.post("/v1/verify", {"token": f"week-{number}", "durable": True})
+        page = self.signed_in("#/keys?order=name&q=week-")
+        page.locator(".pages button").click()
+        weeks = page.locator("tbody .week")
+        expect(weeks).to_have_text([re.compile(f"{n}$") for n in (1, *[0] * 58, 2)])
+        expect(weeks.locator("rect")).to_have_count(2)
+        page.get_by_role("button", name="Name", exact=True).click()
+        expect(weeks).to_have_text([re.compile(f"{n}$") for n in (2, *[0] * 49)])
 
 
 class Tables(BrowserCase):

@@ -1,6 +1,6 @@
 // The rows of the key list.
 
-import { useMemo, type ReactElement } from 'react';
+import type { ReactElement } from 'react';
 import { Scopes } from '../parts/scopes';
 import { causeOf } from '../parts/status';
 import { Table, type Column } from '../parts/table';
@@ -12,7 +12,7 @@ import { may } from '../session';
 import type { Sorting } from '../sorting';
 import { text } from '../text';
 import type { Key, Workspace } from '../types';
-import { Week, weekPath } from './week';
+import { useWeeksPages, Week, WeeksReader } from './week';
 
 export const pageSize = 50;
 export const canChange = (key: Key): boolean => key.status !== 'revoked';
@@ -27,23 +27,13 @@ interface Properties {
   selection: Selection<Key>;
 }
 
-// For each row, the path that reads the weeks of its page. Only new pages cost anything.
-function useWeekPaths(workspace: string, keys: Key[]): (row: number) => string | null {
-  const pages = useMemo((): { keys: Key[]; path: string | null }[] => [], [workspace]);
-  for (let at = 0; at * pageSize < keys.length; at++) {
-    const page = keys.slice(at * pageSize, (at + 1) * pageSize);
-    if (page.every((key, index) => key === pages[at]?.keys[index])) continue;
-    pages[at] = { keys: page, path: weekPath(workspace, page) };
-  }
-  return (row) => pages[Math.floor(row / pageSize)].path;
-}
-
 export function KeyTable({ workspace, keys, busy, sorting, selection }: Properties): ReactElement {
-  const pathOf = useWeekPaths(workspace.slug, keys ?? []);
+  const pages = useWeeksPages(workspace.slug, (!pastMoment() && keys) || [], pageSize);
+  const weeksOf = (row: number) => pages[Math.floor(row / pageSize)]?.answer;
   const week: Column<Key> = [
     text.keysWeek,
     'fit named',
-    (key, row) => <Week id={key.id} path={pathOf(row)} />,
+    (key, row) => <Week id={key.id} answer={weeksOf(row)} />,
   ];
   const access = (key: Key): ReactElement => (
     <>
@@ -66,7 +56,7 @@ export function KeyTable({ workspace, keys, busy, sorting, selection }: Properti
         selection={may('keys:write') ? selection : undefined}
         canSelect={canChange}
         classOf={(key) => (/revoked|expired/.test(key.status) ? 'ended' : undefined)}
-        mark={(_, row) => [pathOf(row), workspace]}
+        mark={(_, row) => [weeksOf(row), workspace]}
         columns={[
           [text.keysName, 'c2 wide', nameCell, 'name'],
           [text.keysOwner, 'wide', ownerCell],
@@ -77,6 +67,9 @@ export function KeyTable({ workspace, keys, busy, sorting, selection }: Properti
           [text.newKeyExpires, 'named time', (key) => <When at={key.expiresAt} />, 'expires'],
         ]}
       />
+      {pages.map(({ path, answer }, at) => (
+        <WeeksReader key={path ?? at} {...{ path, answer }} />
+      ))}
     </div>
   );
 }
