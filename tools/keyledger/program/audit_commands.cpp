@@ -299,8 +299,8 @@ constexpr CommandRow rows[] = {
          "again during the overlap deletes the oldest key immediately: there are never more than\n"
          "two.\n\n"
          "The secrets of webhooks are derived from the key that was current when they were\n"
-         "created, and end with it. Replace each webhook before the overlap ends: create a new\n"
-         "one, give the receiver its secret, and remove the old one. `doctor` lists them.\n",
+         "created, and end with it. Before the overlap ends, run `webhooks rotate` for each\n"
+         "webhook, and give the receiver its new secret. `doctor` lists them.\n",
      .example = "keyledger audit rotate-key --data /var/lib/keyledger --overlap 90d\n",
      .flags = rotate_flags},
     {.run = run_audit_signing_key,
