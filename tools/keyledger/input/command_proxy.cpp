@@ -12,7 +12,7 @@ Result<ProxyRules, std::string> command_proxy() {
     const char* const given = std::getenv("KEYLEDGER_PROXY");
     std::string url = given ? given : "";
     if (url.empty()) return rules;
-    const std::string mistake = "KEYLEDGER_PROXY must be http://[USER:PASSWORD@]HOST:PORT";
+    std::string mistake = "KEYLEDGER_PROXY must be http://[USER:PASSWORD@]HOST:PORT";
     constexpr std::string_view scheme = "http://";
     if (!url.starts_with(scheme)) return mistake;
     if (const std::size_t at = url.rfind('@'); at != std::string::npos) {
