@@ -4501,10 +4501,6 @@ paths:
         '204':
           description: The backup is noted.
           headers:
-            X-Backup-Unverified:
-              description: The reason, if this node gave up its last verification of a backup midway.
-              schema:
-                type: string
             X-Request-Id:
               $ref: '#/components/headers/RequestId'
         '400':

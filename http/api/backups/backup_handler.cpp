@@ -36,7 +36,7 @@ RunningBackup::~RunningBackup() {
 }
 
 bool RunningBackup::make_copy(BackupBody asked, bool verifies, Timestamp now,
-                              BackupChecks& checks) {
+                              BackupCheckSchedule& checks) {
     awaits_confirmation_ = asked.is_incremental;
     auto made =
         BackupCopy::make({.log = *sources_.log,
@@ -53,19 +53,11 @@ bool RunningBackup::make_copy(BackupBody asked, bool verifies, Timestamp now,
     BackupCheck check;
     if (!verifies) {
         why_unverified_ = verification_is_off;
-    } else if (!asked.is_incremental || checks.schedule.is_due(std::chrono::steady_clock::now())) {
-        if (has_memory_to_verify(sources_.keys_count())) {
-            checks.why_abandoned.clear();
-            const auto abandon = [&checks, warn = sources_.on_unverified](std::string_view reason) {
-                checks.why_abandoned = reason;
-                warn(reason);
-            };
-            check = checks.schedule.begin(*copy, abandon);
-        } else {
+    } else if (!asked.is_incremental || checks.is_due(std::chrono::steady_clock::now())) {
+        if (has_memory_to_verify(sources_.keys_count()))
+            check = checks.begin(*copy, sources_.on_unverified);
+        else
             why_unverified_ = verification_lacks_memory;
-        }
-    } else {
-        why_unverified_ = checks.why_abandoned;
     }
     if (!why_unverified_.empty()) sources_.on_unverified(why_unverified_);
     held_->writer = std::make_unique<BackupWriter>(std::move(copy), now, std::move(check));
@@ -147,14 +139,8 @@ asio::awaitable<Handled> BackupHandler::make(Exchange& exchange, const Caller& c
 asio::awaitable<Handled> BackupHandler::confirm(Exchange& exchange) {
     Parsed<Duration> interval = parse_backup_confirmation(exchange.request.body);
     if (!interval) co_return interval.faults();
-    std::string why_abandoned;
-    const auto note = [&] {
-        sources_.on_done(*interval);
-        why_abandoned = checks_.why_abandoned;
-    };
+    const auto note = [&] { sources_.on_done(*interval); };
     co_await sources_.thread.once(note);
-    if (!why_abandoned.empty())
-        append_header(exchange.response.headers, "X-Backup-Unverified", why_abandoned);
     exchange.response.status = 204;
     co_return Responded{};
 }

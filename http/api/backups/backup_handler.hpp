@@ -46,12 +46,6 @@ struct BackupSources {
     OnUnverified on_unverified = [](std::string_view) {};  // the backup thread
 };
 
-// Used on the backup thread.
-struct BackupChecks {
-    BackupCheckSchedule schedule;
-    std::string why_abandoned;  // empty unless the last verification gave up midway
-};
-
 // The one backup that is being made, with the copy that it is read from. Goes on the backup thread,
 // which takes the copy away. A resource.
 class RunningBackup {
@@ -64,14 +58,14 @@ public:
     RunningBackup& operator=(const RunningBackup&) = delete;
 
     // On the backup thread, once. False, and on_fault has it, where no copy could be made.
-    bool make_copy(BackupBody asked, bool verifies, Timestamp now, BackupChecks& checks);
+    bool make_copy(BackupBody asked, bool verifies, Timestamp now, BackupCheckSchedule& checks);
     // On the backup thread, where there is a copy: BackupWriter::next. False at a fault. An empty
     // piece is the last, and deletes the copy. It is false too if the backup has a flaw.
     bool read_on(std::string& piece);
 
     std::uint64_t events() const { return held_->writer->events(); }
     const BackupLineage& lineage() const { return held_->writer->lineage(); }
-    // Empty unless make_copy skipped a verification that was due, or the last one was abandoned.
+    // Empty unless make_copy skipped a verification that was due.
     std::string_view why_unverified() const { return why_unverified_; }
 
 private:
@@ -86,7 +80,7 @@ private:
 
     const BackupSources& sources_;
     std::shared_ptr<Held> held_;
-    std::string why_unverified_;
+    std::string_view why_unverified_;
     bool awaits_confirmation_ = false;
     bool has_flaw_ = false;
 };
@@ -127,7 +121,7 @@ public:
 private:
     AdminDoor& door_;
     const BackupSources sources_;
-    BackupChecks checks_;
+    BackupCheckSchedule checks_;  // used on the backup thread
     const std::shared_ptr<std::atomic<bool>> busy_ = std::make_shared<std::atomic<bool>>(false);
 };
 

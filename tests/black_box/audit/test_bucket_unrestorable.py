@@ -21,22 +21,3 @@ class Bucket(ForgedCase):
 
         self.assertIn("is unverified", backups.take(self.server, "--no-verify", "--keep", "1ms"))
         self.assertEqual([name for name in backups.bucket.objects() if bad["name"] in name], [])
-
-    def test_unverified_backups_do_not_displace_the_last_verified_one(self):
-        backups = BucketBackups(self)
-        backups.take(self.server)
-        (good,) = backups.listed()
-        forged = self.serve(self.stored(is_forged=True))
-        for _ in range(2):
-            said = backups.take(forged, "--no-verify", "--keep", "1ms")
-            self.assertRegex(said, f"kept the last verified backup .*{good['name']}")
-        spared, newest = backups.listed()
-        self.assertEqual(spared, good)
-        self.assertEqual(
-            {name for name in backups.bucket.objects() if name.startswith("files/")},
-            {*backups.pieces(good).values(), *backups.pieces(newest).values()},
-        )
-        backups.restore(self.place("spared"), "--backup", good["name"])
-
-        self.assertIn("pruned 2 backups", backups.take(self.server, "--keep", "1ms"))
-        self.assertEqual(sum(name.startswith("backups/") for name in backups.bucket.objects()), 1)

@@ -45,12 +45,15 @@ std::string increment_body(const BackupBase& base, std::size_t files) {
     return to_json(body);
 }
 
+void warn_unverified(const CommandLine& line, std::string_view reason) {
+    say(line, "warning: " + shown_text(unverified_notice(reason)), ExitCode::success);
+}
+
 class RunningSource final : public BackupSource {
 public:
     explicit RunningSource(Api& api) : api_(api) {}
 
     ExitCode send(const TakeArchive& take, Increment* increment) override {
-        begin_backup();
         bool is_wanted = true;
         const HttpAnswer answer =
             ask([&](std::string_view piece) { return is_wanted = take(piece); }, increment);
@@ -60,7 +63,8 @@ public:
             return api_.fail(answer.problem + "; the backup was interrupted",
                              ExitCode::unavailable);
         if (answer.status / 100 != 2) return api_.fail(answer);
-        note_unverified(api_.line(), answer.header("X-Backup-Unverified"));
+        if (!answer.header("X-Backup-Unverified").empty())
+            warn_unverified(api_.line(), answer.header("X-Backup-Unverified"));
         return increment ? describe(answer, *increment) : ExitCode::success;
     }
 
@@ -70,7 +74,6 @@ public:
             add_member(body, "every", json_text(*every));
         const HttpAnswer answer =
             api_.ask_patiently(api_.call("POST", "/v1/backups:confirm", to_json(body)));
-        note_unverified(api_.line(), answer.header("X-Backup-Unverified"));
         if (answer.status == 204) return ExitCode::success;
         return api_.fail("the backup is stored, but the server hasn't noted it", api_.fail(answer));
     }
@@ -177,7 +180,6 @@ public:
         : line_(line), scratch_(std::move(scratch)) {}
 
     ExitCode send(const TakeArchive& take, Increment* increment) override {
-        begin_backup();
         const auto opened = open_source(line_, line_.value("data").value_or(""), scratch_);
         if (!opened) return say(line_, opened.error());
         const StoppedLedger& source = *opened;
@@ -189,7 +191,7 @@ public:
                                       .base = increment ? increment->base : BackupBase{}});
         if (!made) return say(line_, made.error().what, ExitCode::integrity);
         auto& copy = *made;
-        const auto warn = [this](std::string_view reason) { note_unverified(line_, reason); };
+        const auto warn = [this](std::string_view reason) { warn_unverified(line_, reason); };
         BackupCheck check;
         if (line_.has("no-verify"))
             warn(verification_is_off);
@@ -214,12 +216,6 @@ private:
 };
 
 }  // namespace
-
-void BackupSource::note_unverified(const CommandLine& line, std::string_view reason) {
-    if (reason.empty() || !why_unverified_.empty()) return;
-    why_unverified_ = reason;
-    say(line, "warning: " + shown_text(unverified_notice(reason)), ExitCode::success);
-}
 
 std::string backup_request_path(const CommandLine& line) {
     return line.has("no-verify") ? "/v1/backups?verify=false" : "/v1/backups";

@@ -33,16 +33,6 @@ public:
     virtual ExitCode send(const TakeArchive& take, Increment* increment) = 0;
     // Reports that the incremental backup is stored.
     virtual ExitCode confirm() { return ExitCode::success; }
-    // Why the last backup is unverified, if it is. A server may only say so in confirm().
-    const std::string& why_unverified() const { return why_unverified_; }
-
-protected:
-    void begin_backup() { why_unverified_.clear(); }
-    // Warns once for each backup, and ignores an empty reason.
-    void note_unverified(const CommandLine& line, std::string_view reason);
-
-private:
-    std::string why_unverified_;
 };
 
 std::unique_ptr<BackupSource> server_source(Api& api);

@@ -10,10 +10,6 @@ std::string unrestorable_object(const BackupName& name) {
     return "backups/" + to_text(name) + "/unrestorable";
 }
 
-std::string unverified_object(const BackupName& name) {
-    return "backups/" + to_text(name) + "/unverified";
-}
-
 std::string_view second_segment(std::string_view object) {
     object.remove_prefix(object.find('/') + 1);
     return object.substr(0, object.find('/'));
@@ -27,9 +23,7 @@ std::string manifest_object(const BackupName& name) {
 
 std::optional<BackupName> backup_of_object(std::string_view object) {
     const auto name = parse_backup_name(second_segment(object));
-    if (name && object != manifest_object(*name) && object != unrestorable_object(*name) &&
-        object != unverified_object(*name))
-        return {};
+    if (name && object != manifest_object(*name) && object != unrestorable_object(*name)) return {};
     return name;
 }
 
@@ -77,11 +71,8 @@ Result<void, Failure> BucketCatalog::refresh() {
     const auto listed = TRY(bucket_.list("backups/"));
     std::set<BackupName> found;
     for (const ListedObject& object : listed) {
-        const auto name = backup_of_object(object.name);
-        if (!name) continue;
-        if (object.name == manifest_object(*name)) found.insert(*name);
-        if (object.name == unrestorable_object(*name)) unrestorable_.insert(*name);
-        if (object.name == unverified_object(*name)) unverified_.insert(*name);
+        if (const auto name = backup_of_object(object.name))
+            (object.name == manifest_object(*name) ? found : unrestorable_).insert(*name);
     }
     const auto newest = bucket_.get(newest_object, backup_text_bytes_max);
     if (!newest) {
@@ -122,19 +113,6 @@ Result<void, Failure> BucketCatalog::mark_unrestorable(const BackupName& name,
     return put_new_object(bucket_, unrestorable_object(name), flaw + '\n');
 }
 
-Result<void, Failure> BucketCatalog::mark_unverified(const BackupName& name,
-                                                     const std::string& reason) {
-    if (reason.empty() || !unverified_.insert(name).second) return {};
-    return put_new_object(bucket_, unverified_object(name), reason + '\n');
-}
-
-std::optional<BackupName> BucketCatalog::last_verified() const {
-    std::optional<BackupName> last;
-    for (const BackupName& name : names_)
-        if (!unverified_.contains(name) && !is_unrestorable(name)) last = name;
-    return last;
-}
-
 Result<void, Failure> BucketCatalog::add(const BucketManifest& manifest) {
     TRY(put_new_object(bucket_, manifest_object(manifest.name), to_text(manifest)));
     names_.insert(manifest.name);
@@ -150,7 +128,6 @@ Result<void, Failure> BucketCatalog::add(const BucketManifest& manifest) {
 Result<void, Failure> BucketCatalog::remove(const BackupName& name) {
     TRY(bucket_.remove(manifest_object(name)));
     names_.erase(name);
-    if (unverified_.erase(name) > 0) TRY(bucket_.remove(unverified_object(name)));
     if (unrestorable_.erase(name) > 0) return bucket_.remove(unrestorable_object(name));
     return {};
 }

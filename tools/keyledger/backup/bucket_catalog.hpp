@@ -13,7 +13,7 @@ inline constexpr std::size_t bucket_piece_bytes = std::size_t{64} * 1024 * 1024;
 inline constexpr std::string_view owner_object = "ledger", newest_object = "newest";
 
 std::string manifest_object(const BackupName& name);
-// Returns nothing for an object that is neither a manifest nor a mark beside one.
+// Returns nothing for an object that is neither a manifest nor the mark of an unrestorable backup.
 std::optional<BackupName> backup_of_object(std::string_view object);
 
 // An empty file has no pieces.
@@ -40,10 +40,6 @@ public:
     // Whether the backup failed verification when it was made, as of the last refresh.
     bool is_unrestorable(const BackupName& name) const { return unrestorable_.contains(name); }
     Result<void, Failure> mark_unrestorable(const BackupName& name, const std::string& flaw);
-    // Does nothing if the reason is empty, or the backup has the mark already.
-    Result<void, Failure> mark_unverified(const BackupName& name, const std::string& reason);
-    // The newest backup that has neither mark.
-    std::optional<BackupName> last_verified() const;
     Result<void, Failure> add(const BucketManifest& manifest);
     Result<void, Failure> remove(const BackupName& name);
 
@@ -51,7 +47,7 @@ private:
     Result<void, Failure> look_for(const BackupName& name, std::set<BackupName>& found);
 
     Bucket& bucket_;
-    std::set<BackupName> names_, unrestorable_, unverified_;
+    std::set<BackupName> names_, unrestorable_;
 };
 
 // Stores an object that doesn't exist yet. After a failure it tries to delete what may have

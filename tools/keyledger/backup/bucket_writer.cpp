@@ -71,8 +71,7 @@ ExitCode BucketWriter::back_up(BackupSource& source) {
     BackupSpool spool;
     const auto send = [&](const TakeArchive& take) { return source.send(take, &increment); };
     const auto sent = TRY(receive_backup(line_, send, spool, increment.base.have));
-    if (const auto done = store(spool, sent, increment, source.why_unverified()); !done)
-        return say(line_, done.error());
+    if (const auto done = store(spool, sent, increment); !done) return say(line_, done.error());
     if (increment.base.after && !increment.lineage.continues)
         warn("the ledger lacks events of the backup " + to_text(newest_.previous) +
              ", as after a restore; this backup begins a new history");
@@ -86,8 +85,6 @@ ExitCode BucketWriter::back_up(BackupSource& source) {
     if (is_unrestorable_)
         return report_unrestorable(line_, sent, bucket_.url_of() + " as " + to_text(newest_.name));
     if (const ExitCode noted = source.confirm(); noted != ExitCode::success) return noted;
-    if (const auto done = catalog_.mark_unverified(newest_.name, source.why_unverified()); !done)
-        return say(line_, done.error());
     return show(backup_summary(sent, bucket_.url_of()) + " as " + to_text(newest_.name) +
                 "; uploaded " + grouped(uploaded_) + " bytes\n");
 }
@@ -218,8 +215,7 @@ BucketManifest BucketWriter::next_manifest(const BackupManifest& sent,
 }
 
 Result<void, Failure> BucketWriter::store(BackupSpool& spool, const BackupManifest& sent,
-                                          const Increment& increment,
-                                          const std::string& why_unverified) {
+                                          const Increment& increment) {
     TRY(claim_prefix(spool, increment.erasures));
     uploaded_ = cold_pieces_ = 0;
     BucketManifest manifest = next_manifest(sent, increment.lineage);
@@ -247,7 +243,6 @@ Result<void, Failure> BucketWriter::store(BackupSpool& spool, const BackupManife
                        ExitCode::integrity};
     // Before the manifest, so that an interruption can't leave the backup looking good.
     if (!sent.flaw.empty()) TRY(catalog_.mark_unrestorable(manifest.name, sent.flaw));
-    TRY(catalog_.mark_unverified(manifest.name, why_unverified));
     TRY(catalog_.add(manifest));
     uploaded_ += to_text(manifest).size();
     remember(manifest);
@@ -312,38 +307,21 @@ ExitCode BucketWriter::prune() {
                pruned.error().exit_code);
 }
 
-Result<std::set<Digest>, Failure> BucketWriter::spare(const BackupName& name) {
-    warn(
-        "kept the last verified backup beyond --keep, with any erased data in it; it stays until "
-        "a newer one is verified, or you delete " +
-        bucket_.url_of(manifest_object(name)));
-    const BucketManifest manifest = TRY(catalog_.read(name));
-    std::set<Digest> files{manifest.erasures.digest};
-    for (const BucketFile& file : manifest.files) files.insert(file.digest);
-    return files;
-}
-
 Result<void, Failure> BucketWriter::delete_before(Timestamp limit) {
     TRY(catalog_.refresh());
     const std::set<BackupName>& names = catalog_.names();
     if (!names.contains(newest_.name))
         return Failure{"the store has lost its manifest", ExitCode::integrity};
     std::size_t backups = 0, objects = 0;
-    std::optional<BackupName> spared = catalog_.last_verified();
-    if (spared && spared->time >= limit) spared.reset();
-    std::set<Digest> spared_files;
-    if (spared) spared_files = TRY(spare(*spared));
-    const auto oldest = [&] { return *std::next(names.begin(), *names.begin() == spared ? 1 : 0); };
-    for (; oldest().time < limit; ++backups) {
-        const BackupName name = oldest();
-        TRY(catalog_.remove(name));
-        read_.erase(name);
+    for (; names.begin()->time < limit; ++backups) {
+        const BackupName oldest = *names.begin();
+        TRY(catalog_.remove(oldest));
+        read_.erase(oldest);
     }
     TRY(read_manifests(all_backups));
     if (damage_) return *damage_;
-    std::erase_if(known_, [&](const auto& known) {
-        return known.second.last_use < oldest() && !spared_files.contains(known.first);
-    });
+    std::erase_if(known_,
+                  [&](const auto& known) { return known.second.last_use < *names.begin(); });
     const auto is_needed = [this](const Digest& file) { return known_.contains(file); };
     Result<void, Failure> outcome;
     for (const auto& [object, listed] : pieces_) {

@@ -49,12 +49,10 @@ private:
     Result<void, Failure> claim_prefix(const BackupSpool& spool, const std::string& erasures);
     BucketManifest next_manifest(const BackupManifest& sent, const BackupLineage& lineage) const;
     Result<void, Failure> store(BackupSpool& spool, const BackupManifest& sent,
-                                const Increment& increment, const std::string& why_unverified);
+                                const Increment& increment);
     Result<void, Failure> store_file(const BackupSpool& spool, const BackupFile& sent,
                                      BucketFile& file);
     Result<void, Failure> store_piece(const std::string& object, const std::string& bytes);
-    // Warns that the backup outlives --keep, and returns its files.
-    Result<std::set<Digest>, Failure> spare(const BackupName& name);
     Result<void, Failure> delete_before(Timestamp limit);
     void warn(const std::string& what) const;
 
