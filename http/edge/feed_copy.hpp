@@ -24,9 +24,10 @@ public:
     // As FeedKeeper::clean_until. It stands still while the copy can't be read or replaced.
     Timestamp clean_until() const { return clean_until_; }
     bool may_hold_personal_values() const { return clean_until() != Timestamp::max(); }
-    // Whether it may hold such values, and nobody has replaced it since the last failure.
+    // Whether it may hold such values, and a cleaning is unfinished or nobody has replaced it since
+    // the last failure. A held lock or a hanging volume reports no failure.
     bool is_stuck() const {
-        return may_hold_personal_values() && clean_until() <= stuck_at_.load();
+        return may_hold_personal_values() && (is_cleaning_ || clean_until() <= stuck_at_.load());
     }
     // Replaces the copy at once if it may hold personal values that the edge's own file has lost.
     void begin_cleaning();

@@ -192,6 +192,7 @@ void LeaseClient::send(LeaseStep step, const EdgeLease::Asked& asked) {
 std::string LeaseClient::version() const {
     std::string text = version_with_format(program_version(), ledger_format_newest);
     if (hooks_.spools_addresses && hooks_.spools_addresses()) text += edge_addresses_mark;
+    if (hooks_.keeps_feed_copy && hooks_.keeps_feed_copy()) text += edge_copy_mark;
     if (hooks_.keeps_restrictions && hooks_.keeps_restrictions()) text += edge_restrictions_mark;
     return text;
 }

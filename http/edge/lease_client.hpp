@@ -46,6 +46,8 @@ struct LeaseHooks {
     std::function<Timestamp()> recorded_until{};
     // Whether erasures must wait for the reports of this run.
     std::function<bool()> spools_addresses{};
+    // Whether they must wait for the copy of the feed that earlier runs wrote.
+    std::function<bool()> keeps_feed_copy{};
     std::function<bool()> keeps_restrictions{};
     std::function<std::vector<NodeSetting>()> settings{};
 };

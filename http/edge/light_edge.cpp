@@ -1,12 +1,18 @@
 #include "http/edge/light_edge.hpp"
 
+#include "replication/async/ledger_coroutines.hpp"
 #include "replication/async/run_on.hpp"
+
+#include <boost/asio/steady_timer.hpp>
 
 #include <limits>
 
 namespace keyledger { inline namespace http {
 
 namespace asio = boost::asio;
+
+// A shared volume that hangs must not keep a run from starting or stopping.
+constexpr std::chrono::seconds feed_copy_patience{10};
 
 LightEdge::LightEdge(EdgeProcess& process, EdgeIdentity identity, std::size_t http_threads)
     : process_(process),
@@ -64,11 +70,10 @@ LeaseHooks LightEdge::lease_hooks() {
         return std::min(
             {reporter_.recorded_until(), keeper_.clean_until(), process_.feed_copy.clean_until()});
     };
-    // The mark makes erasures wait for what earlier runs left on disk, which includes the copy.
     hooks.spools_addresses = [this] {
-        return process_.settings.detail == UsageDetail::each || has_spooled_reports(identity_) ||
-               process_.feed_copy.may_hold_personal_values();
+        return process_.settings.detail == UsageDetail::each || has_spooled_reports(identity_);
     };
+    hooks.keeps_feed_copy = [this] { return process_.feed_copy.may_hold_personal_values(); };
     hooks.settings = [this] { return process_.settings.recorded; };
     hooks.keeps_restrictions = [this] { return tables_.is_restricted(); };
     hooks.run_ended = [this](const std::string&) {
@@ -165,10 +170,10 @@ void LightEdge::begin(bool expects_lease) {
     hooks.version = [this] { return lease_.version(); };
     hooks.may_stop_cleanly = [this] { return !process_.feed_copy.is_stuck(); };
     registrar_.start(longest_stale_for(tables_) > Duration::zero(), std::move(hooks));
-    // A run's start says whether erasures wait for the copy. A hanging volume must not prevent it.
+    // A run's start says whether erasures wait for the copy.
     keeper_.start([this] {
         process_.feed_copy.begin_cleaning();
-        awaits_copy_until_ = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+        awaits_copy_until_ = std::chrono::steady_clock::now() + feed_copy_patience;
         tend();
     });
 }
@@ -203,6 +208,19 @@ Duration LightEdge::patience_for_reports() const {
     return ample;
 }
 
+// Until the cleaning has succeeded, the copy counts as stuck.
+asio::awaitable<void> LightEdge::clean_feed_copy() {
+    FeedCopy& copy = process_.feed_copy;
+    if (!copy.may_hold_personal_values()) co_return;
+    copy.begin_cleaning();
+    const auto end = std::chrono::steady_clock::now() + feed_copy_patience;
+    asio::steady_timer pause(process_.executor);
+    while (copy.is_cleaning() && std::chrono::steady_clock::now() < end) {
+        pause.expires_after(std::chrono::milliseconds(5));
+        co_await pause.async_wait(as_tuple);
+    }
+}
+
 // The feed goes on until the lease is returned, so that no revocation waits for this edge.
 asio::awaitable<void> LightEdge::stop(bool has_successor) {
     is_stopping_ = true;
@@ -218,6 +236,7 @@ asio::awaitable<void> LightEdge::stop(bool has_successor) {
     const bool has_reported_all = co_await reporter_.stop(!hands_over);
     co_await registrar_.note_stop();
     co_await balances_.stop();
+    if (has_reported_all && !hands_over) co_await clean_feed_copy();
     const bool is_clean = has_reported_all && !process_.feed_copy.is_stuck();
     std::optional<LeaseStep> step = is_clean ? LeaseStep::stop : LeaseStep::abandon;
     if (hands_over || (is_cut_off() && !is_clean)) step.reset();

@@ -103,6 +103,7 @@ public:
     Upstream& upstream() { return upstream_; }
 
 private:
+    boost::asio::awaitable<void> clean_feed_copy();
     LeaseHooks lease_hooks();
     FeedHooks feed_hooks(bool replaces_run);
     Duration patience_for_reports() const;

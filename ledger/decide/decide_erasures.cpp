@@ -157,7 +157,7 @@ Result<Decision> decision_on(const Circumstances& given, const FinishErasure& co
     if (now.has_erased(node, until) || until > now.erased_until) return Decision{};
     if (const EdgeRun* run = given.state.edges().newest_run(node)) {
         const bool is_due = !run->erasures_due.empty() && run->erasures_due.front() < until;
-        if (!is_due && !may_spool_addresses(run->version)) return Decision{};
+        if (!is_due && !may_inherit_personal_data(run->version)) return Decision{};
     }
     Decision decision;
     decision.events.push_back(on_ledger_stream(command.finished));

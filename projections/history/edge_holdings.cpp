@@ -128,18 +128,20 @@ void EdgeHoldings::apply(const Envelope& envelope, const EdgeGroupSet& set) {
     }
 }
 
-// A new run loads its keys again, but one with the mark inherits reports or a copy of the feed.
+// A new run loads its keys again, but may inherit reports or a copy of the feed.
 void EdgeHoldings::apply(const Envelope& envelope, const EdgeStarted& started) {
     Holding& holding = holdings_[started.edge];
     holding.edge = {.run = {started.edge, started.boot}, .name = started.name};
     holding.group = started.group;
+    if (!may_keep_feed_copy(started.version)) {
+        holding.values_since.clear();
+        holding.due_until = 0;
+    }
     if (may_spool_addresses(started.version)) {
         holding.addresses_since = holding.addresses_since.value_or(envelope.seq);
         if (*holding.addresses_since < erasures_until_) holding.due_until = erasures_until_;
     } else {
-        holding.values_since.clear();
         holding.addresses_since.reset();
-        holding.due_until = 0;
     }
     disclose_to(holding, envelope.seq);
 }

@@ -136,8 +136,8 @@ void EdgeLeaseKeeper::finish_erasures(const EdgeRunId& id, const EdgeAsk& ask) {
     const auto edges = tables_.edges();
     const EdgeRun* run = edges->find_running(id);
     if (!run) return;
-    const bool has_addresses = may_spool_addresses(run->version);
-    if (run->erasures_due.empty() && !has_addresses) return;
+    const bool inherits = may_inherit_personal_data(run->version);
+    if (run->erasures_due.empty() && !inherits) return;
     if (!run->erasures_due.empty()) {
         const FeedHead head = tables_.feeds()->at(run->group).head;
         const std::uint64_t seq = ask.reached.seq;
@@ -149,7 +149,7 @@ void EdgeLeaseKeeper::finish_erasures(const EdgeRunId& id, const EdgeAsk& ask) {
     if (until == 0 || is_newcomer || state->has_erased(id.edge, until)) return;
     const std::vector<RecentErasure>& recent = state->recent_erasures;
     const Timestamp erased_at = recent.empty() ? run->started : recent.back().time;
-    const bool uses_disk = has_addresses || saves_its_feed(tables_, edges->find_group(run->group));
+    const bool uses_disk = inherits || saves_its_feed(tables_, edges->find_group(run->group));
     if (uses_disk && ask.recorded_until <= erased_at + counted_late_max) return;
     links_.submit(FinishErasure{{.node = id.edge, .until = until}});
 }

@@ -1,6 +1,7 @@
 """With `staleFor`, an edge starts from disk while no voter answers, and its checks count once."""
 
 import contextlib
+import fcntl
 import random
 import resource
 import time
@@ -193,6 +194,14 @@ class TheFile(SavedFeedCase):
 class Erasures(SavedFeedCase):
     """These need their own ledger: an edge that a test abandons with reports holds erasures up."""
 
+    def wait_until_held_back(self, seq, group):
+        def is_held_back():
+            self.assertFalse(self.root.get(f"{PATH}/{seq}").json["finished"])
+            edges = self.root.get("/v1/edges").json["items"]
+            return any(e["reportLagMs"] > 5000 for e in edges if e["groupId"] == group.id)
+
+        eventually(is_held_back, 20, "an edge that holds the erasure back")
+
     def test_an_erasure_waits_for_the_file_and_the_copy(self):
         moved = self.key(self.slug, owner="ada-lovelace")
         self.key(self.slug, owner="grace-hopper")
@@ -222,13 +231,7 @@ class Erasures(SavedFeedCase):
         obstacle.mkdir()
         seq = self.root.post(PATH, {"owner": "alan-turing", "keys": "revoke"}).json["seq"]
         self.wait_for_log(edge, "feed_not_copied")
-
-        def is_held_back():
-            self.assertFalse(self.root.get(f"{PATH}/{seq}").json["finished"])
-            edges = self.root.get("/v1/edges").json["items"]
-            return any(e["reportLagMs"] > 5000 for e in edges if e["groupId"] == group.id)
-
-        eventually(is_held_back, 20, "an edge that holds the erasure back")
+        self.wait_until_held_back(seq, group)
         for restart in (edge.crash, edge.restart, edge.restart):
             restart()
             edge.wait_until_ready()
@@ -242,6 +245,35 @@ class Erasures(SavedFeedCase):
         edge.crash()  # skips the pause after a failure
         finished(self.root, seq)
         self.assertNotIn(b"turing", self.copy.read_bytes())
+
+    def test_an_erasure_waits_for_a_copy_that_another_edge_keeps_locked(self):
+        self.key(self.slug, owner="emmy-noether")
+        group = self.group(self.slug, disclose=["owner"])
+        edge = self.far_edge("--feed-copy", self.copy, group=group).start()
+        eventually(self.copy.exists, 20, "a copy")
+        with self.copy.with_name(self.copy.name + ".lock").open() as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            seq = self.root.post(PATH, {"owner": "emmy-noether", "keys": "revoke"}).json["seq"]
+            self.wait_until_held_back(seq, group)
+            edge.restart()
+            self.assertFalse(self.root.get(f"{PATH}/{seq}").json["finished"])
+            edge.wait_until_ready()
+            self.assertFalse(self.root.get(f"{PATH}/{seq}").json["finished"])
+            self.assertIn(b"noether", self.copy.read_bytes())
+        finished(self.root, seq)
+        self.assertNotIn(b"noether", self.copy.read_bytes())
+
+    def test_a_dead_edges_copy_holds_up_no_erasure_in_another_workspace(self):
+        self.key(self.slug, owner="here")
+        self.key(self.workspace(), owner="elsewhere")
+        group = self.group(self.slug, disclose=["owner"])
+        edge = self.far_edge("--feed-copy", self.copy, group=group).start()
+        eventually(self.copy.exists, 20, "a copy")
+        edge.crash()
+        edge.wait_until_ready()
+        edge.kill()
+        seq = self.root.post(PATH, {"owner": "elsewhere", "keys": "revoke"}).json["seq"]
+        finished(self.root, seq)
 
 
 class UnknownRuns(SavedFeedCase):
