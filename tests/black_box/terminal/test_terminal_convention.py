@@ -12,6 +12,21 @@ class Convention(TerminalCase):
         self.assertNotIn("webhooks show", verbs + self.cli("help", "--all").stdout)
         self.assertIn(verbs, self.cli("webhooks", status=USAGE).stderr)
 
+    def test_a_guessed_verb_leads_to_the_right_one(self):
+        for guess, meant in (
+            ("customers create", "\n  customers set "),
+            ("keys delete", "\n  keys revoke "),
+            ("backups restore", "`keyledger restore`"),
+            ("keys explain", "`keyledger explain`"),
+        ):
+            self.assertIn(meant, self.cli(*guess.split(), status=USAGE).stderr)
+
+    def test_a_stray_word_does_not_replace_the_slug_of_a_file(self):
+        file = '{"slug": "kiosk", "name": "Kiosk", "prefix": "ze"}'
+        create = "workspaces", "create", "--file", "-", "--environment", "live"
+        self.assertIn("differs", self.cli(*create, "test", text_in=file, status=USAGE).stderr)
+        self.assertEqual(self.one(*create, "kiosk", text_in=file)["slug"], "kiosk")
+
     def test_both_spellings_give_the_same_answer(self):
         home = "--workspace", self.workspace(), "--type", "WorkspaceCreated"
         (event,) = self.many("events", "list", *home)
@@ -43,9 +58,9 @@ class Convention(TerminalCase):
         self.cli(*NEW_KEY, "--owner", "ann", **default)
         self.assertEqual(len(self.many("keys", "list", **default)), 1)
         self.assertEqual(self.many("keys", "list", "--workspace", self.workspace(), **default), [])
-        self.cli("keys", "revoke", "--owner", "ann", "--yes", status=USAGE, **default)
-        refused = self.cli("customers", "close", "ann", "--yes", status=USAGE, **default)
-        self.assertIn("ignores KEYLEDGER_WORKSPACE", refused.stderr)
+        for words in (("keys", "revoke", "--owner", "ann"), ("customers", "close", "ann")):
+            refused = self.cli(*words, "--yes", status=USAGE, **default)
+            self.assertIn("ignores KEYLEDGER_WORKSPACE", refused.stderr)
         self.cli("config", "check", **default)
 
     def test_a_portal_session_has_the_rights_that_were_asked_for(self):

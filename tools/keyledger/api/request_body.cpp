@@ -103,8 +103,12 @@ void RequestBody::text(const std::string& flag, std::string_view member) {
 
 void RequestBody::argument(const std::string& name, std::string_view member) {
     if (line_.arguments.empty()) return;
-    if (!is_utf8(line_.arguments.front())) return refuse(name, "is not UTF-8");
-    set(member, json_text(line_.arguments.front()));
+    const std::string& word = line_.arguments.front();
+    if (!is_utf8(word)) return refuse(name, "is not UTF-8");
+    // It may be a stray word, such as the second value of a flag.
+    if (line_.has("file") && value_.find(member) && text_at(value_, member) != word)
+        return refuse(name, "differs from the " + std::string(member) + " in --file");
+    set(member, json_text(word));
 }
 
 void RequestBody::words(const std::string& flag, std::string_view member) {

@@ -164,9 +164,15 @@ ParsedCommandLine unknown_command(CommandTable table, const CLI::App& group) {
     const std::string word = shown_part(rest.front());
     std::vector<std::string> known;
     for (const CompletedWord& next : words_after(table, before)) known.push_back(next.word);
+    const std::string unknown = "keyledger: unknown command: " + log_value(word);
+    if (const CommandRow* alone = find_command(table, word); alone && alone->alias_of.empty())
+        return usage(unknown + "; did you mean `keyledger " + word + "`?");
     const std::string suggestion = did_you_mean(word, known);
-    return usage("keyledger: unknown command: " + log_value(word) +
-                 (suggestion.empty() ? see : suggestion));
+    if (!suggestion.empty() || before.empty())
+        return usage(unknown + (suggestion.empty() ? see : suggestion));
+    ParsedCommandLine parsed = usage(unknown);
+    parsed.help = help_text(table, before).value_or("");
+    return parsed;
 }
 
 // The command's own flag, where it was given before the command: behind it, it would be known.

@@ -237,7 +237,8 @@ std::string fault_of_revoke(const CommandLine& line) {
                      (line.arguments.empty() ? 0 : 1);
     if (ways != 1) return "which keys? Give key IDs, --ids-file FILE or --owner TEXT";
     const bool needs_workspace = line.has("owner") || line.has("ids-file");
-    if (needs_workspace && !line.has("workspace")) return "--workspace is missing";
+    if (needs_workspace && !line.has("workspace"))
+        return "--workspace is missing; for safety, this command ignores KEYLEDGER_WORKSPACE";
     const bool bulk = line.has("workspace") || line.arguments.size() > 1;
     if (line.has("if-match") && bulk)
         return "--if-match works only with a single key and without --workspace";

@@ -40,7 +40,9 @@ void warn_of_descendants(const Api& api, const JsonValue& key) {
     const JsonValue* left = key.find("descendants");
     if (!left) return;
     api.fail(
-        "warning: these remain; end them with `keyledger keys offboard " + text_at(key, "id") + "`",
+        "warning: these came from the key, and still work; if it leaked or its holder has left, "
+        "end them with `keyledger keys offboard " +
+            text_at(key, "id") + "`",
         ExitCode::success);
     print_descendants(*left, !true_at(*left, "complete"));
 }
