@@ -21,7 +21,7 @@ SHOWN_BYTES_MAX = 100_000
 REPLACED = {"tools/SETTINGS.md": "docs/reference/settings.md"}
 # The first match sets a page's weight in search results.
 SEARCH = (
-    (r"docs/reference/api/", "boost: 0.4"),
+    (r"docs/reference/(api/|commands|settings)", "boost: 0.3"),
     (r"docs/reference/errors", "boost: 2"),
     (r"docs/contributing/|CHANGELOG|tools/bench/RESULTS", "boost: 0.1"),
     (r"docs/README|tools/gateways/.*/", "exclude: true"),

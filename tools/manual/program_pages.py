@@ -38,7 +38,7 @@ def settings_page(program: Path) -> dict[str, str]:
     text = ""
     for line in printed(program, "config", "table").splitlines():
         if not line.startswith("|"):
-            text += line + "\n"
+            text += line.replace("in this table", "listed below") + "\n"
         elif "`" in line:
             cells = (cell.strip() for cell in re.split(r"(?<!\\)\|", line)[1:-1])
             name, flag, variable, value, default, meaning = cells
