@@ -879,8 +879,8 @@ paths:
         Scope `workspaces:write`. Rejected with 409 and the rule `plan_in_use` while `usedBy` counts any key or
         account.
 
-        Revoked keys and "Shared limits" accounts keep the slug and its last limits. Creating the slug again
-        continues its history.
+        Revoked keys, erased accounts and "Shared limits" accounts keep the slug and its last limits. Creating the
+        slug again continues its history.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
         - $ref: '#/components/parameters/ifMatchParam'
@@ -10222,18 +10222,7 @@ components:
           type: [string, 'null']
           description: Of the newest token.
         descendants:
-          type: object
-          description: |
-            Only in the response to suspending or revoking an administrator, for a caller with `events:read`: what
-            remains of their access, if anything. Unless it is `complete`, a preview of offboardKey lists more.
-          required: [items, complete]
-          properties:
-            items:
-              type: array
-              items:
-                $ref: '#/components/schemas/Descendant'
-            complete:
-              type: boolean
+          $ref: '#/components/schemas/KeyDescendants'
         oldHash:
           type: string
           description: The imported token's hash, such as `bcrypt`, until its first check replaces it.
@@ -10295,7 +10284,7 @@ components:
           description: A date, such as 2026-03-17. A calendar quota resets on that day of the week, month or year.
           type: string
         quotaOverride:
-          $ref: '#/components/schemas/QuotaPatch'
+          $ref: '#/components/schemas/CustomerQuotaPatch'
         nextPlan:
           $ref: '#/components/schemas/Slug'
         nextPlanAt:
@@ -10390,7 +10379,7 @@ components:
         quota:
           description: Only the customer's own fields, which override the plan's.
           oneOf:
-            - $ref: '#/components/schemas/QuotaPatch'
+            - $ref: '#/components/schemas/CustomerQuotaPatch'
             - type: 'null'
         rateLimit:
           description: Only the customer's own.
@@ -11822,7 +11811,9 @@ components:
           additionalProperties: true
           properties:
             progress:
-              type: object
+              $ref: '#/components/schemas/ExportProgress'
+    ExportProgress:
+      type: object
     ExportedEventPage:
       type: object
       required: [items, nextCursor]
@@ -14393,6 +14384,19 @@ components:
           $ref: '#/components/schemas/Reason'
         force:
           $ref: '#/components/schemas/Force'
+    KeyDescendants:
+      type: object
+      description: |
+        Only in the response to suspending or revoking an administrator, for a caller with `events:read`: what
+        remains of their access, if anything. Unless it is `complete`, a preview of offboardKey lists more.
+      required: [items, complete]
+      properties:
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/Descendant'
+        complete:
+          type: boolean
     Descendant:
       type: object
       required: [kind, id, name, workspace, how, by, seq, time]

@@ -117,7 +117,7 @@ export type Customer = {
   nextPlan: Slug | null;
   nextPlanAt: TimeOrNull;
   billingAnchor: string | null;
-  quota: QuotaPatch | null;
+  quota: CustomerQuotaPatch | null;
   rateLimit: RateLimit | null;
   metadata: Metadata;
   expiresAt: TimeOrNull;
@@ -133,6 +133,14 @@ export type CustomerLimits = {
   rateLimit: RateLimit | null;
   keyRateLimit: RateLimit | null;
   quota: QuotaState | null;
+};
+export type CustomerQuotaPatch = {
+  limit?: number | null;
+  window?: QuotaWindow | null;
+  timeZone?: TimeZone;
+  anchor?: Anchor;
+  overdraft?: Overdraft;
+  lease?: boolean | null;
 };
 export type CustomerStatus = "active" | "suspended" | "expired" | "closed";
 export type DeliveryAttempt = {
@@ -373,10 +381,7 @@ export type Key = {
   name: string | null;
   environment: Name;
   hint: string | null;
-  descendants?: {
-    items: Descendant[];
-    complete: boolean;
-  };
+  descendants?: KeyDescendants;
   oldHash?: string;
   scopes: Scopes;
   resource: Resource | null;
@@ -398,7 +403,7 @@ export type Key = {
   customerSince?: string;
   closedAt?: string;
   billingAnchor?: string;
-  quotaOverride?: QuotaPatch;
+  quotaOverride?: CustomerQuotaPatch;
   nextPlan?: Slug;
   nextPlanAt?: Time;
   limits?: LimitsInForce;
@@ -432,6 +437,10 @@ export type KeyCounts = {
   pending: number;
   expiringIn7d: number;
   unusedFor90d: number;
+};
+export type KeyDescendants = {
+  items: Descendant[];
+  complete: boolean;
 };
 export type KeyHealth = {
   state: "revoked_tried" | "revoked" | "suspended" | "pending" | "expired" | "account_closed"
@@ -635,14 +644,6 @@ export type QuotaLease = {
 export type QuotaLeaseList = {
   items: QuotaLease[];
   lost: number;
-};
-export type QuotaPatch = {
-  limit?: number;
-  window?: QuotaWindow | null;
-  timeZone?: TimeZone;
-  anchor?: Anchor;
-  overdraft?: Overdraft;
-  lease?: boolean | null;
 };
 export type QuotaShare = {
   used: number;

@@ -56,7 +56,7 @@ type QuotaState struct {
 	Lease     bool       `json:"lease,omitempty"`
 }
 
-type QuotaPatch struct {
+type CustomerQuotaPatch struct {
 	Limit     *int64 `json:"limit,omitempty"`
 	Window    string `json:"window,omitempty"`
 	TimeZone  string `json:"timeZone,omitempty"`
@@ -125,53 +125,53 @@ type DerivedToken struct {
 }
 
 type Key struct {
-	ID                 string           `json:"id"`
-	Workspace          string           `json:"workspace"`
-	Name               string           `json:"name,omitempty"`
-	Environment        string           `json:"environment"`
-	Hint               string           `json:"hint,omitempty"`
-	Descendants        *KeyDescendants  `json:"descendants,omitempty"`
-	OldHash            string           `json:"oldHash,omitempty"`
-	Scopes             []string         `json:"scopes"`
-	Resource           *Resource        `json:"resource,omitempty"`
-	Owner              string           `json:"owner,omitempty"`
-	Metadata           map[string]any   `json:"metadata,omitempty"`
-	Status             string           `json:"status"`
-	CreatedAt          time.Time        `json:"createdAt"`
-	NotBefore          *time.Time       `json:"notBefore,omitempty"`
-	ExpiresAt          *time.Time       `json:"expiresAt,omitempty"`
-	RotatedAt          *time.Time       `json:"rotatedAt,omitempty"`
-	SuspendedAt        *time.Time       `json:"suspendedAt,omitempty"`
-	SuspendedFor       string           `json:"suspendedFor,omitempty"`
-	RevokedAt          *time.Time       `json:"revokedAt,omitempty"`
-	LastUsedAt         *time.Time       `json:"lastUsedAt,omitempty"`
-	UsesAsOf           *time.Time       `json:"usesAsOf,omitempty"`
-	RateLimit          *RateLimit       `json:"rateLimit,omitempty"`
-	Quota              *QuotaState      `json:"quota,omitempty"`
-	Plan               string           `json:"plan,omitempty"`
-	CustomerSince      string           `json:"customerSince,omitempty"`
-	ClosedAt           string           `json:"closedAt,omitempty"`
-	BillingAnchor      string           `json:"billingAnchor,omitempty"`
-	QuotaOverride      *QuotaPatch      `json:"quotaOverride,omitempty"`
-	NextPlan           string           `json:"nextPlan,omitempty"`
-	NextPlanAt         *time.Time       `json:"nextPlanAt,omitempty"`
-	Limits             *LimitsInForce   `json:"limits,omitempty"`
-	AllowedIPs         []string         `json:"allowedIps"`
-	AllowedOrigins     []string         `json:"allowedOrigins,omitempty"`
-	Account            string           `json:"account,omitempty"`
-	Health             *KeyHealth       `json:"health,omitempty"`
-	AccountExpiredAt   *time.Time       `json:"accountExpiredAt,omitempty"`
-	LimitedTo          []string         `json:"limitedTo,omitempty"`
-	AccountClosedAt    *time.Time       `json:"accountClosedAt,omitempty"`
-	AccountSuspendedAt *time.Time       `json:"accountSuspendedAt,omitempty"`
-	Origin             string           `json:"origin,omitempty"`
-	Role               string           `json:"role,omitempty"`
-	Trust              *WorkloadTrust   `json:"trust,omitempty"`
-	Secrets            []Secret         `json:"secrets"`
-	Revision           int64            `json:"revision"`
-	Seq                int64            `json:"seq"`
-	Customer           *CheckedCustomer `json:"customer,omitempty"`
-	Derived            *DerivedToken    `json:"derived,omitempty"`
+	ID                 string              `json:"id"`
+	Workspace          string              `json:"workspace"`
+	Name               string              `json:"name,omitempty"`
+	Environment        string              `json:"environment"`
+	Hint               string              `json:"hint,omitempty"`
+	Descendants        *KeyDescendants     `json:"descendants,omitempty"`
+	OldHash            string              `json:"oldHash,omitempty"`
+	Scopes             []string            `json:"scopes"`
+	Resource           *Resource           `json:"resource,omitempty"`
+	Owner              string              `json:"owner,omitempty"`
+	Metadata           map[string]any      `json:"metadata,omitempty"`
+	Status             string              `json:"status"`
+	CreatedAt          time.Time           `json:"createdAt"`
+	NotBefore          *time.Time          `json:"notBefore,omitempty"`
+	ExpiresAt          *time.Time          `json:"expiresAt,omitempty"`
+	RotatedAt          *time.Time          `json:"rotatedAt,omitempty"`
+	SuspendedAt        *time.Time          `json:"suspendedAt,omitempty"`
+	SuspendedFor       string              `json:"suspendedFor,omitempty"`
+	RevokedAt          *time.Time          `json:"revokedAt,omitempty"`
+	LastUsedAt         *time.Time          `json:"lastUsedAt,omitempty"`
+	UsesAsOf           *time.Time          `json:"usesAsOf,omitempty"`
+	RateLimit          *RateLimit          `json:"rateLimit,omitempty"`
+	Quota              *QuotaState         `json:"quota,omitempty"`
+	Plan               string              `json:"plan,omitempty"`
+	CustomerSince      string              `json:"customerSince,omitempty"`
+	ClosedAt           string              `json:"closedAt,omitempty"`
+	BillingAnchor      string              `json:"billingAnchor,omitempty"`
+	QuotaOverride      *CustomerQuotaPatch `json:"quotaOverride,omitempty"`
+	NextPlan           string              `json:"nextPlan,omitempty"`
+	NextPlanAt         *time.Time          `json:"nextPlanAt,omitempty"`
+	Limits             *LimitsInForce      `json:"limits,omitempty"`
+	AllowedIPs         []string            `json:"allowedIps"`
+	AllowedOrigins     []string            `json:"allowedOrigins,omitempty"`
+	Account            string              `json:"account,omitempty"`
+	Health             *KeyHealth          `json:"health,omitempty"`
+	AccountExpiredAt   *time.Time          `json:"accountExpiredAt,omitempty"`
+	LimitedTo          []string            `json:"limitedTo,omitempty"`
+	AccountClosedAt    *time.Time          `json:"accountClosedAt,omitempty"`
+	AccountSuspendedAt *time.Time          `json:"accountSuspendedAt,omitempty"`
+	Origin             string              `json:"origin,omitempty"`
+	Role               string              `json:"role,omitempty"`
+	Trust              *WorkloadTrust      `json:"trust,omitempty"`
+	Secrets            []Secret            `json:"secrets"`
+	Revision           int64               `json:"revision"`
+	Seq                int64               `json:"seq"`
+	Customer           *CheckedCustomer    `json:"customer,omitempty"`
+	Derived            *DerivedToken       `json:"derived,omitempty"`
 }
 
 type KeyAndToken struct {
@@ -510,34 +510,25 @@ type BillingPeriod struct {
 }
 
 type Customer struct {
-	ID            string         `json:"id"`
-	Owner         string         `json:"owner,omitempty"`
-	Name          string         `json:"name,omitempty"`
-	Status        string         `json:"status"`
-	Plan          string         `json:"plan,omitempty"`
-	NextPlan      string         `json:"nextPlan,omitempty"`
-	NextPlanAt    *time.Time     `json:"nextPlanAt,omitempty"`
-	BillingAnchor string         `json:"billingAnchor,omitempty"`
-	Quota         *QuotaPatch    `json:"quota,omitempty"`
-	RateLimit     *RateLimit     `json:"rateLimit,omitempty"`
-	Metadata      map[string]any `json:"metadata,omitempty"`
-	ExpiresAt     *time.Time     `json:"expiresAt,omitempty"`
-	Limits        CustomerLimits `json:"limits"`
-	Period        BillingPeriod  `json:"period"`
-	CreatedAt     time.Time      `json:"createdAt"`
-	SuspendedAt   *time.Time     `json:"suspendedAt,omitempty"`
-	ClosedAt      *time.Time     `json:"closedAt,omitempty"`
-	Health        *KeyHealth     `json:"health,omitempty"`
-	Revision      int64          `json:"revision"`
-}
-
-type CustomerQuotaPatch struct {
-	Limit     *int64 `json:"limit,omitempty"`
-	Window    string `json:"window,omitempty"`
-	TimeZone  string `json:"timeZone,omitempty"`
-	Anchor    any    `json:"anchor,omitempty"`
-	Overdraft *int64 `json:"overdraft,omitempty"`
-	Lease     bool   `json:"lease,omitempty"`
+	ID            string              `json:"id"`
+	Owner         string              `json:"owner,omitempty"`
+	Name          string              `json:"name,omitempty"`
+	Status        string              `json:"status"`
+	Plan          string              `json:"plan,omitempty"`
+	NextPlan      string              `json:"nextPlan,omitempty"`
+	NextPlanAt    *time.Time          `json:"nextPlanAt,omitempty"`
+	BillingAnchor string              `json:"billingAnchor,omitempty"`
+	Quota         *CustomerQuotaPatch `json:"quota,omitempty"`
+	RateLimit     *RateLimit          `json:"rateLimit,omitempty"`
+	Metadata      map[string]any      `json:"metadata,omitempty"`
+	ExpiresAt     *time.Time          `json:"expiresAt,omitempty"`
+	Limits        CustomerLimits      `json:"limits"`
+	Period        BillingPeriod       `json:"period"`
+	CreatedAt     time.Time           `json:"createdAt"`
+	SuspendedAt   *time.Time          `json:"suspendedAt,omitempty"`
+	ClosedAt      *time.Time          `json:"closedAt,omitempty"`
+	Health        *KeyHealth          `json:"health,omitempty"`
+	Revision      int64               `json:"revision"`
 }
 
 type RateLimitPatch struct {

@@ -55,8 +55,8 @@ class QuotaState(TypedDict):
     lease: NotRequired[bool]
 
 
-class QuotaPatch(TypedDict):
-    limit: NotRequired[int]
+class CustomerQuotaPatch(TypedDict):
+    limit: NotRequired[int | None]
     window: NotRequired[str | None]
     timeZone: NotRequired[str | None]
     anchor: NotRequired[int | str | None]
@@ -151,7 +151,7 @@ class Key(TypedDict):
     customerSince: NotRequired[str]
     closedAt: NotRequired[str]
     billingAnchor: NotRequired[str]
-    quotaOverride: NotRequired[QuotaPatch]
+    quotaOverride: NotRequired[CustomerQuotaPatch]
     nextPlan: NotRequired[str]
     nextPlanAt: NotRequired[str]
     limits: NotRequired[LimitsInForce]
@@ -525,7 +525,7 @@ class Customer(TypedDict):
     nextPlan: str | None
     nextPlanAt: str | None
     billingAnchor: str | None
-    quota: QuotaPatch | None
+    quota: CustomerQuotaPatch | None
     rateLimit: RateLimit | None
     metadata: dict[str, Any] | None
     expiresAt: str | None
@@ -536,15 +536,6 @@ class Customer(TypedDict):
     closedAt: str | None
     health: NotRequired[KeyHealth]
     revision: int
-
-
-class CustomerQuotaPatch(TypedDict):
-    limit: NotRequired[int | None]
-    window: NotRequired[str | None]
-    timeZone: NotRequired[str | None]
-    anchor: NotRequired[int | str | None]
-    overdraft: NotRequired[int | None]
-    lease: NotRequired[bool | None]
 
 
 class RateLimitPatch(TypedDict):
@@ -651,6 +642,15 @@ class VerifyDenied(TypedDict):
     answer: NotRequired[VerifyAnswer]
     customer: NotRequired[CheckedCustomer]
     derived: NotRequired[DerivedToken]
+
+
+class QuotaPatch(TypedDict):
+    limit: NotRequired[int]
+    window: NotRequired[str | None]
+    timeZone: NotRequired[str | None]
+    anchor: NotRequired[int | str | None]
+    overdraft: NotRequired[int | None]
+    lease: NotRequired[bool | None]
 
 
 class ResourcePatch(TypedDict):

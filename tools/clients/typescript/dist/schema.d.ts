@@ -63,7 +63,7 @@ export type Customer = {
     nextPlan: Slug | null;
     nextPlanAt: TimeOrNull;
     billingAnchor: string | null;
-    quota: QuotaPatch | null;
+    quota: CustomerQuotaPatch | null;
     rateLimit: RateLimit | null;
     metadata: Metadata;
     expiresAt: TimeOrNull;
@@ -156,10 +156,7 @@ export type Key = {
     name: string | null;
     environment: Name;
     hint: string | null;
-    descendants?: {
-        items: Descendant[];
-        complete: boolean;
-    };
+    descendants?: KeyDescendants;
     oldHash?: string;
     scopes: Scopes;
     resource: Resource | null;
@@ -181,7 +178,7 @@ export type Key = {
     customerSince?: string;
     closedAt?: string;
     billingAnchor?: string;
-    quotaOverride?: QuotaPatch;
+    quotaOverride?: CustomerQuotaPatch;
     nextPlan?: Slug;
     nextPlanAt?: Time;
     limits?: LimitsInForce;
@@ -206,6 +203,10 @@ export type KeyAndToken = {
     key: Key;
     token: string | null;
     fullAccess?: true;
+};
+export type KeyDescendants = {
+    items: Descendant[];
+    complete: boolean;
 };
 export type KeyHealth = {
     state: "revoked_tried" | "revoked" | "suspended" | "pending" | "expired" | "account_closed" | "account_suspended" | "account_expired" | "quota_used_up" | "account_quota_used_up" | "refused" | "quota_near" | "account_quota_near" | "old_secret_in_use" | "expiring" | "ok";

@@ -65,7 +65,7 @@ export type Customer = {
   nextPlan: Slug | null;
   nextPlanAt: TimeOrNull;
   billingAnchor: string | null;
-  quota: QuotaPatch | null;
+  quota: CustomerQuotaPatch | null;
   rateLimit: RateLimit | null;
   metadata: Metadata;
   expiresAt: TimeOrNull;
@@ -161,10 +161,7 @@ export type Key = {
   name: string | null;
   environment: Name;
   hint: string | null;
-  descendants?: {
-    items: Descendant[];
-    complete: boolean;
-  };
+  descendants?: KeyDescendants;
   oldHash?: string;
   scopes: Scopes;
   resource: Resource | null;
@@ -186,7 +183,7 @@ export type Key = {
   customerSince?: string;
   closedAt?: string;
   billingAnchor?: string;
-  quotaOverride?: QuotaPatch;
+  quotaOverride?: CustomerQuotaPatch;
   nextPlan?: Slug;
   nextPlanAt?: Time;
   limits?: LimitsInForce;
@@ -211,6 +208,10 @@ export type KeyAndToken = {
   key: Key;
   token: string | null;
   fullAccess?: true;
+};
+export type KeyDescendants = {
+  items: Descendant[];
+  complete: boolean;
 };
 export type KeyHealth = {
   state: "revoked_tried" | "revoked" | "suspended" | "pending" | "expired" | "account_closed"
