@@ -118,6 +118,7 @@ class Model:
         self.inviters = {}  # by invitation
         self.keys, self.workspaces = {}, {}
         self.plans = {}  # by workspace and slug
+        self.last_plans = {}  # the same, but a deleted plan stays as it was
         self.webhooks, self.erasures, self.seqs = [], [], [1, 2]
         self.edge_groups, self.reviews = [], []
         self.identity, self.roles = {}, {}

@@ -436,6 +436,8 @@ class Walk:
         for workspace, slug in step.plans:
             answer = self.observer.get(f"/v1/workspaces/{workspace}/plans/{slug}")
             model.plans[workspace, slug] = answer.json if answer.status == 200 else None
+            if answer.status == 200:
+                model.last_plans[workspace, slug] = answer.json
         named += [
             key["id"]
             for key in model.keys.values()

@@ -19,7 +19,9 @@ def plans(model: Model, step: Step) -> Iterator[str]:
     for _, key in step.changes:
         if not key.get("plan") or key["revokedAt"] or key.get("closedAt"):
             continue
-        plan = model.plans.get((key["workspace"], key["plan"]))
+        # An erased account doesn't block deleting its plan, but must keep the plan's limits.
+        is_erased = is_account(key) and key["name"] is None
+        plan = (model.last_plans if is_erased else model.plans).get((key["workspace"], key["plan"]))
         if not plan:
             yield "a key has a plan that its workspace lacks"
             continue
