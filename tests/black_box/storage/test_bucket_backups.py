@@ -129,14 +129,15 @@ class Backups(BucketBackupCase):
         self.assertEqual(proxy.logins, {"Basic " + base64.b64encode(b"ana:p@ss").decode()})
         proxy.status = 407
         closed = {"AWS_ENDPOINT_URL": f"https://127.0.0.1:{free_port()}"}
-        for variables, cause in (
-            ({}, "through the proxy .* 407"),
-            ({"KEYLEDGER_PROXY": proxy.url.replace("http", "socks5")}, "KEYLEDGER_PROXY must be"),
-            (closed | {"NO_PROXY": "localhost, 127.0.0.0/8"}, "refused"),
-            (closed | {"KEYLEDGER_PROXY": "", "HTTPS_PROXY": proxy.url}, "refused"),
+        socks = proxy.url.replace("http", "socks5")
+        for variables, cause, status in (
+            ({}, "through the proxy .* 407", 7),
+            ({"KEYLEDGER_PROXY": socks}, "KEYLEDGER_PROXY must be", 78),
+            (closed | {"NO_PROXY": "localhost, 127.0.0.0/8"}, "refused", 7),
+            (closed | {"KEYLEDGER_PROXY": "", "HTTPS_PROXY": proxy.url}, "refused", 7),
         ):
             self.backups.environment = proxied | variables
-            said = self.backups.take(self.server, status=None)
+            said = self.backups.take(self.server, status=status)
             self.assertRegex(said, cause)
             self.assertNotIn("ana:", said)
 
