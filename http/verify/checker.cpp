@@ -196,15 +196,15 @@ void Checker::decide(Check& check, std::size_t thread, const ReadLeaseHolder* ho
 void Checker::look_up(Check& check) const {
     // Files and headers bring blanks along.
     const std::string_view token = without_blanks(check.asked.token);
+    // An import of its digest must not free a derived token from its key, its bounds and its end.
+    if (looks_derived(token)) return find_derived(tables_, token, check);
     if (token.empty() || token.size() > token_bytes_max) {
-        if (looks_derived(token)) return find_derived(tables_, token, check);
         check.outcome = Outcome::malformed;
         return;
     }
     if (!check.digest) check.digest = digest_of_token(token);
     const KeyEntry* key = tables_.find_digest(*check.digest);
     if (!key) {
-        if (looks_derived(token)) return find_derived(tables_, token, check);
         // Laravel Sanctum keeps only the digest of the secret in `id|secret`.
         const std::string_view secret = sanctum_secret(token);
         if (!secret.empty()) {

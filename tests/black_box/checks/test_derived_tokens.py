@@ -83,6 +83,16 @@ class Tokens(MovedClockCase):
         self.assertEqual(self.code(token), "revoked")
         self.assertEqual(self.refusal(), (401, "invalid_client"))
 
+    def test_an_import_of_its_digest_neither_widens_nor_revives_it(self):
+        token = self.derive(scope="leads:read")
+        digest = "sha256:" + hashlib.sha256(token.encode()).hexdigest()
+        item = {"digest": digest, "name": "copy", "environment": "live", "scopes": ["bills:write"]}
+        path = f"/v1/workspaces/{self.home}/keys:import"
+        self.expect(self.root.post(path, {"items": [item]}), 201)
+        self.assertEqual(self.verify(token)["scopes"], ["leads:read"])
+        self.act(self.parent.id, "revoke")
+        self.assertEqual(self.code(token), "revoked")
+
     def test_it_ends_with_its_own_secret_only(self):
         old = self.derive()
         secret = self.act(self.parent.id, "rotate", {"grace": "10m"})["token"]
