@@ -118,6 +118,22 @@ std::optional<std::pair<double, double>> rank_of_account(const KeyState* account
                      rank_of(account->rate_limit()).value_or(unlimited));
 }
 
+// Without a working key, the owner stays in the account of a key that ended last, unless another is
+// no looser in any way. A lower pace alone could free them from a quota that they have used up.
+bool may_move_to(const KeyState& account, const Donors& donors) {
+    if (!donors.working.empty()) return true;
+    bool is_bound = false;
+    for (const KeyState* key : donors.ended) {
+        const KeyState* last = account_of(donors.given.state, *key);
+        if (end_of(*key) != end_of(*donors.ended.front()) || !rank_of_account(last)) continue;
+        if (is_within(account.quota(), last->quota()) &&
+            is_within(account.rate_limit(), last->rate_limit()))
+            return true;
+        is_bound = true;
+    }
+    return !is_bound;
+}
+
 // The owner's account. Of several, the best is one in the key's environment, then
 // the one that the key has inherited, the strictest, and the oldest.
 std::optional<KeyId> owners_account(std::vector<KeyState> accounts, const Donors& donors,
@@ -153,8 +169,10 @@ void inherit_from_owner(const Circumstances& given, const OwnerBounds& bounds,
             key.settings.*member = donor->settings.*member;
     };
     inherit_limits(donors, plans_of(given, key.workspace), bounds.plan, key.settings);
-    take(&KeySettings::account,
-         [&](const KeyState& one) { return rank_of_account(account_of(given.state, one)); });
+    take(&KeySettings::account, [&](const KeyState& one) {
+        const KeyState* account = account_of(given.state, one);
+        return account && may_move_to(*account, donors) ? rank_of_account(account) : std::nullopt;
+    });
     take(&KeySettings::allowed_ranges, [](const KeyState& one) {
         const std::vector<AddressRange>& ranges = one.settings.allowed_ranges;
         return ranges.empty() ? std::nullopt : std::optional(allowance(ranges));

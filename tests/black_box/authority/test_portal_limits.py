@@ -102,6 +102,18 @@ class Inheritance(PortalCase):
             self.expect(customer.act(key, "revoke"))
         self.assertEqual(customer.create()["account"], pro)
 
+    def test_revoking_the_last_key_does_not_leave_a_used_up_account(self):
+        monthly = self.account(quota={"limit": 2, "window": "month"})
+        last = self.owned(account=monthly)
+        earlier = self.owned(account=self.account(quota={"limit": 5}))
+        customer = Customer(self, self.home)
+        self.expect(customer.act(earlier.id, "revoke"))
+        self.assertEqual(self.spend(last.token), 2)
+        self.clock.move_past(self.clock.now() + 1)
+        self.expect(customer.act(last.id, "revoke"))
+        made = customer.create()
+        self.assertEqual((made["account"], self.spend(made["token"])), (monthly, 0))
+
     def test_keys_that_the_company_revokes_together_all_count(self):
         self.owned(quota={"limit": 8})
         self.owned()
