@@ -15,8 +15,13 @@ namespace {
 
 class NetUnits {
 public:
-    NetUnits(const History& history, const KeyId& key, Timestamp since, bool is_move)
-        : history_(history), key_(key), since_(since), is_move_(is_move) {}
+    NetUnits(const History& history, const KeyId& key, Timestamp since, bool is_move,
+             const RefundedPart& refunded_part)
+        : history_(history),
+          key_(key),
+          since_(since),
+          is_move_(is_move),
+          refunded_part_(refunded_part) {}
 
     std::uint64_t count() {
         const Timestamp first = bucket_start(since_, BucketWidth::day);
@@ -28,15 +33,32 @@ public:
 private:
     using Part = std::pair<Timestamp, UsageCounts>;
 
+    struct Row {
+        Timestamp time;
+        UsageCounts counts{};
+        std::uint64_t refunded_earlier = 0;  // of `counts.refunded`, for uses before `since_`
+    };
+
     std::vector<Part> buckets(BucketWidth width, Timestamp from, Duration length) const {
         return history_.usage(key_, width, from, from + length,
                               std::numeric_limits<std::size_t>::max());
     }
 
+    static std::uint64_t turnover(const UsageCounts& counts) {
+        return counts.cost + counts.refunded;
+    }
+
     static bool add_up_to(const std::vector<Part>& parts, const UsageCounts& whole) {
         std::uint64_t units = 0;
-        for (const Part& part : parts) units += part.second.cost + part.second.refunded;
-        return units == whole.cost + whole.refunded;
+        for (const Part& part : parts) units += turnover(part.second);
+        return units == turnover(whole);
+    }
+
+    // Whether the result depends on neither the order nor the times of the bucket's rows.
+    bool counts_whole(const Part& bucket) const {
+        const auto& [start, counts] = bucket;
+        if (refunded_part_ && counts.refunded > 0 && net_ + counts.cost > 0) return false;
+        return counts.cost == 0 || (start >= since_ && counts.refunded <= net_);
     }
 
     void take(const UsageCounts& counts) {
@@ -49,7 +71,7 @@ private:
         const auto& [start, counts] = bucket;
         const Duration length = length_of(width);
         if (start + length <= since_) return;
-        if (counts.cost == 0 || (start >= since_ && counts.refunded <= net_)) return take(counts);
+        if (counts_whole(bucket)) return take(counts);
         if (start < removed_uses(history_.log()).before)
             return take(is_move_ && start < since_ ? last_share(bucket) : counts);
         if constexpr (width != BucketWidth::minute) {
@@ -60,12 +82,12 @@ private:
                 return;
             }
         }
-        const std::vector<Part> rows = rows_in(bucket, length);
         UsageCounts unread = counts;
-        for (const auto& [time, row] : rows) {
-            unread.cost -= std::min(unread.cost, row.cost);
-            unread.refunded -= std::min(unread.refunded, row.refunded);
-            if (time >= since_) take(row);
+        for (Row& row : rows_in(bucket, length)) {
+            unread.cost -= std::min(unread.cost, row.counts.cost);
+            unread.refunded -= std::min(unread.refunded, row.counts.refunded);
+            row.counts.refunded -= row.refunded_earlier;
+            if (row.time >= since_) take(row.counts);
         }
         take(unread);
     }
@@ -75,22 +97,27 @@ private:
     }
 
     // The oldest ones, if there are too many.
-    std::vector<Part> rows_in(const Part& bucket, Duration length) {
-        std::vector<Part> rows;
+    std::vector<Row> rows_in(const Part& bucket, Duration length) {
+        std::vector<Row> rows;
         if (events_left_ == 0) return rows;
-        const auto keep = [&](const RecordedUse& use) {
-            if (use.last >= bucket.first && use.last < bucket.first + length)
-                projections::add(rows.emplace_back(use.last, UsageCounts{}).second, use);
-        };
+        std::uint64_t units = 0;
         for (const std::uint64_t seq : history_.key_events(key_, seq_before(bucket.first),
                                                            events_left_, KeyEvents::with_uses)) {
             --events_left_;
             const std::optional<PastEvent> past = history_.event(seq);
             const auto* used = past ? std::get_if<KeysUsed>(&past->event.body) : nullptr;
             if (!used) continue;
+            const auto keep = [&](const RecordedUse& use) {
+                if (use.last < bucket.first || use.last >= bucket.first + length) return;
+                Row& row = rows.emplace_back(Row{.time = use.last});
+                projections::add(row.counts, use);
+                units += turnover(row.counts);
+                if (const auto refunded = row.counts.refunded; refunded > 0 && refunded_part_)
+                    row.refunded_earlier = refunded - refunded_part_(*used, seq, refunded);
+            };
             for (const UseRow& row : used->rows)
                 if (row.key == key_) each_recorded_use(row, seq, keep);
-            if (add_up_to(rows, bucket.second)) break;
+            if (units == turnover(bucket.second)) break;
         }
         return rows;
     }
@@ -115,6 +142,7 @@ private:
     KeyId key_;
     Timestamp since_;
     bool is_move_;
+    const RefundedPart& refunded_part_;
     std::uint64_t net_ = 0;
     std::size_t events_left_ = 256;  // the ledger's thread reads them
 };
@@ -122,8 +150,8 @@ private:
 }  // namespace
 
 std::uint64_t find_net_units(const History& history, const KeyId& key, Timestamp since,
-                             bool is_move) {
-    return NetUnits(history, key, since, is_move).count();
+                             bool is_move, const RefundedPart& refunded_part) {
+    return NetUnits(history, key, since, is_move, refunded_part).count();
 }
 
 }}  // namespace keyledger::projections

@@ -17,6 +17,7 @@ namespace {
 
 // The ledger's thread reads them, and each can have hundreds of rows.
 constexpr std::size_t refund_events_max = 8;
+constexpr std::size_t recount_events_max = 32;
 // An account's events have at most two rows.
 constexpr std::size_t refund_account_events_max = 4096;
 constexpr std::size_t all_of_them = std::numeric_limits<std::size_t>::max();
@@ -104,14 +105,17 @@ std::vector<std::uint64_t> possible_charges(const History& history, const EventI
     return seqs;
 }
 
+// Later in a command, a charge opens a new account with what its keys had used already.
+bool is_charge_to(const KeyId& account, const Envelope& envelope, const KeysUsed& used) {
+    return used.is_charge() && used.rows.front().key == account && envelope.command_events > 0;
+}
+
 }  // namespace
 
 std::uint64_t find_unrefunded_charges(const History& history, const EventIndex& index,
                                       UnitsQuestion question) {
-    // Later in a command, a charge opens a new account with what its keys had used already.
     const auto is_own = [&](const Envelope& envelope, const KeysUsed& used) {
-        return used.is_charge() && used.rows.front().key == question.key &&
-               envelope.command_events > 0;
+        return is_charge_to(question.key, envelope, used);
     };
     return units_in_events(history, question, possible_charges(history, index, question.key),
                            is_own);
@@ -129,6 +133,24 @@ std::uint64_t find_unrefunded_units(const History& history, UnitsQuestion questi
         return question.enough;
     return std::min(find_net_units(history, question.key, question.since, is_move),
                     question.enough);
+}
+
+std::uint64_t find_units_of_account(const History& history, const KeyId& account, Timestamp since) {
+    const auto refunded_part = [&](const KeysUsed& refund, std::uint64_t seq, std::uint64_t units) {
+        const UnitsQuestion question{
+            .key = refund.rows.front().key, .since = since, .enough = units};
+        const auto seqs =
+            history.newest_key_events(question.key, seq, recount_events_max, KeyEvents::with_uses);
+        // If the search would end before `since`, the key has been busy enough to own new units.
+        const std::optional<PastEvent> oldest =
+            seqs.size() == recount_events_max ? history.event(seqs.front()) : std::nullopt;
+        if (oldest && oldest->event.envelope.time >= since) return units;
+        const auto counts = [&](const Envelope& envelope, const KeysUsed& used) {
+            return question.key != account || is_charge_to(account, envelope, used);
+        };
+        return units_in_events(history, question, seqs, counts);
+    };
+    return find_net_units(history, account, since, false, refunded_part);
 }
 
 std::optional<std::uint64_t> find_imported_units(const History& history, const KeyState& key) {

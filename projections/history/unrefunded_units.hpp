@@ -14,6 +14,10 @@ namespace keyledger { inline namespace projections {
 // As exact as find_net_units(). The work doesn't grow with the number of checks.
 std::uint64_t find_unrefunded_units(const History& history, UnitsQuestion question);
 
+// The same for the rows of a plain account. There a refund takes the newest units of the key that
+// gets it, which may be older than those of other keys.
+std::uint64_t find_units_of_account(const History& history, const KeyId& account, Timestamp since);
+
 // What an imported key had used before: it counts against the quota, but is no usage, and can't be
 // refunded. Nothing if retention may have removed the record.
 std::optional<std::uint64_t> find_imported_units(const History& history, const KeyState& key);

@@ -719,7 +719,8 @@ UnitsSince PendingView::units_since(const KeyState& key, Timestamp since) const 
             .since = std::max(since, bucket_start(one.created_at, BucketWidth::day)),
             .in_account = one.id != key.id && one.seq != one.created_seq,
             .enough = quota_limit_max};
-        return find_unrefunded_units(history, question);
+        if (!one.is_account() || one.is_customer()) return find_unrefunded_units(history, question);
+        return std::min(find_units_of_account(history, one.id, question.since), question.enough);
     };
     UnitsSince found{.units = used_by(key), .is_behind = use(key.id).total != entry->use().total};
     if (key.origin == Origin::imported && key.created_at >= since) {

@@ -109,6 +109,18 @@ class KeysAndAccounts(Recounts, TermsCase):
         member = self.key(self.home, account=account.id)
         return [self.key(self.home, **fields), Key(account.id, member.token, account.document)]
 
+    def test_a_former_keys_refund_of_old_units_takes_nothing_from_a_shorter_window(self):
+        account = self.account(plan="yearly")
+        early, late = (self.key(self.home, account=account.id) for _ in range(2))
+        self.use([early], 50)
+        self.go_to(3, 2)
+        self.use([early], 3)
+        self.use([late], 70)
+        self.assertEqual(self.refund(early, 13)["refunded"], 13)
+        for key in (early, late):
+            self.patch(key, account=None)
+        self.move([account], 930, plan="monthly")
+
     def test_an_exception_keeps_the_window_and_the_billing_day(self):
         day, limit = {"billingAnchor": "2027-01-17"}, {"quota": {"limit": 5000}}
         for record in (
