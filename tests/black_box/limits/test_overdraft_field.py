@@ -87,6 +87,13 @@ class OverdraftField(LimitSteps, TerminalCase):
         self.assertIn("--quota-lease", self.cli(*plan, status=USAGE).stderr)
         self.assertTrue(self.one(*plan, "--quota", "5000/month")["quota"]["lease"])
 
+    def test_a_copy_with_another_limit_keeps_the_lease_unless_a_flag_ends_it(self):
+        leased = self.key(self.home, quota=quota(5000, lease=True))
+        copy = "keys", "create", "--like", leased.id, "--quota", "8000"
+        for flags in ((), ("--overdraft", "5"), ("--quota-lease", "false")):
+            made = self.one(*copy, *flags)["key"]["quota"]
+            self.assertEqual((made["limit"], made.get("lease", False)), (8000, not flags))
+
     def test_it_is_imported(self):
         table = self.server.directory / "keys.csv"
         table.write_text(f"digest,name,quota,quota_overdraft\n{secrets.token_hex(32)},a,90/day,4\n")

@@ -41,6 +41,12 @@ void keep_quota_parts(JsonValue& quota, const JsonValue& earlier) {
         add(quota, "anchor", *anchor);
 }
 
+// It keeps the lease too, unless it gets an overdraft, which excludes one.
+void keep_quota_lease(JsonValue& quota, const JsonValue& earlier) {
+    if (quota.kind != JsonKind::object || number_at(quota, "overdraft").value_or(0) > 0) return;
+    if (const JsonValue* lease = earlier.find("lease")) add(quota, "lease", *lease);
+}
+
 }  // namespace
 
 std::vector<std::string> listed(std::string_view text) {
@@ -166,6 +172,7 @@ void RequestBody::quota() {
             return refuse("--" + flag, "needs a quota, such as --quota 10000/month");
     }
     overdraft(changed);
+    keep_quota_lease(changed, earlier);
     quota_lease(changed);
     if (!changed.items.empty()) set("quota", std::move(changed));
 }
