@@ -117,6 +117,19 @@ class Doctor(LedgerCase):
         )
         self.assertEqual(rotated.returncode, SUCCESS, rotated)
 
+    def test_the_key_of_a_stopped_service_is_found_beside_its_configuration(self):
+        config = self.directory / "etc" / "keyledger.toml"
+        config.parent.mkdir()
+        config.write_text(f'data = "{self.data}"\n')
+        key = shutil.move(self.data / "log.key", config.with_name("log.key"))
+        found = self.doctor("--config", config)
+        self.assertIn(str(key), found["credential"][1])
+        self.assertEqual((found["log.key"][0], found["checkpoint"][0]), ("ok", "ok"), found)
+        run_program("init", "--data", self.directory / "other")
+        shutil.copy(self.directory / "other" / "log.key", key)
+        found = self.doctor("--config", config, status=ERROR)
+        self.assertIn("fail", (found["log.key"][0], found["checkpoint"][0]), found)
+
     def test_a_credential_that_only_the_service_sees_is_not_missing(self):
         if not has_private_mounts():
             self.skipTest(needs_privilege("mount a file system"))

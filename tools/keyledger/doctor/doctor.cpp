@@ -217,7 +217,7 @@ void look_at_server(const AskedServer& server, Credential credential, const Sett
 }  // namespace
 
 ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
-    const Settings& settings = loaded.settings;
+    Settings settings = loaded.settings;
     for (const std::string flag : {"identity", "credentials-command"})
         if (line.has(flag) && !line.has("backups"))
             return say(line, "--" + flag + " needs --backups", ExitCode::usage);
@@ -228,6 +228,13 @@ ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
     }
     DoctorReport report;
     report.add(look_at_file_limit(settings.limits.connections_max));
+    if (const auto key = key_of_stopped_service(settings, loaded.config_file)) {
+        settings.signing_key = *key;
+        report.add(Finding{Health::ok,
+                           "credential",
+                           "systemd must pass " + *key + " to the server, as the unit does",
+                           {}});
+    }
     bool is_ledger_bad = false;
     if (!settings.upstream.urls.empty() || is_edge_directory(settings.data)) {
         report.add(look_at_edge_directory(settings));

@@ -76,7 +76,8 @@ public:
     Loader(const SettingsSources& sources, SettingsUse use) : sources_(sources), use_(use) {}
 
     LoadedSettings run() {
-        if (const std::string file = config_file(); !file.empty()) read_config(file);
+        loaded_.config_file = config_file();
+        if (!loaded_.config_file.empty()) read_config(loaded_.config_file);
         read_environment();
         read_flags();
         if (loaded_.settings.shared_loopback) drop_default_trust();

@@ -190,6 +190,7 @@ struct LoadedSettings {
     std::vector<std::string> problems;
     ExitCode exit_code =
         ExitCode::configuration;  // usage, where nothing is wrong but not all is given
+    std::string config_file{};    // empty if none was named
 };
 
 // Reads the file of --config or KEYLEDGER_CONFIG too. Says all that is wrong, not just the first
