@@ -109,10 +109,11 @@ export function usePages<Item>(path: string | null, step: number, keepSeconds = 
     () => setAsked(({ turn }) => ({ path, wanted: Math.max(count, step), turn: turn + 1 })),
     [path, count, step],
   );
-  const more = useCallback(
-    () => setAsked(({ turn }) => ({ path, wanted: count + step, turn })),
-    [path, count, step],
-  );
+  const more = useCallback(() => {
+    setAsked(({ turn }) => ({ path, wanted: count + step, turn }));
+    // The effect would set it too, but at the cost of another pass over all rows.
+    setBusy(path !== null);
+  }, [path, count, step]);
   return {
     items: found?.items ?? [],
     isWhole: found && found.cursor === null,

@@ -24,16 +24,29 @@ function keepWidths(table: HTMLTableElement): void {
   table.setAttribute('data-long', '');
 }
 
-// When a row that needs a wider column comes into view, all rows take its widths.
-function makeRoom({ target, currentTarget, skipped }: Event & { skipped?: boolean }): void {
-  const table = currentTarget as HTMLTableElement;
+// If one of the rows needs a wider column, all rows take its widths.
+function makeRoom(table: HTMLTableElement, rows: HTMLTableRowElement[]): void {
   const head = table.rows[0];
   // The cards of a phone have no columns.
-  if (skipped || getComputedStyle(head).display !== 'grid') return;
-  const [needed, given] = [target as HTMLTableRowElement, head].map(widthsOf);
-  if (needed.length === given.length && needed.some((one, at) => one > given[at] + 1)) {
-    setWidths(table, needed);
+  if (getComputedStyle(head).display !== 'grid') return;
+  let given = widthsOf(head);
+  for (const row of rows) {
+    const { cells } = row;
+    const fits = (width: number, at: number): boolean => cells[at].offsetWidth <= width + 1;
+    if (cells.length !== given.length || given.every(fits)) continue;
+    setWidths(table, widthsOf(row));
+    given = widthsOf(head);
   }
+}
+
+// Rows come into view by the dozen, and are measured together before the next frame.
+function watchRows(table: HTMLTableElement, signal: AbortSignal): void {
+  const shown: HTMLTableRowElement[] = [];
+  const note = ({ target, skipped }: Event & { skipped?: boolean }): void => {
+    if (skipped || shown.push(target as HTMLTableRowElement) > 1) return;
+    requestAnimationFrame(() => signal.aborted || makeRoom(table, shown.splice(0)));
+  };
+  table.addEventListener('contentvisibilityautostatechange', note, { capture: true, signal });
 }
 
 export function useLongTable(rows: number, columns: number): RefObject<HTMLTableElement> {
@@ -53,10 +66,11 @@ export function useLongTable(rows: number, columns: number): RefObject<HTMLTable
       width = innerWidth;
     };
     fit();
-    addEventListener('resize', fit);
-    table.addEventListener('contentvisibilityautostatechange', makeRoom, true);
+    const stop = new AbortController();
+    addEventListener('resize', fit, { signal: stop.signal });
+    watchRows(table, stop.signal);
     return () => {
-      removeEventListener('resize', fit);
+      stop.abort();
       table.removeAttribute('data-long');
     };
   }, [isLong, columns]);

@@ -1,7 +1,7 @@
 // The layout of a table, without any text of its own. On phones each row is a card: its cells are
 // placed by the classes c1 to c3, and all others have a line of their own.
 
-import { memo } from 'react';
+import { useRef } from 'react';
 import type { HTMLAttributes, Key, ReactElement, ReactNode, Ref } from 'react';
 
 // A heading, the classes of the cells below it, and what is in them. With the class `named` the
@@ -38,10 +38,9 @@ interface Properties<Item> extends TableProperties<Item> {
 }
 
 export function TableLayout<Item>(properties: Properties<Item>): ReactElement {
-  const { caption, items, keyOf, busy, classOf, below, mark } = properties;
-  const { table, heading, onKeyDown } = properties;
+  const { caption, busy, table, heading, onKeyDown } = properties;
   const columns = properties.columns.filter((one): one is Column<Item> => one !== undefined);
-  const named = columns.findIndex(([head]) => typeof head === 'string');
+  const rows = useRows(properties, columns);
   return (
     <table ref={table} role="table" className="table" aria-busy={busy} onKeyDown={onKeyDown}>
       <caption className="unseen">{caption}</caption>
@@ -58,18 +57,7 @@ export function TableLayout<Item>(properties: Properties<Item>): ReactElement {
         </tr>
       </thead>
       <tbody role="rowgroup" onClick={properties.onClick}>
-        {items?.map((item, index) => (
-          <Row
-            key={keyOf(item, index)}
-            item={item}
-            index={index}
-            columns={columns}
-            named={named}
-            className={classOf?.(item)}
-            below={below?.(item)}
-            mark={mark?.(item, index)}
-          />
-        )) ?? <Skeleton columns={columns.length} />}
+        {rows ?? <Skeleton columns={columns.length} />}
       </tbody>
     </table>
   );
@@ -114,13 +102,28 @@ function TableRow<Item>(properties: RowProperties<Item>): ReactElement {
   );
 }
 
-const Row = memo(
-  TableRow,
-  (before, after) =>
-    before.item === after.item &&
-    before.columns.length === after.columns.length &&
-    !!after.mark?.every((one, at) => one === before.mark?.[at]),
-) as typeof TableRow;
+type Rows<Item> = ReactElement<RowProperties<Item>>[];
+
+// React skips an element that it has seen before. So a row keeps its element while its item and
+// mark stay the same.
+function useRows<Item>(table: TableProperties<Item>, columns: Column<Item>[]): Rows<Item> | null {
+  const { items, keyOf, classOf, below } = table;
+  const last = useRef<Rows<Item>>([]);
+  if (!items) return null;
+  const named = columns.findIndex(([head]) => typeof head === 'string');
+  const known = new Map(last.current.map((row) => [row.key, row]));
+  const rows = items.map((item, index) => {
+    const key = String(keyOf(item, index));
+    const [old, mark] = [known.get(key), table.mark?.(item, index)];
+    if (old?.props.item === item && old.props.columns.length === columns.length) {
+      if (mark?.every((one, at) => one === old.props.mark?.[at])) return old;
+    }
+    const row = { item, index, columns, named, mark, className: classOf?.(item) };
+    return <TableRow key={key} {...row} below={below?.(item)} />;
+  });
+  last.current = rows;
+  return rows;
+}
 
 function Skeleton({ columns }: { columns: number }): ReactElement {
   return (
