@@ -5,6 +5,7 @@ The pages are Markdown, so that the site's search finds every route and field.
 
 import json
 import re
+import shlex
 import sys
 from collections import Counter
 from collections.abc import Iterable, Iterator
@@ -82,6 +83,11 @@ def parts_of(schema: Node) -> list[Node]:
     return [part for key in ("allOf", "oneOf", "anyOf") for part in schema.get(key, [])]
 
 
+def examples_of(content: Node) -> list[Node]:
+    single = [{"value": content["example"]}] if "example" in content else []
+    return [*single, *content.get("examples", {}).values()]
+
+
 def anchor(ref: str) -> str:
     return ref.removeprefix("#/components/").replace("/", "-")
 
@@ -97,6 +103,7 @@ class Reference:
             for method in (key for key in item if key in METHODS):
                 operation = item[method] | {
                     "route": f"{method.upper()} {path}" if path in api["paths"] else path,
+                    "has_curl": path in api["paths"] and "security" not in item[method],
                     "parameters": item.get("parameters", []) + item[method].get("parameters", []),
                     "introduction": item.get("description", ""),
                 }
@@ -171,6 +178,8 @@ class Reference:
         if "security" in operation:
             ways = (" with ".join(way) or "none" for way in operation["security"] or [{}])
             texts.append(f"[Credentials](../api.md#credentials): {' or '.join(ways)}.")
+        if operation["has_curl"]:
+            texts.append(f"```sh\n{self.curl(operation)}\n```")
         texts.append(table("Parameter", map(self.parameter, operation["parameters"])))
         if "requestBody" in operation:
             body = self.resolved(operation["requestBody"])
@@ -183,6 +192,23 @@ class Reference:
             else:
                 texts.append(f"**Response {status}.** {self.message(self.resolved(response))}")
         return paragraphs(*texts, f"**Other responses:** {', '.join(others)}." if others else "")
+
+    def curl(self, operation: Node) -> str:
+        """A request with an admin key. Each required parameter is a variable of the shell."""
+        method, path = operation["route"].split()
+        parameters = map(self.resolved, operation["parameters"])
+        asked = [one["name"] for one in parameters if one["in"] == "query" and one.get("required")]
+        query = "&".join(f"{name}={{{name}}}" for name in asked)
+        address = f"$KEYLEDGER_URL{path}?{query}".removesuffix("?").replace("{", "${")
+        option = {"GET": "", "HEAD": "--head "}.get(method, f"-X {method} ")
+        lines = [f'curl {option}"{address}"', '-H "Authorization: Bearer $KEYLEDGER_TOKEN"']
+        body = self.resolved(operation.get("requestBody", {}))
+        if content := body.get("content", {}).get("application/json"):
+            examples = examples_of(content)
+            data = json.dumps(examples[0]["value"], default=str) if examples else "@body.json"
+            if examples or body.get("required"):
+                lines.append(f"--json {shlex.quote(data)}")
+        return " \\\n  ".join(lines)
 
     def parameter(self, node: Node) -> Row:
         node = self.resolved(node)
@@ -199,8 +225,7 @@ class Reference:
                 self.inlined.add(schema["$ref"])
                 schema = self.resolved(schema)
             texts.append(f"`{media_type}`: {self.schema(schema)}")
-            examples = [{"value": content["example"]}] if "example" in content else []
-            for example in (*examples, *content.get("examples", {}).values()):
+            for example in examples_of(content):
                 value, language = example["value"], "text"
                 if not isinstance(value, str):
                     value = json.dumps(value, indent=2, default=str, ensure_ascii=False)

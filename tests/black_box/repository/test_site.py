@@ -1,6 +1,8 @@
 """The builder of the site, on a small manual. A step of tools/test builds the real one."""
 
+import html
 import json
+import re
 import subprocess
 
 from harness.program import ROOT
@@ -13,6 +15,10 @@ tags: [{name: Keys, description: About keys.}]
 paths:
   /v1/keys:
     get: {tags: [Keys], operationId: listKeys, summary: List keys}
+  /v1/keys/{id}:suspend:
+    post:
+      {tags: [Keys], operationId: suspendKey, summary: Suspend a key, requestBody: {content: {
+        application/json: {example: {reason: "it's $HOME"}}}}}
 components:
   schemas:
     Key: {properties: {quota: {properties: {left: {description: The unused units.}}}}}
@@ -66,6 +72,16 @@ class Site(TreeCase):
         self.assertEqual(list(self.site.rglob("root.key*")), [])
         self.assertIn('href="../operate/backup.html"', self.text("docs/backup.md/index.html"))
         self.assertNotRegex(self.text("index.html"), r'<(link|script|img)[^>]*"(https?:)?//')
+
+    def test_a_route_has_a_curl_command_that_a_shell_reads_as_meant(self):
+        self.assertEqual(self.build({}).returncode, 0)
+        blocks = re.findall(r"<code>(.*?)</code>", self.text("docs/reference/api/keys.html"), re.S)
+        texts = [html.unescape(re.sub("<.*?>", "", block)) for block in blocks]
+        (command,) = (text for text in texts if text.startswith("curl -X"))
+        setup = 'curl() { printf "%s\\n" "$@"; }; KEYLEDGER_URL=U KEYLEDGER_TOKEN=T id=7; '
+        words = subprocess.check_output(["sh", "-uc", setup + command], text=True).splitlines()
+        request = ["-X", "POST", "U/v1/keys/7:suspend", "-H", "Authorization: Bearer T"]
+        self.assertEqual(words, [*request, "--json", json.dumps({"reason": "it's $HOME"})])
 
     def test_a_broken_link_fails_the_build(self):
         self.assert_fails({"README.md": "[a](docs/gone.md)"}, "gone.md")
