@@ -207,6 +207,10 @@ void Checker::look_up(Check& check) const {
     if (!key) {
         // Laravel Sanctum keeps only the digest of the secret in `id|secret`.
         const std::string_view secret = sanctum_secret(token);
+        if (looks_derived(secret)) {
+            check.outcome = Outcome::malformed;
+            return;
+        }
         if (!secret.empty()) {
             check.digest = digest_of_token(secret);
             key = tables_.find_digest(*check.digest);

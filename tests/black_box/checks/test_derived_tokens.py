@@ -92,6 +92,7 @@ class Tokens(MovedClockCase):
         self.assertEqual(self.verify(token)["scopes"], ["leads:read"])
         self.act(self.parent.id, "revoke")
         self.assertEqual(self.code(token), "revoked")
+        self.assertEqual(self.code(f"1|{token}"), "malformed", "in the form of Laravel Sanctum")
 
     def test_it_ends_with_its_own_secret_only(self):
         old = self.derive()
