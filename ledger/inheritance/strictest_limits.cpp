@@ -7,6 +7,7 @@
 #include <functional>
 #include <iterator>
 #include <limits>
+#include <map>
 #include <tuple>
 #include <vector>
 
@@ -34,6 +35,10 @@ struct Donors {
     // the owner no other.
     bool has_later_plan = true;
 
+    bool is_outdated(const KeyState& key) const {
+        return has_later_plan && is_revoked_by_company(given, key);
+    }
+
     // The key for which `rank` gives the least, the newest among equals. `rank` gives nothing for a
     // key without the restriction. Null if no key has it.
     template <class Rank>
@@ -45,7 +50,7 @@ struct Donors {
             });
             // Asked last, since it reads the disk.
             for (const KeyState* key : keys)
-                if (!has_later_plan || !is_revoked_by_company(given, *key)) return key;
+                if (!is_outdated(*key)) return key;
         }
         return nullptr;
     }
@@ -118,20 +123,27 @@ std::optional<std::pair<double, double>> rank_of_account(const KeyState* account
                      rank_of(account->rate_limit()).value_or(unlimited));
 }
 
-// Without a working key, the owner stays in the account of a key that ended last, unless another is
-// no looser in any way. A lower pace alone could free them from a quota that they have used up.
-bool may_move_to(const KeyState& account, const Donors& donors) {
-    if (!donors.working.empty()) return true;
-    bool is_bound = false;
+// An ended key passes on its account only if that is no looser, in any way, than the account that
+// the owner had last in that environment. A lower pace alone could free them from a used-up quota.
+Donors account_donors(Donors donors) {
+    const auto account = [&](const KeyState* key) { return account_of(donors.given.state, *key); };
+    std::erase_if(donors.ended,
+                  [&](const KeyState* key) { return !rank_of_account(account(key)); });
+    std::ranges::sort(donors.ended, std::greater(),
+                      [](const KeyState* key) { return end_of(*key); });
+    std::map<std::string, KeyList> last_keys;
     for (const KeyState* key : donors.ended) {
-        const KeyState* last = account_of(donors.given.state, *key);
-        if (end_of(*key) != end_of(*donors.ended.front()) || !rank_of_account(last)) continue;
-        if (is_within(account.quota(), last->quota()) &&
-            is_within(account.rate_limit(), last->rate_limit()))
-            return true;
-        is_bound = true;
+        KeyList& last = last_keys[key->environment];
+        if ((last.empty() || end_of(*last.front()) == end_of(*key)) && !donors.is_outdated(*key))
+            last.push_back(key);
     }
-    return !is_bound;
+    std::erase_if(donors.ended, [&](const KeyState* key) {
+        return std::ranges::none_of(last_keys[key->environment], [&](const KeyState* last) {
+            return is_within(account(key)->quota(), account(last)->quota()) &&
+                   is_within(account(key)->rate_limit(), account(last)->rate_limit());
+        });
+    });
+    return donors;
 }
 
 // The owner's account. Of several, the best is one in the key's environment, then
@@ -164,19 +176,15 @@ std::vector<std::string> inherited_origins(const Donors& donors) {
 void inherit_from_owner(const Circumstances& given, const OwnerBounds& bounds,
                         const OwnerRecords& owned, CreateKey& key) {
     const Donors donors = donors_for(given, owned.keys, key.environment);
-    const auto take = [&](auto member, const auto& rank) {
-        if (const KeyState* donor = donors.strictest(rank))
-            key.settings.*member = donor->settings.*member;
-    };
     inherit_limits(donors, plans_of(given, key.workspace), bounds.plan, key.settings);
-    take(&KeySettings::account, [&](const KeyState& one) {
-        const KeyState* account = account_of(given.state, one);
-        return account && may_move_to(*account, donors) ? rank_of_account(account) : std::nullopt;
-    });
-    take(&KeySettings::allowed_ranges, [](const KeyState& one) {
+    const KeyState* by_account = account_donors(donors).strictest(
+        [&](const KeyState& one) { return rank_of_account(account_of(given.state, one)); });
+    if (by_account) key.settings.account = by_account->settings.account;
+    const KeyState* by_ranges = donors.strictest([](const KeyState& one) {
         const std::vector<AddressRange>& ranges = one.settings.allowed_ranges;
         return ranges.empty() ? std::nullopt : std::optional(allowance(ranges));
     });
+    if (by_ranges) key.settings.allowed_ranges = by_ranges->settings.allowed_ranges;
     if (!bounds.may_set_origins) key.settings.allowed_origins = inherited_origins(donors);
     if (bounds.quota) key.settings.quota = bounds.quota;
     if (bounds.rate_limit) key.settings.rate_limit = bounds.rate_limit;

@@ -103,16 +103,27 @@ class Inheritance(PortalCase):
         self.assertEqual(customer.create()["account"], pro)
 
     def test_revoking_the_last_key_does_not_leave_a_used_up_account(self):
-        monthly = self.account(quota={"limit": 2, "window": "month"})
-        last = self.owned(account=monthly)
-        earlier = self.owned(account=self.account(quota={"limit": 5}))
-        customer = Customer(self, self.home)
-        self.expect(customer.act(earlier.id, "revoke"))
-        self.assertEqual(self.spend(last.token), 2)
-        self.clock.move_past(self.clock.now() + 1)
-        self.expect(customer.act(last.id, "revoke"))
-        made = customer.create()
-        self.assertEqual((made["account"], self.spend(made["token"])), (monthly, 0))
+        loose = {
+            "quota": {"limit": 50, "window": "month"},
+            "rateLimit": {"limit": 9, "window": "1s"},
+        }
+        for test_key in ("none", "works", "ends last", "ends last in a looser account"):
+            with self.subTest(test_key=test_key):
+                self.home = self.workspace()
+                monthly = self.account(quota={"limit": 2, "window": "month"})
+                last = self.owned(account=monthly)
+                ending = [self.owned(account=self.account(quota={"limit": 5})), last]
+                if test_key != "none":
+                    account = self.account(**loose) if "account" in test_key else None
+                    other = self.owned(environment="test", account=account)
+                    ending += [] if test_key == "works" else [other]
+                self.assertEqual(self.spend(last.token), 2)
+                customer = Customer(self, self.home)
+                for key in ending:
+                    self.clock.move_past(self.clock.now() + 1)
+                    self.expect(customer.act(key.id, "revoke"))
+                made = customer.create()
+                self.assertEqual((made["account"], self.spend(made["token"])), (monthly, 0))
 
     def test_keys_that_the_company_revokes_together_all_count(self):
         self.owned(quota={"limit": 8})
