@@ -54,10 +54,12 @@ private:
         return units == turnover(whole);
     }
 
+    bool traces_refunds() const { return refunded_part_ && refunds_left_ > 0 && events_left_ > 0; }
+
     // Whether the result depends on neither the order nor the times of the bucket's rows.
     bool counts_whole(const Part& bucket) const {
         const auto& [start, counts] = bucket;
-        if (refunded_part_ && counts.refunded > 0 && net_ + counts.cost > 0) return false;
+        if (traces_refunds() && counts.refunded > 0 && net_ + counts.cost > 0) return false;
         return counts.cost == 0 || (start >= since_ && counts.refunded <= net_);
     }
 
@@ -112,8 +114,10 @@ private:
                 Row& row = rows.emplace_back(Row{.time = use.last});
                 projections::add(row.counts, use);
                 units += turnover(row.counts);
-                if (const auto refunded = row.counts.refunded; refunded > 0 && refunded_part_)
-                    row.refunded_earlier = refunded - refunded_part_(*used, seq, refunded);
+                const std::uint64_t refunded = row.counts.refunded;
+                if (refunded == 0 || row.time < since_ || !traces_refunds()) return;
+                --refunds_left_;
+                row.refunded_earlier = refunded - refunded_part_(*used, seq, refunded);
             };
             for (const UseRow& row : used->rows)
                 if (row.key == key_) each_recorded_use(row, seq, keep);
@@ -145,6 +149,7 @@ private:
     const RefundedPart& refunded_part_;
     std::uint64_t net_ = 0;
     std::size_t events_left_ = 256;  // the ledger's thread reads them
+    std::size_t refunds_left_ = 8;   // the first ones are the most likely to reach back further
 };
 
 }  // namespace

@@ -136,6 +136,9 @@ std::uint64_t find_unrefunded_units(const History& history, UnitsQuestion questi
 }
 
 std::uint64_t find_units_of_account(const History& history, const KeyId& account, Timestamp since) {
+    // Summaries don't say which key a refund went to, nor when that key used its units.
+    if (since < removed_uses(history.log()).before)
+        return find_net_units(history, account, since, false);
     const auto refunded_part = [&](const KeysUsed& refund, std::uint64_t seq, std::uint64_t units) {
         const UnitsQuestion question{
             .key = refund.rows.front().key, .since = since, .enough = units};

@@ -1,7 +1,10 @@
 """A customer keeps their billing day through exceptions, the portal, imports and retention."""
 
+import time
+
 from authority.test_portal_limits import Customer
 from harness.cases import Key, seconds_of
+from harness.moved_clock import DAY
 from harness.program import eventually
 from retention.pruned_case import PrunedCase
 
@@ -116,3 +119,23 @@ class AfterRemoval(PrunedCase, BillingStory):
         for key in self.keys():
             self.assert_proved(key)
         self.assertIn("\nkeyledger_summary_mismatch 0\n", self.root.get("/metrics").body.decode())
+
+
+class AccountStory(StoryCase):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        case = cls("workspace")
+        cls.yearly = case.account(quota=quota(1000, "year"))
+        cls.user = case.key(cls.home, account=cls.yearly.id)
+        case.verify(cls.user.token, cost=300, durable=True)
+        cls.clock.move(DAY)
+        cls.second_day = time.gmtime(cls.clock.now()).tm_mday
+        case.verify(cls.user.token, cost=500, durable=True)
+
+
+class RecountAfterRemoval(PrunedCase, AccountStory):
+    def test_a_refund_of_summarized_units_lowers_the_count_of_a_shorter_window(self):
+        self.assertEqual(self.refund(self.user, 400)["refunded"], 400)
+        self.patch(self.yearly, quota=quota(1000, "month", anchor=self.second_day))
+        self.assertEqual(self.remaining(self.yearly), 900)
