@@ -93,6 +93,8 @@ class OverdraftField(LimitSteps, TerminalCase):
         for flags in ((), ("--overdraft", "5"), ("--quota-lease", "false")):
             made = self.one(*copy, *flags)["key"]["quota"]
             self.assertEqual((made["limit"], made.get("lease", False)), (8000, not flags))
+        too_small = self.one("keys", "create", "--like", leased.id, "--quota", "999")
+        self.assertFalse(too_small["key"]["quota"].get("lease"))
 
     def test_it_is_imported(self):
         table = self.server.directory / "keys.csv"

@@ -217,10 +217,29 @@ class Doctor(LedgerCase):
         openssl = tool("openssl", "openssl")
         key, certificate = self.directory / f"{name}.key", self.directory / f"{name}.pem"
         subprocess.run(
-            [openssl, "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
-             "-nodes", "-keyout", key, "-out", certificate, "-days", str(days), "-subj",
-             "/CN=localhost", "-addext", "subjectAltName=DNS:localhost,IP:127.0.0.1"],
-            check=True, capture_output=True)
+            [
+                openssl,
+                "req",
+                "-x509",
+                "-newkey",
+                "ec",
+                "-pkeyopt",
+                "ec_paramgen_curve:P-256",
+                "-nodes",
+                "-keyout",
+                key,
+                "-out",
+                certificate,
+                "-days",
+                str(days),
+                "-subj",
+                "/CN=localhost",
+                "-addext",
+                "subjectAltName=DNS:localhost,IP:127.0.0.1",
+            ],
+            check=True,
+            capture_output=True,
+        )
         return certificate, key
 
     def test_a_certificate_is_looked_at(self):
@@ -230,6 +249,7 @@ class Doctor(LedgerCase):
         self.assertEqual(found["certificate"][0], "ok")
         found = self.doctor("--tls-cert", soon, "--tls-key", soon_key, "--data", self.data)
         self.assertEqual(found["certificate"][0], "warn")
-        found = self.doctor("--tls-cert", good, "--tls-key", soon_key, "--data", self.data,
-                            status=ERROR)
+        found = self.doctor(
+            "--tls-cert", good, "--tls-key", soon_key, "--data", self.data, status=ERROR
+        )
         self.assertEqual(found["certificate"][0], "fail")

@@ -6,6 +6,7 @@
 #include "http/text/written_values.hpp"
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/log_value.hpp"
+#include "ledger/values/limits.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 
 #include <unistd.h>
@@ -41,9 +42,10 @@ void keep_quota_parts(JsonValue& quota, const JsonValue& earlier) {
         add(quota, "anchor", *anchor);
 }
 
-// It keeps the lease too, unless it gets an overdraft, which excludes one.
+// It keeps the lease too, unless the limit is too low for one, or gets an overdraft.
 void keep_quota_lease(JsonValue& quota, const JsonValue& earlier) {
     if (quota.kind != JsonKind::object || number_at(quota, "overdraft").value_or(0) > 0) return;
+    if (number_at(quota, "limit").value_or(0) < quota_lease_limit_min) return;
     if (const JsonValue* lease = earlier.find("lease")) add(quota, "lease", *lease);
 }
 
