@@ -117,7 +117,7 @@ class Doctor(LedgerCase):
         )
         self.assertEqual(rotated.returncode, SUCCESS, rotated)
 
-    def test_the_key_of_a_stopped_service_is_found_beside_its_configuration(self):
+    def test_the_key_of_a_service_is_found_beside_its_configuration(self):
         config = self.directory / "etc" / "keyledger.toml"
         config.parent.mkdir()
         config.write_text(f'data = "{self.data}"\n')
@@ -125,6 +125,12 @@ class Doctor(LedgerCase):
         found = self.doctor("--config", config)
         self.assertIn(str(key), found["credential"][1])
         self.assertEqual((found["log.key"][0], found["checkpoint"][0]), ("ok", "ok"), found)
+        server = Server()
+        self.addCleanup(server.close)
+        server.data = self.data
+        server.start({"KEYLEDGER_SIGNING_KEY": str(key)})
+        self.assertEqual(self.doctor("--config", config)["log.key"][0], "ok")
+        server.stop()
         run_program("init", "--data", self.directory / "other")
         shutil.copy(self.directory / "other" / "log.key", key)
         found = self.doctor("--config", config, status=ERROR)
@@ -154,6 +160,11 @@ class Doctor(LedgerCase):
         found = self.doctor("--data", self.data)
         self.assertEqual(found["log.key"][0], "ok", found)
         self.assertIn(str(credentials / "log.key"), found["log.key"][1])
+
+    def test_a_missing_ca_file_is_not_blamed_on_the_server(self):
+        access = "--url", f"https://127.0.0.1:{self.server.port}", "--ca", self.directory / "none"
+        _, what = self.doctor(*access, status=ERROR)["server"]
+        self.assertIn("correct --ca", what)
 
     def test_a_key_that_others_can_read_fails(self):
         os.chmod(self.data / "log.key", 0o644)

@@ -228,12 +228,10 @@ ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
     }
     DoctorReport report;
     report.add(look_at_file_limit(settings.limits.connections_max));
-    if (const auto key = key_of_stopped_service(settings, loaded.config_file)) {
+    if (const auto key = key_beside_config(settings, loaded.config_file)) {
         settings.signing_key = *key;
-        report.add(Finding{Health::ok,
-                           "credential",
-                           "systemd must pass " + *key + " to the server, as the unit does",
-                           {}});
+        const std::string what = "the server needs " + *key + " from systemd, or as --signing-key";
+        report.add(Finding{Health::ok, "credential", what, {}});
     }
     bool is_ledger_bad = false;
     if (!settings.upstream.urls.empty() || is_edge_directory(settings.data)) {

@@ -252,6 +252,8 @@ Finding judge_readiness(const HttpAnswer& answer) {
                     "it is running: use the --url that its certificate names, or the --ca that "
                     "signed it; or install a certificate for this address, and run systemctl "
                     "reload keyledger there"};
+        if (problem.find("can't be read") != problem.npos)
+            return {Health::fail, "server", problem, "correct --ca or KEYLEDGER_CA"};
         return {Health::fail, "server", problem,
                 "start the server, or use another --url (or --ca)"};
     }

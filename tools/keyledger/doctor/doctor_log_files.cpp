@@ -98,15 +98,14 @@ Finding look_at_checkpoint(const Settings& settings) {
 
 }  // namespace
 
-std::optional<std::string> key_of_stopped_service(const Settings& settings,
-                                                  const std::string& config_file) {
+std::optional<std::string> key_beside_config(const Settings& settings,
+                                             const std::string& config_file) {
     if (config_file.empty() || settings.data.empty() || !settings.signing_key.empty()) return {};
     std::error_code error;
     if (std::filesystem::exists(signing_key_path(settings.data), error) || error) return {};
     const auto directory = std::filesystem::absolute(config_file, error).parent_path();
     std::string file = signing_key_path(directory.string());
-    if (!std::filesystem::exists(file, error) || process_using(ledger_path(settings.data)))
-        return {};
+    if (!std::filesystem::exists(file, error) || credential_in_use(settings.data)) return {};
     return file;
 }
 

@@ -12,10 +12,10 @@
 
 namespace keyledger { inline namespace tools {
 
-// The systemd unit keeps the key beside the configuration. Returns that file if the server is
-// stopped, and the settings lead to no other key.
-std::optional<std::string> key_of_stopped_service(const Settings& settings,
-                                                  const std::string& config_file);
+// The systemd unit keeps the key beside the configuration. Returns that file if neither the
+// settings nor a running service lead to another key.
+std::optional<std::string> key_beside_config(const Settings& settings,
+                                             const std::string& config_file);
 
 // Nothing where the directory holds no ledger that this process may read.
 std::vector<Finding> look_at_log_files(const Settings& settings);
