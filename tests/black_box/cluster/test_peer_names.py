@@ -31,12 +31,12 @@ class PeerNames(unittest.TestCase):
             *("--tls-client-ca", self.gateways.authority),
         ]
 
-    def node(self, *flags):
+    def node(self, *flags, **environment):
         node = Node([*NO_ELECTION, *flags], self.flags)
         self.addCleanup(node.close)
         if "--join" not in flags:
             node.init()
-        child = node.spawn(node.address, {"KEYLEDGER_TRUSTED_NETWORKS": ""})
+        child = node.spawn(node.address, {"KEYLEDGER_TRUSTED_NETWORKS": ""} | environment)
         ready = child.wait_for_line(re.compile(r"^ready https://.*:(\d+)$"), START_SECONDS)
         self.assertTrue(ready, node.log_tail())
         node.port = int(ready[1])
@@ -61,6 +61,18 @@ class PeerNames(unittest.TestCase):
         second = self.node("--tls-peer-names", "--join", url, "--join-token-file", token)
         access = ("--url", url, "--ca", self.own.authority, "--token-file", token)
         self.assertIn(second.peer, run_program("cluster", "status", "-o", "json", *access).stdout)
+
+    def test_the_advice_on_an_untrusted_api_certificate_lets_a_node_join(self):
+        self.public.signed("api", "-addext", "subjectAltName=DNS:localhost")
+        first = self.node()
+        token = first.directory / "token"
+        token.write_text(first.root_token)
+        join = "--join", f"https://localhost:{first.port}", "--join-token-file", token
+        refused = Node([*NO_ELECTION, *join], self.flags)
+        self.addCleanup(refused.close)
+        self.assertEqual(refused.spawn(refused.address).wait(START_SECONDS), 1)
+        self.assertRegex(refused.log_tail(), "--join: .*not trusted.*SSL_CERT_FILE")
+        self.node(*join, SSL_CERT_FILE=str(self.public.authority))
 
     def test_only_internal_names_get_the_nodes_certificate(self):
         self.assertEqual(self.shown(self.node(), "a.peers.svc"), "api")

@@ -61,6 +61,7 @@ Result<ClusterDoor, std::string> find_door(const Settings& settings) {
         return "--join-token-file: " + cluster.join_token_file + ": " + token.problem;
     auto client = std::make_unique<HttpClient>(*url, cluster.peer_ca);
     client->trust_system_too();  // the API's certificate may be a public one
+    client->name_authority_option("SSL_CERT_FILE");
     return ClusterDoor{std::move(client), "Bearer " + token.text};
 }
 
@@ -81,11 +82,11 @@ Result<JsonValue, std::string> enter(const Settings& settings, const ClusterDoor
         call.body = without_format;
         answer = call_until_led(*door.client, call, logger);
     }
+    if (answer.status == 0) return "--join: " + answer.problem;
     if (answer.status != 201) {
         const bool was_removed = answer.body.find("node_was_removed") != std::string::npos;
-        return cluster.join + " refused to add this node: " +
-               (answer.status ? std::to_string(answer.status) + " " + answer.body
-                              : answer.problem) +
+        return cluster.join + " refused to add this node: " + std::to_string(answer.status) + " " +
+               answer.body +
                (was_removed ? "; delete " + settings.data + "/ledger.joining to join as a new node"
                             : "");
     }
