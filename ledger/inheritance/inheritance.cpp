@@ -39,8 +39,7 @@ Result<void> require_unsuspended_owner(const Circumstances& given, const OwnerRe
     for (const KeyState& key : owned.keys)
         if (holds_suspension(given, key, newest_key)) return Rejection{Refusal::owner_suspended};
     for (const KeyState& account : owned.accounts)
-        if (account.suspended_at && !account.is_closed())
-            return Rejection{Refusal::owner_suspended};
+        if (account.suspended_at) return Rejection{Refusal::owner_suspended};
     return {};
 }
 

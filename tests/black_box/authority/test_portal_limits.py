@@ -318,6 +318,15 @@ class Suspension(PortalCase):
         self.act(key.id, "resume")
         customer.create()
 
+    def test_closing_a_suspended_account_does_not_lift_the_suspension(self):
+        self.owned()
+        account, customer = self.account(owner=OWNER), Customer(self, self.home)
+        for verb in ("suspend", "close"):
+            self.act(account, verb)
+            self.refused(customer.try_to_create(), 403, "owner_suspended")
+        self.act(account, "resume")
+        self.assertIsNone(customer.create().get("account"))
+
     def test_revoking_it_helps_only_if_the_company_does(self):
         def in_the_portal(key):
             return Customer(self, self.home).act(key.id, "revoke")
