@@ -35,6 +35,9 @@ class Quota:
             "anchor": self.anchor(),
         }
 
+    def has_windows_of(self, other):
+        return self.body() | {"limit": other.limit} == other.body()
+
     def starts_on(self, day):
         is_due = day.day == min(self.start.day, calendar.monthrange(day.year, day.month)[1])
         return {
@@ -74,6 +77,8 @@ class Payer:
         self.credits_spent = []  # (time, units), negative for a refund
         self.now = 0
         self.last_quota = None
+        self.quota_since = 0  # when it last got a quota after having none
+        self.former_quotas = []  # (quota, `quota_since` at that time, until when it held)
 
     @property
     def quota(self):
@@ -87,19 +92,37 @@ class Payer:
             self.units = []
         self.end = self.quota.boundary(now, 1) if self.quota else math.inf
         old, new, self.now = self.last_quota, self.quota, now
-        if old and new and old.body() | {"limit": new.limit} != new.body():
+        if old and new and not old.has_windows_of(new):
             self.recount(new.boundary(now, -1), old.boundary(now, -1))
+        if old and old != new:
+            self.former_quotas.append((old, self.quota_since, now))
+        if new and not old:
+            self.quota_since = now
+            self.restore(new.boundary(now, -1))
         self.last_quota = new
 
     def used_since(self, start):
         return sum(time >= start for time in self.used)
 
+    def paid_since(self, start):
+        paid = sum(units for time, units in self.credits_spent if time >= start)
+        return min(max(paid, 0), self.used_since(start))
+
+    def restore(self, start):
+        """A quota that returns within its window counts all use since it first held in there."""
+        if self.own and not self.own.window:
+            return
+        for quota, since, until in self.former_quotas:
+            if until >= start and quota.has_windows_of(self.quota):
+                start = max(start, since)
+                self.units = ["limit"] * (self.used_since(start) - self.paid_since(start))
+                return
+
     def recount(self, start, old_start):
         """Drops the use from before the new window, which never makes the count grow."""
         if start <= old_start:
             return
-        used = self.used_since(start)
-        paid = min(max(sum(units for time, units in self.credits_spent if time >= start), 0), used)
+        used, paid = self.used_since(start), self.paid_since(start)
         beyond = [unit for unit in self.units if unit != "limit"]
         owed = min(beyond.count("debt"), used - paid)
         if len(beyond) > paid + owed:
