@@ -1980,11 +1980,13 @@ class Server:
         require(is_http, "--url must begin with http:// or https://")
         require(re.fullmatch("[!-~]+", self.token), "--url needs an admin key in KEYLEDGER_TOKEN")
 
-    def send(self, target):
+    def send(self, target, at_least=None):
         import http.client  # loading it takes longer than verifying most files
 
         kind = http.client.HTTPSConnection if self.url.scheme == "https" else http.client.HTTPConnection
         headers = {"Authorization": f"Bearer {self.token}"}
+        if at_least is not None:
+            headers["X-Ledger-At-Least"] = at_least
         try:
             with contextlib.closing(kind(self.url.netloc, timeout=60)) as connection:
                 connection.request("GET", self.url.path.rstrip("/") + target, headers=headers)
@@ -1996,9 +1998,9 @@ class Server:
             raise Unavailable("the response was cut off")
         return response, body
 
-    def get(self, target):
+    def get(self, target, at_least=None):
         for _ in range(self.ATTEMPTS):
-            response, body = self.send(target)
+            response, body = self.send(target, at_least)
             if response.status == 200:
                 return response, body
             if response.status not in (202, 429, 503):
@@ -2027,7 +2029,9 @@ class Server:
         query = {name: time_of(end) for name, end in ends.items()}
         query |= {"uses": "true", "covers": self.get("/v1/me")[0].getheader("X-Ledger-Seq", "0")}
         while True:
-            _, body = self.get(f"/v1/keys/{demands.key_id}/events?{urllib.parse.urlencode(always | query)}")
+            # A node that lags behind would refuse `covers`, unless it is told to wait for that event.
+            target = f"/v1/keys/{demands.key_id}/events?{urllib.parse.urlencode(always | query)}"
+            _, body = self.get(target, query.get("covers"))
             with decoded(io.BytesIO(body)) as text:
                 page = next(documents_in(text), None)
             if demands.max_age is not None and "cursor" not in query and isinstance(page, dict):

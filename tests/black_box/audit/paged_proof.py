@@ -9,9 +9,9 @@ def proof_path(key_id, query=""):
     return f"/v1/keys/{key_id}/events?proof=true{query}"
 
 
-def page_of(client, key_id, query):
+def page_of(client, key_id, query, headers=()):
     def sealed():
-        answer = client.get(proof_path(key_id, query))
+        answer = client.get(proof_path(key_id, query), headers=headers)
         assert answer.status in (200, 202, 503), answer
         return answer.status == 200 and answer.json
 
@@ -19,7 +19,10 @@ def page_of(client, key_id, query):
 
 
 def first_page(client, key_id, limit, query="&uses=true"):
-    return page_of(client, key_id, f"&limit={limit}&covers={client.get('/v1/me').seq}{query}")
+    # A follower that has asked the leader may name an event that it has not applied yet.
+    seq = client.get("/v1/me").seq
+    reached = {"X-Ledger-At-Least": str(seq)}
+    return page_of(client, key_id, f"&limit={limit}&covers={seq}{query}", reached)
 
 
 def followed(client, page, limit):

@@ -11,6 +11,7 @@ import subprocess
 import sys
 import tracemalloc
 import unittest
+from http.client import HTTPConnection
 from unittest import mock
 
 from harness.cases import LedgerCase
@@ -172,6 +173,13 @@ class PagedProofs(LedgerCase):
         result = self.fetch("wrong")
         self.assertEqual((result.returncode, result.stdout), (1, ""))
         self.assertIn("the server answered 401", result.stderr)
+
+    def test_the_script_lets_a_node_wait_for_the_event_that_it_must_cover(self):
+        send = HTTPConnection.request
+        with mock.patch.object(HTTPConnection, "request", autospec=True, side_effect=send) as sent:
+            self.assertEqual(self.fetch(self.server.root_token).returncode, 0)
+        call = next(call for call in sent.call_args_list if "covers=" in call.args[2])
+        self.assertRegex(call.args[2], rf"covers={call.kwargs['headers']['X-Ledger-At-Least']}\b")
 
 
 class ScriptMemory(unittest.TestCase):
