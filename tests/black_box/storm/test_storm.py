@@ -23,7 +23,7 @@ SHOP = "shop"
 FIRST_STORM = ("stall light edge", "kill leader", "stop_while_stalled light edge", "stop follower")
 SECOND_STORM = ("pause leader", "reload edges", "stall leader", "stall full edge")
 # A node opens these on first use and keeps them: the poller of Go's runtime, the reactor of the
-# thread that calls identity providers, and RocksDB's diagnostic log.
+# thread that calls identity providers, RocksDB's diagnostic log, and the tables' spill file.
 OPENED_ONCE = collections.Counter(
     {
         "pipe:[]": 2,
@@ -31,6 +31,7 @@ OPENED_ONCE = collections.Counter(
         "anon_inode:[eventfd]": 1,
         "anon_inode:[timerfd]": 1,
         "ledger/ledger/LOG": 1,
+        "ledger/# (deleted)": 1,
     }
 )
 # For the feed, the lease and the reports, and a spare one; at whichever voter the edge used last.
