@@ -10,6 +10,7 @@ add_library(projections STATIC
     history/admin_history.cpp
     indexes/access_rows.cpp
     replay/derived_check.cpp
+    history/departures.cpp
     history/descendant_search.cpp
     history/explanation.cpp
     export/cloud_event.cpp

@@ -16,12 +16,13 @@ namespace {
 class NetUnits {
 public:
     NetUnits(const History& history, const KeyId& key, Timestamp since, bool is_move,
-             const RefundedPart& refunded_part)
+             Timestamp until, std::size_t& events_left)
         : history_(history),
           key_(key),
           since_(since),
+          until_(until),
           is_move_(is_move),
-          refunded_part_(refunded_part) {}
+          events_left_(events_left) {}
 
     std::uint64_t count() {
         const Timestamp first = bucket_start(since_, BucketWidth::day);
@@ -33,34 +34,15 @@ public:
 private:
     using Part = std::pair<Timestamp, UsageCounts>;
 
-    struct Row {
-        Timestamp time;
-        UsageCounts counts{};
-        std::uint64_t refunded_earlier = 0;  // of `counts.refunded`, for uses before `since_`
-    };
-
     std::vector<Part> buckets(BucketWidth width, Timestamp from, Duration length) const {
         return history_.usage(key_, width, from, from + length,
                               std::numeric_limits<std::size_t>::max());
     }
 
-    static std::uint64_t turnover(const UsageCounts& counts) {
-        return counts.cost + counts.refunded;
-    }
-
     static bool add_up_to(const std::vector<Part>& parts, const UsageCounts& whole) {
         std::uint64_t units = 0;
-        for (const Part& part : parts) units += turnover(part.second);
-        return units == turnover(whole);
-    }
-
-    bool traces_refunds() const { return refunded_part_ && refunds_left_ > 0 && events_left_ > 0; }
-
-    // Whether the result depends on neither the order nor the times of the bucket's rows.
-    bool counts_whole(const Part& bucket) const {
-        const auto& [start, counts] = bucket;
-        if (traces_refunds() && counts.refunded > 0 && net_ + counts.cost > 0) return false;
-        return counts.cost == 0 || (start >= since_ && counts.refunded <= net_);
+        for (const Part& part : parts) units += part.second.cost + part.second.refunded;
+        return units == whole.cost + whole.refunded;
     }
 
     void take(const UsageCounts& counts) {
@@ -72,10 +54,17 @@ private:
     void add(const Part& bucket) {
         const auto& [start, counts] = bucket;
         const Duration length = length_of(width);
-        if (start + length <= since_) return;
-        if (counts_whole(bucket)) return take(counts);
+        if (start + length <= since_ || start >= until_) return;
+        const bool is_cut = start + length > until_;
+        if (!is_cut && (counts.cost == 0 || (start >= since_ && counts.refunded <= net_)))
+            return take(counts);
+        const bool errs_low = until_ != Timestamp::max() && (is_cut || start < since_);
+        const auto take_unread = [&](const UsageCounts& unread) {
+            take(errs_low ? UsageCounts{.refunded = unread.refunded} : unread);
+        };
         if (start < removed_uses(history_.log()).before)
-            return take(is_move_ && start < since_ ? last_share(bucket) : counts);
+            return is_move_ && start < since_ && !is_cut ? take(last_share(bucket))
+                                                         : take_unread(counts);
         if constexpr (width != BucketWidth::minute) {
             constexpr auto finer =
                 width == BucketWidth::day ? BucketWidth::hour : BucketWidth::minute;
@@ -84,14 +73,14 @@ private:
                 return;
             }
         }
+        const std::vector<Part> rows = rows_in(bucket, length);
         UsageCounts unread = counts;
-        for (Row& row : rows_in(bucket, length)) {
-            unread.cost -= std::min(unread.cost, row.counts.cost);
-            unread.refunded -= std::min(unread.refunded, row.counts.refunded);
-            row.counts.refunded -= row.refunded_earlier;
-            if (row.time >= since_) take(row.counts);
+        for (const auto& [time, row] : rows) {
+            unread.cost -= std::min(unread.cost, row.cost);
+            unread.refunded -= std::min(unread.refunded, row.refunded);
+            if (time >= since_ && time < until_) take(row);
         }
-        take(unread);
+        take_unread(unread);
     }
 
     std::uint64_t seq_before(Timestamp time) const {
@@ -99,29 +88,22 @@ private:
     }
 
     // The oldest ones, if there are too many.
-    std::vector<Row> rows_in(const Part& bucket, Duration length) {
-        std::vector<Row> rows;
+    std::vector<Part> rows_in(const Part& bucket, Duration length) {
+        std::vector<Part> rows;
         if (events_left_ == 0) return rows;
-        std::uint64_t units = 0;
+        const auto keep = [&](const RecordedUse& use) {
+            if (use.last >= bucket.first && use.last < bucket.first + length)
+                projections::add(rows.emplace_back(use.last, UsageCounts{}).second, use);
+        };
         for (const std::uint64_t seq : history_.key_events(key_, seq_before(bucket.first),
                                                            events_left_, KeyEvents::with_uses)) {
             --events_left_;
             const std::optional<PastEvent> past = history_.event(seq);
             const auto* used = past ? std::get_if<KeysUsed>(&past->event.body) : nullptr;
             if (!used) continue;
-            const auto keep = [&](const RecordedUse& use) {
-                if (use.last < bucket.first || use.last >= bucket.first + length) return;
-                Row& row = rows.emplace_back(Row{.time = use.last});
-                projections::add(row.counts, use);
-                units += turnover(row.counts);
-                const std::uint64_t refunded = row.counts.refunded;
-                if (refunded == 0 || row.time < since_ || !traces_refunds()) return;
-                --refunds_left_;
-                row.refunded_earlier = refunded - refunded_part_(*used, seq, refunded);
-            };
             for (const UseRow& row : used->rows)
                 if (row.key == key_) each_recorded_use(row, seq, keep);
-            if (units == turnover(bucket.second)) break;
+            if (add_up_to(rows, bucket.second)) break;
         }
         return rows;
     }
@@ -144,19 +126,23 @@ private:
 
     const History& history_;
     KeyId key_;
-    Timestamp since_;
+    Timestamp since_, until_;
     bool is_move_;
-    const RefundedPart& refunded_part_;
+    std::size_t& events_left_;
     std::uint64_t net_ = 0;
-    std::size_t events_left_ = 256;  // the ledger's thread reads them
-    std::size_t refunds_left_ = 8;   // the first ones are the most likely to reach back further
 };
 
 }  // namespace
 
 std::uint64_t find_net_units(const History& history, const KeyId& key, Timestamp since,
-                             bool is_move, const RefundedPart& refunded_part) {
-    return NetUnits(history, key, since, is_move, refunded_part).count();
+                             bool is_move) {
+    std::size_t events_left = 256;  // the ledger's thread reads them
+    return NetUnits(history, key, since, is_move, Timestamp::max(), events_left).count();
+}
+
+std::uint64_t find_net_units_until(const History& history, const KeyId& key, Timestamp since,
+                                   bool is_move, Timestamp until, std::size_t& events_left) {
+    return NetUnits(history, key, since, is_move, until, events_left).count();
 }
 
 }}  // namespace keyledger::projections

@@ -4,20 +4,20 @@
 
 #include "projections/history/history.hpp"
 
+#include <cstddef>
 #include <cstdint>
-#include <functional>
 
 namespace keyledger { inline namespace projections {
 
-// How many units of the refund in that event go back to uses that the count includes.
-using RefundedPart =
-    std::function<std::uint64_t(const KeysUsed& refund, std::uint64_t seq, std::uint64_t units)>;
-
 // Adds up days, and looks at hours, minutes and events only where the start or the order matters.
 // A bucket counts whole if its details are removed or too many. `is_move` says that the key changed
-// its account at `since`: summaries keep the parts of such a day apart. Without `refunded_part`,
-// every refund takes the newest units.
+// its account at `since`: summaries keep the parts of such a day apart.
 std::uint64_t find_net_units(const History& history, const KeyId& key, Timestamp since,
-                             bool is_move, const RefundedPart& refunded_part = {});
+                             bool is_move);
+
+// The same for a period that has ended. It errs low: of a bucket that is only partly inside and
+// can't be read, just the refunds count. Each event that it reads is taken from `events_left`.
+std::uint64_t find_net_units_until(const History& history, const KeyId& key, Timestamp since,
+                                   bool is_move, Timestamp until, std::size_t& events_left);
 
 }}  // namespace keyledger::projections

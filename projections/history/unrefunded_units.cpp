@@ -17,7 +17,7 @@ namespace {
 
 // The ledger's thread reads them, and each can have hundreds of rows.
 constexpr std::size_t refund_events_max = 8;
-constexpr std::size_t recount_events_max = 32;
+constexpr std::size_t departure_events_max = 1024;
 // An account's events have at most two rows.
 constexpr std::size_t refund_account_events_max = 4096;
 constexpr std::size_t all_of_them = std::numeric_limits<std::size_t>::max();
@@ -49,12 +49,13 @@ bool ends_units_search(const Event& event, UnitsQuestion& question) {
     return ends;
 }
 
-// Moves `since` up to the key's last move, if the question asks for that, or to the day of its
-// creation. True for a move.
-bool find_units_start(const History& history, UnitsQuestion& question) {
+// Moves `since` up to the key's last move before the event `end`, if the question asks for that, or
+// to the day of its creation. True for a move.
+bool find_units_start(const History& history, UnitsQuestion& question, std::uint64_t end = no_end) {
     const bool heeds_moves = question.in_account || question.with_owner;
-    const auto seqs =
-        history.key_events(question.key, 0, heeds_moves ? all_of_them : 1, KeyEvents::life_cycle);
+    const auto seqs = heeds_moves ? history.newest_key_events(question.key, end, all_of_them,
+                                                              KeyEvents::life_cycle)
+                                  : history.key_events(question.key, 0, 1, KeyEvents::life_cycle);
     const Timestamp asked = question.since;
     bool is_move = false;
     walk_key_back(history, seqs, [&](const Event& event) {
@@ -105,17 +106,14 @@ std::vector<std::uint64_t> possible_charges(const History& history, const EventI
     return seqs;
 }
 
-// Later in a command, a charge opens a new account with what its keys had used already.
-bool is_charge_to(const KeyId& account, const Envelope& envelope, const KeysUsed& used) {
-    return used.is_charge() && used.rows.front().key == account && envelope.command_events > 0;
-}
-
 }  // namespace
 
 std::uint64_t find_unrefunded_charges(const History& history, const EventIndex& index,
                                       UnitsQuestion question) {
+    // Later in a command, a charge opens a new account with what its keys had used already.
     const auto is_own = [&](const Envelope& envelope, const KeysUsed& used) {
-        return is_charge_to(question.key, envelope, used);
+        return used.is_charge() && used.rows.front().key == question.key &&
+               envelope.command_events > 0;
     };
     return units_in_events(history, question, possible_charges(history, index, question.key),
                            is_own);
@@ -135,25 +133,16 @@ std::uint64_t find_unrefunded_units(const History& history, UnitsQuestion questi
                     question.enough);
 }
 
-std::uint64_t find_units_of_account(const History& history, const KeyId& account, Timestamp since) {
-    // Summaries don't say which key a refund went to, nor when that key used its units.
-    if (since < removed_uses(history.log()).before)
-        return find_net_units(history, account, since, false);
-    const auto refunded_part = [&](const KeysUsed& refund, std::uint64_t seq, std::uint64_t units) {
-        const UnitsQuestion question{
-            .key = refund.rows.front().key, .since = since, .enough = units};
-        const auto seqs =
-            history.newest_key_events(question.key, seq, recount_events_max, KeyEvents::with_uses);
-        // If the search would end before `since`, the key has been busy enough to own new units.
-        const std::optional<PastEvent> oldest =
-            seqs.size() == recount_events_max ? history.event(seqs.front()) : std::nullopt;
-        if (oldest && oldest->event.envelope.time >= since) return units;
-        const auto counts = [&](const Envelope& envelope, const KeysUsed& used) {
-            return question.key != account || is_charge_to(account, envelope, used);
-        };
-        return units_in_events(history, question, seqs, counts);
-    };
-    return find_net_units(history, account, since, false, refunded_part);
+std::uint64_t find_units_left_behind(const History& history, std::span<const Departure> departures,
+                                     Timestamp since) {
+    std::uint64_t sum = 0;
+    std::size_t events_left = departure_events_max;
+    for (const auto& [key, seq, time] : departures) {
+        UnitsQuestion question{.key = key, .since = since, .in_account = true};
+        const bool is_move = find_units_start(history, question, seq);
+        sum += find_net_units_until(history, key, question.since, is_move, time, events_left);
+    }
+    return sum;
 }
 
 std::optional<std::uint64_t> find_imported_units(const History& history, const KeyState& key) {

@@ -3,20 +3,22 @@
 // it back.
 
 #include "ledger/rules/quota.hpp"
+#include "projections/history/departures.hpp"
 #include "projections/history/history.hpp"
 #include "projections/indexes/event_index.hpp"
 
 #include <cstdint>
 #include <optional>
+#include <span>
 
 namespace keyledger { inline namespace projections {
 
 // As exact as find_net_units(). The work doesn't grow with the number of checks.
 std::uint64_t find_unrefunded_units(const History& history, UnitsQuestion question);
 
-// The same for the rows of a plain account. There a refund takes the newest units of the key that
-// gets it, which may be older than those of other keys.
-std::uint64_t find_units_of_account(const History& history, const KeyId& account, Timestamp since);
+// What these keys used in the account that they left. Later refunds don't go back to that account.
+std::uint64_t find_units_left_behind(const History& history, std::span<const Departure> departures,
+                                     Timestamp since);
 
 // What an imported key had used before: it counts against the quota, but is no usage, and can't be
 // refunded. Nothing if retention may have removed the record.

@@ -15,6 +15,7 @@
 #include "projections/history/stored_keys.hpp"
 #include "projections/history/unrefunded_units.hpp"
 #include "projections/indexes/statement_rows.hpp"
+#include "projections/tables/index_feed.hpp"
 #include "projections/tables/key_search.hpp"
 
 #include <algorithm>
@@ -36,6 +37,12 @@ void clear_and_shrink(Map& map) {
         map.clear();
 }
 
+UnitsQuestion all_units_of(const KeyState& key, Timestamp since) {
+    return {.key = key.id,
+            .since = std::max(since, bucket_start(key.created_at, BucketWidth::day)),
+            .enough = quota_limit_max};
+}
+
 }  // namespace
 
 void PendingView::clear() {
@@ -43,6 +50,7 @@ void PendingView::clear() {
     if (next_seq_ != tables_.next_seq() || ledger_time_ != tables_.ledger_time()) carried_ = {};
     carried_.expire(tables_.ledger_time());
     returned_.clear();
+    departures_.clear();
     clear_and_shrink(keys_);
     clear_and_shrink(uses_);
     clear_and_shrink(digests_);
@@ -709,35 +717,44 @@ std::uint64_t PendingView::unrefunded_units(const UnitsQuestion& question) const
     return std::min(units > pending ? units - pending : 0, question.enough);
 }
 
+std::uint64_t PendingView::units_of_members(const KeyState& account, Timestamp since) const {
+    const EventIndex& index = tables_.event_index();
+    const History history(log_, tables_.use_tail(), &index);
+    std::uint64_t sum = find_unrefunded_charges(
+        history, index, {.key = account.id, .since = since, .enough = quota_limit_max});
+    // Moves in this batch come after all recorded usage, so the committed members count.
+    KeyState member;
+    const WorkspaceEntry& workspace = tables_.find_key(account.id)->workspace;
+    any_place_with(tables_, workspace, account_term(account.id), [&](std::size_t place) {
+        const KeyEntry& entry = *workspace.keys[place];
+        entry.read(member);
+        if (member.settings.account != account.id || entry.use().total == 0) return false;
+        UnitsQuestion question = all_units_of(member, since);
+        question.in_account = member.seq != member.created_seq;
+        sum += find_unrefunded_units(history, question);
+        return false;
+    });
+    const std::uint32_t number = workspace_in_index(tables_, account.workspace);
+    Departures& departures =
+        departures_.try_emplace(account.workspace, log_, index, number, tables_.next_seq())
+            .first->second;
+    return sum + find_units_left_behind(history, departures.from(account, since), since);
+}
+
 UnitsSince PendingView::units_since(const KeyState& key, Timestamp since) const {
     const KeyEntry* entry = tables_.find_key(key.id);
     if (!entry) return {.is_behind = true};
     const History history(log_, tables_.use_tail(), &tables_.event_index());
-    const auto used_by = [&](const KeyState& one) {
-        const UnitsQuestion question{
-            .key = one.id,
-            .since = std::max(since, bucket_start(one.created_at, BucketWidth::day)),
-            .in_account = one.id != key.id && one.seq != one.created_seq,
-            .enough = quota_limit_max};
-        if (!one.is_account() || one.is_customer()) return find_unrefunded_units(history, question);
-        return std::min(find_units_of_account(history, one.id, question.since), question.enough);
-    };
-    UnitsSince found{.units = used_by(key), .is_behind = use(key.id).total != entry->use().total};
+    UnitsSince found{.units = find_unrefunded_units(history, all_units_of(key, since)),
+                     .is_behind = use(key.id).total != entry->use().total};
     if (key.origin == Origin::imported && key.created_at >= since) {
         const std::optional<std::uint64_t> imported = find_imported_units(history, key);
         found.units += imported.value_or(0);
         found.is_behind |= !imported;
     }
     // Such an account has rows only for what the leader has taken from its quota.
-    if (key.is_account() && !key.is_customer()) {
-        const UnitsQuestion question{.key = key.id, .since = since, .enough = quota_limit_max};
-        std::uint64_t sum = find_unrefunded_charges(history, tables_.event_index(), question);
-        any_key_in(key, [&](const KeyState& member) {
-            if (use(member.id).total > 0) sum += used_by(member);
-            return false;
-        });
-        found.units = std::max(found.units, sum);
-    }
+    if (key.is_account() && !key.is_customer())
+        found.units = std::max(found.units, units_of_members(key, since));
     if (found.units > 0)
         find_spent_credits(history, key.id, entry->use(), tables_.applied(), since, found);
     return found;

@@ -5,6 +5,7 @@
 #include "ledger/base/keyed_hash.hpp"
 #include "ledger/decide/decide.hpp"
 #include "ledger/log/event_log.hpp"
+#include "projections/history/departures.hpp"
 #include "projections/tables/tables.hpp"
 #include "replication/commit/carried_leases.hpp"
 #include "replication/commit/pending_flushes.hpp"
@@ -134,6 +135,8 @@ private:
     bool bills_earlier_use(const KeyChanged& move) const;
     // The key's own checks and charges in this batch.
     BilledUse pending_use(const UnitsQuestion& question) const;
+    // A plain account's own charges, and what each key has used while it was in the account.
+    std::uint64_t units_of_members(const KeyState& account, Timestamp since) const;
 
     const EventLog& log_;
     const Tables& tables_;
@@ -145,6 +148,7 @@ private:
     std::map<KeyId, std::uint64_t> refunded_;  // in this batch, so the log doesn't show it yet
     mutable std::map<KeyId, QuotaLeases> leases_;
     std::vector<QuotaReturned> returned_;
+    mutable std::map<std::string, Departures, std::less<>> departures_;  // by workspace
     CarriedLeases carried_;  // outlasts the batch
     std::set<std::uint64_t> stopped_edges_;  // the tables still have their quota leases
     boost::unordered_flat_map<Digest, KeyId, KeyedDigestHash> digests_;
