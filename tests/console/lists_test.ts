@@ -1,11 +1,33 @@
-// CSV, sorting and ranges of dates.
+// CSV, sorting, groups of rows and ranges of dates.
 
 import { csvLine, csvOf } from '../../http/console/web/csv';
 import { isDay, periodsUntil, rangeOf } from '../../http/console/web/days';
+import { assignGroups, groupSize } from '../../http/console/web/parts/row_groups';
 import { sorted } from '../../http/console/web/sorting';
 import { isEqual, run } from './testing';
 
+const newRows = (count: number): undefined[] => Array.from({ length: count });
+const sizesOf = (groups: number[]): number[] =>
+  [...new Set(groups)].map((group) => groups.filter((one) => one === group).length);
+
 export default run({
+  'rows keep their group when others are added or removed': () => {
+    const old = assignGroups(newRows(250));
+    isEqual(sizesOf(old), [100, 100, 50]);
+    isEqual(sizesOf(assignGroups([...old, ...newRows(100)])), [100, 100, 100, 50]);
+    isEqual(assignGroups([...newRows(30), ...old]).slice(30), old);
+    isEqual(assignGroups(old.slice(30)), old.slice(30));
+  },
+  'groups stay small and in order however the rows move': () => {
+    const old = assignGroups(newRows(2000));
+    const shuffled = old.map((_, index) => old[(index * 769) % old.length]);
+    for (const moved of [[...old].reverse(), shuffled, [...newRows(900), ...old], old.slice(900)]) {
+      const groups = assignGroups(moved);
+      const ascending = [...groups].sort((one, other) => one - other);
+      isEqual(groups, ascending);
+      isEqual(Math.max(...sizesOf(groups)) <= 3 * groupSize, true);
+    }
+  },
   'no cell is a formula, whichever separator the spreadsheet expects': () => {
     for (const before of ['', ' ', '\t', '\r', '\u200b', '\0', '"', 'a;', 'a;"', 'a\t', 'a\n ']) {
       for (const sign of '=+-@＝＋－＠') {

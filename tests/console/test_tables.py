@@ -9,6 +9,7 @@ from job_case import PHONE, TOO_WIDE
 
 CELL_EDGES = "(row) => [...row.cells].map((cell) => Math.round(cell.getBoundingClientRect().x))"
 IS_LAID_OUT = "(row) => row.cells[0].checkVisibility({ contentVisibilityAuto: true })"
+IS_GROUP_LAID_OUT = "(row) => row.checkVisibility({ contentVisibilityAuto: true })"
 
 
 class LongTables(BrowserCase):
@@ -36,6 +37,31 @@ class LongTables(BrowserCase):
             rows.last.scroll_into_view_if_needed()
             if width > 375:
                 eventually(lambda: rows.last.evaluate(CELL_EDGES) == head.evaluate(CELL_EDGES))
+
+    def test_the_rows_of_a_long_table_behave_as_one_list(self) -> None:
+        key = {"environment": "live", "scopes": ["leads:read"]}
+        items = [key | {"name": f"tall-{n:03}", "digest": f"sha256:f{n:063}"} for n in range(250)]
+        self.root.post("/v1/workspaces/hostreach/keys:import", {"items": items})
+        page = self.signed_in("#/keys?order=name&q=tall-")
+        rows = page.locator("tbody tr")
+        for count in (100, 150, 200, 250):
+            page.locator(".pages button").click()
+            expect(rows).to_have_count(count)
+        eventually(lambda: not rows.first.evaluate(IS_GROUP_LAID_OUT))
+        page.get_by_role("checkbox", name="tall-100").press("ArrowUp")
+        focused = page.get_by_role("checkbox", name="tall-099")
+        expect(focused).to_be_focused()
+        # A new first row pushes the focused one past the end of its group.
+        self.key(name="tall-0")
+        page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+        expect(rows.first.get_by_role("rowheader")).to_have_text("tall-0")
+        expect(focused).to_be_focused()
+        page.keyboard.press("Space")
+        rows.last.get_by_text("Active").click()
+        self.assertNotIn("key_", page.evaluate("location.hash"))
+        focused.uncheck()
+        rows.last.get_by_text("Active").click()
+        expect(page.get_by_role("heading", name="tall-248")).to_be_visible()
 
     def test_each_page_of_rows_shows_the_weeks_of_its_own_keys(self) -> None:
         items = [

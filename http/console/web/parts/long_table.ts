@@ -43,7 +43,7 @@ function makeRoom(table: HTMLTableElement, rows: HTMLTableRowElement[]): void {
 function watchRows(table: HTMLTableElement, signal: AbortSignal): void {
   const shown: HTMLTableRowElement[] = [];
   const note = ({ target, skipped }: Event & { skipped?: boolean }): void => {
-    if (skipped || shown.push(target as HTMLTableRowElement) > 1) return;
+    if (skipped || !(target instanceof HTMLTableRowElement) || shown.push(target) > 1) return;
     requestAnimationFrame(() => signal.aborted || makeRoom(table, shown.splice(0)));
   };
   table.addEventListener('contentvisibilityautostatechange', note, { capture: true, signal });

@@ -18,7 +18,7 @@ function openRow({ target, currentTarget, ctrlKey, metaKey, shiftKey }: MouseEve
   const clicked = target as Element;
   if (ctrlKey || metaKey || shiftKey || String(getSelection())) return;
   if (clicked.closest('a, button, input, select, label, dialog, .box, .opened')) return;
-  if (currentTarget.querySelector('.box :checked')) return;
+  if (currentTarget.closest('table')?.querySelector('.box :checked')) return;
   const find = (what: string) => clicked.closest('tr')?.querySelector<HTMLElement>(what);
   (find('[aria-expanded]') ?? find('th > a'))?.click();
 }

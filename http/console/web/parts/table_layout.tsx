@@ -1,7 +1,8 @@
 // The layout of a table, without any text of its own. On phones each row is a card: its cells are
 // placed by the classes c1 to c3, and all others have a line of their own.
 
-import { useRef } from 'react';
+import { memo, useRef } from 'react';
+import { assignGroups } from './row_groups';
 import type { HTMLAttributes, Key, ReactElement, ReactNode, Ref } from 'react';
 
 // A heading, the classes of the cells below it, and what is in them. With the class `named` the
@@ -38,9 +39,9 @@ interface Properties<Item> extends TableProperties<Item> {
 }
 
 export function TableLayout<Item>(properties: Properties<Item>): ReactElement {
-  const { caption, busy, table, heading, onKeyDown } = properties;
+  const { caption, busy, table, heading, onKeyDown, onClick } = properties;
   const columns = properties.columns.filter((one): one is Column<Item> => one !== undefined);
-  const rows = useRows(properties, columns);
+  const groups = useRows(properties, columns);
   return (
     <table ref={table} role="table" className="table" aria-busy={busy} onKeyDown={onKeyDown}>
       <caption className="unseen">{caption}</caption>
@@ -56,9 +57,10 @@ export function TableLayout<Item>(properties: Properties<Item>): ReactElement {
           })}
         </tr>
       </thead>
-      <tbody role="rowgroup" onClick={properties.onClick}>
-        {rows ?? <Skeleton columns={columns.length} />}
-      </tbody>
+      {[...groups].map(([group, rows]) => (
+        <Body key={group} {...{ rows, onClick }} />
+      ))}
+      {!properties.items && <Skeleton columns={columns.length} />}
     </table>
   );
 }
@@ -102,32 +104,64 @@ function TableRow<Item>(properties: RowProperties<Item>): ReactElement {
   );
 }
 
-type Rows<Item> = ReactElement<RowProperties<Item>>[];
+interface BodyProperties {
+  rows: ReactElement[];
+  onClick?: HTMLAttributes<HTMLElement>['onClick'];
+}
 
-// React skips an element that it has seen before. So a row keeps its element while its item and
-// mark stay the same.
-function useRows<Item>(table: TableProperties<Item>, columns: Column<Item>[]): Rows<Item> | null {
-  const { items, keyOf, classOf, below } = table;
-  const last = useRef<Rows<Item>>([]);
-  if (!items) return null;
+const Body = memo(
+  ({ rows, onClick }: BodyProperties): ReactElement => {
+    // The height to assume while a long table skips this group (lists.css).
+    const containIntrinsicHeight = `auto calc(${rows.length} * var(--row))`;
+    return (
+      <tbody role="rowgroup" style={{ containIntrinsicHeight }} onClick={onClick}>
+        {rows}
+      </tbody>
+    );
+  },
+  (old, { rows, onClick }) =>
+    old.onClick === onClick &&
+    old.rows.length === rows.length &&
+    old.rows.every((row, at) => row === rows[at]),
+);
+
+type Row<Item> = ReactElement<RowProperties<Item>>;
+
+// Returns the rows of each group. React skips an element that it has seen before, so a row keeps
+// its element while its item and mark stay the same.
+function useRows<Item>(
+  table: TableProperties<Item>,
+  columns: Column<Item>[],
+): Map<number, Row<Item>[]> {
+  const { keyOf, classOf, below } = table;
+  const items = table.items ?? [];
+  const last = useRef(new Map<string, { row: Row<Item>; group: number }>());
   const named = columns.findIndex(([head]) => typeof head === 'string');
-  const known = new Map(last.current.map((row) => [row.key, row]));
-  const rows = items.map((item, index) => {
-    const key = String(keyOf(item, index));
-    const [old, mark] = [known.get(key), table.mark?.(item, index)];
+  const keys = items.map((item, index) => String(keyOf(item, index)));
+  const known = keys.map((key) => last.current.get(key));
+  const rowAt = (index: number): Row<Item> => {
+    const [item, old] = [items[index], known[index]?.row];
+    const mark = table.mark?.(item, index);
     if (old?.props.item === item && old.props.columns.length === columns.length) {
       if (mark?.every((one, at) => one === old.props.mark?.[at])) return old;
     }
     const row = { item, index, columns, named, mark, className: classOf?.(item) };
-    return <TableRow key={key} {...row} below={below?.(item)} />;
-  });
-  last.current = rows;
-  return rows;
+    return <TableRow key={keys[index]} {...row} below={below?.(item)} />;
+  };
+  const groups = new Map<number, Row<Item>[]>();
+  last.current = new Map();
+  for (const [index, group] of assignGroups(known.map((one) => one?.group)).entries()) {
+    const row = rowAt(index);
+    last.current.set(keys[index], { row, group });
+    if (!groups.has(group)) groups.set(group, []);
+    groups.get(group)?.push(row);
+  }
+  return groups;
 }
 
 function Skeleton({ columns }: { columns: number }): ReactElement {
   return (
-    <>
+    <tbody role="rowgroup">
       {[1, 2, 3, 4, 5].map((row) => (
         <tr role="row" key={row}>
           {Array.from({ length: columns }, (_, column) => (
@@ -137,6 +171,6 @@ function Skeleton({ columns }: { columns: number }): ReactElement {
           ))}
         </tr>
       ))}
-    </>
+    </tbody>
   );
 }

@@ -4,6 +4,6 @@
 
 import React from 'react';
 
-export const { Component, createElement, Fragment } = React;
+export const { Component, createElement, Fragment, memo } = React;
 export const { useCallback, useEffect, useId, useMemo, useRef, useState } = React;
 export const { useSyncExternalStore } = React;
