@@ -2,30 +2,40 @@
 
 import { csvLine, csvOf } from '../../http/console/web/csv';
 import { isDay, periodsUntil, rangeOf } from '../../http/console/web/days';
-import { assignGroups, groupSize } from '../../http/console/web/parts/row_groups';
+import { assignGroups, groupSize, type Place } from '../../http/console/web/parts/row_groups';
 import { sorted } from '../../http/console/web/sorting';
 import { isEqual, run } from './testing';
 
 const newRows = (count: number): undefined[] => Array.from({ length: count });
-const sizesOf = (groups: number[]): number[] =>
-  [...new Set(groups)].map((group) => groups.filter((one) => one === group).length);
+const tableOf = (count: number): Place[] =>
+  assignGroups(newRows(count)).map((group, index) => ({ index, group }));
+
+// The sizes of the groups, and how many of the old rows have changed their group.
+function regroup(rows: (Place | undefined)[]): [number[], number] {
+  const groups = assignGroups(rows);
+  const runs = groups.filter((group, index) => group !== groups[index - 1]);
+  isEqual(new Set(runs).size, runs.length, 'a group is in one piece');
+  const sizes = runs.map((group) => groups.filter((one) => one === group).length);
+  return [sizes, rows.filter((row, index) => row && row.group !== groups[index]).length];
+}
 
 export default run({
-  'rows keep their group when others are added or removed': () => {
-    const old = assignGroups(newRows(250));
-    isEqual(sizesOf(old), [100, 100, 50]);
-    isEqual(sizesOf(assignGroups([...old, ...newRows(100)])), [100, 100, 100, 50]);
-    isEqual(assignGroups([...newRows(30), ...old]).slice(30), old);
-    isEqual(assignGroups(old.slice(30)), old.slice(30));
+  'rows keep their group when others come, go or move': () => {
+    const old = tableOf(250);
+    isEqual(regroup([...old, ...newRows(100)]), [[100, 100, 100, 50], 0]);
+    isEqual(regroup([...newRows(230), ...old]), [[100, 100, 30, 100, 100, 50], 0]);
+    isEqual(regroup([undefined, ...old.slice(130)]), [[71, 50], 0]);
+    const others = old.filter(({ index }) => index !== 190);
+    isEqual(regroup([old[190], ...others]), [[1, 100, 99, 50], 1]);
+    isEqual(regroup([...others.slice(0, 50), old[190], ...others.slice(50)]), [[101, 99, 50], 1]);
+    isEqual(regroup([]), [[], 0]);
   },
-  'groups stay small and in order however the rows move': () => {
-    const old = assignGroups(newRows(2000));
-    const shuffled = old.map((_, index) => old[(index * 769) % old.length]);
-    for (const moved of [[...old].reverse(), shuffled, [...newRows(900), ...old], old.slice(900)]) {
-      const groups = assignGroups(moved);
-      const ascending = [...groups].sort((one, other) => one - other);
-      isEqual(groups, ascending);
-      isEqual(Math.max(...sizesOf(groups)) <= 3 * groupSize, true);
+  'a short table stays one group, and a long one keeps small groups, in any order': () => {
+    for (const step of [3, 7, 769, 1999]) {
+      const shuffled = (old: Place[]) => old.map((_, index) => old[(index * step) % old.length]);
+      isEqual(regroup(shuffled(tableOf(groupSize))), [[groupSize], 0]);
+      const [sizes] = regroup(shuffled(tableOf(2000)));
+      isEqual(Math.max(...sizes) <= 3 * groupSize, true, `${sizes}`);
     }
   },
   'no cell is a formula, whichever separator the spreadsheet expects': () => {

@@ -9,6 +9,7 @@ from job_case import PHONE, TOO_WIDE
 
 CELL_EDGES = "(row) => [...row.cells].map((cell) => Math.round(cell.getBoundingClientRect().x))"
 IS_LAID_OUT = "(row) => row.cells[0].checkVisibility({ contentVisibilityAuto: true })"
+HEIGHTS_PER_ROW = "(groups) => groups.map((group) => group.offsetHeight / group.rows.length)"
 IS_GROUP_LAID_OUT = "(row) => row.checkVisibility({ contentVisibilityAuto: true })"
 
 
@@ -51,7 +52,7 @@ class LongTables(BrowserCase):
         page.get_by_role("checkbox", name="tall-100").press("ArrowUp")
         focused = page.get_by_role("checkbox", name="tall-099")
         expect(focused).to_be_focused()
-        # A new first row pushes the focused one past the end of its group.
+        # A new first row shifts the focused one, which is the last of its group.
         self.key(name="tall-0")
         page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
         expect(rows.first.get_by_role("rowheader")).to_have_text("tall-0")
@@ -60,6 +61,10 @@ class LongTables(BrowserCase):
         rows.last.get_by_text("Active").click()
         self.assertNotIn("key_", page.evaluate("location.hash"))
         focused.uncheck()
+        page.set_viewport_size({"width": 375, "height": 720})
+        eventually(lambda: rows.first.bounding_box()["height"] > 100)
+        heights = page.locator("tbody").evaluate_all(HEIGHTS_PER_ROW)
+        self.assertGreater(min(heights), 0.95 * max(heights))
         rows.last.get_by_text("Active").click()
         expect(page.get_by_role("heading", name="tall-248")).to_be_visible()
 

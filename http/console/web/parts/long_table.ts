@@ -16,6 +16,8 @@ function setWidths({ style }: HTMLTableElement, widths: number[]): void {
 
 function keepWidths(table: HTMLTableElement): void {
   table.removeAttribute('data-long');
+  // Without it, the browser forgets the heights that the groups of rows had at another width.
+  table.style.removeProperty('--row');
   const height = table.offsetHeight;
   // It is hidden, for example in a closed <details>.
   if (!height) return;

@@ -2,7 +2,7 @@
 // placed by the classes c1 to c3, and all others have a line of their own.
 
 import { memo, useRef } from 'react';
-import { assignGroups } from './row_groups';
+import { assignGroups, type Place } from './row_groups';
 import type { HTMLAttributes, Key, ReactElement, ReactNode, Ref } from 'react';
 
 // A heading, the classes of the cells below it, and what is in them. With the class `named` the
@@ -135,7 +135,7 @@ function useRows<Item>(
 ): Map<number, Row<Item>[]> {
   const { keyOf, classOf, below } = table;
   const items = table.items ?? [];
-  const last = useRef(new Map<string, { row: Row<Item>; group: number }>());
+  const last = useRef(new Map<string, Place & { row: Row<Item> }>());
   const named = columns.findIndex(([head]) => typeof head === 'string');
   const keys = items.map((item, index) => String(keyOf(item, index)));
   const known = keys.map((key) => last.current.get(key));
@@ -150,9 +150,9 @@ function useRows<Item>(
   };
   const groups = new Map<number, Row<Item>[]>();
   last.current = new Map();
-  for (const [index, group] of assignGroups(known.map((one) => one?.group)).entries()) {
+  for (const [index, group] of assignGroups(known).entries()) {
     const row = rowAt(index);
-    last.current.set(keys[index], { row, group });
+    last.current.set(keys[index], { row, index, group });
     if (!groups.has(group)) groups.set(group, []);
     groups.get(group)?.push(row);
   }
