@@ -2,17 +2,13 @@
 
 import contextlib
 import datetime
-import glob
 import math
-import os
+import tempfile
 import time
 
-from harness.faulty_host import Host
-from harness.program import Server, eventually, missing_tool
+from harness.faulty_host import Host, library
+from harness.program import Server, eventually
 
-LIBRARY = os.environ.get("BLACK_BOX_FAKETIME") or next(
-    iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None
-)
 HOUR = 3600
 DAY = 24 * HOUR
 
@@ -22,18 +18,10 @@ QUIET_MOMENT = datetime.datetime(2025, 9, 9, 12, tzinfo=datetime.UTC).timestamp(
 
 def clock_off_by(seconds):
     """The environment of a program whose clock is ahead by so much, or behind, until it ends."""
-    if not LIBRARY:
-        raise missing_tool("libfaketimeMT.so.1", "libfaketime")
-    environment = {
-        "LD_PRELOAD": LIBRARY,
-        "FAKETIME": f"{seconds:+d}",
-        "FAKETIME_DONT_FAKE_MONOTONIC": "1",
-    }
-    # A sanitizer's allocator reads the clock to know when to release memory. libfaketime allocates
-    # on its first call, and the two would wait for each other.
-    for name in ("ASAN_OPTIONS", "TSAN_OPTIONS"):
-        environment[name] = f"{os.environ.get(name, '')} allocator_release_to_os_interval_ms=-1"
-    return environment
+    # The library's directory is removed when the tests end.
+    host = Host(tempfile.mkdtemp(dir=library().parent))
+    host.step_clock(seconds)
+    return host.environment
 
 
 class MovedClock:
