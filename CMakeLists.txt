@@ -56,6 +56,9 @@ target_compile_options(project_options INTERFACE -Wall -Wextra -Wpedantic -Wconv
     $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_GREATER_EQUAL:$<CXX_COMPILER_VERSION>,13>>:-Wno-maybe-uninitialized>
     "$<$<BOOL:${CMAKE_UNITY_BUILD}>:${batch_warnings}>")
 target_include_directories(project_options INTERFACE ${PROJECT_SOURCE_DIR})
+# A batch includes its files by absolute paths. With `__FILE__` relative, ccache still finds it in another
+# checkout, by its preprocessed text. ccache's depend mode would skip that step.
+target_compile_options(project_options INTERFACE -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 
 # Every node must replay a ledger to the same tables. On Arm, `char` is unsigned by default, and the compiler
 # fuses multiplications with additions, which rounds differently.
