@@ -52,6 +52,11 @@ class StatementCase(MovedClockCase):
         self.server.start()
         self.connect()
 
+    def wait_for_books(self):
+        """A node responds 503 while it adds up usage after a start."""
+        path = f"{self.home}/statements"
+        eventually(lambda: self.root.get(path).status != 503, 20, "statements after a start")
+
 
 class Requests(StatementCase):
     arguments = ("--usage-flush-interval", "5s")
@@ -166,6 +171,7 @@ class Periods(StatementCase):
         self.server.stop()
         self.clock.move(8 * 365 * DAY)  # more weeks than fit into one event, or one piece
         self.start()
+        self.wait_for_books()
         eventually(lambda: all(one["final"] for one in self.listed()["items"]), 60, "all postings")
 
         ada, bo, cy = (self.of(owner) for owner in ("ada", "bo", "cy"))
@@ -227,6 +233,7 @@ class Lasting(StatementCase, reports.StandInCase):
         eventually(lambda: aged.is_removed(self.root, old), 30, "the removal")
         self.do("ada", "charge", cost=100)
         self.crash()
+        self.wait_for_books()
         ada, bo = self.of("ada"), self.of("bo")
         self.assertEqual([ada[0], bo[0]], first)
         self.assertEqual(
@@ -242,6 +249,7 @@ class Lasting(StatementCase, reports.StandInCase):
         if LONG:
             assert_restorable(self, self.server.data, self.server.environment)
         self.start("--rebuild")
+        self.wait_for_books()
         self.assertEqual(self.of("ada"), ada)
         current = self.listed("period=current")["items"]
         self.assertEqual([one["cost"] for one in current], [111, *crowd])

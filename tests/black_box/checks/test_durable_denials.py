@@ -6,7 +6,7 @@ import time
 from harness.cases import made_up_token, usage_counts
 from harness.cluster_cases import ClusterCase
 from harness.light_edge import EdgeCase
-from harness.program import in_threads
+from harness.program import eventually, in_threads
 
 PATIENCE = 1.5  # after this time a denial is answered without its record
 RARE_REPORTS = ("--usage-report-interval", "60s")
@@ -22,13 +22,15 @@ def check(node, token, **fields):
 
 def deny(node, token, code, **fields):
     """Returns the number of denials, which is 1 unless the machine has stalled."""
-    denials = 0
-    for _ in range(5):
+    answers = []
+
+    def is_recorded():
         answered, is_in_time = check(node, token, **fields)
-        denials += answered == code
-        if answered == code and is_in_time:
-            return denials
-    raise AssertionError(f"no {code} was recorded in time; the last answer was {answered}")
+        answers.append(answered)
+        return answered == code and is_in_time
+
+    eventually(is_recorded, what=f"a timely {code}")
+    return answers.count(code)
 
 
 class DurableDenials(EdgeCase):
