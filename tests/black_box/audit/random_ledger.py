@@ -4,7 +4,7 @@ import random
 import secrets
 import time
 
-from harness.budget import SEED, budget
+from harness.budget import SANITIZED, SEED, budget
 from harness.cases import rfc3339
 from harness.moved_clock import DAY
 
@@ -44,8 +44,12 @@ class RandomLedger:
         """Adds that many events. A segment of the index has 4,096."""
         digests = (f"sha256:{secrets.token_hex(32)}" for _ in range(count))
         items = [{"digest": d, "name": "k", "environment": "live", "scopes": []} for d in digests]
-        answer = self.root.post(f"/v1/workspaces/{self.bulk}/keys:import", {"items": items})
-        self.assertIn(answer.status, (200, 201), answer)
+        # Under the thread sanitizer, a larger batch can outlast the client's timeout.
+        size = 500 if SANITIZED else count
+        for start in range(0, count, size):
+            body = {"items": items[start : start + size]}
+            answer = self.root.post(f"/v1/workspaces/{self.bulk}/keys:import", body)
+            self.assertIn(answer.status, (200, 201), answer)
 
     def change_keys(self, count):
         choose = self.random.choice

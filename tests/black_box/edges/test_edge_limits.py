@@ -320,7 +320,9 @@ class NewLeader(ClusterCase):
             edge.start()
         limited = self.key(leader, home, rateLimit=daily(20))
         leased = self.key(leader, home, quota=LEASED)
-        self.assertEqual(drain(first, limited), 20)
+        drained = []  # the edge may not know the key yet, or be stale for a moment
+        eventually(lambda: drained.append(drain(first, limited)) or sum(drained) >= 20, 20)
+        self.assertEqual(sum(drained), 20)
         allowed = [check(first, leased, cost=10).json["valid"]]
         usage = f"/v1/keys/{limited.id}/usage"
         eventually(lambda: usage_counts(leader.root().get(usage).json).get("valid") == 20)
