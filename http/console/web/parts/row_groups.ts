@@ -1,5 +1,5 @@
 // Divides a table's rows into groups, so that React and the browser can skip a group as a whole.
-// A row that changes its group is created anew and loses the focus, so as few as possible do.
+// React remounts a row that changes its group, which drops its focus, so few rows should change.
 
 export const groupSize = 100;
 
