@@ -357,7 +357,6 @@ if(KEYLEDGER_TESTS)
         replication/cluster/passed_command_test.cpp
         replication/commit/overdraft_charges_test.cpp
         replication/commit/pending_view_test.cpp
-        replication/sequencer/read_batcher_test.cpp
         replication/raft/read_rounds_test.cpp
         replication/retention/retention_plan_test.cpp
         replication/retention/retention_test.cpp
@@ -438,6 +437,7 @@ if(KEYLEDGER_TESTS)
         replication/raft/replica_of_two_test.cpp
         replication/raft/replica_alone_test.cpp
         replication/raft/replica_test.cpp
+        replication/sequencer/read_batcher_test.cpp
         replication/simulation/crashing_log.cpp)
     target_link_libraries(replica_tests PRIVATE test_support Catch2::Catch2WithMain)
     add_test_files(replica_tests)

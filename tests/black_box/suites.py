@@ -165,7 +165,6 @@ TSAN = (
     "sign_on",
     "userinfo",
     "statements",
-    "storm",
     "unused_keys",
     "usage",
     "verify",
@@ -197,6 +196,7 @@ SLOW_TSAN = budget(
         "key_search",
         "large_flush",
         "leased_quotas",
+        "storm",
         "webhook_delivery",
     ),
 )
