@@ -10,7 +10,7 @@ import unittest
 
 from browser_case import expect
 from harness.prefix_proxy import PrefixProxy
-from harness.program import eventually
+from harness.program import PATIENCE, eventually, run_command
 from job_case import PHONE, TOO_WIDE, Job, JobCase, settle
 from test_customer_portal import PortalCase
 
@@ -89,9 +89,14 @@ class Company(PortalJobCase):
 
     def link_from(self, command):
         environment = {"PATH": os.environ["PATH"], "KEYLEDGER_TOKEN": self.server.root_token}
-        said = subprocess.check_output(
-            ["sh", "-c", command], env=environment, text=True, timeout=120
-        )
+        said = run_command(
+            ["sh", "-c", command],
+            env=environment,
+            text=True,
+            timeout=120 * PATIENCE,
+            stdout=subprocess.PIPE,
+            check=True,
+        ).stdout
         return re.search(r'"url":"(.*?)"', said)[1]
 
     def assert_look(self, portal):

@@ -6,7 +6,7 @@ import pathlib
 import sys
 
 from harness.cases import LedgerCase
-from harness.program import ROOT, eventually, run_program
+from harness.program import PATIENCE, ROOT, eventually, run_program
 
 sys.path.insert(0, str(ROOT / "tools"))
 import verify_export  # noqa: E402
@@ -33,7 +33,7 @@ def run_script(*arguments, hide_cryptography=False):
         arguments = (SCRIPT, *arguments)
     else:
         command.append(str(SCRIPT))
-    return run_program(*command[1:], *arguments, binary=command[0], timeout=60)
+    return run_program(*command[1:], *arguments, binary=command[0], timeout=60 * PATIENCE)
 
 
 def cosigners(note, vkeys):

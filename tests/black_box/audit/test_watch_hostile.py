@@ -5,6 +5,7 @@ import http.server
 import os
 import threading
 
+from harness.client import TIMEOUT_SECONDS
 from harness.program import eventually, run_program
 
 from audit.auditor import INTEGRITY, AuditCase
@@ -20,7 +21,7 @@ class Between(http.server.BaseHTTPRequestHandler):
         for path, (status, body) in self.server.instead.items():
             if self.path.startswith(path):
                 return self.give(status, body)
-        connection = http.client.HTTPConnection(*self.server.behind(), timeout=30)
+        connection = http.client.HTTPConnection(*self.server.behind(), timeout=TIMEOUT_SECONDS)
         connection.request("GET", self.path)
         answer = connection.getresponse()
         body = answer.read()

@@ -6,7 +6,7 @@ import subprocess
 
 from harness.cases import LedgerCase
 from harness.client import RawConnection
-from harness.program import BINARY, PROGRAM_SECONDS, environment_of
+from harness.program import BINARY, environment_of, run_command
 
 
 class Attacks(LedgerCase):
@@ -135,11 +135,10 @@ class Attacks(LedgerCase):
 
     def test_without_a_standard_output_nothing_is_begun(self):
         data = self.server.directory / "closed"
-        ended = subprocess.run(
+        ended = run_command(
             ["sh", "-c", 'exec "$0" init --data "$1" >&-', BINARY, data],
             env=environment_of(),
             capture_output=True,
-            timeout=PROGRAM_SECONDS,
         )
         self.assertNotEqual(ended.returncode, 0)
         self.assertFalse(data.exists())
@@ -157,11 +156,10 @@ class Attacks(LedgerCase):
                 process.communicate()
             if (data / "ledger").exists():
                 continue
-            again = subprocess.run(
+            again = run_command(
                 [BINARY, "init", "--data", data],
                 env=environment_of(),
                 capture_output=True,
-                timeout=PROGRAM_SECONDS,
             )
             self.assertEqual(again.returncode, 0, again.stderr)
             self.assertTrue(again.stdout.startswith(b"kl_admin_"))

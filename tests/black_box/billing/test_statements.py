@@ -3,7 +3,6 @@
 import concurrent.futures
 import contextlib
 import random
-import subprocess
 import sys
 import urllib.parse
 
@@ -11,7 +10,7 @@ from edges import reports
 from harness.budget import LONG, SEED, budget
 from harness.cases import MovedClockCase, rfc3339
 from harness.moved_clock import DAY, HOUR
-from harness.program import ROOT, eventually, run_program
+from harness.program import PATIENCE, ROOT, eventually, run_command, run_program
 from harness.restorable import assert_restorable
 from retention import aged_ledger as aged
 
@@ -147,7 +146,7 @@ class Periods(StatementCase):
         made = run_program("audit", "export", "--data", data, "--format", "tiles", "--to", export)
         self.assertEqual(made.returncode, 0, made)
         verifier = [sys.executable, ROOT / "tools/verify_export.py", export]
-        verdict = subprocess.run(verifier, capture_output=True, timeout=60, check=False)
+        verdict = run_command(verifier, capture_output=True, timeout=60 * PATIENCE)
         self.assertEqual(verdict.returncode, 0, verdict)
 
     def test_changes_of_the_calendar_and_years_of_downtime(self):

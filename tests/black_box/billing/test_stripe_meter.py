@@ -5,14 +5,13 @@ import datetime
 import http.server
 import json
 import os
-import subprocess
 import sys
 import threading
 import urllib.parse
 
 from harness.cases import seconds_of
 from harness.moved_clock import DAY, HOUR
-from harness.program import ROOT, eventually
+from harness.program import PATIENCE, ROOT, eventually, run_command
 from limits.limit_cases import LimitCase
 
 
@@ -84,7 +83,9 @@ class Meter(LimitCase):
         command = [sys.executable, ROOT / "tools/billing/stripe_meter.py", "--free", "test"]
         command += ["--workspace", self.home, "--state", self.server.directory / "stripe.db"]
         command += ["--stripe", f"http://127.0.0.1:{self.stripe.server_port}", *more]
-        done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=60)
+        done = run_command(
+            command, env=environment, capture_output=True, text=True, timeout=60 * PATIENCE
+        )
         self.assertEqual(done.returncode, status, done.stderr)
         return done.stderr
 

@@ -1,11 +1,10 @@
 """Debian's Authlib and PyJWT work against the token endpoint as they are."""
 
 import re
-import subprocess
 
 from harness.cases import LedgerCase
 from harness.derived import DERIVING
-from harness.program import PROGRAM_SECONDS, ROOT
+from harness.program import ROOT, run_command
 
 DISCOVERY = """
 import requests
@@ -30,14 +29,12 @@ except OAuthError as error:
 class Libraries(LedgerCase):
     def output_of(self, code, key):
         given = (f"http://{self.server.host}:{self.server.port}", key.id, key.token)
-        result = subprocess.run(
+        result = run_command(
             ["/usr/bin/python3"],
             input=f"url, key_id, key_token = {given!r}\n{code}",
             env={},
             capture_output=True,
             text=True,
-            timeout=PROGRAM_SECONDS,
-            check=False,
         )
         self.assertEqual(result.returncode, 0, result.stderr)
         return result.stdout.split()

@@ -5,7 +5,7 @@ import re
 import tempfile
 import unittest
 
-from harness.program import BINARY, ROOT, Child, eventually, free_port, run_program
+from harness.program import BINARY, PATIENCE, ROOT, Child, eventually, free_port, run_program
 
 
 class TrialCluster(unittest.TestCase):
@@ -29,5 +29,5 @@ class TrialCluster(unittest.TestCase):
             self.assertCountEqual(re.findall(r"edge-\d", said), ["edge-0", "edge-1"])
         finally:
             script.process.terminate()
-            script.wait(60)
+            script.wait(60 * PATIENCE)
         self.assertEqual(list(folder.iterdir()), [log])

@@ -3,13 +3,12 @@
 import http.client
 import io
 import json
-import os
 import re
 import select
 import socket
 
-# Slow builds (sanitizers) may need more: every deadline is multiplied by this.
-PATIENCE = float(os.environ.get("BLACK_BOX_PATIENCE", "1"))
+from harness.deadline import PATIENCE, PatientSocket, connect
+
 TIMEOUT_SECONDS = 30 * PATIENCE
 FROM_CALLER = object()  # the token that the client was made with
 PLAIN_HEADER = re.compile(r"^([!-9;-~]+):[ \t]*([^\r\n]*)\r\n", re.MULTILINE)
@@ -75,6 +74,7 @@ class Client:
             self.host, self.port, timeout=self.timeout, source_address=(self.source, 0)
         )
         self.connection.connect()
+        self.connection.sock = PatientSocket.take_over(self.connection.sock)
         self.connection.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
     def open(self, method, path, body=None, headers=(), token=FROM_CALLER, content_type=None):
@@ -143,7 +143,7 @@ class RawConnection:
     """A socket for requests that no client library would send."""
 
     def __init__(self, host, port, timeout=TIMEOUT_SECONDS):
-        self.socket = socket.create_connection((host, port), timeout)
+        self.socket = connect((host, port), timeout)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.buffer = b""
 

@@ -9,7 +9,15 @@ import subprocess
 import tempfile
 
 from harness.certificates import Certificates
-from harness.program import ROOT, HarnessError, eventually, free_port, running, stop_by_id
+from harness.program import (
+    ROOT,
+    HarnessError,
+    eventually,
+    free_port,
+    run_command,
+    running,
+    stop_by_id,
+)
 
 SECONDS = 120
 
@@ -60,7 +68,7 @@ class Kubernetes(contextlib.ExitStack):
 
     def shell(self, script, text_in=""):
         command = ["bash", "-euo", "pipefail", "-c", script]
-        result = subprocess.run(
+        result = run_command(
             command, input=text_in, capture_output=True, text=True, timeout=SECONDS, **self.options
         )
         if result.returncode != 0:

@@ -18,7 +18,8 @@ import tempfile
 import threading
 import time
 
-from harness.client import PATIENCE, Client
+from harness.client import Client
+from harness.deadline import PATIENCE, POLL_SECONDS, Deadline
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 BINARY = pathlib.Path(os.environ.get("KEYLEDGER_BINARY", ROOT / "build" / "release" / "keyledger"))
@@ -26,8 +27,7 @@ BINARY = pathlib.Path(os.environ.get("KEYLEDGER_BINARY", ROOT / "build" / "relea
 START_SECONDS = 20 * PATIENCE
 STOP_SECONDS = 20 * PATIENCE
 PROGRAM_SECONDS = 30 * PATIENCE
-POLL_SECONDS, POLL_SECONDS_MAX = 0.01, 0.25
-PRESSURES = [pathlib.Path("/proc/pressure", name) for name in ("cpu", "io")]
+POLL_SECONDS_MAX = 0.25
 LOG_BYTES_SHOWN = 6000
 
 READY_LINE = re.compile(r"^ready http://([^/]+):(\d+)$")
@@ -71,43 +71,6 @@ def free_port(count=1):
                     probe.bind(("127.0.0.1", each))
                     reserved_ports.append(reservation.detach())
             return port
-
-
-def contended_seconds():
-    """For how long, since the machine started, some process has waited for a processor or a disk.
-
-    0 where the kernel does not count it.
-    """
-    seconds = 0.0
-    for pressure in PRESSURES:
-        with contextlib.suppress(OSError, IndexError, ValueError):
-            seconds += int(pressure.read_text().split("total=")[1].split()[0]) / 1e6
-    return seconds
-
-
-class Deadline:
-    """How long the program may take, whatever else the machine does.
-
-    A wall clock alone would measure the machine. While processes wait for a processor or a disk,
-    time counts for a tenth, so a program that hangs is still found out.
-    """
-
-    def __init__(self, seconds):
-        self.seconds, self.began, self.contended = seconds, time.monotonic(), contended_seconds()
-
-    def left(self):
-        elapsed = time.monotonic() - self.began
-        contended = min(elapsed, contended_seconds() - self.contended)
-        return self.seconds - elapsed + 0.9 * contended
-
-    def wait(self, step):
-        """The result of `step(seconds)`, called again while it raises TimeoutExpired too early."""
-        while True:
-            try:
-                return step(max(self.left(), POLL_SECONDS))
-            except subprocess.TimeoutExpired:
-                if self.left() <= 0:
-                    raise
 
 
 def eventually(condition, deadline=5.0, what="the condition"):
@@ -175,32 +138,50 @@ def feed(stream, text):
         stream.close()
 
 
-def run_program(*arguments, environment=None, text_in=None, timeout=PROGRAM_SECONDS, cwd=None,
-                binary=BINARY, **process_options):
-    """Runs one command to its end; the result has returncode, stdout and stderr."""
-    process = subprocess.Popen(
-        [str(binary), *map(str, arguments)],
-        env=environment_of(environment),
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.PIPE,
-        text=True,
-        cwd=cwd,
-        **process_options,
-    )
-    # By a thread: communicate() forgets what is left to write when it is called once more.
-    feeder = threading.Thread(target=feed, args=(process.stdin, text_in or ""))
-    process.stdin = None
-    feeder.start()
-    with process:
+def run_command(command, *, timeout=PROGRAM_SECONDS, input=None, capture_output=False, check=False,
+                **options):
+    """Like subprocess.run, with a timeout that counts time as a Deadline does."""
+    if capture_output:
+        options |= {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
+    if input is not None:
+        options["stdin"] = subprocess.PIPE
+    with contextlib.ExitStack() as stack:
+        process = stack.enter_context(subprocess.Popen(command, **options))
+        if input is not None:
+            # By a thread: communicate() forgets what is left to write when it is called once more.
+            feeder = threading.Thread(target=feed, args=(process.stdin, input))
+            process.stdin = None
+            feeder.start()
+            stack.callback(feeder.join)
         try:
             said = Deadline(timeout).wait(lambda seconds: process.communicate(timeout=seconds))
         except BaseException:
             process.kill()
             raise
-        finally:
-            feeder.join()
-    return subprocess.CompletedProcess(process.args, process.returncode, *said)
+    result = subprocess.CompletedProcess(process.args, process.returncode, *said)
+    if check:
+        result.check_returncode()
+    return result
+
+
+def run_program(*arguments, environment=None, text_in=None, timeout=PROGRAM_SECONDS, cwd=None,
+                binary=BINARY, **process_options):
+    """Runs one command to its end; the result has returncode, stdout and stderr."""
+    return run_command(
+        [str(binary), *map(str, arguments)],
+        env=environment_of(environment),
+        input=text_in or "",
+        capture_output=True,
+        text=True,
+        timeout=timeout,
+        cwd=cwd,
+        **process_options,
+    )
+
+
+def exit_status(process, seconds=STOP_SECONDS):
+    """Waits until the process has ended."""
+    return Deadline(seconds).wait(process.wait)
 
 
 def stop_by_id(process):
@@ -260,7 +241,7 @@ class Child:
 
     def wait(self, seconds=STOP_SECONDS):
         """The exit status."""
-        code = Deadline(seconds).wait(self.process.wait)
+        code = exit_status(self.process, seconds)
         self._reader.join(seconds)
         self.process.stdout.close()
         running.discard(self.process)

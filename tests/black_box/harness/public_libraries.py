@@ -4,7 +4,7 @@ import fcntl
 import json
 import subprocess
 
-from harness.program import PROGRAM_SECONDS, ROOT
+from harness.program import ROOT, run_command
 
 
 def run_with_libraries(code, given):
@@ -14,13 +14,11 @@ def run_with_libraries(code, given):
         fcntl.flock(lock, fcntl.LOCK_EX)
         subprocess.run([ROOT / "tools" / "python-tools", "peers"], check=True)
     program = f"import json, sys\ngiven = json.load(sys.stdin)\n{code}"
-    result = subprocess.run(
+    result = run_command(
         [ROOT / "build" / "peers" / "bin" / "python", "-c", program],
         input=json.dumps(given),
         capture_output=True,
         text=True,
-        timeout=PROGRAM_SECONDS,
-        check=False,
     )
     if result.returncode != 0:
         raise AssertionError(result.stderr)

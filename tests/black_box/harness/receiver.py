@@ -9,7 +9,7 @@ import json
 import ssl
 import threading
 
-from harness.program import PATIENCE
+from harness.program import PATIENCE, Deadline
 
 ALLOW_LOOPBACK = ["--notices-allowed-networks", "127.0.0.0/8"]
 
@@ -112,10 +112,12 @@ class Receiver:
         return sorted(taken, key=lambda message: message.json["seq"])
 
     def wait_until(self, condition, seconds=10, what="the condition"):
+        deadline = Deadline(seconds * PATIENCE)
         with self._changed:
-            if not self._changed.wait_for(condition, seconds * PATIENCE):
-                last = [message.body for message in self._messages[-5:]]
-                raise AssertionError(f"no {what} in {len(self._messages)} messages; last: {last}")
+            while not self._changed.wait_for(condition, deadline.left()):
+                if deadline.left() <= 0:
+                    count, last = len(self._messages), [one.body for one in self._messages[-5:]]
+                    raise AssertionError(f"no {what} in {count} messages; last: {last}")
 
     def wait_for(self, count, seconds=10):
         """Until so many different notices were accepted; returns all accepted ones."""

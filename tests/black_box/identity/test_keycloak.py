@@ -5,7 +5,15 @@ import subprocess
 
 from harness.cases import LedgerCase
 from harness.identity_provider import SERVE_FLAGS, session_of
-from harness.program import BINARY, PATIENCE, ROOT, environment_of, eventually, free_port
+from harness.program import (
+    BINARY,
+    PATIENCE,
+    ROOT,
+    environment_of,
+    eventually,
+    free_port,
+    run_command,
+)
 from harness.real_providers import Keycloak, code_for
 from repository.pages import blocks_of
 
@@ -29,7 +37,7 @@ class WalkThrough(LedgerCase):
             "KC_OPTS": f"-Duser.home={self.home} -XX:TieredStopAtLevel=1",
             "KEYLEDGER_URL": f"http://127.0.0.1:{self.server.port}",
         }
-        result = subprocess.run(
+        result = run_command(
             ["bash", "-euc", script],
             cwd=self.home,
             env=environment_of(environment),
@@ -37,7 +45,6 @@ class WalkThrough(LedgerCase):
             capture_output=True,
             text=True,
             timeout=300 * PATIENCE,
-            check=False,
         )
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
 

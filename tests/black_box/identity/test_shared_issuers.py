@@ -1,9 +1,8 @@
 """Issuers that all customers of a platform share. Their keys are pasted, so none is called."""
 
 import re
-import subprocess
 
-from harness.program import BINARY, PROGRAM_SECONDS, ROOT, environment_of
+from harness.program import BINARY, ROOT, environment_of, run_command
 from harness.terminal import NOT_AUTHORISED
 
 from identity.command_cases import IdentityCommandCase
@@ -80,10 +79,9 @@ class SharedIssuers(IdentityCommandCase):
             ({"ref_path": "refs/tags/main"}, NOT_AUTHORISED),
         ):
             token = self.provider.workload_token(**own | change)
-            job = subprocess.run(
+            job = run_command(
                 ["sh", "-ec", f'keyledger() {{ "$0" "$@"; }}\n{script}', BINARY],
                 env=environment_of(self.variables | {"ID_TOKEN": token}),
                 capture_output=True,
-                timeout=PROGRAM_SECONDS,
             )
             self.assertEqual(job.returncode, status, job)

@@ -4,18 +4,17 @@ before, a blank credential, private files and a manual."""
 import os
 import pathlib
 import re
-import subprocess
 import tempfile
 import unittest
 
 from harness.certificates import Certificates
 from harness.program import (
-    PROGRAM_SECONDS,
     ROOT,
     Server,
     environment_of,
     eventually,
     free_port,
+    run_command,
     run_program,
     tool,
 )
@@ -201,12 +200,11 @@ class Manual(unittest.TestCase):
     def test_it_is_a_page_without_mistakes(self):
         page = run_program("help", "--man").stdout
         self.assertTrue(page.startswith(".TH KEYLEDGER 1 "))
-        shown = subprocess.run(
+        shown = run_command(
             [tool("groff", "groff-base"), "-man", "-Tutf8", "-ww", "-P-cbou"],
             input=page,
             capture_output=True,
             text=True,
-            timeout=PROGRAM_SECONDS,
             env=environment_of(),
         )
         self.assertEqual((shown.returncode, shown.stderr), (0, ""))

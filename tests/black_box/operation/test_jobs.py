@@ -6,6 +6,7 @@ import socket
 
 from harness.cases import LedgerCase
 from harness.client import TIMEOUT_SECONDS, Answer, Client
+from harness.deadline import PatientSocket
 from harness.program import eventually
 from reviews.review_steps import ReviewSteps
 
@@ -27,11 +28,11 @@ class Jobs(LedgerCase):
 
     def stall(self, token: str) -> socket.socket:
         """Begins the report and stops reading. Small segments keep the kernel's buffers small."""
-        reader = self.enterContext(socket.socket())
+        reader = self.enterContext(PatientSocket())
         reader.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1024)
         reader.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 536)
-        reader.settimeout(TIMEOUT_SECONDS)
         reader.connect((self.server.host, self.server.port))
+        reader.settimeout(TIMEOUT_SECONDS)
         head = f"GET {self.report}&format=excel HTTP/1.1\r\nHost: localhost\r\n"
         reader.sendall(f"{head}Authorization: Bearer {token}\r\n\r\n".encode())
         self.assertEqual(reader.recv(12), b"HTTP/1.1 200")

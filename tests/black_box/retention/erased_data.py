@@ -3,10 +3,9 @@
 import pathlib
 import re
 import shutil
-import subprocess
 import tempfile
 
-from harness.program import eventually, tool
+from harness.program import PATIENCE, eventually, run_command, tool
 
 PATH = "/v1/erasures"
 
@@ -15,10 +14,10 @@ def rows_of(directory):
     """All rows in the files of a RocksDB, older ones of a key too. Blocks are compressed."""
     # As text, sst_dump would cut each row at its first zero byte.
     scan = ["--command=scan", "--output_hex"]
-    dumped = subprocess.run(
+    dumped = run_command(
         [tool("sst_dump", "rocksdb-tools"), f"--file={directory}", *scan],
         capture_output=True,
-        timeout=120,
+        timeout=120 * PATIENCE,
     )
     rows = re.findall(r"^'(\w*)' seq:.* => (\w*)$", dumped.stdout.decode(), re.MULTILINE)
     return b"\n".join(bytes.fromhex(key + value) for key, value in rows)

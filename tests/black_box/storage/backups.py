@@ -5,12 +5,13 @@ import pathlib
 import resource
 import secrets
 import socket
-import subprocess
 import tarfile
 import threading
 
 from harness.cases import LedgerCase
-from harness.program import BINARY, PROGRAM_SECONDS, Server, environment_of, run_program
+from harness.client import TIMEOUT_SECONDS
+from harness.deadline import PatientSocket
+from harness.program import BINARY, Server, environment_of, run_command, run_program
 
 SUCCESS, ERROR, USAGE, NOT_FOUND, NOT_AUTHORISED, CONFLICT = 0, 1, 2, 3, 4, 5
 INTEGRITY, UNAVAILABLE = 6, 7
@@ -83,10 +84,10 @@ class SlowBackup:
     """A backup whose reader has taken the head of the answer, and takes no more until told to."""
 
     def __init__(self, server, token):
-        self.socket = socket.socket()
+        self.socket = PatientSocket()
         self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
-        self.socket.settimeout(30)
         self.socket.connect((server.host, server.port))
+        self.socket.settimeout(TIMEOUT_SECONDS)
         self.socket.sendall(
             b"POST /v1/backups HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n"
             b"Authorization: Bearer " + token.encode() + b"\r\n\r\n"
@@ -105,13 +106,12 @@ class FalseServer:
     def __init__(self, body, length):
         self.answer = b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % length + body
         self.listener = socket.create_server(("127.0.0.1", 0))
-        self.listener.settimeout(30)
+        self.listener.settimeout(10 * TIMEOUT_SECONDS)  # as long as a Deadline can stretch
         self.thread = threading.Thread(target=self.serve)
 
     def serve(self):
-        connection, _ = self.listener.accept()
-        with connection:
-            connection.settimeout(30)
+        with PatientSocket.take_over(self.listener.accept()[0]) as connection:
+            connection.settimeout(TIMEOUT_SECONDS)
             received = b""
             while b"\r\n\r\n" not in received:
                 received += connection.recv(4096)
@@ -131,12 +131,11 @@ class FalseServer:
 
 def run_with_file_limit(limit, *arguments):
     """The program, as if the disk were full: no file of its grows beyond so many bytes."""
-    return subprocess.run(
+    return run_command(
         [str(BINARY), *map(str, arguments)],
         env=environment_of(),
         capture_output=True,
         text=True,
-        timeout=PROGRAM_SECONDS,
         preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (limit, limit)),
     )
 

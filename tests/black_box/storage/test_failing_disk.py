@@ -10,7 +10,7 @@ import unittest
 
 from harness.cases import LedgerCase
 from harness.disks import small_disk
-from harness.program import STOP_SECONDS, Server
+from harness.program import STOP_SECONDS, Server, exit_status
 
 from storage.backups import run_with_file_limit
 
@@ -49,7 +49,7 @@ class FailingDisk(LedgerCase):
             answered.append(made)
         else:
             self.fail("the limit was never met")
-        self.assertEqual(process.wait(STOP_SECONDS), 1)
+        self.assertEqual(exit_status(process), 1)
         self.assertIn("ledger_failed", self.server.log_tail())
         self.assertGreater(len(answered), 0)
 

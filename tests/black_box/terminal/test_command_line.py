@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 import unittest
 
-from harness.program import BINARY, PROGRAM_SECONDS, ROOT, environment_of, run_program
+from harness.program import BINARY, ROOT, environment_of, run_command, run_program
 
 SUCCESS, ERROR, USAGE, CONFIGURATION = 0, 1, 2, 78
 
@@ -121,8 +121,8 @@ class CommandLine(unittest.TestCase):
 
     def test_output_that_can_not_be_written_is_no_success(self):
         with open("/dev/full", "w") as full:
-            result = subprocess.run([BINARY, "config", "table"], env=environment_of(), stdout=full,
-                                    stderr=subprocess.DEVNULL, timeout=PROGRAM_SECONDS)
+            result = run_command([BINARY, "config", "table"], env=environment_of(), stdout=full,
+                                 stderr=subprocess.DEVNULL)
         self.assertEqual(result.returncode, ERROR)
 
     def test_bash_completes_commands_and_flags(self):
@@ -143,6 +143,5 @@ class CommandLine(unittest.TestCase):
             with self.subTest(words):
                 asked = f"COMP_WORDS=(keyledger {' '.join(words)}) COMP_CWORD={len(words)}; " \
                         "_keyledger; printf '%s\\n' \"${COMPREPLY[@]}\""
-                result = subprocess.run(["bash", "-c", script + asked], capture_output=True, text=True,
-                                        timeout=PROGRAM_SECONDS)
+                result = run_command(["bash", "-c", script + asked], capture_output=True, text=True)
                 self.assertEqual(result.stdout.split(), expected, result.stderr)

@@ -7,7 +7,7 @@ import tempfile
 from pathlib import Path
 
 from harness.cases import made_up_token
-from harness.program import environment_of, run_program
+from harness.program import environment_of, run_command, run_program
 from harness.terminal import (
     CONFLICT,
     ERROR,
@@ -255,8 +255,8 @@ class Commands(TerminalCase):
 
         def run(line, **variables):
             environment = environment_of(self.environment() | variables)
-            result = subprocess.run(["sh", "-c", line], capture_output=True, text=True, timeout=30,
-                                    env=environment)
+            result = run_command(["sh", "-c", line], capture_output=True, text=True,
+                                 env=environment)
             self.assertEqual(result.returncode, 0, result.stderr)
             return json.loads(result.stdout)
         made = run(printed.stdout)
@@ -282,9 +282,9 @@ class Commands(TerminalCase):
     def test_output_that_can_not_be_written_is_no_success(self):
         from harness.program import BINARY
         with open("/dev/full", "w") as full:
-            result = subprocess.run([BINARY, "workspaces", "list"], stdout=full,
-                                    stderr=subprocess.PIPE,
-                                    env=environment_of(self.environment()), timeout=30)
+            result = run_command([BINARY, "workspaces", "list"], stdout=full,
+                                 stderr=subprocess.PIPE,
+                                 env=environment_of(self.environment()))
         self.assertEqual(result.returncode, ERROR)
 
 

@@ -7,7 +7,7 @@ import random
 import subprocess
 
 from harness.budget import SEED
-from harness.program import BINARY, PROGRAM_SECONDS, environment_of, run_program
+from harness.program import BINARY, environment_of, run_command, run_program
 from harness.stand_in import StandInCase
 from harness.terminal import CONFLICT, NOT_FOUND, USAGE, TerminalCase
 
@@ -69,12 +69,13 @@ class Customers(TerminalCase):
         self.assertIn("not final", printed.stderr)
         (row,) = csv.DictReader(io.StringIO(printed.stdout))
         self.assertEqual((row["name"], row["cost"], row["cost.live"]), ('\'=1+1,"é"', "5", "0"))
-        excel = subprocess.check_output(
+        excel = run_command(
             [BINARY, *current, "--excel"],
             env=environment_of(self.environment()),
             stderr=subprocess.DEVNULL,
-            timeout=PROGRAM_SECONDS,
-        )
+            stdout=subprocess.PIPE,
+            check=True,
+        ).stdout
         (row,) = csv.DictReader(io.StringIO(excel.decode("utf-16")), delimiter="\t")
         self.assertEqual((row["owner"], row["name"], row["cost"]), ("'007", '\'=1+1,"é"', "5"))
 

@@ -4,7 +4,7 @@ import json
 import signal
 import subprocess
 
-from harness.program import BINARY, environment_of, eventually, running, stop_by_id
+from harness.program import BINARY, environment_of, eventually, exit_status, running, stop_by_id
 from harness.terminal import NOT_AUTHORISED, SUCCESS, UNAVAILABLE, USAGE, TerminalCase, on_terminal
 
 
@@ -26,7 +26,7 @@ class Following:
 
     def interrupt(self, number=signal.SIGINT):
         self.process.send_signal(number)
-        return self.process.wait(20)
+        return exit_status(self.process)
 
 
 class Events(TerminalCase):
@@ -67,7 +67,7 @@ class Events(TerminalCase):
         self.assertEqual(json.loads(process.stdout.readline())["type"], "WorkspaceCreated")
         process.stdout.close()  # as `head -1` does
         self.key(slug)
-        self.assertEqual(process.wait(20), SUCCESS)
+        self.assertEqual(exit_status(process), SUCCESS)
         self.assertEqual(process.stderr.read(), b"")
         process.stderr.close()
 
@@ -140,7 +140,7 @@ class Events(TerminalCase):
         eventually(lambda: followed.path.stat().st_size > 0)
         self.act(reader.id, "revoke")
         self.key(self.workspace())  # the stream looks at its reader when something comes
-        self.assertEqual(followed.process.wait(20), NOT_AUTHORISED)
+        self.assertEqual(exit_status(followed.process), NOT_AUTHORISED)
 
     def test_it_ends_when_the_time_of_until_has_passed(self):
         slug = self.workspace()
