@@ -7,15 +7,13 @@ from browser_case import BrowserCase, console_of, expect
 from harness.cluster import Cluster
 from harness.program import PATIENCE, eventually
 
-# With the usual timeout, a busy machine may hold an election in the middle of a change.
-STEADY = ("--election-timeout", "2s")
 SLOW_SECONDS = 30 * PATIENCE
 
 
 class OnAFollower(BrowserCase):
     @classmethod
     def start(cls):
-        cls.cluster = Cluster(arguments=STEADY)
+        cls.cluster = Cluster()
         cls.addClassCleanup(cls.cluster.close)
         cls.cluster.wait_for_format(3)
         cls.leader = cls.cluster.wait_for_leader()

@@ -12,7 +12,7 @@ from apply.apply_case import UNCHANGED
 
 
 class Follower(ClusterCase):
-    arguments = (*ALLOW_LOOPBACK, "--election-timeout", "2s")
+    arguments = ALLOW_LOOPBACK
 
     def cli(self, *arguments, status=0, text_in=None):
         token = {"KEYLEDGER_TOKEN": self.cluster.token}

@@ -1,7 +1,6 @@
 """What proves something in a cluster satisfies the policy that the cluster publishes."""
 
 from harness.budget import budget
-from harness.cluster import NO_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, in_threads
 
@@ -11,7 +10,7 @@ CLIENTS, RECEIPTS_EACH = 8, budget(8, 25)
 
 
 class Receipts(ClusterCase):
-    arguments = ("--seal-interval", "500ms", *NO_ELECTION)
+    arguments = ("--seal-interval", "500ms")
 
     def receipt(self, node, seq):
         """Waits as a client does: 202 says that not enough nodes have cosigned yet."""

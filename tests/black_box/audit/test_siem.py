@@ -8,6 +8,7 @@ import threading
 import time
 
 from harness.cases import seconds_of
+from harness.cluster import QUICK_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.forwarding import (
     GAP,
@@ -402,6 +403,8 @@ class Delivery(SiemCase):
 
 
 class InACluster(ClusterCase):
+    arguments = QUICK_ELECTION
+
     def test_forwarding_outlives_the_leader_and_continues_on_another_node(self):
         leader = self.cluster.wait_for_leader()
         node, other = self.cluster.followers()

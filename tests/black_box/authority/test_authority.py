@@ -6,7 +6,6 @@ import hashlib
 import http.client
 
 from harness.cases import LedgerCase, seconds_of
-from harness.cluster import NO_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.terminal import NOT_AUTHORISED, TerminalCase
 
@@ -302,8 +301,6 @@ class AuditTrail(AuthorityCase):
 
 
 class InACluster(ClusterCase):
-    arguments = NO_ELECTION
-
     def test_a_session_ends_on_every_node_with_the_one_that_opened_it(self):
         leader = self.cluster.wait_for_leader()
         first = token_in_cookie(leader.root().post("/v1/sessions", {}))

@@ -3,7 +3,6 @@
 import re
 
 from harness.cases import LedgerCase
-from harness.cluster import NO_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.program import ROOT, eventually, in_threads
 
@@ -331,8 +330,6 @@ class Portal(LedgerCase):
 
 
 class InACluster(ClusterCase):
-    arguments = NO_ELECTION
-
     def test_every_node_takes_the_session_until_its_company_is_out(self):
         leader = self.cluster.wait_for_leader()
         home = self.workspace(leader)

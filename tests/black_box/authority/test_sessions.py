@@ -1,7 +1,6 @@
 """Signing in to the web console: sessions, their cookie, and links for signing in once."""
 
 from harness.cases import LedgerCase
-from harness.cluster import NO_ELECTION
 from harness.cluster_cases import ClusterCase
 
 CONSOLE = {"X-Keyledger-Console": "1", "Sec-Fetch-Site": "same-origin"}
@@ -124,8 +123,6 @@ class Sessions(LedgerCase):
 
 
 class InACluster(ClusterCase):
-    arguments = NO_ELECTION
-
     def test_a_session_holds_on_all_nodes_and_ends_on_all(self):
         leader = self.cluster.wait_for_leader()
         answer = leader.root().post("/v1/sessions", {})

@@ -2,8 +2,8 @@
 
 import json
 
-from edges.test_derived_everywhere import settled
 from harness.cases import rfc3339
+from harness.cluster import settled
 from harness.cluster_cases import ClusterCase
 from harness.derived import DERIVING, ask_for_token, claims_of, derive, post_form
 from harness.light_edge import LightEdge, make_group

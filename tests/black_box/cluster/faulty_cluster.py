@@ -2,13 +2,14 @@
 
 import contextlib
 
-from harness.cluster import ELECTION, Cluster, Node
+from harness.cluster import Cluster, Node
 from harness.faulty_host import Host
 from harness.program import eventually
 
 from cluster.peer_links import Door, Links
 
-ELECTION_SECONDS = int(ELECTION.removesuffix("ms")) / 1000
+# For random faults, which last some timeouts each. Unplanned elections are welcome among them.
+ELECTION_SECONDS = 0.3
 
 
 class FaultyNode(Node):

@@ -14,8 +14,6 @@ def backup_time(node):
 
 
 class AnyNode(ClusterCase):
-    arguments = ("--election-timeout", "1s")
-
     def lead(self, node):
         self.cluster.wait_until_applied()
         body = {"to": node.status()["self"]}

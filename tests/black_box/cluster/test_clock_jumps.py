@@ -3,7 +3,7 @@
 import unittest
 
 from harness.cases import LedgerCase, rfc3339, seconds_of
-from harness.cluster import Cluster, Node
+from harness.cluster import QUICK_ELECTION, Cluster, Node
 from harness.moved_clock import DAY, HOUR, QUIET_MOMENT, MovedClock, clock_off_by
 from harness.program import eventually, run_program
 
@@ -89,7 +89,7 @@ class ClusterWithClocks(Cluster):
 
 class TwoWrongClocks(unittest.TestCase):
     def setUp(self):
-        self.cluster = ClusterWithClocks()
+        self.cluster = ClusterWithClocks(arguments=QUICK_ELECTION)
         self.addCleanup(self.cluster.close)
         self.right, *self.wrong = self.cluster.nodes
 

@@ -5,14 +5,13 @@ import threading
 
 from audit.auditor import cosigners, verify_export
 from harness.cases import usage_counts
-from harness.cluster import NO_ELECTION, Cluster
+from harness.cluster import Cluster
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, run_program
 
 
 class AnyNode(ClusterCase):
     edges = 1
-    arguments = NO_ELECTION
 
     def test_a_change_through_any_node_is_seen_there_at_once_and_everywhere_soon(self):
         for node in self.cluster.nodes:

@@ -12,10 +12,11 @@ import random
 import unittest
 
 from harness.budget import SEED, budget
+from harness.cluster import election_timeout
 from harness.program import ROOT, eventually
 
 from cluster import process_faults as faults
-from cluster.faulty_cluster import FaultyCluster
+from cluster.faulty_cluster import ELECTION_SECONDS, FaultyCluster
 from cluster.history_checks import HistoryChecks, longest_without_leader
 from cluster.recorded_calls import Traffic
 
@@ -63,7 +64,7 @@ class ClusterFaults(unittest.TestCase):
 
     def setUp(self):
         if not self.cluster:
-            type(self).cluster = FaultyCluster()
+            type(self).cluster = FaultyCluster(arguments=election_timeout(ELECTION_SECONDS))
             self.cluster.wait_until_whole()
 
     def follower(self):

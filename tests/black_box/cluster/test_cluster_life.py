@@ -6,15 +6,16 @@ import time
 import unittest
 
 from harness.cases import usage_counts
-from harness.client import Client
-from harness.cluster import NO_ELECTION, Cluster
+from harness.cluster import QUICK_ELECTION, QUICK_LEASE_SECONDS, STEADY_SECONDS, Cluster
 from harness.cluster_cases import ClusterCase
 from harness.program import PATIENCE, Server, eventually, run_program, within
 
-LEASE = 4 * 0.3 * 1.01  # four election timeouts, and what clocks may drift
+LEASE = QUICK_LEASE_SECONDS * 1.01  # with what clocks may drift
 
 
 class Life(ClusterCase):
+    arguments = QUICK_ELECTION
+
     def test_a_killed_leader_is_replaced_and_nothing_answered_is_lost(self):
         leader = self.cluster.wait_for_leader()
         workspace = self.workspace(leader)
@@ -31,25 +32,25 @@ class Life(ClusterCase):
         eventually(lambda: self.cluster.has(3), 10)
 
     def test_a_change_that_is_asked_for_while_the_leader_dies_is_done_by_the_next_one(self):
-        leader = self.cluster.wait_for_leader()
-        workspace = self.workspace(leader)
-        other = self.cluster.followers()[0]
+        workspace = self.workspace(self.cluster.wait_for_leader())
         self.cluster.wait_until_applied()
+        leader = self.cluster.wait_for_leader()
+        other = next(node for node in self.cluster.running() if node is not leader)
+        body = {"name": "meanwhile", "environment": "live", "scopes": []}
         leader.kill()
         with within(5 * PATIENCE, "the change"):
-            self.key(other, workspace)
+            self.expect(other.root().post(f"/v1/workspaces/{workspace}/keys", body), 201)
         leader.start()
         eventually(lambda: self.cluster.has(3), 10)
 
     def test_without_a_majority_nothing_is_written_and_it_is_said(self):
         leader = self.cluster.wait_for_leader()
-        others = self.cluster.followers()
+        others = [node for node in self.cluster.running() if node is not leader]
         workspace = self.workspace(leader)
         for node in others:
             node.kill()
         body = {"name": "never", "environment": "live", "scopes": []}
-        client = Client(leader.host, leader.port, leader.root_token, timeout=60)
-        answer = client.post(f"/v1/workspaces/{workspace}/keys", body)
+        answer = leader.root().post(f"/v1/workspaces/{workspace}/keys", body)
         self.assertEqual(answer.status, 503, answer)
         self.assertIn(answer.json["code"], ("outcome_unknown", "unavailable", "stale"))
         eventually(lambda: not leader.is_ready(), 10, "a node that is not ready")
@@ -64,9 +65,9 @@ class Life(ClusterCase):
         node_id = node.status()["self"]
         leader = next(n for n in (self.cluster.wait_for_leader(),))
         if leader is node:
-            self.expect(node.root().post("/v1/cluster:transfer", {}))
+            self.expect(node.patient_root().post("/v1/cluster:transfer", {}))
             leader = self.cluster.wait_for_leader(other_than=node)
-        self.expect(leader.root().delete(f"/v1/cluster/nodes/{node_id}"))
+        self.expect(leader.patient_root().delete(f"/v1/cluster/nodes/{node_id}"))
         eventually(lambda: self.cluster.has(3), 20)
         eventually(lambda: not node.is_ready(), 10)
         eventually(lambda: not node.status()["member"], 10, "a node that knows that it was removed")
@@ -79,7 +80,7 @@ class Life(ClusterCase):
 
     def test_who_was_away_and_one_that_joined_meanwhile_find_each_other(self):
         """The ledger could tell them, but only the one that leads hands it on; and the other has moved."""
-        cluster = Cluster()
+        cluster = Cluster(arguments=QUICK_ELECTION)
         self.addCleanup(cluster.close)
         leader, (away, _) = cluster.wait_for_leader(), cluster.followers()
         away.stop()
@@ -97,22 +98,20 @@ class Life(ClusterCase):
         eventually(away.is_ready, 10, "a node that hears of the new leader and is heard")
 
     def test_no_node_is_removed_that_the_others_need(self):
-        cluster = Cluster()
+        cluster = Cluster(arguments=QUICK_ELECTION)
         self.addCleanup(cluster.close)
         leader, (dead, needed) = cluster.wait_for_leader(), cluster.followers()
         dead_id, needed_id = (node.status()["self"] for node in (dead, needed))
         dead.kill()
         eventually(lambda: cluster.has(2), 10, "a node that is known to be gone")
-        refused = leader.root().delete(f"/v1/cluster/nodes/{needed_id}")
+        refused = leader.patient_root().delete(f"/v1/cluster/nodes/{needed_id}")
         self.assertEqual((refused.status, refused.json["rule"]), (409, "voters_missing"))
         self.workspace(leader)
-        self.expect(leader.root().delete(f"/v1/cluster/nodes/{dead_id}"))
-        self.expect(leader.root().delete(f"/v1/cluster/nodes/{needed_id}"))
+        self.expect(leader.patient_root().delete(f"/v1/cluster/nodes/{dead_id}"))
+        self.expect(leader.patient_root().delete(f"/v1/cluster/nodes/{needed_id}"))
 
 
 class WithoutElections(ClusterCase):
-    arguments = NO_ELECTION
-
     def test_all_nodes_are_said_to_be_there_as_long_as_they_are(self):
         leader = self.cluster.wait_for_leader()
         eventually(lambda: self.cluster.has(3), 10)
@@ -124,7 +123,7 @@ class WithoutElections(ClusterCase):
         leader = self.cluster.wait_for_leader()
         workspace = self.workspace(leader)
         marks = {node: node.log_size() for node in self.cluster.nodes}
-        with within(5, "what must take less than an election timeout"):
+        with within(STEADY_SECONDS, "what must take less than an election timeout"):
             leader.stop()
             next_leader = self.cluster.wait_for_leader(other_than=leader)
             self.key(next_leader, workspace)
@@ -166,7 +165,7 @@ class Askers:
             thread.join()
 
 
-class Revocation(ClusterCase):
+class RevocationCase(ClusterCase):
     edges = 1
 
     def revoked_while_asked(self, through, key, nodes, seconds):
@@ -176,7 +175,7 @@ class Revocation(ClusterCase):
             eventually(lambda: askers.all_have_verdicts(10, since=0), 10, "checks at all nodes")
             self.assertGreater(len(askers.accepted), 20)
             with within(seconds, "the revocation"):
-                answer = through.root().post(f"/v1/keys/{key.id}:revoke", {})
+                answer = through.patient_root().post(f"/v1/keys/{key.id}:revoke", {})
             answered = time.monotonic()
             eventually(lambda: askers.all_have_verdicts(20, since=answered), 10, "later checks")
         finally:
@@ -186,16 +185,22 @@ class Revocation(ClusterCase):
         late = [asked for asked in askers.accepted if asked > answered]
         self.assertEqual(late, [], "accepted after the revocation was answered")
 
+
+class Revocation(RevocationCase):
     def test_revoked_means_revoked_on_every_node_when_the_answer_comes(self):
         workspace = self.workspace(self.cluster.wait_for_leader())
         for through in self.cluster.nodes:
             key = self.key(through, workspace)
             self.cluster.wait_until_applied()
-            self.revoked_while_asked(through, key, self.cluster.nodes, (LEASE + 2) * PATIENCE)
+            self.revoked_while_asked(through, key, self.cluster.nodes, 3 * PATIENCE)
+
+
+class RevocationWithoutANode(RevocationCase):
+    arguments = QUICK_ELECTION
 
     def test_a_node_that_stands_still_is_waited_for_no_longer_than_its_lease(self):
         leader = self.cluster.wait_for_leader()
-        still = self.cluster.followers()[0]
+        still = next(node for node in self.cluster.nodes if node is not leader)
         others = [node for node in self.cluster.nodes if node is not still]
         key = self.key(leader, self.workspace(leader))
         self.cluster.wait_until_applied()
@@ -209,6 +214,8 @@ class Revocation(ClusterCase):
 
 
 class LastWords(ClusterCase):
+    arguments = QUICK_ELECTION
+
     def test_uses_that_a_stop_left_unsaid_outlive_a_start_that_is_killed(self):
         follower = self.cluster.followers()[0]
         key = self.key(follower, self.workspace(follower))
@@ -250,8 +257,6 @@ class LastWords(ClusterCase):
 
 
 class Copies(ClusterCase):
-    arguments = NO_ELECTION
-
     def test_a_backup_of_one_of_several_nodes_is_good_by_itself(self):
         """Its checkpoint may be older than a node that is alone can have come to."""
         for node in self.cluster.followers():
@@ -290,7 +295,7 @@ class Copies(ClusterCase):
 
 class Silence(unittest.TestCase):
     def test_a_new_leader_knows_at_once_who_is_there_and_how_long_the_last_one_is_silent(self):
-        cluster = Cluster()
+        cluster = Cluster(arguments=QUICK_ELECTION)
         self.addCleanup(cluster.close)
         dead = cluster.wait_for_leader()
         dead.kill()
@@ -319,7 +324,7 @@ class Silence(unittest.TestCase):
 
 class OneNode(unittest.TestCase):
     def test_a_ledger_of_one_node_becomes_a_cluster_and_each_directory_is_good(self):
-        cluster = Cluster(2, arguments=NO_ELECTION)
+        cluster = Cluster(2)
         self.addCleanup(cluster.close)
         for node in reversed(cluster.nodes):
             node.stop()
@@ -331,7 +336,7 @@ class OneNode(unittest.TestCase):
 class Joining(unittest.TestCase):
     def test_who_votes_gets_the_key_to_sign_with_though_most_members_are_edges(self):
         """Edges have none; which member a new one asks first is by chance."""
-        cluster = Cluster(1, edges=3, arguments=NO_ELECTION)
+        cluster = Cluster(1, edges=3)
         self.addCleanup(cluster.close)
         for _ in range(2):
             cluster.add()
@@ -339,8 +344,6 @@ class Joining(unittest.TestCase):
 
 
 class LastResort(ClusterCase):
-    arguments = NO_ELECTION
-
     def test_one_node_goes_on_as_another_log_where_the_others_are_lost(self):
         leader = self.cluster.wait_for_leader()
         key = self.key(leader, self.workspace(leader))
@@ -365,6 +368,7 @@ class LastResort(ClusterCase):
         self.assertIn("other nodes were removed from the cluster", done.stdout)
         again = run_program("recover", "--force-new-cluster", "--data", left.data)
         self.assertEqual(again.returncode, 5, again)
+        left.hurry()
         left.start()
         self.cluster.wait_until_applied()
         self.assertEqual(self.code(left, key.token), "valid")

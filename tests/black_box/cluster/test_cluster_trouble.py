@@ -2,6 +2,7 @@
 
 import signal
 
+from harness.cluster import QUICK_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, run_program, within
 
@@ -13,7 +14,7 @@ ERROR = 1
 class Trouble(ClusterCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = FaultyCluster(voters=3, edges=1)
+        cls.cluster = FaultyCluster(voters=3, edges=1, arguments=QUICK_ELECTION)
         cls.addClassCleanup(cls.cluster.close)
 
     def setUp(self):
@@ -49,7 +50,7 @@ class Trouble(ClusterCase):
     def test_an_edge_that_is_cut_off_goes_on_where_that_is_wanted_and_all_is_said(self):
         leader, edge = self.cluster.wait_for_leader(), self.cluster.edge
         slug = self.workspace(leader)
-        self.expect(leader.root().patch(f"/v1/workspaces/{slug}", {"onStale": "serve"}))
+        self.expect(leader.patient_root().patch(f"/v1/workspaces/{slug}", {"onStale": "serve"}))
         key = self.key(leader, slug)
         gateway = self.key(leader, "system", environment="admin", scopes=["keys:verify"])
         self.cluster.wait_until_applied()

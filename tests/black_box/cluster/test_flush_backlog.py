@@ -8,7 +8,7 @@ from harness.cluster_cases import ClusterCase
 from harness.program import eventually
 
 # Each check is a row of 12 kB, and they gather for five seconds. An entry holds 48 MiB.
-ARGUMENTS = ("--usage-detail", "each", "--usage-flush-interval", "10s", "--election-timeout", "3s")
+ARGUMENTS = ("--usage-detail", "each", "--usage-flush-interval", "10s")
 SCOPES = [f"{'s' * 110}{number}:read" for number in range(100)]
 CHECKS = 12_000
 

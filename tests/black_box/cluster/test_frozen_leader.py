@@ -6,25 +6,32 @@ Its connections stand, so that nothing but its silence tells.
 import secrets
 import signal
 
+from harness.cluster import LEASE_TIMEOUTS, STRETCH, election_timeout, settled
 from harness.cluster_cases import ClusterCase
 from harness.program import PATIENCE, Deadline, eventually, in_threads
 
-# An election takes less than twice its timeout of 0.3 s; a link is given up after more than three.
+# An election takes less than twice its timeout; a link is given up after more than three seconds.
+ELECTION_SECONDS = 0.5 * STRETCH
 SOON = 2.5 * PATIENCE
 
 
 class FrozenLeader(ClusterCase):
+    arguments = election_timeout(ELECTION_SECONDS)
+
     def setUp(self):
+        self.find_roles()
+        self.home = self.workspace(self.leader)
+
+    def find_roles(self):
         def agreed():
             # A node that was just thawed still believes that it leads.
             leaders = {(node.status() or {}).get("leader") for node in self.cluster.running()}
             return len(leaders) == 1 and self.cluster.has(3)
 
         eventually(agreed, 20, "a whole cluster")
-        self.leader = self.cluster.wait_for_leader()
-        self.follower = self.cluster.followers()[0]
-        self.home = self.workspace(self.leader)
         self.cluster.wait_until_applied()
+        self.leader = self.cluster.wait_for_leader()
+        self.follower = next(node for node in self.cluster.nodes if node is not self.leader)
 
     def frozen(self, *asks):
         """What a follower answers that is asked just after the leader froze, and in which time."""
@@ -34,6 +41,7 @@ class FrozenLeader(ClusterCase):
             answer = asks[index](self.follower.root())
             return answer, SOON - deadline.left()
 
+        self.find_roles()  # a busy machine may have caused an election
         self.leader.child.pause()
         try:
             return in_threads(len(asks), ask)
@@ -50,7 +58,6 @@ class FrozenLeader(ClusterCase):
     def test_what_can_be_known_again_is_done_once_by_the_next_leader(self):
         key = self.key(self.leader, self.home)
         spent = self.key(self.leader, self.home, quota={"limit": 100, "window": None})
-        self.cluster.wait_until_applied()
         path = f"/v1/workspaces/{self.home}/keys"
         body = {"name": "once", "environment": "live", "scopes": []}
 
@@ -71,12 +78,12 @@ class FrozenLeader(ClusterCase):
             [answer.status for answer, _ in answers], [201, 200, 200, 200, 200], answers
         )
         # A revocation waits until the lease of the frozen node is over besides.
-        lease = 4 * 0.3
+        lease = LEASE_TIMEOUTS * ELECTION_SECONDS
         for index, (_, seconds) in enumerate(answers):
             self.assertLess(seconds, SOON + (lease if index == 1 else 0), answers)
         eventually(lambda: self.cluster.has(3), 20, "a whole cluster")
         self.cluster.wait_until_applied()
-        items = self.expect(self.follower.root().get(path))["items"]
+        items = self.expect(settled(self.follower.root().get, path))["items"]
         self.assertEqual(sum(item["name"] == "once" for item in items), 1)
-        used = self.expect(self.follower.root().get(f"/v1/keys/{spent.id}"))
+        used = self.expect(settled(self.follower.root().get, f"/v1/keys/{spent.id}"))
         self.assertEqual(used["quota"]["remaining"], 99, used)

@@ -5,7 +5,7 @@ import secrets
 import time
 
 from harness.cases import seconds_of
-from harness.cluster import NO_ELECTION
+from harness.cluster import QUICK_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, run_program
 from retention.erased_data import files_with, finished
@@ -34,7 +34,7 @@ class EdgeCase(ClusterCase):
     def setUp(self):
         self.cluster.wait_until_whole()
         self.leader, self.edge = self.cluster.wait_for_leader(), self.cluster.edge
-        self.root = self.leader.root()
+        self.root = self.leader.patient_root()
         self.slug = self.workspace(self.leader)
         self.keys = f"/v1/workspaces/{self.slug}/keys"
 
@@ -44,10 +44,10 @@ class EdgeCase(ClusterCase):
 
 
 class LongLeases(EdgeCase):
-    """A lease lasts 20 s here, so a change that waits for one to expire is answered "leased"."""
+    """Leases are long here, so a change that waits for one to expire is answered "leased"."""
 
     voters, edges = 3, 2
-    arguments = (*NO_ELECTION, "--edges-slow-after", "1m")
+    arguments = ("--edges-slow-after", "1m")
 
     def test_a_new_key_works_at_a_far_edge_when_the_call_returns(self):
         def create():
@@ -107,7 +107,7 @@ class LongLeases(EdgeCase):
 
 class SlowEdge(EdgeCase):
     voters, edges = 1, 1
-    arguments = ("--election-timeout", "1s", "--edges-slow-after", "1s")
+    arguments = ("--election-timeout", "1s", "--edges-slow-after", "1s")  # a lease outlasts a trip
 
     def test_it_delays_one_revocation_and_answers_again_once_it_keeps_up(self):
         first, *later = (self.key(self.leader, self.slug) for _ in range(4))
@@ -123,6 +123,7 @@ class SlowEdge(EdgeCase):
 
 
 class SlowLink(EdgeCase):
+    arguments = ("--election-timeout", "500ms")  # a lease of 2 s is shorter than the round trip
     voters, edges = 1, 1
 
     def test_it_is_not_called_a_wrong_clock_but_a_wrong_clock_behind_it_is(self):
@@ -139,6 +140,7 @@ class SlowLink(EdgeCase):
 
 
 class DeadEdge(EdgeCase):
+    arguments = QUICK_ELECTION
     voters, edges = 1, 2
 
     def test_an_erasure_waits_for_it_and_says_that_its_disk_is_not_clean(self):
@@ -204,6 +206,7 @@ class NotYetStarted(ClusterCase):
 
 
 class FullOfDeadEdges(ClusterCase):
+    arguments = QUICK_ELECTION
     voters, edges = 1, 1
 
     def test_a_voter_can_still_join(self):

@@ -15,7 +15,7 @@ import unittest
 from harness.budget import budget
 from harness.cases import usage_counts
 from harness.certificates import Certificates
-from harness.cluster import NO_ELECTION, Cluster, Node
+from harness.cluster import QUICK_ELECTION, Cluster, Node
 from harness.cluster_cases import ClusterCase
 from harness.program import START_SECONDS, STOP_SECONDS, Server, eventually, free_port, run_program
 from harness.stand_in import StandInCase
@@ -126,7 +126,7 @@ class Joining(unittest.TestCase):
         self.assertIn("needs --join-token-file", node.log_tail())
 
     def test_an_edge_names_no_leader_that_is_gone(self):
-        cluster = Cluster(voters=1, edges=1)
+        cluster = Cluster(voters=1, edges=1, arguments=QUICK_ELECTION)
         self.addCleanup(cluster.close)
         leader, (edge,) = cluster.wait_for_leader(), cluster.followers()
         self.assertEqual(edge.status()["leader"], leader.status()["self"])
@@ -150,7 +150,6 @@ class NotLed(StandInCase):
 
 class Joined(ClusterCase):
     voters = 1
-    arguments = NO_ELECTION
 
     def test_of_two_one_can_leave_and_the_other_goes_on(self):
         self.cluster.add()
@@ -265,6 +264,8 @@ class Joined(ClusterCase):
 
 
 class LostDisk(ClusterCase):
+    arguments = QUICK_ELECTION
+
     def test_the_doctor_names_the_command_that_replaces_the_node(self):
         node = self.cluster.followers()[0]
         old = node.status()["self"]

@@ -3,17 +3,15 @@
 import collections
 import itertools
 import json
-import socket
 
 from harness.cases import usage_counts
 from harness.cluster import Cluster
 from harness.cluster_cases import ClusterCase
-from harness.program import PATIENCE, eventually, run_program
+from harness.deadline import PATIENCE, connect
+from harness.program import eventually, run_program
 
 # Each check is a row, and they gather for five seconds.
 ARGUMENTS = ("--usage-detail", "each", "--usage-flush-interval", "10s", "--threads", "2")
-# A sanitized program needs seconds for such a flush, and sends no heartbeats meanwhile.
-ELECTION = ("--election-timeout", f"{min(2.5 * PATIENCE, 10) * 1000:.0f}ms")
 ROUNDS = 600
 
 
@@ -26,7 +24,7 @@ def check_all(node, keys):
         for body in bodies
     ).encode()
     valid = collections.Counter()
-    with socket.create_connection((node.host, node.port), 60) as line, line.makefile("rb") as read:
+    with connect((node.host, node.port), 60 * PATIENCE) as line, line.makefile("rb") as read:
         for _ in range(ROUNDS):
             line.sendall(requests)
             for key in keys:
@@ -39,7 +37,7 @@ def check_all(node, keys):
 class LargeFlush(ClusterCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster(3, 0, ARGUMENTS + ELECTION)
+        cls.cluster = Cluster(3, 0, ARGUMENTS)
         cls.addClassCleanup(cls.cluster.close)
 
     def test_every_node_counts_the_checks_of_the_leader_and_of_a_follower(self):

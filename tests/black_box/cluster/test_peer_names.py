@@ -10,7 +10,7 @@ import tempfile
 import unittest
 
 from harness.certificates import Certificates
-from harness.cluster import NO_ELECTION, Node
+from harness.cluster import Node
 from harness.program import START_SECONDS, eventually, run_program
 
 INTERNAL = ("-addext", "subjectAltName=DNS:localhost,DNS:*.peers.svc,DNS:both.example")
@@ -32,7 +32,7 @@ class PeerNames(unittest.TestCase):
         ]
 
     def node(self, *flags, **environment):
-        node = Node([*NO_ELECTION, *flags], self.flags)
+        node = Node(flags, self.flags)
         self.addCleanup(node.close)
         if "--join" not in flags:
             node.init()
@@ -68,7 +68,7 @@ class PeerNames(unittest.TestCase):
         token = first.directory / "token"
         token.write_text(first.root_token)
         join = "--join", f"https://localhost:{first.port}", "--join-token-file", token
-        refused = Node([*NO_ELECTION, *join], self.flags)
+        refused = Node(join, self.flags)
         self.addCleanup(refused.close)
         self.assertEqual(refused.spawn(refused.address).wait(START_SECONDS), 1)
         self.assertRegex(refused.log_tail(), "--join: .*not trusted.*SSL_CERT_FILE")

@@ -10,7 +10,7 @@ import threading
 import unittest
 
 from harness.certificates import Certificates
-from harness.cluster import NO_ELECTION, Cluster
+from harness.cluster import QUICK_ELECTION, Cluster
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, run_program
 from harness.terminal import CONFIGURATION, CONFLICT, ERROR, SUCCESS
@@ -71,6 +71,8 @@ class Unreachable:
 
 
 class OthersStillServe(ClusterCase):
+    arguments = QUICK_ELECTION
+
     def test_a_stopped_node_goes_on_alone_only_when_the_others_are_gone(self):
         left, *others = self.cluster.followers() + [self.cluster.wait_for_leader()]
         ids = [node.status()["self"] for node in others]
@@ -192,6 +194,8 @@ class Edge(ClusterCase):
 
 
 class AllMoved(ClusterCase):
+    arguments = QUICK_ELECTION
+
     def test_nodes_that_moved_at_once_find_each_other_by_what_one_is_told(self):
         ids = {node: node.status()["self"] for node in self.cluster.nodes}
         workspace = self.workspace(self.cluster.wait_for_leader())
@@ -297,6 +301,7 @@ class OldBackup(ClusterCase):
         new = self.cluster.make_node()
         self.addCleanup(new.close)
         new.data, new.root_token = data, leader.root_token
+        new.hurry()
         new.start()
         self.cluster.wait_until_applied(new)
         self.assertEqual(self.code(new, revoked[0].token), "valid")
@@ -349,7 +354,6 @@ class OldBackup(ClusterCase):
 
 class KilledNode(ClusterCase):
     voters = 2  # a node that votes alone stores an entry and its events in one write
-    arguments = NO_ELECTION
 
     def succeed(self, node, *arguments):
         cli = {"KEYLEDGER_URL": f"http://{node.address}", "KEYLEDGER_TOKEN": node.root_token}

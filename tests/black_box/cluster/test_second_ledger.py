@@ -1,6 +1,7 @@
 """Nodes from before a recovery are started again: two ledgers run, and nobody must end the wrong
 one."""
 
+from harness.cluster import QUICK_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, run_program
 
@@ -8,6 +9,8 @@ ERROR, SUCCESS = 1, 0
 
 
 class SecondLedger(ClusterCase):
+    arguments = QUICK_ELECTION
+
     def doctor(self, node, status):
         result = run_program(
             "doctor",

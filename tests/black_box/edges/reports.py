@@ -5,7 +5,7 @@ import hashlib
 
 from audit.forgery import Signer
 from harness.cases import rfc3339, seconds_of
-from harness.light_edge import EdgeCase
+from harness.light_edge import SHORT_LEASES, EdgeCase
 from harness.program import eventually, run_program
 
 OFTEN = ("--usage-report-interval", "20ms")
@@ -100,6 +100,8 @@ def wait_until_reported(edge):
 
 class ReportCase(EdgeCase):
     """Each test has a workspace that its edges serve even when they are cut off."""
+
+    election = SHORT_LEASES
 
     def setUp(self):
         self.slug = self.workspace(onStale="serve")

@@ -1,16 +1,12 @@
 """Derived tokens begin and end at once on voters, full edges and light edges."""
 
+from harness.cluster import settled
 from harness.cluster_cases import ClusterCase
 from harness.derived import DERIVING, ask_for_token, claims_of, derive
 from harness.light_edge import LightEdge, make_group
 from harness.program import eventually, run_program
 
 from edges.test_edge_leases import LeaseCase
-
-
-def settled(request):
-    """A node on a busy machine may be stale for a moment, but must never answer wrongly."""
-    return eventually(lambda: (answer := request()).status != 503 and answer, 30, "an answer")
 
 
 class Everywhere(ClusterCase):

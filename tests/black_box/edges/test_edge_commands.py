@@ -1,6 +1,6 @@
 """`keyledger edges`, and what `doctor` and `config check` say about light edges."""
 
-from harness.light_edge import EdgeCase, Group, url_of
+from harness.light_edge import SHORT_LEASES, EdgeCase, Group, url_of
 from harness.program import eventually, free_port, run_program
 from harness.stand_in import StandInCase
 from harness.terminal import CONFLICT, ERROR, NOT_FOUND, USAGE, TerminalCase
@@ -14,6 +14,8 @@ def upstream_flags(edge):
 
 
 class Commands(EdgeCase, TerminalCase):
+    election = SHORT_LEASES
+
     def setUp(self):
         self.slug = self.workspace()
 

@@ -3,8 +3,9 @@
 import time
 
 from harness.cases import rfc3339
+from harness.cluster import QUICK_ELECTION
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import EdgeCase, LightEdge, Link, make_group
+from harness.light_edge import SHORT_LEASES, EdgeCase, LightEdge, Link, make_group
 from harness.moved_clock import DAY, MovedClock
 from harness.program import eventually
 
@@ -19,6 +20,8 @@ def wait_for(edge, key, code):
 
 
 class LeaseCase(EdgeCase):
+    election = SHORT_LEASES
+
     def begin(self, round_trip=0.0, **workspace):
         """One key, and one edge behind a link of its own."""
         self.slug = self.workspace(**workspace)
@@ -175,6 +178,8 @@ class SilentEdges(LeaseCase):
 
 
 class NewLeader(ClusterCase):
+    arguments = QUICK_ELECTION
+
     def edge(self, upstreams, group):
         edge = LightEdge(upstreams, group)
         self.addCleanup(edge.close)
@@ -194,7 +199,7 @@ class NewLeader(ClusterCase):
         link.cut()
         old.kill()
         new = self.cluster.wait_for_leader(other_than=old)
-        self.expect(new.root().post(f"/v1/keys/{key.id}:revoke", {}))
+        self.expect(new.patient_root().post(f"/v1/keys/{key.id}:revoke", {}))
         self.assertEqual(outcome(lost, key), "stale")
         self.assertIn(outcome(moving, key), ("revoked", "stale"))
         wait_for(moving, key, "revoked")

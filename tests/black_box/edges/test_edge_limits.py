@@ -6,8 +6,9 @@ import hashlib
 
 from audit.forgery import Signer
 from harness.cases import usage_counts
+from harness.cluster import QUICK_ELECTION, patient
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import EdgeCase, LightEdge, make_group
+from harness.light_edge import SHORT_LEASES, EdgeCase, LightEdge, make_group
 from harness.program import eventually, in_threads
 
 LEASED = {"limit": 1000, "window": None, "lease": True}
@@ -127,6 +128,10 @@ class Rates(LimitsCase):
         body = {"token": self.key(self.home).token}
         answers = [send(edge, "POST", "/v1/verify", body, token=caller.token) for _ in range(7)]
         self.assertEqual([answer.status for answer in answers], [200] * 6 + [429])
+
+
+class RatesInAnOutage(LimitsCase):
+    election = SHORT_LEASES
 
     def test_a_cut_off_edge_allows_the_whole_limit_before_and_after_its_lease_ends(self):
         edge, other = self.fleet(2, onStale="serve")
@@ -309,6 +314,8 @@ class Quotas(LimitsCase):
 
 
 class NewLeader(ClusterCase):
+    arguments = QUICK_ELECTION
+
     def test_limits_hold_across_a_change_of_leader(self):
         leader = self.cluster.wait_for_leader()
         self.cluster.wait_for_format(4)
@@ -323,9 +330,10 @@ class NewLeader(ClusterCase):
         drained = []  # the edge may not know the key yet, or be stale for a moment
         eventually(lambda: drained.append(drain(first, limited)) or sum(drained) >= 20, 20)
         self.assertEqual(sum(drained), 20)
-        allowed = [check(first, leased, cost=10).json["valid"]]
+        costly = {"token": leased.token, "cost": 10}
+        allowed = [patient(first).post("/v1/verify", costly).json["valid"]]
         usage = f"/v1/keys/{limited.id}/usage"
-        eventually(lambda: usage_counts(leader.root().get(usage).json).get("valid") == 20)
+        eventually(lambda: usage_counts(leader.patient_root().get(usage).json).get("valid") == 20)
 
         leader.kill()
         self.cluster.wait_for_leader(other_than=leader)

@@ -8,13 +8,15 @@ import ssl
 import threading
 
 from harness.certificates import Certificates
-from harness.light_edge import EdgeCase, make_group, url_of
+from harness.light_edge import SHORT_LEASES, EdgeCase, make_group, url_of
 from harness.program import START_SECONDS, Server, eventually, free_port, in_threads, run_program
 
 CONFIGURATION = 78
 
 
 class Process(EdgeCase):
+    election = SHORT_LEASES
+
     def refuses(self, edge, message, status=CONFIGURATION):
         result = run_program(*edge.command("127.0.0.1:0"))
         self.assertEqual((result.returncode, result.stdout), (status, ""), result.stderr)

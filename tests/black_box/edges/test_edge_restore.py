@@ -4,13 +4,15 @@ import hashlib
 import json
 import random
 
-from harness.light_edge import EdgeCase
+from harness.light_edge import SHORT_LEASES, EdgeCase
 from harness.program import eventually, run_program
 
 INTEGRITY = 6
 
 
 class Restore(EdgeCase):
+    election = SHORT_LEASES
+
     def run_command(self, *arguments):
         url = f"http://127.0.0.1:{self.server.port}"
         caller = {"KEYLEDGER_URL": url, "KEYLEDGER_TOKEN": self.server.root_token}

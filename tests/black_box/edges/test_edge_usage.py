@@ -7,6 +7,7 @@ import threading
 import time
 
 from harness.cases import away_from_midnight, usage_counts
+from harness.cluster import QUICK_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.disks import leave_free, small_disk
 from harness.light_edge import LightEdge, make_group
@@ -277,6 +278,8 @@ class Spool(UsageCase):
 
 
 class Leaders(ClusterCase):
+    arguments = QUICK_ELECTION
+
     def test_every_check_counts_once_while_leaders_are_killed(self):
         self.cluster.wait_for_format(4)
         leader = self.cluster.wait_for_leader()
@@ -296,5 +299,5 @@ class Leaders(ClusterCase):
         wait_until_reported(edge)
         self.cluster.wait_until_applied()
         for node in self.cluster.nodes:
-            usage = self.expect(node.root().get(f"/v1/keys/{key.id}/usage"))
+            usage = self.expect(node.patient_root().get(f"/v1/keys/{key.id}/usage"))
             self.assertEqual(usage_counts(usage), {"valid": len(answered)})

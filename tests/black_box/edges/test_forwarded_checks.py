@@ -11,7 +11,7 @@ import threading
 
 from harness.client import RawConnection
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import LightEdge, make_group
+from harness.light_edge import SHORT_LEASES, LightEdge, make_group
 from harness.program import eventually, run_program
 
 from edges.test_edge_limits import LimitsCase, check, send
@@ -58,6 +58,8 @@ def batch(number, keys=(), withdrawn=(), repeat=False):
 
 
 class OneVoter(LimitsCase):
+    election = SHORT_LEASES
+
     def setUp(self):
         (self.far,) = self.fleet(1)
         self.paid = self.key(self.home, quota=EXACT)
@@ -242,9 +244,6 @@ class TrafficCase(ClusterCase):
 
 
 class StoppedLeaders(TrafficCase):
-    # A handover needs no timeout, and a busy machine must not cause an election of its own.
-    arguments = ("--election-timeout", "2s")
-
     def test_a_rolling_restart_refuses_nothing(self):
         for _ in self.voters:
             leader = self.cluster.wait_for_leader()
@@ -255,7 +254,7 @@ class StoppedLeaders(TrafficCase):
 
 
 class FailedLeaders(TrafficCase):
-    arguments = ("--election-timeout", "500ms")  # the default
+    arguments = ("--election-timeout", "500ms")  # no check may fail with the server's default
 
     def test_a_killed_leader_bills_nothing_twice(self):
         with self.traffic(self.leader):

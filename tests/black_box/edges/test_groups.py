@@ -5,7 +5,7 @@ import json
 
 from audit.auditor import run_script
 from harness.cases import LedgerCase, MovedClockCase, numbers
-from harness.light_edge import EdgeCase
+from harness.light_edge import SHORT_LEASES, EdgeCase
 from harness.moved_clock import HOUR
 from harness.program import eventually, run_program
 from storage.backups import BackupCase
@@ -14,6 +14,8 @@ GROUPS = "/v1/edge-groups"
 
 
 class GroupCase(EdgeCase):
+    election = SHORT_LEASES
+
     def setUp(self):
         self.home = self.workspace()
 

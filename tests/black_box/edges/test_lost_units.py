@@ -1,5 +1,6 @@
 """Leased units survive outages and changes, and come back after a crash."""
 
+from harness.light_edge import SHORT_LEASES
 from harness.program import eventually, in_threads
 from harness.terminal import TerminalCase
 
@@ -10,6 +11,8 @@ MONTHLY = {"limit": 10_000, "window": "month", "lease": True}
 
 
 class LostUnits(LimitsCase, TerminalCase):
+    election = SHORT_LEASES
+
     def leases(self, payer):
         items = self.expect(self.root.get(f"/v1/keys/{payer}/leases"))["items"]
         return [(item["state"], item["used"], item["unused"]) for item in items]

@@ -3,8 +3,9 @@
 import itertools
 import pathlib
 
+from harness.cluster import QUICK_ELECTION, patient
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import LightEdge, make_group
+from harness.light_edge import SHORT_LEASES, LightEdge, make_group
 from harness.program import eventually, in_threads
 
 from edges.test_edge_limits import LimitsCase, check, daily, drain, send
@@ -67,7 +68,7 @@ class OneServer(OverdraftCase):
         self.assertRegex(self.anonymous.get("/metrics").body.decode(), f"\n{MISSES} [1-9]")
 
 
-class LightEdges(OverdraftCase):
+class LightEdgeCase(OverdraftCase):
     def begin(self, **workspace):
         self.home = self.workspace(**workspace)
         self.own_group, self.line = self.group(self.home), self.link()
@@ -75,6 +76,8 @@ class LightEdges(OverdraftCase):
     def start_edge(self):
         return self.edge(self.own_group, upstreams=self.line)
 
+
+class LightEdges(LightEdgeCase):
     def test_no_check_reaches_the_leader_and_edges_hear_of_each_other(self):
         self.begin()
         key, spent, prepaid = (self.key(self.home, quota=monthly(n, 50)) for n in (10000, 5, 0))
@@ -129,6 +132,10 @@ class LightEdges(OverdraftCase):
         eventually(lambda: b"POST /v1/edge/check" in self.line.sent)
         edge.stop()
         self.wait_for_remaining(key, 39)
+
+
+class CutOffEdges(LightEdgeCase):
+    election = SHORT_LEASES
 
     def test_a_cut_off_edge_spends_one_overdraft_however_often_it_restarts(self):
         self.begin(**STALE_FOR)
@@ -187,15 +194,16 @@ class LightEdges(OverdraftCase):
 
 
 class InCluster(ClusterCase):
+    arguments = QUICK_ELECTION
     edges = 1
 
     def test_all_kinds_of_node_share_a_quota_and_serve_without_a_leader(self):
         leader = self.cluster.wait_for_leader()
         self.cluster.wait_for_format(5)
         home = self.workspace(leader)
-        self.expect(leader.root().patch(f"/v1/workspaces/{home}", STALE_FOR))
+        self.expect(leader.patient_root().patch(f"/v1/workspaces/{home}", STALE_FOR))
         small, large = (self.key(leader, home, quota=monthly(n, 10)) for n in (100, 10000))
-        lost, follower = self.cluster.followers()[:2]
+        lost, follower = (node for node in self.cluster.nodes[:3] if node is not leader)
         light = LightEdge([follower, leader], make_group(leader, "all", [home]))
         self.addCleanup(light.close)
         survivors = [node for node in self.cluster.nodes if node not in (leader, lost)]
@@ -207,10 +215,13 @@ class InCluster(ClusterCase):
 
         nodes = [leader, *survivors]
         turns = itertools.islice(itertools.cycle(nodes), 160)
-        allowed = sum(check(node, small).json["valid"] for node in turns)
+        body = {"token": small.token}
+        allowed = sum(patient(node).post("/v1/verify", body).json["valid"] for node in turns)
         self.assertIn(allowed, range(100, 100 + 10 * len(nodes) + 1))
         eventually(lambda: remaining(small) == (100 - allowed,), 20)
 
+        self.cluster.wait_until_applied()
+        light.wait_until_ready()
         leader.kill()
         lost.kill()
         self.assertEqual(in_threads(3, lambda i: drain(survivors[i], large)), [10] * 3)

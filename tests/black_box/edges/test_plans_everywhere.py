@@ -1,11 +1,10 @@
 """A change of a plan holds on voters and light edges when the request returns."""
 
+from harness.cluster import settled
 from harness.cluster_cases import ClusterCase
 from harness.derived import DERIVING, ask_for_token
 from harness.light_edge import LightEdge, make_group
 from harness.program import eventually
-
-from edges.test_derived_everywhere import settled
 
 
 class PlansEverywhere(ClusterCase):

@@ -3,8 +3,9 @@
 import time
 
 from harness.cases import seconds_of, wait_past
+from harness.cluster import QUICK_ELECTION, QUICK_LEASE_SECONDS
 from harness.cluster_cases import ClusterCase
-from harness.light_edge import EdgeCase
+from harness.light_edge import SHORT_LEASES, EdgeCase
 from harness.program import eventually, run_program
 
 BY = "X-Ledger-Effective-By"
@@ -15,6 +16,8 @@ def check(node, key, caller=None):
 
 
 class StoppedEdges(EdgeCase):
+    election = SHORT_LEASES
+
     def test_a_revocation_names_a_stopped_edge_that_could_start_from_disk(self):
         slug = self.workspace(onStale="serve", staleFor="1m")
         key = self.key(slug)
@@ -25,6 +28,8 @@ class StoppedEdges(EdgeCase):
 
 
 class AtLightEdges(EdgeCase):
+    election = SHORT_LEASES
+
     def change(self, slug, **fields):
         return self.root.patch(f"/v1/workspaces/{slug}", fields)
 
@@ -80,12 +85,14 @@ class AtLightEdges(EdgeCase):
 
 
 class AtMembers(ClusterCase):
+    arguments = QUICK_ELECTION
     voters, edges = 1, 1
 
     def test_a_full_edge_refuses_after_the_limit_and_after_a_restart(self):
         leader, edge = self.cluster.nodes
         keys = []
-        for limit in ("3s", "1h"):
+        seconds = round(QUICK_LEASE_SECONDS + 1)  # the limit must outlast the lease
+        for limit in (f"{seconds}s", "1h"):
             slug = self.workspace(leader)
             change = {"onStale": "serve", "staleFor": limit}
             self.expect(leader.root().patch(f"/v1/workspaces/{slug}", change))
@@ -93,6 +100,6 @@ class AtMembers(ClusterCase):
         eventually(lambda: check(edge, keys[1]).json["code"] == "valid", 20, "the keys")
         leader.stop()
         eventually(lambda: check(edge, keys[0]).status == 503, 20, "a refusal")
-        self.assertGreaterEqual(int(check(edge, keys[1]).header("X-Ledger-Stale")), 3000)
+        self.assertGreaterEqual(int(check(edge, keys[1]).header("X-Ledger-Stale")), 1000 * seconds)
         edge.restart()
         self.assertEqual(check(edge, keys[1]).status, 503)

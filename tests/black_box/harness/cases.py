@@ -112,6 +112,7 @@ class LedgerCase(unittest.TestCase):
     """One server for the class; a failing test shows what the server logged meanwhile."""
 
     arguments = ()
+    election = ()  # more arguments, which a subclass keeps when it sets its own; see EdgeCase
     config = None
     profile = None  # of a throw-away ledger, which then has that workspace alone
     format = None  # 5 for a ledger that records admin requests; not with `profile`
@@ -125,10 +126,11 @@ class LedgerCase(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
+        arguments = [*cls.arguments, *cls.election]
         if cls.profile:
-            cls.server = DevServer(cls.profile, cls.arguments)
+            cls.server = DevServer(cls.profile, arguments)
         else:
-            cls.server = Server(cls.arguments, cls.config)
+            cls.server = Server(arguments, cls.config)
         cls.addClassCleanup(cls.server.close)
         cls.server.format = cls.format
         cls.prepare_server()

@@ -1,10 +1,54 @@
 """Several nodes of one ledger, each a server of its own, on loopback."""
 
-from harness.program import Server, eventually, free_port
+from harness.client import Client
+from harness.program import PATIENCE, Server, eventually, free_port
 
-ELECTION = "300ms"
-# For tests in which no leader fails: a busy machine then causes no election, and ends no read lease.
-NO_ELECTION = ("--election-timeout", "5s")
+# The server counts election timeouts in real time, so they can't stretch as a Deadline does.
+# Sanitized programs get twice as long: the setting ends at 10 s, and so does a wait for a leader.
+STRETCH = min(PATIENCE, 2)
+LEASE_TIMEOUTS = 4  # a read lease lasts so many election timeouts
+
+
+def election_timeout(seconds):
+    return ("--election-timeout", f"{seconds * 1000:.0f}ms")
+
+
+# The default, with which a busy machine causes no election and ends no read lease. A lone voter
+# leads at once, and a node that stops hands over and returns its lease, so neither waits for it.
+STEADY_SECONDS = 5 * STRETCH
+STEADY_ELECTION = election_timeout(STEADY_SECONDS)
+# For tests that wait for an election, the end of a lease, or a node to count as gone.
+QUICK_SECONDS = 1 * STRETCH
+QUICK_ELECTION = election_timeout(QUICK_SECONDS)
+QUICK_LEASE_SECONDS = LEASE_TIMEOUTS * QUICK_SECONDS
+
+
+def settled(request, *arguments):
+    """The first answer that is no 503. The request must be safe to repeat.
+
+    After a quick timeout, an election or the end of a lease can come at any moment.
+    """
+    return eventually(lambda: (got := request(*arguments)).status != 503 and got, 30, "an answer")
+
+
+class PatientClient(Client):
+    """Repeats a request while the node refuses it for want of a leader or a read lease.
+
+    Such a refusal has changed nothing, so a change or a check is still made only once.
+    """
+
+    def request(self, *arguments, **named):
+        def answered():
+            answer = Client.request(self, *arguments, **named)
+            is_refused = answer.status == 503 and answer.json["code"] in ("stale", "unavailable")
+            return not is_refused and answer
+
+        return eventually(answered, 30, "an answer that is no refusal")
+
+
+def patient(node, token=None):
+    """A client of a node or light edge whose cluster has a short election timeout."""
+    return PatientClient(node.host, node.port, token)
 
 
 class Node(Server):
@@ -16,7 +60,7 @@ class Node(Server):
         self.address = f"127.0.0.1:{free_port()}"
         self.arguments += ["--peer-listen", self.peer]
         if "--election-timeout" not in self.arguments:
-            self.arguments += ["--election-timeout", ELECTION]
+            self.arguments += STEADY_ELECTION
         self.arguments += tls or ["--peer-insecure"]
 
     def join(self, other, token, *arguments):
@@ -40,8 +84,18 @@ class Node(Server):
         self.peer = f"127.0.0.1:{free_port()}"
         self.arguments[self.arguments.index("--peer-listen") + 1] = self.peer
 
+    def hurry(self):
+        """From its next start on it has the quick timeout. It must then be without other nodes.
+
+        After a recovery or a restore, a revocation waits out the leases of the former nodes.
+        """
+        self.arguments[self.arguments.index("--election-timeout") + 1] = QUICK_ELECTION[1]
+
     def root(self):
         return self.client(self.root_token)
+
+    def patient_root(self):
+        return patient(self, self.root_token)
 
     def status(self):
         """What the node says of its cluster; nothing while it can't say."""

@@ -4,10 +4,23 @@ import secrets
 import unittest
 
 from harness.cases import Key, away_from_midnight, logs_on_failure, numbers
-from harness.cluster import Cluster
+from harness.cluster import STEADY_ELECTION, Cluster, patient, settled
+
+
+def is_steady(node):
+    """Whether no load excuses a 503: it was given no short election timeout."""
+    flag, steady = STEADY_ELECTION
+    return flag not in node.arguments or node.arguments[node.arguments.index(flag) + 1] == steady
+
+
+def created(node, request):
+    """The answer to a request for a fixture. One whose outcome is unknown is left unused."""
+    return request() if is_steady(node) else settled(request)
 
 
 class ClusterCase(unittest.TestCase):
+    """With a short election timeout, the helpers wait out a 503. With the default they fail."""
+
     voters, edges = 3, 0
     arguments = ()
     cluster = None
@@ -27,16 +40,20 @@ class ClusterCase(unittest.TestCase):
         return answer.json if answer.body else None
 
     def workspace(self, node):
-        slug = f"ws-{next(numbers)}-{secrets.token_hex(3)}"
-        environments = [{"name": "live", "tag": "live"}]
-        body = {"slug": slug, "name": "T", "prefix": "hr", "environments": environments}
-        self.expect(node.root().post("/v1/workspaces", body), 201)
-        return slug
+        def create():
+            slug = f"ws-{next(numbers)}-{secrets.token_hex(3)}"
+            environments = [{"name": "live", "tag": "live"}]
+            body = {"slug": slug, "name": "T", "prefix": "hr", "environments": environments}
+            return node.root().post("/v1/workspaces", body)
+
+        return self.expect(created(node, create), 201)["slug"]
 
     def key(self, node, workspace, **fields):
         body = {"name": f"key {next(numbers)}", "environment": "live", "scopes": [], **fields}
-        made = self.expect(node.root().post(f"/v1/workspaces/{workspace}/keys", body), 201)
+        path = f"/v1/workspaces/{workspace}/keys"
+        made = self.expect(created(node, lambda: node.root().post(path, body)), 201)
         return Key(made["key"]["id"], made["token"], made["key"])
 
     def code(self, node, token, **fields):
-        return self.expect(node.client().post("/v1/verify", {"token": token, **fields}))["code"]
+        client = node.client() if is_steady(node) else patient(node)
+        return self.expect(client.post("/v1/verify", {"token": token, **fields}))["code"]

@@ -9,14 +9,17 @@ import threading
 import time
 
 from harness.cases import LedgerCase, logs_on_failure, numbers
+from harness.cluster import STEADY_ELECTION, STRETCH, election_timeout, patient
 from harness.program import HarnessError, Server, eventually
 
 Group = collections.namedtuple("Group", "id name token key")
+# Leases of 2 s, as by the server's default, for tests that wait until one ends.
+SHORT_LEASES = election_timeout(0.5 * STRETCH)
 
 
 def make_group(server, name, workspaces, disclose=(), root_token=None):
     """Creates an edge group. Its `key` is the ledger's verifier key."""
-    with contextlib.closing(server.client(root_token or server.root_token)) as root:
+    with contextlib.closing(patient(server, root_token or server.root_token)) as root:
         body = {"name": name, "workspaces": list(workspaces), "disclose": list(disclose)}
         made = root.post("/v1/edge-groups", body)
         if made.status != 201:
@@ -161,8 +164,19 @@ class LinkConnection(socketserver.BaseRequestHandler):
         courier.join()
 
 
+def return_lease(edge):
+    """Otherwise the revocations of later tests would wait until it has ended."""
+    if edge.is_running():
+        edge.stop()
+
+
 class EdgeCase(LedgerCase):
-    """One voter for the class. Edges and links end with the test that made them."""
+    """One voter for the class. Edges and links end with the test that made them.
+
+    The voter's election timeout sets the length of the edges' leases. No busy machine ends one.
+    """
+
+    election = STEADY_ELECTION
 
     def run(self, result=None):
         self.edges = []
@@ -184,6 +198,8 @@ class EdgeCase(LedgerCase):
     def new_edge(self, group, *flags, upstreams=None):
         """An edge that is not started yet."""
         self.edges.append(LightEdge(upstreams or self.server, group, *flags))
+        if self.election == STEADY_ELECTION:
+            self.addCleanup(return_lease, self.edges[-1])
         return self.edges[-1]
 
     def edge(self, group, *flags, upstreams=None):

@@ -1,7 +1,6 @@
 """Who gets a session from verified claims, what it may grant, and what ends it."""
 
 from harness.cases import LedgerCase
-from harness.cluster import NO_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.identity_provider import CLIENT_ID, SERVE_FLAGS, FakeProvider
 from harness.program import eventually, in_threads
@@ -282,7 +281,7 @@ class BeforeTheUpgrade(LedgerCase):
 
 class InACluster(ClusterCase):
     voters, edges = 1, 1
-    arguments = (*NO_ELECTION, *SERVE_FLAGS)
+    arguments = SERVE_FLAGS
 
     def test_sessions_end_on_all_nodes_before_the_call_returns(self):
         provider = FakeProvider()

@@ -1,20 +1,16 @@
 """People and workloads with a new leader, with light edges, and after retention."""
 
 from edges.audits import SealCase
+from harness.cluster import settled
 from harness.cluster_cases import ClusterCase
 from harness.identity_provider import SERVE_FLAGS, FakeProvider, session_of
 from harness.light_edge import EdgeCase
-from harness.program import eventually, run_program
+from harness.program import run_program
 from retention.pruned_case import PrunedCase
 
 from identity.people_case import ADMIN_KEYS, NEW_ADMIN, ROLES, PeopleCase
 
 URL = "http://127.0.0.1:8470"
-
-
-def settled(request, *arguments):
-    """Repeats a request while the cluster has no leader, or the node is stale."""
-    return eventually(lambda: (got := request(*arguments)).status != 503 and got, 30, "an answer")
 
 
 class NewLeader(ClusterCase):

@@ -344,7 +344,7 @@ class Github(OldHashSteps, LeakCase):
         self.assertEqual(self.code(key.token), "revoked")
 
     def test_followers_pass_reports_on(self):
-        cluster = Cluster(2, 0, [*self.arguments, "--election-timeout", "1s"])
+        cluster = Cluster(2, 0, self.arguments)
         self.addCleanup(cluster.close)
         follower = cluster.followers()[0]
         body = {"name": "a", "scopes": ["keys:read"]}

@@ -4,7 +4,6 @@ import collections
 
 from harness.budget import budget
 from harness.cases import MovedClockCase, usage_counts
-from harness.cluster import NO_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, in_threads
 
@@ -144,7 +143,6 @@ class OneServer(MovedClockCase):
 
 class Everywhere(ClusterCase):
     edges = 1
-    arguments = NO_ELECTION
 
     def remaining(self, key):
         answer = self.cluster.wait_for_leader().root().get(f"/v1/keys/{key.id}")

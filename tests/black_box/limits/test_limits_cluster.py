@@ -11,7 +11,7 @@ import time
 
 from harness.budget import budget
 from harness.cases import Key, seconds_of, wait_past
-from harness.cluster import Cluster, Node
+from harness.cluster import QUICK_ELECTION, Cluster, Node, patient
 from harness.cluster_cases import ClusterCase
 from harness.moved_clock import DAY, HOUR, QUIET_MOMENT, MovedClock
 from harness.program import PATIENCE, Deadline, eventually, in_threads
@@ -27,7 +27,7 @@ LEASED_UNITS = budget(1000, 2000)  # no smaller quota is leased
 class ZonedCluster(Cluster):
     def __init__(self, zones):
         self.zones = zones
-        super().__init__(arguments=("--election-timeout", "1s"))
+        super().__init__(arguments=QUICK_ELECTION)
 
     def make_node(self):
         node = super().make_node()
@@ -118,7 +118,7 @@ class UnderLoad(ClusterCase):
 
     def account(self, **fields):
         body = {"name": "Acme", "environment": "live"} | fields
-        follower = self.cluster.followers()[0].root()
+        follower = self.cluster.followers()[0].patient_root()
         made = self.expect(follower.post(f"/v1/workspaces/{self.home}/accounts", body), 201)
         return Key(made["id"], None, made)
 
@@ -154,7 +154,7 @@ class UnderLoad(ClusterCase):
     def events(self, key, kind):
         path = f"/v1/keys/{key.id}/events?uses=true&limit=1000"
         self.cluster.wait_until_applied(self.nodes[0])
-        events = self.expect(self.nodes[0].root().get(path))["items"]
+        events = self.expect(self.nodes[0].patient_root().get(path))["items"]
         return [event for event in events if event["type"] == kind]
 
     def kill_leader_when(self, condition):
@@ -291,7 +291,9 @@ class UnderLoad(ClusterCase):
         def top_up():
             for invoice in range(5):
                 for node in self.nodes:
-                    self.expect(node.root().post(path, {"units": 40}, headers=once(f"i{invoice}")))
+                    self.expect(
+                        node.patient_root().post(path, {"units": 40}, headers=once(f"i{invoice}"))
+                    )
 
         load.until_denied(top_up)
         self.use_up(key, load)
@@ -302,7 +304,7 @@ class UnderLoad(ClusterCase):
         (key,) = self.keys(quota=quota(100))
         for node in self.nodes:
             path = f"/v1/keys/{key.id}:credit"
-            self.expect(node.root().post(path, {"units": 200}, headers=once("invoice")))
+            self.expect(node.patient_root().post(path, {"units": 200}, headers=once("invoice")))
         load = Load(self.nodes, [key]).until_denied()
         self.note("quota and credits", "100 + 200", load)
         self.assert_spent(load, 300, key)
@@ -335,7 +337,7 @@ class UnderLoad(ClusterCase):
         self.assertEqual(seen, [expected] * THREADS)
         self.assertEqual(left, expected[-1])
         for node in self.cluster.running():
-            verdict = self.expect(node.client().post("/v1/verify", {"token": key.token}))
+            verdict = self.expect(patient(node).post("/v1/verify", {"token": key.token}))
             self.assertEqual(
                 (verdict["exceeded"], verdict["quota"]["remaining"]), ("quota", left[0])
             )
@@ -361,7 +363,7 @@ class UnderLoad(ClusterCase):
         zone, midnight = self.zones.with_midnight_in(DAY / 4)
         account = self.account(quota=quota(50, "day", zone))
         (key,) = self.keys(account=account.id, quota=quota(10, "day", zone))
-        root = self.nodes[0].root()
+        root = self.nodes[0].patient_root()
         self.expect(root.post(f"/v1/keys/{key.id}:credit", {"units": 5}))
         self.expect(root.post(f"/v1/keys/{key.id}:charge", {"cost": 12}))
         edge = Node(self.cluster.arguments)
@@ -373,5 +375,5 @@ class UnderLoad(ClusterCase):
         self.addCleanup(root.delete, f"/v1/cluster/nodes/{edge.status()['self']}")
         self.cluster.wait_until_applied(edge)
         for one, left in ((key, 2), (account, 37)):
-            shown = self.expect(edge.root().get(f"/v1/keys/{one.id}"))["quota"]
+            shown = self.expect(edge.patient_root().get(f"/v1/keys/{one.id}"))["quota"]
             self.assertEqual((shown["remaining"], seconds_of(shown["resetsAt"])), (left, midnight))

@@ -4,7 +4,7 @@ import collections
 import threading
 import unittest
 
-from harness.cluster import Cluster
+from harness.cluster import QUICK_ELECTION, Cluster
 from harness.program import eventually
 from harness.receiver import ALLOW_LOOPBACK, Receiver
 from retention import aged_ledger as aged
@@ -21,33 +21,34 @@ WORKSPACE = {
 class Failover(unittest.TestCase):
     def setUp(self):
         self.receiver = self.enterContext(Receiver())
-        self.cluster = Cluster(3, 0, [*ALLOW_LOOPBACK, "--election-timeout", "1s"])
+        self.cluster = Cluster(3, 0, [*ALLOW_LOOPBACK, *QUICK_ELECTION])
         self.addCleanup(self.cluster.close)
         self.cluster.wait_for_format(4)
 
     def root(self):
-        return self.cluster.wait_for_leader().root()
+        return self.cluster.wait_for_leader().patient_root()
 
     def test_every_notice_arrives_when_the_leader_is_killed(self):
         aged.ok(self.root().post("/v1/workspaces", WORKSPACE))
-        follower = self.cluster.followers()[0].root()
+        follower = self.cluster.followers()[0].patient_root()
         webhook = aged.ok(follower.post("/v1/webhooks", {"url": self.receiver.url}))
         path = f"/v1/webhooks/{webhook['id']}"
         self.cluster.wait_until_applied()
         self.assertTrue(follower.post(f"{path}:test").json["delivered"])
         ids = aged.import_keys(self.root(), "key", NOTICES)
         killed = threading.Event()
+        self.addCleanup(killed.set)
 
         # One message is aside, and others are under way, when the leader dies.
         def answer(message):
             if len(self.receiver.messages()) >= NOTICES // 2:
-                killed.wait(60)
+                killed.wait()
             is_bad = ids[0].encode() in message.body and not killed.is_set()
             return 500 if is_bad else 200
 
         self.receiver.answer = answer
         leader = self.cluster.wait_for_leader()
-        aged.ok(leader.root().post("/v1/workspaces/aged/keys:revoke", {"ids": ids}))
+        aged.ok(leader.patient_root().post("/v1/workspaces/aged/keys:revoke", {"ids": ids}))
         self.receiver.wait_for(NOTICES // 2 - 10, 30)
         leader.kill()
         killed.set()

@@ -1,6 +1,6 @@
 """A server that a proxy publishes under a prefix."""
 
-from harness.cluster import NO_ELECTION, Cluster
+from harness.cluster import Cluster
 from harness.light_edge import EdgeCase
 from harness.prefix_proxy import PrefixProxy
 from harness.program import eventually, run_program
@@ -49,7 +49,7 @@ class UrlPrefix(EdgeCase):
         eventually(lambda: code() == "revoked", 20, "the revocation")
 
     def test_a_node_joins_and_signs_in(self):
-        cluster = Cluster(voters=1, arguments=NO_ELECTION)
+        cluster = Cluster(voters=1)
         self.addCleanup(cluster.close)
         node = cluster.make_node()
         cluster.nodes.append(node)

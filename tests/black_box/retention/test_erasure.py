@@ -2,12 +2,11 @@
 
 import hashlib
 import json
-import subprocess
 
 from audit.auditor import run_script
 from harness.cluster import Cluster
 from harness.cluster_cases import ClusterCase
-from harness.program import eventually, run_program, tool
+from harness.program import PATIENCE, eventually, run_command, run_program, tool
 from harness.terminal import TerminalCase
 from storage.backups import CONFLICT, INTEGRITY, NOT_FOUND, USAGE, BackupCase
 
@@ -175,7 +174,7 @@ class OneNode(BackupCase):
         backup, data = self.place("backup"), self.place("damaged")
         self.take(backup)
         self.restore(backup, data)
-        subprocess.run(
+        run_command(
             [
                 tool("ldb", "rocksdb-tools"),
                 f"--db={data / 'ledger'}",
@@ -186,7 +185,7 @@ class OneNode(BackupCase):
             ],
             check=True,
             capture_output=True,
-            timeout=120,
+            timeout=120 * PATIENCE,
         )
         verified = run_program("audit", "verify", "--data", data)
         self.assertEqual(verified.returncode, INTEGRITY, verified.stdout)
@@ -215,9 +214,8 @@ class ThreeNodes(ClusterCase):
 
     @classmethod
     def setUpClass(cls):
-        patient = ["--election-timeout", "2s"]  # the leader is asked for long
         snapshots = ["--snapshot-every-events", "10"]
-        cls.cluster = Cluster(3, 1, ["--usage-detail", "each", *patient, *snapshots])
+        cls.cluster = Cluster(3, 1, ["--usage-detail", "each", *snapshots])
         cls.addClassCleanup(cls.cluster.close)
         cls.cluster.wait_for_format(3)
 
@@ -294,7 +292,7 @@ class ThreeNodes(ClusterCase):
         self.assertEqual(len(erasure["nodes"]), 4)
         self.assertEqual(self.nodes_with(words), [])
         self.check_proofs(leader, keys[0])
-        for node in self.cluster.nodes:
+        for node in reversed(self.cluster.nodes):  # the edge first, while there is a leader
             node.stop()
         for node in self.cluster.nodes:
             verified = run_program("audit", "verify", "--data", node.data)

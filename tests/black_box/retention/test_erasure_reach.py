@@ -214,7 +214,7 @@ class DuringAnUpgrade(TerminalCase):
 
 class EveryNode(ClusterCase):
     edges = 1
-    arguments = ("--election-timeout", "2s", *ALLOW_LOOPBACK)
+    arguments = ALLOW_LOOPBACK
 
     def test_the_person_and_their_portal_session_are_gone_from_every_node(self):
         self.cluster.wait_for_format(4)
@@ -241,7 +241,7 @@ class EveryNode(ClusterCase):
         successor = self.cluster.wait_for_leader(other_than=leader)
         leader.start()
         self.check_sessions(successor, erased, keyless, self.session(successor, traces.mail))
-        for node in self.cluster.nodes:
+        for node in reversed(self.cluster.nodes):  # the edge first, while there is a leader
             node.stop()
             verified = run_program("audit", "verify", "--data", node.data, "--derived")
             self.assertEqual(verified.returncode, 0, verified.stderr)

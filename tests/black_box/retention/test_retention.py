@@ -4,7 +4,6 @@ import json
 import re
 
 from harness.cases import MovedClockCase, usage_counts
-from harness.cluster import NO_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.forwarding import forwarder_of
 from harness.moved_clock import HOUR
@@ -81,8 +80,6 @@ class Rule(TerminalCase):
 
 
 class OnAFollower(ClusterCase):
-    arguments = NO_ELECTION
-
     def test_a_rule_and_an_archive_are_passed_on_to_the_leader(self):
         root = self.cluster.followers()[0].root()
         rule = root.get(PATH)

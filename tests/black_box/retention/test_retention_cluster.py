@@ -3,7 +3,7 @@
 import tempfile
 import unittest
 
-from harness.cluster import Cluster
+from harness.cluster import QUICK_ELECTION, Cluster, patient
 from harness.faulty_host import Host
 from harness.program import eventually
 
@@ -17,7 +17,7 @@ OWNER = "used-7@example.com"
 class ClusterOnOneHost(Cluster):
     def __init__(self, host):
         self.host = host
-        super().__init__(3, 0, [*aged.ARGUMENTS, "--election-timeout", "1s"])
+        super().__init__(3, 0, [*aged.ARGUMENTS, *QUICK_ELECTION])
 
     def make_node(self):
         node = super().make_node()
@@ -34,11 +34,11 @@ class RemovedInACluster(unittest.TestCase):
         self.cluster.wait_for_format(3)
 
     def root(self):
-        return self.cluster.wait_for_leader().root()
+        return self.cluster.wait_for_leader().patient_root()
 
     def check_at(self, node, address, total):
         self.cluster.wait_until_applied(node)
-        seq = aged.check_all(node.client(), address)
+        seq = aged.check_all(patient(node), address)
         aged.wait_for_checks(self.root(), total)
         return seq
 
@@ -64,7 +64,9 @@ class RemovedInACluster(unittest.TestCase):
         self.wait_for_summary()
         self.host.step_clock(2 * HOUR)
         for node in self.cluster.running():
-            eventually(lambda node=node: aged.is_removed(node.root(), missed), 30, "the removal")
+            eventually(
+                lambda node=node: aged.is_removed(node.patient_root(), missed), 30, "the removal"
+            )
 
         # An erasure empties the Raft log, so the node that was away gets the removed events.
         erasure = self.root().post(PATH, {"owner": OWNER, "keys": "keep"}).json["seq"]
@@ -83,8 +85,10 @@ class RemovedInACluster(unittest.TestCase):
 
         self.cluster.wait_until_applied()
         for node in self.cluster.nodes:
-            eventually(lambda node=node: aged.is_removed(node.root(), missed), 30, "the removal")
-            self.assertEqual(aged.numbers(node.root(), ids), numbers)
+            eventually(
+                lambda node=node: aged.is_removed(node.patient_root(), missed), 30, "the removal"
+            )
+            self.assertEqual(aged.numbers(node.patient_root(), ids), numbers)
             self.assertEqual(aged.mismatches(node.client()), 0)
         for node in self.cluster.nodes:
             node.stop()

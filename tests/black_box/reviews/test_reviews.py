@@ -3,6 +3,7 @@
 import concurrent.futures
 
 from harness.cases import MovedClockCase
+from harness.cluster import QUICK_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.identity_provider import SERVE_FLAGS
 from harness.moved_clock import HOUR
@@ -232,14 +233,14 @@ class Overdue(ReviewSteps, MovedClockCase):
 
 
 class InACluster(ReviewSteps, ClusterCase):
-    arguments = SERVE_FLAGS
+    arguments = (*SERVE_FLAGS, *QUICK_ELECTION)
     edges = 1
 
     def test_a_review_goes_on_through_a_full_edge_and_a_new_leader(self):
         leader = self.cluster.wait_for_leader()
         self.cluster.wait_for_format(4)
         self.server = self.cluster.nodes[-1]
-        self.root = self.server.root()
+        self.root = self.server.patient_root()
         self.sign_on()
         home = self.workspace(leader)
         kept, doomed = self.key(leader, home), self.key(leader, home)

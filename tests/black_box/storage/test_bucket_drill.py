@@ -32,8 +32,6 @@ class Change:
 
 
 class Drill(ClusterCase):
-    arguments = ("--election-timeout", "3s")
-
     def traffic(self, node, changes, disaster):
         root, path = node.root(), f"/v1/workspaces/{self.workspace(node)}/keys"
         try:

@@ -3,7 +3,6 @@
 import re
 import shutil
 
-from harness.cluster import NO_ELECTION
 from harness.cluster_cases import ClusterCase
 from harness.program import eventually, run_program
 
@@ -164,8 +163,6 @@ class LostFiles(BackupCase):
 
 
 class LostInCluster(ClusterCase):
-    arguments = NO_ELECTION
-
     def test_a_node_gets_its_signing_key_back_from_the_others(self):
         node = self.cluster.followers()[0]
         node.stop()

@@ -3,7 +3,7 @@
 import pathlib
 import subprocess
 
-from harness.cluster import NO_ELECTION, Cluster
+from harness.cluster import Cluster
 from harness.privileges import needs_privilege
 from harness.program import Server, eventually, run_program
 from harness.write_ahead_log import record_starts
@@ -15,7 +15,7 @@ class PowerLoss(BackupCase):
     def setUp(self):
         super().setUp()
         # A node that votes alone has both in one write.
-        self.cluster = Cluster(voters=2, arguments=NO_ELECTION)
+        self.cluster = Cluster(voters=2)
         self.addCleanup(self.cluster.close)
         self.lost = self.cluster.wait_for_leader()
 
