@@ -13,7 +13,8 @@ from harness.program import ROOT, HarnessError
 from harness.terminal import NOT_AUTHORISED, TerminalCase
 
 CHART = "tools/packaging/chart"
-RELEASED = ("ff156c8", "48c2894")
+RELEASED = ("ff156c8", "48c2894", "6b93a22")
+WITH_EDGES = RELEASED[1:]
 SIX_EDGES = "--set edges.enabled=true,edges.verifierKey=example+01234567+AAAA,edges.replicas=6"
 AUTOSCALING = "--set edges.autoscaling.enabled=true"
 FINISHED = {
@@ -162,7 +163,7 @@ class Helm(ChartCase):
                 self.assertEqual(self.install("today"), claim)
 
     def test_volumes_grow_with_storage_size(self):
-        for first in (RELEASED[-1], "today"):
+        for first in (*WITH_EDGES, "today"):
             with self.subTest(first):
                 new_namespace()
                 self.install(first)
@@ -181,7 +182,7 @@ class Helm(ChartCase):
         shell("helm rollback keys 1")
 
     def test_turning_autoscaling_on_keeps_the_number_of_edges(self):
-        for first in (RELEASED[-1], "today"):
+        for first in (*WITH_EDGES, "today"):
             with self.subTest(first):
                 new_namespace()
                 self.install(first, SIX_EDGES)
@@ -198,12 +199,14 @@ class Helm(ChartCase):
         self.assertEqual(self.edges(), 6)
 
     def test_a_release_that_began_with_autoscaling_never_sets_the_number(self):
-        new_namespace()
-        self.install(RELEASED[-1], f"{SIX_EDGES} {AUTOSCALING}")
-        shell("kubectl scale deployment/keys-edges --replicas 9")
-        self.upgrade()
-        shell("helm rollback keys")
-        self.assertEqual(self.edges(), 9)
+        for first in WITH_EDGES:
+            with self.subTest(first):
+                new_namespace()
+                self.install(first, f"{SIX_EDGES} {AUTOSCALING}")
+                shell("kubectl scale deployment/keys-edges --replicas 9")
+                self.upgrade()
+                shell("helm rollback keys")
+                self.assertEqual(self.edges(), 9)
 
 
 class HelmWithPatches(Helm):
@@ -219,7 +222,7 @@ class WithoutLookup(ChartCase):
         shell(f"helm template keys ./{chart} {SIX_EDGES} {flags} | kubectl apply -f -")
 
     def test_the_manuals_steps_grow_the_volumes_and_keep_the_edges(self):
-        for first in (RELEASED[-1], "today"):
+        for first in (*WITH_EDGES, "today"):
             with self.subTest(first):
                 new_namespace()
                 self.sync(first)

@@ -61,6 +61,8 @@ class Ledger(RunsProgram, MovedServer):
             page = self.ask("GET", f"{path}&cursor={urllib.parse.quote(cursor)}")
             body["items"] += page["items"]
         body.pop("nextCursor", None)
+        if path.endswith("/statements"):
+            del body["seq"]  # the ledger's newest event, which each recorded request moves
         return {"status": 200, "body": body}
 
     def verdict(self, token, question):
@@ -105,6 +107,8 @@ class History:
         if self.format >= 4:
             self.write_customers()
             self.write_administration()
+        if self.format >= 5:
+            self.write_terms()
 
     def write_workspace(self):
         environments = [
@@ -237,6 +241,42 @@ class History:
         review = {"name": "First quarter", "workspace": self.workspace, "dueAt": "+30d"}
         review = self.ask("POST", "/v1/reviews", review)
         self.paths += ["/v1/edge-groups", f"/v1/reviews/{review['id']}"]
+
+    def write_terms(self):
+        self.ask("POST", "/v1/ledger:upgrade", {"format": 5})
+        for slug, limit in (("small", 100), ("large", 500)):
+            plan = {"slug": slug, "quota": {"limit": limit, "window": "month", "overdraft": 5}}
+            plan["keyRateLimit"] = {"limit": 1000, "window": "1s"}
+            self.ask("POST", f"{self.home}/plans", plan)
+        customers = f"{self.home}/customers"
+        terms = {"plan": "small", "nextPlan": "large", "quota": {"limit": 50}}
+        self.ask("PUT", f"{customers}/hooli", terms)
+        self.key("of a customer", owner="hooli")
+        for action, body in (
+            ("charge", {"cost": 20}),
+            ("refund", {"cost": 5}),
+            ("credit", {"units": 9}),
+            ("credit", {"units": -4}),
+        ):
+            self.ask("POST", f"{customers}/hooli:{action}", body)
+        self.ask("PUT", f"{customers}/umbrella", {"plan": "small"})
+        self.key("of a closed customer", owner="umbrella")
+        self.ask("POST", f"{customers}/umbrella:charge", {"cost": 7})
+        self.ask("POST", f"{customers}/umbrella:close", {})
+        self.key("gateway", "/v1/workspaces/system", environment="admin", scopes=["keys:check"])
+        # In a workspace of their own, since they would change the verdicts on the other keys.
+        slug = f"strict-{self.workspace}"
+        strict = f"/v1/workspaces/{slug}"
+        body = {"slug": slug, "name": "Strict", "prefix": f"s{self.workspace[:2]}"}
+        self.ask(
+            "POST", "/v1/workspaces", body | {"environments": [{"name": "live", "tag": "live"}]}
+        )
+        self.ask("POST", f"{strict}/plans", {"slug": "free"})
+        rules = {"defaultPlan": "free", "requireCustomer": True, "onStale": "serve"}
+        rules |= {"staleFor": "15m", "resourceScopes": {"agent": ["leads:read"]}}
+        self.ask("PATCH", strict, rules)
+        self.key("strict", strict, owner="wayne", resource=AGENT)
+        self.paths += [strict, f"{strict}/customers/wayne", f"{customers}?limit=100"]
 
     def write_erasure(self):
         self.key("erased", owner=ERASED, metadata={"name": "Erika"})

@@ -9,17 +9,24 @@ import datetime
 import json
 import shutil
 import time
+import types
 
 from harness.cases import rfc3339
+from harness.derived import derive
+from harness.identity_provider import SERVE_FLAGS, FakeProvider
+from harness.light_edge import make_group
 from harness.moved_clock import DAY, HOUR
 from harness.program import ROOT, eventually
 from harness.receiver import ALLOW_LOOPBACK
 from retention.erased_data import Traces
 
 from upgrade.history import History, Ledger, answers_of
+from upgrade.released import AgedLightEdge
 
 RETENTION = "/v1/ledger/retention"
 CONSOLE = {"X-Keyledger-Console": "1", "Sec-Fetch-Site": "same-origin"}
+WEBHOOK_HEADERS = {"X-Team": "billing"}
+WORKLOADS_ISSUER = "https://ci.example"  # never called, because its keys are pasted
 # No day or month ends unless a test moves the clock.
 QUIET_MORNING = datetime.datetime(2026, 5, 10, 6, tzinfo=datetime.UTC).timestamp()
 
@@ -155,9 +162,104 @@ class RecorderOfFormat3(Recorder):
         notice_about(self.receiver, self.history.ids["noticed"])
 
 
+class RecorderOfFormat4(RecorderOfFormat3):
+    """Adds a person, a workload, a review, a light edge, a derived token and an unused key."""
+
+    def let_days_pass(self):
+        self.old.arguments += SERVE_FLAGS
+        super().let_days_pass()
+        self.write_identity()
+        self.write_review()
+        self.write_edge()
+        history = self.history
+        parent = types.SimpleNamespace(id=history.ids["plain"], token=history.tokens["plain"])
+        history.tokens["derived"] = derive(self.old.client(), parent)
+        self.old.verdict(history.tokens["derived"], {})
+
+    def wait_for(self, kind):
+        eventually(lambda: self.old.ask("GET", f"/v1/events?type={kind}")["items"], 30, kind)
+
+    def write_removal(self):
+        """While its days pass, a key that nobody checks is suspended."""
+        idle = History(self.old, 1, "idle")
+        idle.write_workspace()
+        unused = idle.key("unused")
+        self.old.ask("PATCH", idle.home, {"suspendUnusedAfter": "1d"})
+        super().write_removal()
+        self.old.move_clock(6 * HOUR)  # the last warning comes a quarter of the period before
+        eventually(lambda: self.old.ask("GET", unused)["status"] == "suspended", 30, "a suspension")
+        self.history.paths.append(unused)
+
+    def write_webhook(self):
+        super().write_webhook()
+        webhook = self.notes["webhook"]
+        path = f"/v1/webhooks/{webhook['id']}"
+        self.old.ask("PATCH", path, {"name": "billing", "headers": WEBHOOK_HEADERS})
+        self.notes["replaced_secret"] = webhook["secret"]
+        webhook["secret"] = self.old.ask("POST", f"{path}:rotate", {"grace": "1d"})["secret"]
+
+    def write_identity(self):
+        old, notes = self.old, self.notes
+        with contextlib.closing(FakeProvider()) as provider:
+            provider.now = old.now
+            # 0.3.0 doesn't ask for the media type on which the provider otherwise insists.
+            provider.endpoints["keys"] = lambda _: (200, provider.jwks())
+            document = provider.document(f"http://{old.host}:{old.port}")
+            document["issuers"] = [{"issuer": WORKLOADS_ISSUER, "jwks": provider.jwks()}]
+            old.ask("PUT", "/v1/identity", document)
+            notes["person_token"] = provider.session(old.client())
+            provider.issuer = WORKLOADS_ISSUER
+            workload = {"name": "ci", "role": "support", "trust": provider.trust()}
+            notes["workload"] = old.ask("POST", "/v1/workloads", workload)["id"]
+            notes["job_token"] = provider.workload_token(exp=int(old.now()) + HOUR)
+        old.ask("POST", "/v1/people", {"email": "bob@example.com", "role": "auditor"})
+        self.history.paths += ["/v1/identity", f"/v1/keys/{notes['workload']}"]
+
+    def write_review(self):
+        old, person = self.old, self.notes["person_token"]
+        reviewed = History(old, 1, "reviewed")
+        reviewed.write_workspace()
+        for decision in ("keep", "revoke"):
+            reviewed.key(decision)
+        body = {"name": "Second quarter", "workspace": "reviewed", "dueAt": "+1d"}
+        path = "/v1/reviews/" + old.ask("POST", "/v1/reviews", body)["id"]
+        items = [
+            {"keyId": key, "revision": 1, "decision": how} for how, key in reviewed.ids.items()
+        ]
+        old.ask("POST", f"{path}:decide", {"items": items}, token=person)
+        old.ask("POST", f"{path}:sign", {}, token=person)
+        self.history.paths += [path, f"{path}/items?limit=100"]
+
+    def write_edge(self):
+        old = self.old
+        group = make_group(old, "recorded", ["acme"])
+        with contextlib.closing(AgedLightEdge(old, group, environment=old.environment)) as edge:
+            edge.program = old.program.held_to(None)
+            check = {"token": self.history.tokens["plain"]}
+            assert edge.start().client().post("/v1/verify", check).json["valid"]
+            self.wait_for("FeedSealed")
+            edge.stop()
+        self.wait_for("EdgeStopped")
+
+
+class RecorderOfFormat5(RecorderOfFormat4):
+    """Adds a refused request, and the final statement of a closed customer."""
+
+    def let_days_pass(self):
+        super().let_days_pass()
+        old, history = self.old, self.history
+        assert old.client(history.tokens["gateway"]).get(history.home).status == 403
+        self.wait_for("StatementsPosted")
+        history.paths.append(f"{history.home}/customers/umbrella/statements")
+
+
+RECORDERS = {1: Recorder, 2: Recorder, 3: RecorderOfFormat3}
+RECORDERS |= {4: RecorderOfFormat4, 5: RecorderOfFormat5}
+
+
 def record(release, format, folder, receiver):
     ahead = int(QUIET_MORNING - time.time())
     with contextlib.closing(Ledger(release.held_to(format), ahead)) as old:
-        recorder = (RecorderOfFormat3 if format >= 3 else Recorder)(old, format, folder, receiver)
+        recorder = RECORDERS[format](old, format, folder, receiver)
         recorder.record()
         (folder / "notes.json").write_text(json.dumps(recorder.notes | {"time": old.now()}))

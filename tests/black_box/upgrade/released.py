@@ -9,6 +9,7 @@ import os
 import pathlib
 
 from harness.budget import budget
+from harness.light_edge import LightEdge
 from harness.program import BINARY, NO_DISK_GUARD, ROOT, HarnessError, run_program
 
 PLACE = pathlib.Path(os.environ.get("KEYLEDGER_RELEASED") or ROOT / "build" / "released")
@@ -47,6 +48,8 @@ ALL_RELEASES = read_releases()
 RELEASES = budget(ALL_RELEASES[-1:], ALL_RELEASES)
 # These lack the features of format 4, and the routes and proofs that came with them.
 BEFORE_FORMAT_4 = [release for release in ALL_RELEASES if release.format < 4]
+# Only a long run builds it, so the files that run it are left out of the short one in suites.py.
+RELEASE_0_3_0 = next(release for release in ALL_RELEASES if release.commit == "48c2894")
 
 
 def programs_below(format):
@@ -87,6 +90,10 @@ class RunsProgram:
     def init(self, environment=None):
         self.root_token = self.run("init", "--data", self.data, environment=environment).strip()
         return self.root_token
+
+
+class AgedLightEdge(RunsProgram, LightEdge):
+    pass
 
 
 def add_case(module, bases, name, **members):

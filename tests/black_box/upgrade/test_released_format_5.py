@@ -13,9 +13,9 @@ from harness.program import ROOT, eventually, run_program
 from harness.terminal import TerminalCase
 from reviews.review_steps import ReviewSteps
 
-from upgrade.released import Program, RunsProgram
+from upgrade.released import RELEASE_0_3_0, RunsProgram
 
-RELEASE = Program("48c2894", 4)
+RELEASE = RELEASE_0_3_0  # verifiers ignore `--format-max`, so no newer release can stand in
 SCRIPTS = "verify_export.py", "verify_key_proof.py"
 NEW_EVENTS = "FormatRaised", "SettingsStated", "RequestAnswered", "StatementsPosted"
 VERIFIED, NEWER = 0, 1

@@ -1,12 +1,10 @@
 """Sign-on waits for the last released node, and released commands work with people's sessions."""
 
-import unittest
-
 from harness.identity_provider import SERVE_FLAGS, FakeProvider
-from harness.program import Server, eventually, run_program
+from harness.program import eventually, run_program
 from identity.people_case import PeopleCase
 
-from upgrade.released import RELEASES, TODAY, Program, RunsProgram, programs_below
+from upgrade.released import RELEASES, TODAY, programs_below
 from upgrade.test_rolling_upgrade import SECONDS, Rolling
 
 
@@ -54,38 +52,3 @@ class ReleasedCommands(PeopleCase):
                 result = run_program(*command, binary=release.binary, environment=environment)
                 self.assertEqual(result.returncode, 0, result)
                 self.assertIn(shown, result.stdout)
-
-
-class SwitchedServer(RunsProgram, Server):
-    pass
-
-
-class StoredTrust(unittest.TestCase):
-    def test_one_that_admits_any_tenant_opens_no_session_until_it_is_narrowed(self):
-        provider, server = FakeProvider(), SwitchedServer()
-        self.addCleanup(provider.close)
-        self.addCleanup(server.close)
-        provider.issuer = "https://gitlab.com"  # never called, because the keys are pasted
-        server.program = Program("48c2894")
-        token = server.init()
-        server.start()
-        root = server.client(token)
-        issuer = {"issuer": provider.issuer, "jwks": provider.jwks()}
-        self.assertEqual(root.put("/v1/identity", {"issuers": [issuer]}).status, 200)
-        trusts = provider.trust(ref="main"), provider.trust(project_path="acme/shop")
-        bodies = [{"name": "ci", "role": "support", "trust": trust} for trust in trusts]
-        wide, narrow = (root.post("/v1/workloads", body).json["id"] for body in bodies)
-        job = provider.workload_token(ref="main", project_path="acme/shop")
-        self.assertEqual(provider.exchange(root, wide, job).status, 200)
-
-        server.program = TODAY
-        server.restart()
-        root = server.client(token)
-        self.assertEqual(provider.exchange(root, narrow, job).status, 200)
-        refusal = provider.exchange(root, wide, job).json["error_description"]
-        self.assertRegex(refusal, "^workload_blocked: .*project_id, namespace_id")
-        (failed,) = (one for one in root.post("/v1/sso:test").json["checks"] if not one["ok"])
-        self.assertIn(wide, failed["detail"])
-        self.assertEqual(root.patch(f"/v1/keys/{wide}", {"trust": trusts[1]}).status, 200)
-        self.assertEqual(provider.exchange(root, wide, job).status, 200)
-        self.assertTrue(root.post("/v1/sso:test").json["ok"])

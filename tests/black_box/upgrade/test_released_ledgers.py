@@ -7,6 +7,7 @@ only a long run builds those programs.
 """
 
 import collections
+import contextlib
 import json
 import lzma
 import math
@@ -17,7 +18,8 @@ import tempfile
 import time
 import unittest
 
-from harness.budget import LONG, SEED
+from harness.budget import SEED, budget
+from harness.identity_provider import FakeProvider
 from harness.program import START_SECONDS, tool
 from harness.receiver import ALLOW_LOOPBACK, Receiver
 from retention.erased_data import files_with, finished
@@ -28,6 +30,14 @@ from upgrade.recording import RETENTION
 from upgrade.released import ALL_RELEASES, RELEASES, TODAY, add_case, programs_below
 
 INTEGRITY, CONFIGURATION = 6, 78
+EVENTS_OF_FORMAT = {
+    4: {
+        *("KeyRehashed", "PlanSet", "IdentitySet", "TokenKeySet"),
+        *("ReviewOpened", "ReviewListed", "ReviewDecided", "ReviewClosed"),
+        *("EdgeGroupSet", "EdgeStarted", "EdgeStopped", "UsageReported", "FeedSealed"),
+    },
+    5: {"FormatRaised", "SettingsStated", "RequestAnswered", "StatementsPosted"},
+}
 
 
 def differences(old, new, place=""):
@@ -86,9 +96,10 @@ class ReleasedLedger:
             self.fail(f"{len(found)} differences with seed {SEED}:\n" + "\n".join(found[:20]))
 
     def assert_same_reads(self, released, todays):
-        """The releases left its keys' checks out of an account's usage, which was a fault."""
+        """Releases before 0.4.0 wrongly left its keys' checks out of an account's usage."""
         released = dict(released)
-        for path, checks in checks_of_accounts(released).items():
+        faulty = checks_of_accounts(released) if self.release.format < 5 else {}
+        for path, checks in faulty.items():
             old, new = released.pop(path)["body"], todays[path]["body"]
             self.assertEqual((new["cost"], new["total"]), (old["cost"], checks))
         self.assert_says_the_same(released, todays)
@@ -131,7 +142,7 @@ class ReleasedLedger:
         ledger = self.ledger(self.stopped)
         self.assert_verifies(ledger, self.kept / "export" / "checkpoint")
         self.assert_answers(ledger.start(), self.answers)
-        History(ledger, 4, "later").write()
+        History(ledger, 5, "later").write()
         ledger.ask("POST", f"/v1/keys/{self.ids['plain']}:revoke", {})
         ledger.restart()
         self.assertEqual(ledger.verdict(self.answers["tokens"]["plain"], {})["code"], "revoked")
@@ -180,12 +191,14 @@ class ReleasedLedger:
 class ReleasedLedgerOfFormat3(ReleasedLedger):
     """It also has a webhook, sessions, an erasure, and checks that are left only in an archive."""
 
-    def test_its_webhook_goes_on_with_the_same_secret(self):
+    def next_notice(self):
         ledger = self.start_with_webhook()
         key = self.ids["plain"]
         ledger.ask("POST", f"/v1/keys/{key}:suspend", {})
-        notice = recording.notice_about(self.receiver, key)
-        self.assertTrue(notice.is_signed_with(self.notes["webhook"]["secret"]))
+        return recording.notice_about(self.receiver, key)
+
+    def test_its_webhook_goes_on_with_the_same_secret(self):
+        self.assertTrue(self.next_notice().is_signed_with(self.notes["webhook"]["secret"]))
 
     def test_a_person_is_erased_from_all_its_records_and_from_its_backup(self):
         ledger = self.ledger(self.kept / "with-traces").start()
@@ -201,15 +214,41 @@ class ReleasedLedgerOfFormat3(ReleasedLedger):
             self.assertEqual(files_with(one.data, self.notes["traces"]), [])
             self.assert_verifies(one, self.stopped / "checkpoint")
 
-    def test_its_sessions_go_on(self):
-        shown = recording.shown_to_sessions(self.ledger(self.stopped).start(), self.notes)
+    def assert_sessions_go_on(self, ledger):
+        shown = recording.shown_to_sessions(ledger, self.notes)
         self.assert_says_the_same(self.notes["shown_to_sessions"], shown)
+
+    def test_its_sessions_go_on(self):
+        self.assert_sessions_go_on(self.ledger(self.stopped).start())
 
     def test_its_archive_has_the_checks_that_were_removed(self):
         archived = self.notes["archived"]
         self.assertNotIn(archived[0]["seq"], [event["seq"] for event in self.answers["events"]])
         checks = recording.archived_checks(self.ledger(), self.kept / "export")
         self.assert_says_the_same(archived, checks)
+
+
+class ReleasedLedgerOfFormat4(ReleasedLedgerOfFormat3):
+    """It also has a person, a workload, a derived token and a webhook with a replaced secret."""
+
+    def test_the_history_has_every_event_that_its_format_added(self):
+        written = {event["type"] for event in self.notes["exported"]}
+        for number, added in EVENTS_OF_FORMAT.items():
+            self.assertEqual(written & added, added if number <= self.format else set())
+        self.assertEqual(self.answers["verdicts"]["derived, question 0"]["code"], "valid")
+
+    def test_its_webhook_goes_on_with_the_same_secret(self):
+        notice = self.next_notice()
+        for secret in (self.notes["webhook"]["secret"], self.notes["replaced_secret"]):
+            self.assertTrue(notice.is_signed_with(secret))
+        self.assertEqual(notice.headers["x-team"], "billing")
+
+    def assert_sessions_go_on(self, ledger):
+        super().assert_sessions_go_on(ledger)
+        ledger.ask("GET", "/v1/workspaces/acme", token=self.notes["person_token"])
+        with contextlib.closing(FakeProvider()) as provider:
+            job = provider.exchange(ledger.root, self.notes["workload"], self.notes["job_token"])
+        self.assertEqual(job.status, 200, job)
 
 
 class Stored:
@@ -231,7 +270,13 @@ class Stored:
         ledger.arguments = ["--notices-allowed-networks", "127.0.0.2/32"]
         ledger.start()
         path = f"/v1/webhooks/{self.notes['webhook']['id']}"
-        ledger.ask("PATCH", path, {"url": self.receiver.url})
+        change = {"url": self.receiver.url}
+        if self.format >= 4:
+            # Stored headers are never sent to a new URL, so they must be given again.
+            refusal = ledger.root.patch(path, change).json
+            self.assertEqual(refusal["errors"][0]["pointer"], "/headers")
+            change["headers"] = recording.WEBHOOK_HEADERS
+        ledger.ask("PATCH", path, change)
         ledger.arguments = ALLOW_LOOPBACK
         ledger.restart()
         return ledger
@@ -293,6 +338,8 @@ class NoWayBack(unittest.TestCase):
         self.assert_refused_below(4, ledger)
         ledger.arguments.append("--rebuild")
         self.assert_refused_below(4, ledger.start())
+        ledger.start().ask("POST", "/v1/ledger:upgrade", {"format": 5})
+        self.assert_refused_below(5, ledger)
 
     def assert_refused_below(self, number, ledger):
         ledger.stop()
@@ -310,15 +357,23 @@ class NoWayBack(unittest.TestCase):
         ledger.run("audit", "verify", "--data", ledger.data, "--derived")
 
 
-def add_cases(source, release, lowest_format):
-    for number in range(lowest_format, release.format + 1):
+def formats_of(release):
+    """A short run opens each format once, as the release that introduced it wrote it."""
+    earlier = [one.format for one in ALL_RELEASES[: ALL_RELEASES.index(release)]]
+    # A release without a format of its own still has its highest opened.
+    first_new = min(max(earlier, default=0) + 1, release.format)
+    return range(budget(first_new, 1), release.format + 1)
+
+
+def add_cases(source, release):
+    for number in formats_of(release):
         base = ReleasedLedgerOfFormat3 if number >= 3 else ReleasedLedger
+        base = ReleasedLedgerOfFormat4 if number >= 4 else base
         name = f"{source.__name__}Format{number}Of_{release.commit}"
         add_case(globals(), (source, base, unittest.TestCase), name, release=release, format=number)
 
 
 for release in ALL_RELEASES[:-1]:
-    add_cases(Stored, release, 1)
+    add_cases(Stored, release)
 for release in RELEASES:
-    # The stored recordings cover the older formats, so a short run doesn't repeat them.
-    add_cases(Fresh, release, 1 if LONG else release.format)
+    add_cases(Fresh, release)

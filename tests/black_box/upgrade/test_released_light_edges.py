@@ -2,18 +2,16 @@
 
 import unittest
 
-from harness.light_edge import LightEdge, make_group
+from harness.light_edge import make_group
 from harness.program import eventually
 
 from upgrade.history import History, Ledger
-from upgrade.released import RELEASES, TODAY, RunsProgram
+from upgrade.released import BEFORE_FORMAT_4, RELEASES, TODAY, AgedLightEdge, add_case
 
 
-class AgedLightEdge(RunsProgram, LightEdge):
-    pass
+class MixedLightEdges:
+    release = None
 
-
-class MixedLightEdges(unittest.TestCase):
     def expect_code(self, edge, token, code):
         def has_code():
             return edge.client().post("/v1/verify", {"token": token}).json["code"] == code
@@ -28,7 +26,7 @@ class MixedLightEdges(unittest.TestCase):
         history.write_workspace()
         edge = AgedLightEdge(voter, make_group(voter, "edges", ["acme"], ()))
         self.addCleanup(edge.close)
-        for edge.program in (RELEASES[-1], TODAY, RELEASES[-1]):
+        for edge.program in (self.release, TODAY, self.release):
             path = history.key("counted", quota={"limit": 100})
             token = history.tokens["counted"]
             edge.start()
@@ -39,7 +37,13 @@ class MixedLightEdges(unittest.TestCase):
             edge.stop()
 
     def test_an_edge_is_upgraded_and_rolled_back_under_a_released_voter(self):
-        self.upgrade_an_edge_of(RELEASES[-1])
+        self.upgrade_an_edge_of(self.release)
 
     def test_an_edge_is_upgraded_and_rolled_back_under_todays_voter(self):
         self.upgrade_an_edge_of(TODAY)
+
+
+for release in RELEASES:
+    if release not in BEFORE_FORMAT_4:
+        bases = MixedLightEdges, unittest.TestCase
+        add_case(globals(), bases, f"Beside_{release.commit}", release=release)

@@ -1,13 +1,11 @@
-"""Format 5 waits for released nodes and light edges, and then keeps them out with a reason."""
+"""Format 5 waits for released nodes, and then keeps them out with a reason."""
 
-from harness.light_edge import EdgeCase
 from harness.program import eventually, run_program
 
 from upgrade.released import TODAY, programs_below
-from upgrade.test_released_light_edges import AgedLightEdge
 from upgrade.test_rolling_upgrade import SECONDS, WORKSPACE, Rolling
 
-INTEGRITY = 6
+INTEGRITY, CONFIGURATION = 6, 78
 RELEASE = programs_below(5)[-1]
 TERMS = {"quota": {"limit": 1000, "window": "month", "overdraft": 10}}
 
@@ -45,48 +43,8 @@ class BesideAFullNode(Rolling):
         edge.stop()
         verify = "audit", "verify", "--data", edge.data, "--derived"
         edge.run(*verify)
+        edge.program = RELEASE
         refused = run_program(*edge.command("127.0.0.1:0"), binary=RELEASE.binary)
-        self.assertEqual(refused.returncode, INTEGRITY, refused)
-        self.assertIn("it has format 5", refused.stderr)
-
-
-class BesideALightEdge(EdgeCase):
-    def test_an_old_edge_holds_the_format_back_and_is_later_told_to_upgrade(self):
-        home = self.workspace()
-        key = self.key(home, quota={"limit": 1000, "window": "month"})
-        edge = AgedLightEdge(self.server, self.group(home))
-        self.edges.append(edge)
-
-        def check():
-            return edge.client().post("/v1/verify", {"token": key.token}).json
-
-        def try_all():
-            calls = {"POST": self.root.post, "PATCH": self.root.patch, "PUT": self.root.put}
-            return [calls[method](path, body) for method, path, body in first_uses(home, key)]
-
-        edge.program = RELEASE
-        edge.start()
-        for answer in try_all():
-            self.assertEqual(self.problem(answer, 409)["rule"], "edge_too_old")
-            self.assertIn("can't read ledger format 5", answer.json["detail"])
-        self.assertEqual(check()["code"], "valid")
-        edge.stop()
-
-        edge.program = TODAY
-        edge.start()
-        answers = try_all()
-        self.assertEqual(
-            [answer.status for answer in answers], [201, 201, 201, 200, 200, 200, 201, 200, 200]
-        )
-        self.assertEqual(answers[0].headers["X-Ledger-Format-Moved"], "5")
-        self.assertEqual(check()["quota"]["overdraft"], 10)  # from the feed
-        edge.stop()
-        edge.start()
-        self.assertEqual(check()["quota"]["overdraft"], 10)  # from a snapshot
-        edge.stop()
-
-        edge.program = RELEASE
-        edge.spawn()
-        eventually(
-            lambda: "can't read the ledger's format" in edge.log_tail(), SECONDS, "the cause"
-        )
+        is_held = RELEASE.format_max is not None
+        self.assertEqual(refused.returncode, CONFIGURATION if is_held else INTEGRITY, refused)
+        self.assertIn(f"{'the ledger' if is_held else 'it'} has format 5", refused.stderr)

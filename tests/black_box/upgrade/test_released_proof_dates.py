@@ -12,7 +12,7 @@ from audit.test_outdated_seals import both_verifiers
 from harness.cases import LedgerCase
 from harness.program import eventually, run_program
 
-from upgrade.released import TODAY, Program
+from upgrade.released import TODAY
 
 
 class ProofDates(LedgerCase):
@@ -75,7 +75,3 @@ class ProofDates(LedgerCase):
     def test_a_bound_admin_gets_a_fresh_seal_as_the_date(self):
         bound = self.admin(["events:read"], resource={"kind": "workspace", "id": self.home})
         self.assertEqual(self.fresh_date(self.by_command, bound.token).type, "StreamHeadsSealed")
-
-
-class ProofDatesOfAnOlderServer(ProofDates):
-    program = Program("48c2894")

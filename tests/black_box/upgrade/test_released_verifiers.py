@@ -16,7 +16,7 @@ from harness.budget import budget
 from harness.cases import LedgerCase
 from harness.program import ROOT, run_program, tool
 
-from upgrade.released import BEFORE_FORMAT_4, RELEASES
+from upgrade.released import ALL_RELEASES, BEFORE_FORMAT_4, RELEASES, add_case
 
 CONSOLE = "http/console/web/proof"
 CONSOLE_DRIVER = """
@@ -34,11 +34,12 @@ def git(*arguments):
 class ReleasedVerifiers(LedgerCase):
     config = 'seal_interval = "200ms"\n'
 
-    def verifiers_of(self, release):
+    def verifiers_of(self, release, with_console=True):
         """Returns commands that take the file as their last argument."""
         place, vkey = self.server.directory / release.commit, verifier_key(self.server)
         place.mkdir()
-        sources = ("tools/verify_export.py", "tools/verify_key_proof.py", CONSOLE)
+        sources = ["tools/verify_export.py", "tools/verify_key_proof.py"]
+        sources += [CONSOLE] if with_console else []
         for path in git("ls-tree", "-r", "--name-only", release.commit, *sources).split():
             (place / path.split("/")[-1]).write_text(git("show", f"{release.commit}:{path}"))
         commands = [[sys.executable, place / "verify_export.py", "--key", vkey]]
@@ -66,9 +67,17 @@ class ReleasedVerifiers(LedgerCase):
             for binary, *arguments in commands:
                 result = run_program(*arguments, saved(self.server, given), binary=binary)
                 self.assertEqual(result.returncode == 0, given is whole, result)
-        for binary, *arguments in self.verifiers_of(RELEASES[-1])[:2]:
-            result = run_program(*arguments, saved(self.server, pages), binary=binary)
-            self.assertEqual(result.returncode, 0, result)
+        for release in ALL_RELEASES[len(BEFORE_FORMAT_4) :]:
+            for binary, *arguments in self.verifiers_of(release, with_console=False):
+                result = run_program(*arguments, saved(self.server, pages), binary=binary)
+                self.assertEqual(result.returncode, 0, result)
+
+
+class ReportOfTwoPages:
+    """`release` is from before paging. Today's report alone is tested in test_proof_paging.py."""
+
+    config = ReleasedVerifiers.config
+    release = None
 
     def test_a_report_on_a_history_of_two_pages_still_succeeds(self):
         key = self.key(self.workspace())
@@ -81,10 +90,14 @@ class ReleasedVerifiers(LedgerCase):
         url = f"http://127.0.0.1:{self.server.port}"
         flags = ("--url", url, "--token-file", token, "-o", "json")
         report = ("audit", "report", "key", key.id, "--key", verifier_key(self.server), *flags)
-        if BEFORE_FORMAT_4[-1] in RELEASES:
-            result = run_program(*report, binary=BEFORE_FORMAT_4[-1].binary)
-            self.assertEqual(result.returncode, 0, result.stderr)
-            self.assertRegex(result.stdout, r'"withUses": ?false')
+        result = run_program(*report, binary=self.release.binary)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertRegex(result.stdout, r'"withUses": ?false')
         result = run_program(*report)
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertRegex(result.stdout, r'"withUses": ?true')
+
+
+for release in budget([], BEFORE_FORMAT_4[-1:]):
+    bases = ReportOfTwoPages, LedgerCase
+    add_case(globals(), bases, f"ReportOf_{release.commit}", release=release)

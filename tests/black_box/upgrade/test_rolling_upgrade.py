@@ -25,6 +25,7 @@ SECONDS = 60  # for anything to come true
 CONFIGURATION = 78
 LIMIT = 100_000_000
 WORKSPACE = "rolling"
+CUSTOMER = f"/v1/workspaces/{WORKSPACE}/customers/globex"
 HELD_BACK = TODAY.held_to(1)
 OF_FORMAT_3 = {"allowedOrigins": ["https://app.example.com"]}
 OF_FORMAT_4 = {"allowedOrigins": ["tauri://localhost"]}
@@ -192,6 +193,28 @@ class FromRelease:
         self.assertEqual(self.led_by(leader, lambda: {path: ask(path) for path in rules}), rules)
         self.assertEqual(self.asker.ask("GET", "/v1/webhooks", node=follower).json["items"], [])
 
+    def move_to_format_5(self):
+        """Returns a key of a customer whose checks draw on an overdraft."""
+        upgrade = "POST", "/v1/ledger:upgrade", {"format": 5}, (200, 409)
+        # 409: a node that has just joined hasn't said yet which formats it reads.
+        eventually(lambda: self.asker.ask(*upgrade).status == 200, SECONDS, "the move to format 5")
+        self.wait_for_format(5)
+        plan = {"slug": "pro", "quota": {"limit": LIMIT, "window": None, "overdraft": LIMIT // 100}}
+        self.asker.ask("POST", f"/v1/workspaces/{WORKSPACE}/plans", plan, (201,))
+        self.asker.ask("PUT", CUSTOMER, {"plan": "pro"}, (200, 201))
+        return self.key(owner="globex")
+
+    def assert_billed(self, spender):
+        """Each node reports the checks that it allowed from the overdraft a moment later."""
+
+        def billed():
+            quota = self.asker.ask("GET", CUSTOMER, at_least="latest").json["limits"]["quota"]
+            return quota["limit"] - quota["remaining"]
+
+        self.assertGreater(spender.accepted, 0)
+        eventually(lambda: billed() >= spender.accepted, SECONDS, "all of the customer's checks")
+        self.assertLessEqual(billed(), spender.accepted + spender.maybe_spent())
+
     def test_a_cluster_is_upgraded_node_by_node_with_either_program_as_the_leader(self):
         self.begin(self.release, voters=3, edges=1)
         first, second, last, edge = self.cluster.nodes
@@ -202,8 +225,11 @@ class FromRelease:
         writers = self.writers(2)
         spender = Spender(self.cluster, 0, counted.token)
         lease_spender = Spender(self.cluster, 1, leased.token)
+        customers = []
+        if self.release.format >= 5:
+            customers.append(Spender(self.cluster, 2, self.move_to_format_5().token))
 
-        with Traffic([*writers, spender, lease_spender]) as traffic:
+        with Traffic([*writers, spender, lease_spender, *customers]) as traffic:
 
             def lead(node):
                 self.led_by(node, lambda: traffic.go_on(STEPS))
@@ -235,6 +261,8 @@ class FromRelease:
         self.assert_counted(counted, [spender])
         self.assertTrue(self.leases())
         self.assertGreaterEqual(self.spent(leased), lease_spender.accepted)
+        for customer in customers:
+            self.assert_billed(customer)
         for node in self.cluster.nodes:
             node.stop()
         for node in self.cluster.nodes:
@@ -242,6 +270,8 @@ class FromRelease:
 
     def test_a_node_of_either_program_joins_under_a_leader_of_the_other(self):
         self.begin(self.release, voters=1)
+        if self.release.format >= 5:
+            self.move_to_format_5()
         writer = self.writers(1)[0]
 
         def write():
