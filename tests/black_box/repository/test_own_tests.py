@@ -1,8 +1,11 @@
-"""tests/released/own_tests accepts exactly the listed failures."""
+"""tests/released/own_tests chooses files by subject, and accepts exactly the listed failures."""
 
+import argparse
+import pathlib
 import runpy
 import unittest
 
+import run
 from harness.program import ROOT
 
 SCRIPT = runpy.run_path(str(ROOT / "tests/released/own_tests"))
@@ -31,3 +34,74 @@ class Differences(unittest.TestCase):
         text = (ROOT / "tests/released/differences.txt").read_text() + "test_keys.py::test_a "
         self.assertLessEqual(LISTED, SCRIPT["read_differences"](text + "It has changed."))
         self.assertRaises(SystemExit, SCRIPT["read_differences"], text)
+
+    def test_only_the_entries_of_files_that_run_are_demanded(self):
+        listed, files = LISTED | {"test_usage.py::test_b"}, ["test_keys.py", "test_usage.py"]
+        self.assertEqual(SCRIPT["differences_in"](listed, files[:1], files), LISTED)
+        with self.assertRaisesRegex(SystemExit, "no file test_usage.py"):
+            SCRIPT["differences_in"](listed, files[:1], files[:1])
+
+
+def files_of(*subjects):
+    """Today's tests stand in for the release's, so that a shallow clone is enough."""
+    return SCRIPT["files_of"](run, list(subjects))
+
+
+def names_of(*subjects):
+    return {path.name for path in files_of(*subjects)}
+
+
+class Subjects(unittest.TestCase):
+    def test_a_folder_stands_for_its_files_in_the_default_list(self):
+        for subject in ("identity", "identity/", "tests/black_box/identity"):
+            expected = [path for path in files_of() if path.parent.name == "identity"]
+            self.assertEqual(files_of(subject), expected)
+        self.assertIn("test_sign_on.py", names_of("identity"))
+        self.assertNotIn("test_keycloak.py", names_of("identity"))
+
+    def test_a_file_or_a_pattern_is_found_in_any_suite(self):
+        self.assertEqual(names_of("keycloak", "own_t*"), {"test_keycloak.py", "test_own_tests.py"})
+
+    def test_a_folder_comes_before_a_file_of_its_name(self):
+        self.assertEqual(names_of("test_keys"), {"test_keys.py"})
+        self.assertGreater(names_of("keys"), {"test_keys.py"})
+        self.assertEqual(files_of("keys", "test_keys.py"), files_of("keys"))
+
+    def test_an_unknown_subject_is_refused_with_the_known_ones(self):
+        for subject in ("biling", "harness", "", "nothing*"):
+            with self.assertRaisesRegex(SystemExit, r"(?s)subjects are:.* billing .*upgrade"):
+                files_of("keys", subject)
+
+
+class Parts(unittest.TestCase):
+    def test_they_are_disjoint_and_add_up_to_the_whole(self):
+        files = files_of()
+        for count in (1, 2, 7, len(files)):
+            parts = [SCRIPT["part_of"](files, number + 1, count) for number in range(count)]
+            self.assertTrue(all(parts))
+            self.assertCountEqual([path for part in parts for path in part], files)
+
+    def test_an_empty_part_is_refused_since_the_runner_would_take_it_for_all_files(self):
+        with self.assertRaisesRegex(SystemExit, "more parts"):
+            SCRIPT["part_of"](files_of("test_keys"), 2, 2)
+
+    def test_only_k_of_n_is_accepted(self):
+        self.assertEqual(SCRIPT["read_part"]("2/3"), (2, 3))
+        for text in ("0/3", "4/3", "1/0", "2", "-1/3", "1/2/3", ""):
+            self.assertRaises(argparse.ArgumentTypeError, SCRIPT["read_part"], text)
+
+
+class Preparations(unittest.TestCase):
+    def commands(self, subject, build=False):
+        """The name of each program, and its last argument."""
+        commands = SCRIPT["preparations"](run, ROOT, files_of(subject), build)
+        return [(pathlib.Path(command[0]).name, str(command[-1])) for command in commands]
+
+    def test_the_program_is_built_unless_one_is_named(self):
+        self.assertEqual([name for name, _ in self.commands("billing")], ["install-packages"])
+        self.assertIn("make_program", self.commands("billing", build=True)[-1][1])
+
+    def test_gateways_and_earlier_releases_are_provided_for_the_files_that_use_them(self):
+        self.assertEqual(self.commands("gateways")[-1][0], "fetch")
+        newest = SCRIPT["commits_in"](ROOT)[-1]
+        self.assertEqual(self.commands("rolling_upgrade")[1:], [("build", newest)])
