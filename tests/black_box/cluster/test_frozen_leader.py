@@ -6,12 +6,13 @@ Its connections stand, so that nothing but its silence tells.
 import secrets
 import signal
 
-from harness.cluster import LEASE_TIMEOUTS, STRETCH, election_timeout, settled
+from harness.cluster import LEASE_TIMEOUTS, election_timeout, settled
 from harness.cluster_cases import ClusterCase
 from harness.program import PATIENCE, Deadline, eventually, in_threads
 
 # An election takes less than twice its timeout; a link is given up after more than three seconds.
-ELECTION_SECONDS = 0.5 * STRETCH
+# A read of the latest state waits for one second, so the timeout can't be longer under sanitizers.
+ELECTION_SECONDS = 0.5
 SOON = 2.5 * PATIENCE
 
 
@@ -55,6 +56,22 @@ class FrozenLeader(ClusterCase):
         self.assertEqual((answer.status, answer.json["code"]), (503, "outcome_unknown"), answer)
         self.assertLess(seconds, SOON)
 
+    def test_a_read_of_the_latest_state_is_confirmed_by_the_next_leader(self):
+        def read(client):
+            return client.get(
+                f"/v1/workspaces/{self.home}", headers={"X-Ledger-At-Least": "latest"}
+            )
+
+        def is_confirmed():
+            """On a busy machine, the election can outlast the second for which the read waits."""
+            [(answer, seconds)] = self.frozen(read)
+            self.assertLess(seconds, SOON)
+            if answer.status != 200:
+                self.assertEqual(self.expect(answer, 503)["code"], "stale")
+            return answer.status == 200
+
+        eventually(is_confirmed, 20, "a read that outlives its leader")
+
     def test_what_can_be_known_again_is_done_once_by_the_next_leader(self):
         key = self.key(self.leader, self.home)
         spent = self.key(self.leader, self.home, quota={"limit": 100, "window": None})
@@ -69,14 +86,9 @@ class FrozenLeader(ClusterCase):
             lambda client: client.post(f"/v1/keys/{key.id}:revoke", {}, headers=keyed()),
             lambda client: client.post("/v1/verify", {"token": spent.token}, headers=keyed()),
             lambda client: client.get("/v1/cluster"),
-            lambda client: client.get(
-                f"/v1/keys/{key.id}", headers={"X-Ledger-At-Least": "latest"}
-            ),
         )
         answers = self.frozen(*asks)
-        self.assertEqual(
-            [answer.status for answer, _ in answers], [201, 200, 200, 200, 200], answers
-        )
+        self.assertEqual([answer.status for answer, _ in answers], [201, 200, 200, 200], answers)
         # A revocation waits until the lease of the frozen node is over besides.
         lease = LEASE_TIMEOUTS * ELECTION_SECONDS
         for index, (_, seconds) in enumerate(answers):
