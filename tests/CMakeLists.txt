@@ -24,13 +24,16 @@ if(KEYLEDGER_TESTS)
     endfunction()
 
     # For programs whose tests run several threads: the thread sanitizer's preset builds and runs these
-    # alone, and the program itself (target threaded_tests, label threaded). Use it in place of
-    # add_test_files, and put tests of one thread elsewhere: they cost minutes and find nothing.
+    # alone, and the program itself. Use it in place of add_test_files, and put tests of one thread
+    # elsewhere: they cost minutes and find nothing. The group is a label, and GROUP_tests a target.
+    # Only `tools/test --long` runs the group `sockets` under that sanitizer, since the black-box
+    # tests reach the same threads.
     add_custom_target(threaded_tests)
+    add_custom_target(sockets_tests)
     add_dependencies(threaded_tests keyledger)
-    function(add_threaded_test_files program)
-        add_test_files(${program} LABELS threaded)
-        add_dependencies(threaded_tests ${program})
+    function(add_threaded_test_files program group)
+        add_test_files(${program} LABELS ${group})
+        add_dependencies(${group}_tests ${program})
     endfunction()
 
     # A library, so that no other file's compilation depends on where the checkout is: ccache then serves
@@ -224,7 +227,7 @@ if(KEYLEDGER_TESTS)
         http_transport spdlog::spdlog Catch2::Catch2WithMain)
     target_compile_options(http_transport_tests PRIVATE
         $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
-    add_threaded_test_files(http_transport_tests)
+    add_threaded_test_files(http_transport_tests sockets)
 
     add_executable(http_tests
         http/bodies_test.cpp
@@ -279,7 +282,7 @@ if(KEYLEDGER_TESTS)
         PRIVATE test_support http spdlog::spdlog Catch2::Catch2WithMain)
     target_compile_options(http_cluster_tests PRIVATE
         $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
-    add_threaded_test_files(http_cluster_tests)
+    add_threaded_test_files(http_cluster_tests sockets)
 
     # Histories are made by the sequencer's own batches, so these link more than what they test.
     add_executable(projections_tests
@@ -340,7 +343,7 @@ if(KEYLEDGER_TESTS)
         projections/use_tail_test.cpp)
     target_link_libraries(threads_tests PRIVATE
         test_support RocksDB::rocksdb-shared Catch2::Catch2WithMain)
-    add_threaded_test_files(threads_tests)
+    add_threaded_test_files(threads_tests threaded)
 
     add_executable(replication_tests
         replication/async/reply_test.cpp
@@ -372,7 +375,7 @@ if(KEYLEDGER_TESTS)
         replication/sequencer/use_batcher_test.cpp
         replication/retention/values_eraser_test.cpp)
     target_link_libraries(replication_tests PRIVATE test_support Catch2::Catch2WithMain)
-    add_threaded_test_files(replication_tests)
+    add_threaded_test_files(replication_tests threaded)
 
     add_executable(peer_tests
         replication/net/certificate_watch_test.cpp
@@ -385,7 +388,7 @@ if(KEYLEDGER_TESTS)
         replication/net/tls_files_test.cpp
         support/net/test_peer.cpp)
     target_link_libraries(peer_tests PRIVATE net spdlog::spdlog Catch2::Catch2WithMain)
-    add_threaded_test_files(peer_tests)
+    add_threaded_test_files(peer_tests sockets)
 
     add_executable(lease_tests
         replication/cluster/check_clock_test.cpp
@@ -451,7 +454,7 @@ if(KEYLEDGER_TESTS)
         replication/simulation/simulated_disk.cpp
         replication/simulation/simulation_test.cpp)
     target_link_libraries(simulation_tests PRIVATE replication Catch2::Catch2WithMain)
-    add_test_files(simulation_tests COST 100)  # begins first: they take longest
+    add_test_files(simulation_tests LABELS simulation)
 
     add_executable(ledger_simulation_tests
         replication/simulation/crashing_log.cpp
@@ -467,7 +470,7 @@ if(KEYLEDGER_TESTS)
         replication/simulation/ledger_simulation_test.cpp
         replication/simulation/simulated_commit_log.cpp)
     target_link_libraries(ledger_simulation_tests PRIVATE test_support Catch2::Catch2WithMain)
-    add_test_files(ledger_simulation_tests COST 100)
+    add_test_files(ledger_simulation_tests LABELS simulation)
 
     # The headers that most tests include are precompiled once, by the target with the fewest definitions.
     if(CMAKE_UNITY_BUILD)

@@ -98,8 +98,18 @@ def chosen(names, excepted):
     """The files to run, in a fixed order."""
     files = test_files()
     wanted = (named(files, names) or set(files)) - named(files, excepted)
+    if len(wanted) == 1:  # as in each file's own process
+        return list(wanted)
     first = [path for name in LONGEST for path in sorted(named(files, [name]))]
     return [path for path in dict.fromkeys(first + files) if path in wanted]
+
+
+def part_of(files, part):
+    """Deals the files out in turn. The longest come first, so each part gets some of them."""
+    found = re.fullmatch(r"([1-9][0-9]*)/([0-9]+)", part)
+    if not found or not int(found[1]) <= int(found[2]) <= len(files):
+        sys.exit(f"--part takes K/N, where K is from 1 to N, and N at most {len(files)}: {part}")
+    return files[int(found[1]) - 1 :: int(found[2])]
 
 
 def run_here(files, options):
@@ -128,12 +138,12 @@ class Processes:
         self.lock, self.running, self.ending = threading.Lock(), set(), False
 
     def _run(self, path):
-        """What the file's tests said, their last line's two numbers, and the seconds."""
+        """What the file's tests said, their last line's two numbers, and the time that they took."""
         began = time.monotonic()
         command = [sys.executable, __file__, "--jobs", "1", *self.arguments, path.name]
         with self.lock:
             if self.ending:
-                return path, "", (0, 0), 0
+                return path, "", (0, 0), ""
             child = subprocess.Popen(
                 command,
                 stdin=subprocess.DEVNULL,
@@ -142,14 +152,18 @@ class Processes:
                 text=True,
             )
             self.running.add(child)
-        said, _ = child.communicate()
+        with child.stdout:
+            said = child.stdout.read()
+        _, status, usage = os.wait4(child.pid, 0)
+        child.returncode = os.waitstatus_to_exitcode(status)
         with self.lock:
             self.running.discard(child)
         found = re.search(r"^(\d+) passed, (\d+) failed$", said, re.MULTILINE)
         passed, failed = map(int, found.groups()) if found else (0, 1)
         if child.returncode != 0 and failed == 0 and passed > 0:
             failed = 1
-        return path, said, (passed, failed), time.monotonic() - began
+        took = f"{time.monotonic() - began:.0f} s, {usage.ru_utime + usage.ru_stime:.1f} s of CPU"
+        return path, said, (passed, failed), took
 
     def run(self, files):
         passed = failed = 0
@@ -158,13 +172,13 @@ class Processes:
             try:
                 futures = [pool.submit(self._run, path) for path in files]
                 for future in concurrent.futures.as_completed(futures):
-                    path, said, counts, seconds = future.result()
+                    path, said, counts, took = future.result()
                     passed, failed = passed + counts[0], failed + counts[1]
                     if counts[1] or "--verbose" in self.arguments:
                         reports.append(said)
                     else:
                         reports += re.findall(r"^SKIPPED: .*", said, re.MULTILINE)
-                    print(f"{path.stem}: {counts[0]} passed, {counts[1]} failed ({seconds:.0f} s)", flush=True)
+                    print(f"{path.stem}: {counts[0]} passed, {counts[1]} failed ({took})", flush=True)
             finally:
                 self.end()
                 # Last, because readers of a long log look at its end.
@@ -186,6 +200,7 @@ def main():
     )
     parser.add_argument("file", nargs="*", help="a file, or a pattern for several; all without any")
     parser.add_argument("--suite", choices=SUITES, help="the files of one step of tools/test")
+    parser.add_argument("--part", metavar="K/N", help="only one of N parts, which add up to all files")
     parser.add_argument(
         "-x", "--except", metavar="FILE", action="append", default=[], dest="excepted",
         help="leave out a file, or what a pattern fits"
@@ -212,6 +227,8 @@ def main():
         sys.exit(f"{BINARY} is missing: build it, or name another in KEYLEDGER_BINARY")
     names, excepted = SUITES.get(options.suite, ((), ()))
     files = chosen([*names, *options.file], [*excepted, *options.excepted])
+    if options.part:
+        files = part_of(files, options.part)
 
     if options.jobs <= 1 or len(files) == 1:
         passed, failed = run_here(files, options)

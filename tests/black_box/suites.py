@@ -62,12 +62,14 @@ FULL = (
     "terminal_customers",
     "overdraft_charges",
     "site",
+    "steps",
+    "tidy",
 )
 
 # They need the released programs, which tests/released/build makes.
 UPGRADE = ("rolling_upgrade", "released_*")
-# It needs an older release, which only a long run builds.
-OLDER_RELEASE = budget(("released_watch",), ())
+# They need an older release, which only a long run builds.
+OLDER_RELEASE = budget(("released_watch", "released_format_5", "released_0_3_0"), ())
 
 # They download whole toolchains, or repeat a long file against a light edge.
 LONG = ("edge_gateways", "generated_clients", "keycloak", "real_collector", "real_witnesses")
@@ -77,138 +79,132 @@ LONG += ("statement_faults",)
 # It downloads Kubernetes' API server, etcd and Helm.
 LONG += ("real_kubernetes",)
 
-# Each reaches code of the server that the others don't.
+# The release build runs all of the following too. In these, requests wait, stream or break off, so
+# lifetimes differ from those in the unit tests, which all run under ASan.
 ASAN = (
-    "accounts",
-    "administration",
     "attacks",
-    "authority",
     "authorize",
     "backup_streams",
     "bodies",
-    "callers",
     "charges",
-    "cluster",
-    "conventions",
     "customer_routes",
     "derived_tokens",
     "edge_answers",
-    "edge_limits",
     "edge_reload",
-    "edge_reports",
-    "served_reports",
-    "retention_preview",
-    "erasure",
-    "expired_sessions",
     "ext_authz",
     "feed",
     "hang_ups",
-    "health",
     "history",
     "idempotency",
     "import",
     "jobs",
+    "keys",
+    "membership",
+    "portal",
+    "proofs",
+    "statements",
+    "transport",
+    "usage",
+    "webhooks",
+)
+
+# In these, several threads of the server work at once.
+TSAN = (
+    "authorize",
+    "edge_answers",
+    "edge_reload",
+    "feed",
+    "hang_ups",
+    "idempotency",
+    "jobs",
+    "keys",
+    "quotas",
+    "usage",
+    "webhooks",
+)
+
+# They take the same mechanisms through more features. The storm has steps of its own.
+MORE_ASAN = (
+    "accounts",
+    "administration",
+    "authority",
+    "callers",
+    "cluster",
+    "cluster_life",
+    "conventions",
+    "crash_test",
+    "edge_limits",
+    "edge_reports",
+    "erasure",
+    "erasure_reach",
+    "event_index",
+    "expired_sessions",
+    "export_reports",
+    "health",
+    "joining",
     "key_lists",
     "key_proofs",
-    "keys",
+    "key_search",
+    "keys_compare",
     "leaks",
     "leased_quotas",
-    "membership",
     "offboarding",
     "old_hashes",
-    "portal",
     "portal_limits",
     "portal_self_service",
     "proof_paging",
-    "proofs",
     "provider_tokens",
     "quarantine",
     "quotas",
     "rate_windows",
     "request_outcomes",
     "retention",
+    "retention_cluster",
+    "retention_preview",
     "rotation_and_revocation",
+    "served_reports",
     "siem",
     "sign_on",
-    "statements",
-    "storm",
-    "transport",
+    "terminal_migrating",
+    "terminal_scanners",
     "unused_keys",
-    "usage",
     "verify_precedence",
     "webhook_credentials",
     "webhook_delivery",
     "webhook_proxy",
-    "webhooks",
     "workspaces",
 )
-
-# In these, several threads of the server work at once.
-TSAN = (
-    "authorize",
+MORE_TSAN = (
     "cluster",
+    "cluster_life",
     "durable_denials",
-    "edge_answers",
     "edge_limits",
-    "edge_reload",
+    "event_index",
     "expired_sessions",
-    "feed",
-    "hang_ups",
-    "idempotency",
-    "jobs",
-    "keys",
+    "key_search",
+    "large_flush",
+    "leased_quotas",
     "old_hashes",
     "programs",
-    "quotas",
     "rate_windows",
     "request_outcomes",
     "sign_on",
-    "userinfo",
     "statements",
     "unused_keys",
-    "usage",
+    "userinfo",
     "verify",
-    "webhooks",
-)
-
-# Too slow under a sanitizer for every run.
-SLOW_ASAN = budget(
-    (),
-    (
-        "cluster_life",
-        "crash_test",
-        "erasure_reach",
-        "event_index",
-        "export_reports",
-        "joining",
-        "key_search",
-        "keys_compare",
-        "retention_cluster",
-        "terminal_migrating",
-        "terminal_scanners",
-    ),
-)
-SLOW_TSAN = budget(
-    (),
-    (
-        "cluster_life",
-        "event_index",
-        "key_search",
-        "large_flush",
-        "leased_quotas",
-        "storm",
-        "webhook_delivery",
-    ),
+    "webhook_delivery",
 )
 
 # The files to run (none means all), and those to leave out.
 SUITES = {
     "quick": ((), FULL + UPGRADE + LONG),
     "full": ((), UPGRADE + LONG),
-    "long": ((), UPGRADE),
+    "long": ((), (*UPGRADE, "storm")),
+    "storm": (("storm",), ()),
     "upgrade": (UPGRADE, OLDER_RELEASE),
-    "asan": (ASAN + SLOW_ASAN, ()),
-    "tsan": (TSAN + SLOW_TSAN, ()),
+    "asan": (ASAN + budget((), MORE_ASAN), ()),
+    "tsan": (TSAN + budget((), MORE_TSAN), ()),
 }
 
 # Started before the others, so that none of them is left running alone at the end.
@@ -221,4 +217,8 @@ LONGEST = (
     "leased_quotas",
     "retention*",
     "cluster",
+    "proof_verdicts",
+    "limits_cluster",
+    "clock",
+    "recovery",
 )

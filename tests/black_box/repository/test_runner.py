@@ -1,5 +1,6 @@
 """run.py finds test files in any folder, and refuses what it can't run as asked."""
 
+import re
 import sys
 
 from harness.program import BINARY, ROOT, run_program
@@ -27,6 +28,13 @@ class Runner(TreeCase):
         paths = ["test_one.py", "a/two_test.py", "a/b/test_three.py"]
         self.assertIn("3 passed, 0 failed", self.run_among(paths).stdout)
         self.assertEqual(self.run_among(paths, "three").stdout, "1 passed, 0 failed\n")
+
+    def test_the_parts_add_up_to_all_files(self):
+        paths = [f"test_{letter}.py" for letter in "abcde"]
+        said = "".join(self.run_among(paths, "-j2", "--part", f"{k}/2").stdout for k in (1, 2))
+        self.assertCountEqual(re.findall(r"^(\w+): 1 passed", said, re.M), [p[:-3] for p in paths])
+        for part in ("0/2", "3/2", "1/6", "half"):
+            self.assertIn("--part takes K/N", self.run_among(paths, "--part", part).stderr)
 
     def test_two_files_of_one_name_are_refused(self):
         result = self.run_among(["a/test_one.py", "b/test_one.py"])

@@ -175,14 +175,15 @@ class Storm(unittest.TestCase):
     def test_no_process_dies_and_every_answer_belongs_to_its_request(self):
         first, second = list(FIRST_STORM), list(SECOND_STORM)
         if LONG:
-            first += self.choice.sample(2 * list(faults.ALL), 2 * len(faults.ALL))
+            each = (1 if SANITIZED else 2) * list(faults.ALL)
+            first += self.choice.sample(each, len(each))
             second += self.choice.sample(list(faults.PASSING), len(faults.PASSING))
         self.rehearse()
         descriptors_before = {server: self.fleet.descriptors(server) for server in self.servers}
         # The last faults warm up the processes that were restarted.
         self.storm([*first, "stall light edge"])
         # A sanitizer's own memory grows for several storms, and LeakSanitizer finds leaks exactly.
-        (self.storm if SANITIZED and not LONG else self.storm_until_memory_is_level)(second)
+        (self.storm if SANITIZED else self.storm_until_memory_is_level)(second)
         for server in self.servers:
             self.wait_until_released(server, descriptors_before[server])
         for customer in self.customers:

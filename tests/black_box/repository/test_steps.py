@@ -1,0 +1,199 @@
+"""tools/test: its named steps, and how their results add up. Most tests give it made-up steps."""
+
+import re
+import shutil
+import signal
+import subprocess
+
+from harness.program import ROOT, environment_of, eventually, run_program
+
+from repository.tree import TreeCase
+
+# Each step notes that it ran. It fails while the file build/fail-NAME exists, and waits for a line
+# while the pipe build/hold-NAME does.
+COMMANDS = """
+work() {
+    echo "$1 $KEYLEDGER_TEST_SEED" >>build/ran
+    if [ -e "build/hold-$1" ]; then read -r <"build/hold-$1"; fi
+    if [ -e "build/fail-$1" ]; then echo "FAIL: test_$1"; echo "1 passed, 1 failed"; return 1; fi
+    echo "2 passed, 0 failed"
+}
+"""
+STEPS = """
+from execution import Step
+SUITES = {"quick": "", "full": "", "long": ""}
+def steps_of(suite, fuzz_seconds):
+    steps = [
+        Step("build", "builds", "work build >/dev/null", lane="builds", is_setup=True),
+        Step("one", "first", "work one", ("build",)),
+        Step("two", "second", "work two"),
+    ]
+    return steps + [Step("three", "third", THIRD, ("build",))] * (suite != "quick")
+"""
+
+
+class Steps(TreeCase):
+    def setUp(self):
+        self.make_clone()
+
+    def make_clone(self, third="work three"):
+        self.root = self.plant({".gitignore": "build/\n", "build/ran": "", "source": "1"}).root
+        shutil.copytree(ROOT / "tests/runner", self.root / "tests/runner")
+        (self.root / "tests/runner/commands.sh").write_text(COMMANDS)
+        (self.root / "tests/runner/steps.py").write_text(f"THIRD = {third!r}\n{STEPS}")
+        (self.root / "tools").mkdir()
+        for name in ("tools/test", "tools/common.sh"):
+            shutil.copy(ROOT / name, self.root / name)
+        self.git("init")
+        self.commit()
+
+    def git(self, *arguments):
+        settings = [
+            "-c",
+            "user.name=T",
+            "-c",
+            "user.email=t@example.com",
+            "-c",
+            "commit.gpgsign=no",
+        ]
+        command = ["git", *settings, *arguments]
+        subprocess.run(command, cwd=self.root, check=True, capture_output=True)
+
+    def commit(self):
+        self.git("add", "--all")
+        self.git("commit", "--allow-empty", "--message", "change")
+
+    def ran(self):
+        return [line.split() for line in (self.root / "build/ran").read_text().splitlines()]
+
+    def check(self, *arguments, runs, totals=None, status=0):
+        """Runs tools/test, which must run exactly the steps in `runs`. Returns what it printed."""
+        (self.root / "build/ran").write_text("")
+        result = run_program(*arguments, binary=self.root / "tools/test")
+        said = result.stdout + result.stderr
+        self.assertEqual(result.returncode, status, said)
+        self.assertCountEqual([name for name, _ in self.ran()], runs.split(), said)
+        if totals:
+            self.assertEqual(result.stdout.splitlines()[-1], totals, said)
+        return said
+
+    def start_until_held(self, step, *arguments):
+        subprocess.run(["mkfifo", self.root / f"build/hold-{step}"], check=True)
+        command = [self.root / "tools/test", *arguments]
+        process = subprocess.Popen(command, env=environment_of(), stdout=subprocess.PIPE, text=True)
+        self.enterContext(process)
+        self.addCleanup(process.terminate)
+        eventually(lambda: step in dict(self.ran()), 30, f"the start of {step}")
+        return process
+
+    def test_the_list_names_the_steps_and_runs_none(self):
+        said = self.check("--full", "--list", runs="")
+        self.assertEqual(
+            [line.split()[:2] for line in said.splitlines()],
+            [["build", "setup"], ["one", "check"], ["two", "check"], ["three", "check"]],
+        )
+
+    def test_a_step_runs_with_only_the_setup_that_it_needs(self):
+        self.check("--step", "one", runs="build one", totals="2 passed, 0 failed")
+        self.check("--step", "two", runs="two")
+        self.check("--step", "three", "--step", "two", runs="build two three")
+
+    def test_what_it_cannot_do_as_asked_runs_nothing(self):
+        self.assertIn("no step 'four'", self.check("--step", "four", runs="", status=2))
+        self.assertIn("no run to resume", self.check("--resume", runs="", status=2))
+        for arguments in (["--quick", "--step", "three"], ["--step="], ["--seed", "0"], ["--res"]):
+            self.check(*arguments, runs="", status=2)
+        self.check(runs="build one two")
+        shutil.rmtree(self.root / ".git")
+        self.assertIn("needs a git clone", self.check("--resume", runs="", status=2))
+
+    def test_single_steps_add_up_to_a_run_with_one_seed(self):
+        self.check("--long", "--step", "one", runs="build one")
+        seed = dict(self.ran())["one"]
+        self.check("--long", "--step", "two", runs="two")
+        self.check("--resume", runs="build three", totals="6 passed, 0 failed")
+        self.assertEqual(dict(self.ran())["three"], seed)
+        self.check("--resume", runs="", totals="6 passed, 0 failed")
+
+    def test_an_interrupted_step_runs_again(self):
+        process = self.start_until_held("three", "--full")
+        self.assertIn("already running", run_program(binary=self.root / "tools/test").stderr)
+        process.send_signal(signal.SIGTERM)
+        self.assertRegex(process.communicate()[0], r"three .* FAILED, interrupted")
+        self.assertEqual(process.returncode, 1)
+        (self.root / "build/hold-three").unlink()
+        with (self.root / "build/test-logs/results.jsonl").open("a") as journal:
+            journal.write('\n[{"suite": "fu')
+        self.check("--resume", runs="build three", totals="6 passed, 0 failed")
+        self.check("--resume", runs="", totals="6 passed, 0 failed")
+
+    def test_no_result_of_other_sources_or_settings_counts(self):
+        everything = "build one two three"
+        self.check("--full", runs=everything)
+        changes = {
+            "an edit": lambda: (self.root / "source").write_text("2"),
+            "another edit": lambda: (self.root / "source").write_text("3"),
+            "a new file": lambda: (self.root / "new").write_text("1"),
+            "an edit of that": lambda: (self.root / "new").write_text("2"),
+            "a commit": self.commit,
+            "an empty commit": self.commit,
+        }
+        for name, change in changes.items():
+            with self.subTest(name):
+                change()
+                self.assertIn("No earlier result", self.check("--resume", runs=everything))
+        self.check("--resume", "--seed", "2", runs=everything)
+        self.check("--resume", "--fuzz", "5", runs=everything)
+        self.check("--long", "--seed", "1", "--step", "two", runs="two")
+        self.check("--resume", runs="build one three")
+
+    def test_a_step_during_which_the_sources_changed_is_not_kept(self):
+        process = self.start_until_held("three", "--full")
+        (self.root / "source").write_text("2")
+        (self.root / "build/hold-three").write_text("\n")
+        self.assertIn("The sources have changed", process.communicate()[0])
+        (self.root / "build/hold-three").unlink()
+        (self.root / "source").write_text("1")
+        self.check("--resume", runs="build three")
+
+    def test_a_failure_stays_until_its_step_is_repeated_and_is_then_still_named(self):
+        (self.root / "build/fail-one").touch()
+        self.check(runs="build one two", totals="3 passed, 1 failed", status=1)
+        (self.root / "build/fail-one").unlink()
+        said = self.check("--resume", runs="", totals="3 passed, 1 failed", status=1)
+        self.assertIn("FAIL: test_one", said)
+        self.check("--step", "one", runs="build one")
+        self.assertRegex(self.check("--resume", runs=""), r"one .* good, .* after 1 failed run")
+
+    def test_a_step_whose_setup_failed_counts_as_failed_and_runs_on_resuming(self):
+        (self.root / "build/fail-build").touch()
+        said = self.check(runs="build two", totals="2 passed, 2 failed", status=1)
+        self.assertIn("not run, since build failed", said)
+        (self.root / "build/fail-build").unlink()
+        self.check("--resume", runs="build one", totals="4 passed, 0 failed")
+
+    def test_a_step_fails_by_its_status_by_its_count_or_if_it_counts_nothing(self):
+        commands = ("echo '1 passed, 0 failed'; false", "echo '1 passed, 1 failed'", "true")
+        for command in (*commands, "echo '0 passed, 0 failed'", "kill -9 $$"):
+            with self.subTest(command):
+                self.make_clone(third=command)
+                said = self.check("--step", "three", runs="build", status=1)
+                self.assertRegex(said, r"three .* FAILED")
+
+
+class RealSteps(TreeCase):
+    def names(self, *arguments):
+        result = run_program("--list", *arguments, binary=ROOT / "tools/test")
+        self.assertEqual(result.returncode, 0, result.stderr)
+        return [line.split()[0] for line in result.stdout.splitlines()]
+
+    def test_the_long_suite_has_every_step_of_the_full_one(self):
+        full, long = self.names("--full"), self.names("--long")
+        self.assertEqual(len(long), len(set(long)))
+        self.assertLessEqual(set(full), {re.sub(r"-\d+$", "", name) for name in long})
+
+    def test_a_step_brings_what_its_setup_needs(self):
+        self.assertEqual(
+            self.names("--step", "upgrade"),
+            ["packages", "build-release", "tools", "build-released", "upgrade"],
+        )

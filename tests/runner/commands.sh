@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# The functions that the steps of steps.py call, from the repository's root.
+
+# shellcheck source=tools/common.sh
+source tools/common.sh
+export UBSAN_OPTIONS=print_stacktrace=1
+
+# A Python that a version manager has put first on the PATH is often built without optimization, starts
+# through a slow script, and doesn't see Debian's modules.
+PATH=$root/tests/runner/bin:$PATH
+
+make_preset() { configure "$1" && build "$1" "$2"; }
+
+fetch_tools() {
+    tools/gateways/fetch && tools/python-tools lint && tools/python-tools browser &&
+        tools/conda-tools store && tools/python-tools mkdocs && tests/providers/install oidc-provider
+}
+
+# unit_tests PRESET [CTEST OPTION...]. ctest counts files; its log has the cases that Catch2 counted.
+# The step's own time limit ends a test that hangs.
+unit_tests() {
+    local preset=$1 status=0
+    shift
+    ctest --preset "$preset" --parallel $((2 * jobs)) --timeout 0 "$@" || status=$?
+    awk '/^[0-9]+\/[0-9]+ Test: / { good = 0; bad = 0 }
+        /^All tests passed \(/ { for (i = 2; i <= NF; i++) if ($i == "test") good = $(i - 1) }
+        /^test cases: / { for (i = 2; i <= NF; i++) {
+            if ($i == "passed") good = $(i - 1)
+            if ($i == "failed") bad = $(i - 1) } }
+        /^Test Passed\.$/ { passed += good ? good : 1 }
+        /^Test Failed\.$/ { passed += good; failed += bad ? bad : 1 }
+        END { printf "%d passed, %d failed\n", passed, failed }' "build/$preset/Testing/Temporary/LastTest.log"
+    return "$status"
+}
+
+timed_fuzzers() { KEYLEDGER_FUZZ_SECONDS=$1 unit_tests fuzz --parallel "$jobs"; }
+
+# black_box PRESET [OPTION OF run.py...]
+black_box() { KEYLEDGER_BINARY=$root/build/$1/keyledger tests/black_box/run.py "${@:2}"; }
+
+sanitized_black_box() {
+    BLACK_BOX_PATIENCE=4 BLACK_BOX_SANITIZED=1 TSAN_OPTIONS="suppressions=$root/tests/tsan.supp" black_box "$@"
+}

@@ -1,0 +1,222 @@
+"""Installs what the tests need, builds keyledger and tests it.
+
+A run consists of named steps, and continues after a failure. It ends with the time and result of
+each step, and the line `N passed, N failed`. Each step's output is in build/test-logs/.
+"""
+
+import argparse
+import dataclasses
+import fcntl
+import math
+import os
+import pathlib
+import re
+import secrets
+import signal
+import sys
+import time
+from collections.abc import Sequence
+
+from execution import Execution, Step
+from journal import Journal, Result, Run, sources_of
+from steps import SUITES, steps_of
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+LOGS = ROOT / "build" / "test-logs"
+NUMBER_MAX = 999_999_999
+LOG_LINES_SHOWN = 150
+
+
+class UsageError(Exception):
+    pass
+
+
+def number(text: str) -> int:
+    if not re.fullmatch("[1-9][0-9]{0,8}", text):
+        raise argparse.ArgumentTypeError(f"expected a number from 1 to {NUMBER_MAX}")
+    return int(text)
+
+
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser("tools/test", description=__doc__, allow_abbrev=False)
+    suites = parser.add_mutually_exclusive_group()
+    for name, description in SUITES.items():
+        flags = [f"--{name}", *(["--all"] if name == "full" else [])]
+        suites.add_argument(
+            *flags, dest="suite", action="store_const", const=name, help=description
+        )
+    add = parser.add_argument
+    add("--list", action="store_true", help="name the steps, and run nothing")
+    add(
+        "--step",
+        metavar="NAME",
+        action="append",
+        default=[],
+        help="run only this step, after the setup that it needs; can be repeated",
+    )
+    add(
+        "--resume",
+        action="store_true",
+        help="continue the last run: keep the results for these sources and this seed, also "
+        "failures, and run the other steps",
+    )
+    add("--seed", metavar="N", type=number, help="start random tests from this seed")
+    add("--fuzz", metavar="SECONDS", type=number, help="run each fuzzer that long; implies --full")
+    add("--minutes", metavar="N", type=number, help="start no step later; a step left out fails")
+    return parser.parse_args()
+
+
+def choose_run(options: argparse.Namespace, journal: Journal) -> Run:
+    """What the options leave open is as in the last run, if they continue one."""
+    sources, suite = sources_of(ROOT), options.suite
+    last = journal.last_run(suite)
+    if options.resume:
+        if not sources:
+            raise UsageError("--resume needs a git clone, to tell whether the sources changed")
+        if not last:
+            raise UsageError(f"there is no {f'--{suite} ' if suite else ''}run to resume")
+        suite = last.suite
+    elif not suite:
+        suite = smallest_suite_with(options.step, options.fuzz)
+        last = journal.last_run(suite)
+    if suite == "quick" and options.fuzz:
+        raise UsageError("--fuzz needs --full or --long")
+    if last and (options.resume or (options.step and suite == "long" and last.sources == sources)):
+        seed, fuzz_seconds = last.seed, last.fuzz_seconds
+    elif suite == "long":
+        seed, fuzz_seconds = 1 + secrets.randbelow(NUMBER_MAX), 60
+    else:
+        seed, fuzz_seconds = 1, 0
+    return Run(suite, options.seed or seed, options.fuzz or fuzz_seconds, sources)
+
+
+def smallest_suite_with(names: Sequence[str], fuzz_seconds: int | None) -> str:
+    for suite in list(SUITES)[1 if fuzz_seconds else 0 :]:
+        if set(names) <= {step.name for step in steps_of(suite, fuzz_seconds or 0)}:
+            return suite
+    return "long"
+
+
+def with_setup(names: Sequence[str], steps: Sequence[Step]) -> list[Step]:
+    """Returns the named steps and all that they need, which stands before them in `steps`."""
+    wanted = set(names)
+    for step in reversed(steps):
+        if step.name in wanted:
+            wanted.update(step.needs)
+    return [step for step in steps if step.name in wanted]
+
+
+def export_settings(run: Run) -> None:
+    """Neither the settings of a server on this machine nor those of a test run by hand apply."""
+    for name in list(os.environ):
+        if name.startswith(("KEYLEDGER_", "BLACK_BOX_")):
+            del os.environ[name]
+    os.environ["KEYLEDGER_TEST_SEED"] = str(run.seed)
+    if run.suite == "long":
+        os.environ["KEYLEDGER_TEST_LONG"] = "1"
+
+
+def line_of(result: Result) -> str:
+    verdict, colour = ("FAILED", 31) if result.failed else ("good", 32)
+    if sys.stdout.isatty() and os.environ.get("CI") != "true" and not os.environ.get("NO_COLOR"):
+        verdict = f"\x1b[{colour}m{verdict}\x1b[0m"
+    remarks = [verdict, result.remark]
+    if result.earlier_failures:
+        remarks.append(f"after {result.earlier_failures} failed run(s) of these sources")
+    times = f"{result.seconds:5.0f} s {result.cpu_seconds:5.0f} s of CPU"
+    return f"{result.step:24}{times}  {', '.join(filter(None, remarks))}"
+
+
+def execute(steps: Sequence[Step], run: Run, journal: Journal, minutes: float) -> dict[str, Result]:
+    has_changed = False
+
+    def note_start(step: Step) -> None:
+        print(f"{step.name:24}started", flush=True)
+
+    def note_result(result: Result, has_run: bool) -> Result:
+        nonlocal has_changed
+        if not has_changed and sources_of(ROOT) != run.sources:
+            has_changed = True
+            print("The sources have changed, so --resume won't count further results of this run.")
+        if has_run and run.sources and not has_changed:
+            if earlier := journal.results(run).get(result.step):
+                failures = earlier.earlier_failures + bool(earlier.failed)
+                result = dataclasses.replace(result, earlier_failures=failures)
+            journal.add(run, result)
+        print(line_of(result), flush=True)
+        return result
+
+    execution = Execution(steps, LOGS, 60 * minutes, note_start, note_result)
+    for each in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        if signal.getsignal(each) != signal.SIG_IGN:  # as under nohup
+            signal.signal(each, lambda *_: execution.stop())
+    results = execution.run()
+    for step in steps:
+        log = LOGS / f"{step.name}.log"
+        if step.name in results and results[step.name].failed and log.exists():
+            lines = log.read_text(errors="replace").splitlines()[-LOG_LINES_SHOWN:]
+            print(f"\n--- the end of {log}:", *lines, sep="\n")
+    interrupted = Result("", failed=1, remark="interrupted")
+    return {
+        s.name: results.get(s.name, dataclasses.replace(interrupted, step=s.name)) for s in steps
+    }
+
+
+def summarize(results: Sequence[Result], seconds: float) -> bool:
+    print()
+    for result in results:
+        print(line_of(result) + (f"\n{result.details}" if result.details else ""))
+    passed, failed = sum(r.passed for r in results), sum(r.failed for r in results)
+    print(f"all of it took {seconds:.0f} s\n{passed} passed, {failed} failed")
+    return not failed
+
+
+def run_steps(options: argparse.Namespace, run: Run, steps: list[Step], journal: Journal) -> bool:
+    began = time.monotonic()
+    kept = journal.results(run) if options.resume else {}
+    if options.resume and not kept:
+        print("No earlier result belongs to these sources and this seed, so every step runs.")
+    # The build folders may have changed since, so the setup of a step always runs before it.
+    kept = {step.name: kept[step.name] for step in steps if step.name in kept and not step.is_setup}
+    checks = [step.name for step in steps if not step.is_setup and step.name not in kept]
+    names = [name for name in options.step if name not in kept] if options.step else checks
+    if run.suite == "long":
+        print(f"To repeat this run: {run.command()}", flush=True)
+    journal.add(run)
+    export_settings(run)
+    results = kept | execute(with_setup(names, steps), run, journal, options.minutes or math.inf)
+    shown = with_setup(options.step, steps) if options.step else steps
+    return summarize(
+        [results[step.name] for step in shown if step.name in results], time.monotonic() - began
+    )
+
+
+def main() -> bool:
+    options = parse_options()
+    os.chdir(ROOT)
+    LOGS.mkdir(parents=True, exist_ok=True)
+    with (LOGS / "lock").open("w") as lock:
+        try:
+            if not options.list:
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            sys.exit("tools/test is already running in this checkout")
+        journal = Journal(LOGS / "results.jsonl")
+        run = choose_run(options, journal)
+        steps = steps_of(run.suite, run.fuzz_seconds)
+        if unknown := set(options.step) - {step.name for step in steps}:
+            listing = f"tools/test --{run.suite} --list"
+            raise UsageError(f"there is no step {min(unknown)!r}; `{listing}` names the steps")
+        if not options.list:
+            return run_steps(options, run, steps, journal)
+    for step in with_setup(options.step, steps) if options.step else steps:
+        print(f"{step.name:24}{'setup' if step.is_setup else 'check'}  {step.description}")
+    return True
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(0 if main() else 1)
+    except UsageError as error:
+        print(f"tools/test: {error}", file=sys.stderr)
+        sys.exit(2)

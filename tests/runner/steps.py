@@ -1,0 +1,158 @@
+"""The steps of each suite. A step stands after those that it needs."""
+
+import dataclasses
+
+from execution import Step
+
+SUITES = {
+    "quick": "every feature, through the program that tools/serve runs (the default)",
+    "full": "also lint, unit tests, sanitizers, fuzzers, simulations, crashes, upgrades, the "
+    "browser, the site and the client libraries; fixed seeds and short budgets",
+    "long": "the same with a random seed and long budgets, and the static analyzer, the last "
+    "release's own tests, and tests that need large downloads",
+}
+# Most tests wait more than they compute, so compilers run beside them and take the spare time.
+BACKGROUND = 10
+SETUP_MINUTES_MAX = 240
+
+
+def setup(name: str, description: str, command: str, *needs: str) -> Step:
+    return Step(name, description, command, needs, is_setup=True, minutes_max=SETUP_MINUTES_MAX)
+
+
+def check(name: str, description: str, command: str, *needs: str) -> Step:
+    return Step(name, description, command, ("tools", *needs))
+
+
+def in_lane(lane: str, step: Step, niceness: int = BACKGROUND) -> Step:
+    return dataclasses.replace(step, lane=lane, niceness=niceness)
+
+
+def in_parts(count: int, step: Step) -> list[Step]:
+    """The step's command must take --part."""
+    if count == 1:
+        return [step]
+    return [
+        dataclasses.replace(
+            step,
+            name=f"{step.name}-{part}",
+            description=f"{step.description}, part {part} of {count}",
+            command=f"{step.command} --part {part}/{count}",
+        )
+        for part in range(1, count + 1)
+    ]
+
+
+def build(name: str, description: str, command: str) -> Step:
+    return in_lane("builds", setup(f"build-{name}", description, command, "packages"))
+
+
+def black_box(name: str, description: str, preset: str, suite: str, *needs: str) -> Step:
+    function = "black_box" if preset == "release" else "sanitized_black_box"
+    command = f"{function} {preset} --suite {suite}"
+    return check(name, description, command, f"build-{preset}", *needs)
+
+
+def setup_steps(suite: str) -> list[Step]:
+    """One step installs all packages, because two runs of apt would collide."""
+    sets = "build black-box"
+    sets += " test lint client-typescript" if suite != "quick" else ""
+    sets += " clients witnesses" if suite == "long" else ""
+    return [
+        setup("packages", "installs Debian's packages", f"tools/install-packages {sets}"),
+        in_lane("builds", build("release", "builds the program", "make_release"), niceness=0),
+    ]
+
+
+def quick_steps() -> list[Step]:
+    command = "black_box release --suite quick"
+    return [
+        *setup_steps("quick"),
+        Step("black-box", "every feature, from outside", command, ("build-release",)),
+    ]
+
+
+def full_steps(suite: str) -> list[Step]:
+    def parts(count: int, step: Step) -> list[Step]:
+        return in_parts(count if suite == "long" else 1, step)
+
+    rules = "make_preset dev rules_tests && unit_tests dev --label-regex rules"
+    site = "tools/site --binary build/release/keyledger && echo '1 passed, 0 failed'"
+    tsan_build, tsan_labels = "make_preset tsan threaded_tests", "threaded"
+    if suite == "long":
+        tsan_build, tsan_labels = f"{tsan_build} && build tsan sockets_tests", "threaded|sockets"
+    return [
+        *setup_steps(suite),
+        setup("tools", "fetches gateways, linters and test servers", "fetch_tools", "packages"),
+        build("asan", "builds all code with ASan and UBSan", "make_preset asan all"),
+        build("tsan", "builds the threaded code with TSan", tsan_build),
+        build("released", "builds released programs from the history", "tests/released/build"),
+        check("rules", "the direction of includes, namespaces and line lengths", rules),
+        check("console-units", "the console's unit tests", "tests/console/unit_tests"),
+        check("models", "the protocols, with a model checker", "tests/model/check"),
+        in_lane("lint", check("lint", "formatting, linters and type checkers", "tools/lint")),
+        check("site", "builds the manual's site and checks its links", site, "build-release"),
+        *parts(4, black_box("black-box", "every feature, from outside", "release", suite)),
+        check("browser", "the console and portal", "tests/console/browser_tests", "build-release"),
+        check(
+            "units-asan",
+            "unit tests and short fuzz runs under ASan",
+            "unit_tests asan --label-exclude 'rules|simulation'",
+            "build-asan",
+        ),
+        check(
+            "simulations-asan",
+            "clusters in virtual time, under ASan",
+            "unit_tests asan --label-regex simulation",
+            "build-asan",
+        ),
+        *parts(3, black_box("black-box-asan", "servers under ASan", "asan", "asan")),
+        *parts(2, black_box("black-box-tsan", "servers under TSan", "tsan", "tsan")),
+        check(
+            "units-tsan",
+            "unit tests with several threads, under TSan",
+            f"unit_tests tsan --label-regex '{tsan_labels}'",
+            "build-tsan",
+        ),
+        *parts(
+            2, black_box("upgrade", "released programs", "release", "upgrade", "build-released")
+        ),
+    ]
+
+
+def long_steps() -> list[Step]:
+    def analyzer(name: str, folders: str) -> Step:
+        command = f"tools/tidy --analyze {folders}"
+        return check(f"analyzer-{name}", f"the static analyzer in {folders}", command)
+
+    own_tests = "KEYLEDGER_BINARY=build/release/keyledger tests/released/own_tests"
+    return [
+        *full_steps("long"),
+        black_box("storm", "rude clients and a failing fleet", "release", "storm"),
+        black_box("storm-asan", "the storm under ASan", "asan", "storm"),
+        black_box("storm-tsan", "the storm under TSan", "tsan", "storm"),
+        analyzer("core", "ledger projections replication"),
+        analyzer("http", "http"),
+        analyzer("tools", "tools"),
+        analyzer("tests", "tests"),
+        *in_parts(2, check("own-tests", "the last release's tests", own_tests, "build-release")),
+    ]
+
+
+def fuzz_steps(seconds: int) -> list[Step]:
+    description = f"each fuzzer for {seconds} s"
+    step = check("fuzzers", description, f"timed_fuzzers {seconds}", "build-fuzz")
+    return [
+        build("fuzz", "builds the fuzzers for long runs", "make_preset fuzz fuzzers"),
+        dataclasses.replace(step, minutes_max=step.minutes_max * max(1, seconds // 30 - 1)),
+    ]
+
+
+def steps_of(suite: str, fuzz_seconds: int) -> list[Step]:
+    if suite == "quick":
+        return quick_steps()
+    fuzzing = fuzz_steps(fuzz_seconds) if fuzz_seconds else []
+    if suite == "full":
+        return full_steps(suite) + fuzzing
+    # One step runs at a time, so that each takes as long as it does with --step.
+    return [in_lane("tests", step, niceness=0) for step in long_steps() + fuzzing]
