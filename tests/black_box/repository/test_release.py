@@ -1,14 +1,17 @@
 """tools/release, in a temporary repository, and the workflows."""
 
 import json
+import os
 import pathlib
 import re
 import shutil
+import subprocess
 import tarfile
 import tempfile
 import unittest
 import zipfile
 
+import yaml
 from clients.client_driver import INSTALL_SECONDS, run
 from harness.program import ROOT, run_program
 
@@ -165,3 +168,18 @@ class Workflows(unittest.TestCase):
         workflows = [ROOT / f".github/workflows/{name}.yml" for name in ("test", "release")]
         program = shutil.which(ROOT / "build/actionlint/bin/actionlint") or "actionlint"
         self.assertEqual(run(program, *workflows), "")
+
+    def test_every_check_of_the_full_suite_gets_a_job(self):
+        workflow = yaml.safe_load((ROOT / ".github/workflows/test.yml").read_text())
+        script = workflow["jobs"]["list"]["steps"][-1]["run"]
+        output = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "output")
+        environment = os.environ | {"GITHUB_OUTPUT": str(output)}
+        subprocess.run(
+            ["bash", "-eo", "pipefail", "-c", script], cwd=ROOT, env=environment, check=True
+        )
+        jobs = json.loads(output.read_text().removeprefix("checks="))
+        for suite in ("full", "quick"):
+            listed = run(ROOT / "tools/test", f"--{suite}", "--list").splitlines()
+            checks = [line.split()[0] for line in listed if line.split()[1] == "check"]
+            self.assertIn("black-box", checks)
+            self.assertEqual([job["step"] for job in jobs if job["suite"] == suite], checks)
