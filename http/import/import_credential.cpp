@@ -7,6 +7,8 @@
 #include "ledger/values/old_hash.hpp"
 #include "ledger/values/secret.hpp"
 
+#include <cassert>
+
 namespace keyledger { inline namespace http {
 
 namespace {
@@ -24,7 +26,9 @@ bool is_masked_token(std::string_view text) {
 }
 
 void refuse_credential(RowParts& parts, const std::string& what) {
-    parts.refuse("column " + log_value(credential_in(parts).column->name) + " " + what);
+    const ImportColumn* const column = credential_in(parts).column;
+    assert(column);
+    parts.refuse("column " + log_value(column->name) + " " + what);
 }
 
 void add_token_digest(RowParts& parts, std::string_view token, ImportItem& key) {
@@ -102,6 +106,7 @@ RowCell credential_in(RowParts& parts) {
 
 void add_credential(RowParts& parts, const ImportPlan& plan, ImportItem& key) {
     const RowCell cell = credential_in(parts), prefix = parts[ColumnKind::prefix];
+    assert(cell.column);
     if (plan.choices().has_tokens && !cell.column->is_chosen) {
         return refuse_credential(
             parts, "is named like a hash: leave out --tokens; adding --column token=" +

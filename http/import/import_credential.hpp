@@ -10,6 +10,7 @@ namespace keyledger { inline namespace http {
 RowCell credential_in(RowParts& parts);
 
 // Adds `digest` or `hash` to the key, or a problem to `parts`. No problem repeats the value.
+// The row must have a credential.
 void add_credential(RowParts& parts, const ImportPlan& plan, ImportItem& key);
 
 // The digest by which the server knows an item of an import; empty if it has none.

@@ -123,7 +123,7 @@ public:
     ImportRow read(const RowCells& row, const RowCells* customer = nullptr) {
         for (std::size_t i = 0; i < row.texts.size(); ++i) collect({row.columns[i], row.texts[i]});
         const RowCell credential = credential_in(parts_);
-        if (!credential) return {.problem = "has no digest"};
+        if (!credential.column || !credential) return {.problem = "has no digest"};
         require_exact(credential);
         if (place_.is_first_reading) plan_.add_working(credential.text);
         // Members keep the order of their columns, so that a repeated import has the same requests.

@@ -84,12 +84,12 @@ JsonField JsonField::as_object() const {
 }
 
 bool JsonField::boolean() const {
-    return of_kind(JsonKind::boolean, FieldProblem::not_a_boolean) && value_->truth;
+    return value_ && of_kind(JsonKind::boolean, FieldProblem::not_a_boolean) && value_->truth;
 }
 
 std::optional<std::uint64_t> JsonField::whole_number(std::uint64_t least,
                                                      std::uint64_t greatest) const {
-    if (!of_kind(JsonKind::number, FieldProblem::not_a_whole_number)) return {};
+    if (!value_ || !of_kind(JsonKind::number, FieldProblem::not_a_whole_number)) return {};
     const std::optional<std::uint64_t> number = parse_whole_number(value_->text);
     if (number && *number >= least && *number <= greatest) return number;
     if (is_whole(value_->text))
@@ -100,7 +100,7 @@ std::optional<std::uint64_t> JsonField::whole_number(std::uint64_t least,
 }
 
 std::string JsonField::text(std::size_t characters_max, Controls controls) const {
-    if (!as_string()) return {};
+    if (!value_ || !as_string()) return {};
     if (value_->text.empty())
         refuse(FieldProblem::empty_text);
     else if (characters_in(value_->text) > characters_max)

@@ -75,8 +75,9 @@ public:
     template <class T>
     std::optional<T> parsed(std::optional<T> (*parse)(std::string_view),
                             FieldProblem problem) const {
+        if (!value_) return std::nullopt;
         std::optional<T> result = is(JsonKind::string) ? parse(value_->text) : std::nullopt;
-        if (value_ && !result) refuse(problem);
+        if (!result) refuse(problem);
         return result;
     }
 

@@ -161,9 +161,10 @@ bool pay_from_overdrafts(UseBatcher& uses, std::size_t thread, CountedUse use, R
 
     const Payment payment = uses.count_if_paid(thread, use, payers, watch);
     if (payment.kind == Payment::Kind::paid) {
-        for (const Payer& payer : payers)
-            (payer.entry == check.key ? check.quota_remaining : account->quota_remaining) =
-                payer.remaining;
+        for (const Payer& payer : payers) {
+            const bool is_account = account && payer.entry != check.key;
+            (is_account ? account->quota_remaining : check.quota_remaining) = payer.remaining;
+        }
         check.is_counted = true;
         return true;
     }

@@ -6,6 +6,7 @@
 
 #include <boost/asio/use_awaitable.hpp>
 
+#include <cassert>
 #include <future>
 #include <map>
 #include <optional>
@@ -29,7 +30,9 @@ FaultList admit_old_hashes(const OldHashes& hashes, ImportKeys& import) {
         // A known hash is refused later, unless the request is a repeat.
         if (key.old_hash.empty() || hashes.tables.find_digest(key.digest)) continue;
         const std::string item = "/items/" + std::to_string(i);
-        HashRecipe recipe = *parse_recipe(key.old_hash);
+        std::optional<HashRecipe> parsed = parse_recipe(key.old_hash);
+        assert(parsed);  // The body's reader wrote it from a valid recipe.
+        HashRecipe& recipe = *parsed;
         const std::size_t known =
             hashes.tables.old_hashes().keys_with_prefix(recipe.prefix, import.workspace);
         if (!recipe.prefix.empty() && known + ++added[recipe.prefix] > keys_per_prefix_max)

@@ -23,7 +23,8 @@ std::string kept_text(const JsonValue& rule, std::string_view member) {
 std::string removed_text(const JsonValue& rule, std::string_view member) {
     const JsonValue* const removed = rule.find("removed");
     const JsonValue* const part = removed ? removed->find(member) : nullptr;
-    const std::string before = part ? text_at(*part, "before") : "";
+    if (!part) return {};
+    const std::string before = text_at(*part, "before");
     if (before.empty()) return {};
     // Only whole bundles of events go, so some from before that day may be left.
     return "; removed before " + before.substr(0, before.find('T')) + ", up to event " +

@@ -60,6 +60,7 @@ bool HeldRows::refuse(std::string problem) {
 
 bool HeldRows::spill() {
     if (!older_rows_) older_rows_.reset(std::tmpfile());
+    // NOLINTNEXTLINE(clang-analyzer-unix.Stream): older_rows_ closes it
     std::FILE* const file = older_rows_.get();
     if (!file || std::fwrite(newest_rows_.data(), newest_rows_.size(), 1, file) != 1 ||
         std::fflush(file) != 0)
