@@ -61,6 +61,10 @@ class Tidy(TreeCase):
         said = self.tidy("--analyze", "code", totals="1 passed, 1 failed")
         self.assertRegex(said, r"second.cpp:6:12: warning: Use of memory after .*NewDelete")
 
+    def test_a_header_that_no_new_source_includes_is_checked(self):
+        (self.root / "code/alone.hpp").write_text("#pragma once\nint BadName();\n")
+        self.assertIn("BadName", self.tidy(totals="2 passed, 1 failed"))
+
     def test_only_a_source_that_has_passed_with_the_same_inputs_is_skipped(self):
         self.assertIn("0 of 2 sources", self.tidy(totals="2 passed, 0 failed"))
         self.root = self.make_project()
