@@ -79,8 +79,8 @@ jobs:
         with:
           init-shell: none
       - run: tools/test --${{ matrix.suite }} --step ${{ matrix.step }}
+      # Only after a success, since a job that failed early has used few of them.
       - name: Remove the objects that this job didn't use
-        if: ${{ !cancelled() }}
         run: ccache --evict-older-than 7200s
       - uses: actions/cache/save@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         if: ${{ !cancelled() && steps.cache.outcome == 'success' }}
