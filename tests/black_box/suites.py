@@ -69,7 +69,9 @@ FULL = (
 # They need the released programs, which tests/released/build makes.
 UPGRADE = ("rolling_upgrade", "released_*")
 # They need an older release, which only a long run builds.
-OLDER_RELEASE = budget(("released_watch", "released_format_5", "released_0_3_0"), ())
+OLDER_RELEASE = budget(
+    ("released_watch", "released_format_5", "released_0_3_0", "released_index"), ()
+)
 
 # They download whole toolchains, or repeat a long file against a light edge.
 LONG = ("edge_gateways", "generated_clients", "keycloak", "real_collector", "real_witnesses")

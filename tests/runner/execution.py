@@ -5,6 +5,7 @@ import dataclasses
 import os
 import pathlib
 import re
+import select
 import signal
 import subprocess
 import threading
@@ -13,7 +14,7 @@ from collections.abc import Callable, Sequence
 
 from journal import Result
 
-KILL_AFTER_SECONDS = 30
+KILL_AFTER_SECONDS = 10
 TOTALS = re.compile(r"(\d+) passed, (\d+) failed")
 # A failed test of unittest with its error, a skipped one, or a failed test of ctest.
 NOTABLE = re.compile(
@@ -37,7 +38,7 @@ class Step:
     lane: str = "tests"  # Each lane runs one step at a time.
     is_setup: bool = False  # It installs or builds something, and tests nothing.
     niceness: int = 0
-    minutes_max: int = 40  # The limit ends a step that hangs.
+    minutes_max: float = 40  # The limit ends a step that hangs.
 
 
 def descendants(pid: int) -> list[int]:
@@ -48,10 +49,21 @@ def descendants(pid: int) -> list[int]:
     return [each for child in children for each in (child, *descendants(child))]
 
 
-def signal_tree(pid: int, number: int) -> None:
-    for each in (pid, *descendants(pid)):
+def end_tree(root: int) -> None:
+    """Asks a process and its descendants to end, and kills those that are left after a while."""
+    handles = []  # Unlike an id, a handle never comes to mean another process.
+    for pid in (root, *descendants(root)):
         with contextlib.suppress(OSError):
-            os.kill(each, number)
+            handles.append(os.pidfd_open(pid))
+    deadline = time.monotonic() + KILL_AFTER_SECONDS
+    for handle in handles:
+        with contextlib.suppress(OSError):
+            signal.pidfd_send_signal(handle, signal.SIGTERM)
+    for handle in handles:
+        select.select([handle], [], [], max(0, deadline - time.monotonic()))
+        with contextlib.suppress(OSError):
+            signal.pidfd_send_signal(handle, signal.SIGKILL)
+        os.close(handle)
 
 
 def notable_lines(output: str) -> str:
@@ -105,12 +117,12 @@ class Execution:
         return self.results
 
     def stop(self) -> None:
-        """A second call kills what ignored the first."""
         with self.changed:
-            for pid in self.processes:
-                signal_tree(pid, signal.SIGKILL if self.is_stopping else signal.SIGTERM)
             self.is_stopping = True
             self.changed.notify_all()
+            running = list(self.processes)
+        for pid in running:
+            threading.Thread(target=end_tree, args=(pid,)).start()
 
     def _run_lane(self, lane: str) -> None:
         try:
@@ -157,17 +169,12 @@ class Execution:
                 command, stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT
             )
             self.processes.add(process.pid)
-        limits = {signal.SIGTERM: 0, signal.SIGKILL: KILL_AFTER_SECONDS}
-        timers = [
-            threading.Timer(60 * step.minutes_max + delay, signal_tree, (process.pid, number))
-            for number, delay in limits.items()
-        ]
-        for timer in timers:
-            timer.start()
+        limit = threading.Timer(60 * step.minutes_max, end_tree, (process.pid,))
+        limit.start()
         _, status, usage = os.wait4(process.pid, 0)
         process.returncode, seconds = os.waitstatus_to_exitcode(status), time.monotonic() - began
-        for timer in timers:
-            timer.cancel()
+        limit.cancel()
+        limit.join()
         with self.changed:
             self.processes.remove(process.pid)
         result = result_of(step, process.returncode, log.read_text(errors="replace"))

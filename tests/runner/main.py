@@ -67,34 +67,31 @@ def parse_options() -> argparse.Namespace:
 
 
 def choose_run(options: argparse.Namespace, journal: Journal) -> Run:
-    """What the options leave open is as in the last run, if they continue one."""
-    sources, suite = sources_of(ROOT), options.suite
-    last = journal.last_run(suite)
-    if options.resume:
-        if not sources:
-            raise UsageError("--resume needs a git clone, to tell whether the sources changed")
-        if not last:
-            raise UsageError(f"there is no {f'--{suite} ' if suite else ''}run to resume")
-        suite = last.suite
-    elif not suite:
-        suite = smallest_suite_with(options.step, options.fuzz)
-        last = journal.last_run(suite)
-    if suite == "quick" and options.fuzz:
+    """What the options leave open is as in the run that they continue, if they continue one."""
+    sources, continued = sources_of(ROOT), journal.last_run(options.suite)
+    if options.resume and not sources:
+        raise UsageError("--resume needs a git clone, to tell whether the sources changed")
+    if options.resume and not continued:
+        raise UsageError("there is no run to resume")
+    if not options.resume and not (options.step and continued and continued.sources == sources):
+        continued = None
+    runs = [Run(suite, 1, 0, sources) for suite in SUITES if suite != "long"]
+    runs.append(Run("long", 1 + secrets.randbelow(NUMBER_MAX), 60, sources))
+    if continued:
+        runs = [continued] if options.resume else [continued, *runs]
+    runs = [
+        Run(run.suite, options.seed or run.seed, options.fuzz or run.fuzz_seconds, sources)
+        for run in runs
+        if options.suite in (None, run.suite) and not (options.fuzz and run.suite == "quick")
+    ]
+    if not runs:
         raise UsageError("--fuzz needs --full or --long")
-    if last and (options.resume or (options.step and suite == "long" and last.sources == sources)):
-        seed, fuzz_seconds = last.seed, last.fuzz_seconds
-    elif suite == "long":
-        seed, fuzz_seconds = 1 + secrets.randbelow(NUMBER_MAX), 60
-    else:
-        seed, fuzz_seconds = 1, 0
-    return Run(suite, options.seed or seed, options.fuzz or fuzz_seconds, sources)
-
-
-def smallest_suite_with(names: Sequence[str], fuzz_seconds: int | None) -> str:
-    for suite in list(SUITES)[1 if fuzz_seconds else 0 :]:
-        if set(names) <= {step.name for step in steps_of(suite, fuzz_seconds or 0)}:
-            return suite
-    return "long"
+    for run in runs:
+        unknown = set(options.step) - {step.name for step in steps_of(run.suite, run.fuzz_seconds)}
+        if not unknown:
+            return run
+    listing = f"tools/test --{run.suite} --list"
+    raise UsageError(f"there is no step {min(unknown)!r}; `{listing}` names the steps")
 
 
 def with_setup(names: Sequence[str], steps: Sequence[Step]) -> list[Step]:
@@ -162,8 +159,8 @@ def execute(steps: Sequence[Step], run: Run, journal: Journal, minutes: float) -
     }
 
 
-def summarize(results: Sequence[Result], seconds: float) -> bool:
-    print()
+def summarize(title: str, results: Sequence[Result], seconds: float) -> bool:
+    print(f"\n{title}")
     for result in results:
         print(line_of(result) + (f"\n{result.details}" if result.details else ""))
     passed, failed = sum(r.passed for r in results), sum(r.failed for r in results)
@@ -186,9 +183,9 @@ def run_steps(options: argparse.Namespace, run: Run, steps: list[Step], journal:
     export_settings(run)
     results = kept | execute(with_setup(names, steps), run, journal, options.minutes or math.inf)
     shown = with_setup(options.step, steps) if options.step else steps
-    return summarize(
-        [results[step.name] for step in shown if step.name in results], time.monotonic() - began
-    )
+    title = " --step ".join([run.command(), *options.step])
+    listed = [results[step.name] for step in shown if step.name in results]
+    return summarize(title, listed, time.monotonic() - began)
 
 
 def main() -> bool:
@@ -204,9 +201,6 @@ def main() -> bool:
         journal = Journal(LOGS / "results.jsonl")
         run = choose_run(options, journal)
         steps = steps_of(run.suite, run.fuzz_seconds)
-        if unknown := set(options.step) - {step.name for step in steps}:
-            listing = f"tools/test --{run.suite} --list"
-            raise UsageError(f"there is no step {min(unknown)!r}; `{listing}` names the steps")
         if not options.list:
             return run_steps(options, run, steps, journal)
     for step in with_setup(options.step, steps) if options.step else steps:

@@ -1,5 +1,6 @@
 """tools/test: its named steps, and how their results add up. Most tests give it made-up steps."""
 
+import pathlib
 import re
 import shutil
 import signal
@@ -110,7 +111,7 @@ class Steps(TreeCase):
     def test_single_steps_add_up_to_a_run_with_one_seed(self):
         self.check("--long", "--step", "one", runs="build one")
         seed = dict(self.ran())["one"]
-        self.check("--long", "--step", "two", runs="two")
+        self.check("--step", "two", runs="two")
         self.check("--resume", runs="build three", totals="6 passed, 0 failed")
         self.assertEqual(dict(self.ran())["three"], seed)
         self.check("--resume", runs="", totals="6 passed, 0 failed")
@@ -164,6 +165,23 @@ class Steps(TreeCase):
         self.assertIn("FAIL: test_one", said)
         self.check("--step", "one", runs="build one")
         self.assertRegex(self.check("--resume", runs=""), r"one .* good, .* after 1 failed run")
+
+    def test_a_repeated_step_belongs_to_the_run_in_which_it_failed(self):
+        (self.root / "build/fail-one").touch()
+        self.check("--full", "--seed", "7", runs="build one two three", status=1)
+        said = self.check("--step", "one", runs="build one", status=1)
+        self.assertIn("tools/test --full --seed 7 --step one", said)
+        self.check("--resume", runs="", totals="5 passed, 1 failed", status=1)
+
+    def test_a_step_that_hangs_is_ended_with_all_its_processes(self):
+        self.make_clone(
+            third="sh -c 'trap \"\" TERM; echo $$ >build/id; exec tail -f source'; true"
+        )
+        steps = self.root / "tests/runner/steps.py"
+        steps.write_text(steps.read_text().replace("THIRD, (", "THIRD, minutes_max=0.1, needs=("))
+        self.assertIn("stopped after", self.check("--step", "three", runs="build", status=1))
+        status = pathlib.Path("/proc", (self.root / "build/id").read_text().strip())
+        eventually(lambda: not status.exists(), what="the end of the process")
 
     def test_a_step_whose_setup_failed_counts_as_failed_and_runs_on_resuming(self):
         (self.root / "build/fail-build").touch()
