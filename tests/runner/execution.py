@@ -53,7 +53,7 @@ def end_tree(root: int) -> None:
     """Asks a process and its descendants to end, and kills those that are left after a while."""
     handles = []  # Unlike an id, a handle never comes to mean another process.
     for pid in (root, *descendants(root)):
-        with contextlib.suppress(OSError):
+        with contextlib.suppress(ProcessLookupError):
             handles.append(os.pidfd_open(pid))
     deadline = time.monotonic() + KILL_AFTER_SECONDS
     for handle in handles:

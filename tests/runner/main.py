@@ -72,7 +72,8 @@ def choose_run(options: argparse.Namespace, journal: Journal) -> Run:
     if options.resume and not sources:
         raise UsageError("--resume needs a git clone, to tell whether the sources changed")
     if options.resume and not continued:
-        raise UsageError("there is no run to resume")
+        of_suite = f" of --{options.suite}" if options.suite else ""
+        raise UsageError(f"there is no run{of_suite} to resume")
     if not options.resume and not (options.step and continued and continued.sources == sources):
         continued = None
     runs = [Run(suite, 1, 0, sources) for suite in SUITES if suite != "long"]
@@ -87,11 +88,16 @@ def choose_run(options: argparse.Namespace, journal: Journal) -> Run:
     if not runs:
         raise UsageError("--fuzz needs --full or --long")
     for run in runs:
-        unknown = set(options.step) - {step.name for step in steps_of(run.suite, run.fuzz_seconds)}
+        steps = steps_of(run.suite, run.fuzz_seconds)
+        unknown = [name for name in options.step if not parts_of(name, steps)]
         if not unknown:
             return run
-    listing = f"tools/test --{run.suite} --list"
-    raise UsageError(f"there is no step {min(unknown)!r}; `{listing}` names the steps")
+    raise UsageError(f"--{run.suite} has no step {unknown[0]!r}; --long --list names all steps")
+
+
+def parts_of(name: str, steps: Sequence[Step]) -> list[str]:
+    """A name without a number stands for all its parts."""
+    return [step.name for step in steps if name in (step.name, re.sub(r"-\d+$", "", step.name))]
 
 
 def with_setup(names: Sequence[str], steps: Sequence[Step]) -> list[Step]:
@@ -172,7 +178,7 @@ def run_steps(options: argparse.Namespace, run: Run, steps: list[Step], journal:
     began = time.monotonic()
     kept = journal.results(run) if options.resume else {}
     if options.resume and not kept:
-        print("No earlier result belongs to these sources and this seed, so every step runs.")
+        print("No earlier result belongs to these sources and this seed.")
     # The build folders may have changed since, so the setup of a step always runs before it.
     kept = {step.name: kept[step.name] for step in steps if step.name in kept and not step.is_setup}
     checks = [step.name for step in steps if not step.is_setup and step.name not in kept]
@@ -201,6 +207,7 @@ def main() -> bool:
         journal = Journal(LOGS / "results.jsonl")
         run = choose_run(options, journal)
         steps = steps_of(run.suite, run.fuzz_seconds)
+        options.step = [part for name in options.step for part in parts_of(name, steps)]
         if not options.list:
             return run_steps(options, run, steps, journal)
     for step in with_setup(options.step, steps) if options.step else steps:

@@ -210,8 +210,13 @@ class RealSteps(TreeCase):
         self.assertEqual(len(long), len(set(long)))
         self.assertLessEqual(set(full), {re.sub(r"-\d+$", "", name) for name in long})
 
+    def test_a_name_without_a_number_means_all_parts(self):
+        parts = [name for name in self.names("--long") if re.fullmatch(r"upgrade-\d", name)]
+        self.assertGreater(len(parts), 1)
+        self.assertEqual(self.names("--long", "--step", "upgrade")[-len(parts) :], parts)
+
     def test_a_step_brings_what_its_setup_needs(self):
         self.assertEqual(
-            self.names("--step", "upgrade"),
+            self.names("--full", "--step", "upgrade"),
             ["packages", "build-release", "tools", "build-released", "upgrade"],
         )
