@@ -64,6 +64,7 @@ class Tidy(TreeCase):
     def test_a_header_that_no_new_source_includes_is_checked(self):
         (self.root / "code/alone.hpp").write_text("#pragma once\nint BadName();\n")
         self.assertIn("BadName", self.tidy(totals="2 passed, 1 failed"))
+        self.tidy("--analyze", totals="2 passed, 0 failed")
 
     def test_only_a_source_that_has_passed_with_the_same_inputs_is_skipped(self):
         self.assertIn("0 of 2 sources", self.tidy(totals="2 passed, 0 failed"))
