@@ -12,6 +12,7 @@ SUITES = {
     "release's own tests, and tests that need large downloads",
 }
 # Most tests wait more than they compute, so compilers run beside them and take the spare time.
+# A check never does: it would get so little time that its limit would end it.
 BACKGROUND = 10
 SETUP_MINUTES_MAX = 240
 
@@ -24,7 +25,7 @@ def check(name: str, description: str, command: str, *needs: str) -> Step:
     return Step(name, description, command, ("tools", *needs))
 
 
-def in_lane(lane: str, step: Step, niceness: int = BACKGROUND) -> Step:
+def in_lane(lane: str, step: Step, niceness: int = 0) -> Step:
     return dataclasses.replace(step, lane=lane, niceness=niceness)
 
 
@@ -44,7 +45,7 @@ def in_parts(count: int, step: Step) -> list[Step]:
 
 
 def build(name: str, description: str, command: str) -> Step:
-    return in_lane("builds", setup(f"build-{name}", description, command, "packages"))
+    return in_lane("builds", setup(f"build-{name}", description, command, "packages"), BACKGROUND)
 
 
 def black_box(name: str, description: str, preset: str, suite: str, *needs: str) -> Step:
@@ -60,7 +61,7 @@ def setup_steps(suite: str) -> list[Step]:
     sets += " clients witnesses" if suite == "long" else ""
     return [
         setup("packages", "installs Debian's packages", f"tools/install-packages {sets}"),
-        in_lane("builds", build("release", "builds the program", "make_release"), niceness=0),
+        in_lane("builds", build("release", "builds the program", "make_release")),
     ]
 
 
@@ -78,9 +79,11 @@ def full_steps(suite: str) -> list[Step]:
 
     rules = "make_preset dev rules_tests && unit_tests dev --label-regex rules"
     site = "tools/site --binary build/release/keyledger && echo '1 passed, 0 failed'"
+    browser = "tests/console/browser_tests"
     tsan_build, tsan_labels = "make_preset tsan threaded_tests", "threaded"
     if suite == "long":
-        tsan_build, tsan_labels = f"{tsan_build} && build tsan sockets_tests", "threaded|sockets"
+        tsan_build += " && build tsan server_threads_tests"
+        tsan_labels += "|server_threads"
     return [
         *setup_steps(suite),
         setup("tools", "fetches gateways, linters and test servers", "fetch_tools", "packages"),
@@ -90,10 +93,11 @@ def full_steps(suite: str) -> list[Step]:
         check("rules", "the direction of includes, namespaces and line lengths", rules),
         check("console-units", "the console's unit tests", "tests/console/unit_tests"),
         check("models", "the protocols, with a model checker", "tests/model/check"),
-        in_lane("lint", check("lint", "formatting, linters and type checkers", "tools/lint")),
+        check("lint", "formatting, linters and type checkers", "tools/lint"),
         check("site", "builds the manual's site and checks its links", site, "build-release"),
         *parts(4, black_box("black-box", "every feature, from outside", "release", suite)),
-        check("browser", "the console and portal", "tests/console/browser_tests", "build-release"),
+        # It runs one test at a time, and by itself would leave a core idle.
+        in_lane("browser", check("browser", "the console and portal", browser, "build-release")),
         check(
             "units-asan",
             "unit tests and short fuzz runs under ASan",
@@ -155,4 +159,4 @@ def steps_of(suite: str, fuzz_seconds: int) -> list[Step]:
     if suite == "full":
         return full_steps(suite) + fuzzing
     # One step runs at a time, so that each takes as long as it does with --step.
-    return [in_lane("tests", step, niceness=0) for step in long_steps() + fuzzing]
+    return [in_lane("tests", step) for step in long_steps() + fuzzing]

@@ -5,6 +5,7 @@ import re
 import shutil
 import signal
 import subprocess
+import sys
 
 from harness.program import ROOT, environment_of, eventually, run_program
 
@@ -209,6 +210,11 @@ class RealSteps(TreeCase):
         full, long = self.names("--full"), self.names("--long")
         self.assertEqual(len(long), len(set(long)))
         self.assertLessEqual(set(full), {re.sub(r"-\d+$", "", name) for name in long})
+
+    def test_no_check_yields_to_other_steps_and_then_runs_into_its_limit(self):
+        script = "import steps; print(*(s.name for s in steps.steps_of('full', 1) if s.niceness))"
+        found = subprocess.check_output([sys.executable, "-c", script], cwd=ROOT / "tests/runner")
+        self.assertEqual({name.split(b"-")[0] for name in found.split()}, {b"build"})
 
     def test_a_name_without_a_number_means_all_parts(self):
         parts = [name for name in self.names("--long") if re.fullmatch(r"upgrade-\d", name)]
