@@ -26,10 +26,10 @@ if(KEYLEDGER_TESTS)
     # For programs whose tests run several threads: the thread sanitizer's preset builds and runs these
     # alone, and the program itself. Use it in place of add_test_files, and put tests of one thread
     # elsewhere: they cost minutes and find nothing. The group is a label, and GROUP_tests a target.
-    # Only `tools/test --long` runs the group `sockets` under that sanitizer, since the black-box
-    # tests reach the same threads.
+    # Only `tools/test --long` runs the group `server_threads` under that sanitizer, since the
+    # black-box tests reach the same threads.
     add_custom_target(threaded_tests)
-    add_custom_target(sockets_tests)
+    add_custom_target(server_threads_tests)
     add_dependencies(threaded_tests keyledger)
     function(add_threaded_test_files program group)
         add_test_files(${program} LABELS ${group})
@@ -227,7 +227,7 @@ if(KEYLEDGER_TESTS)
         http_transport spdlog::spdlog Catch2::Catch2WithMain)
     target_compile_options(http_transport_tests PRIVATE
         $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
-    add_threaded_test_files(http_transport_tests sockets)
+    add_threaded_test_files(http_transport_tests server_threads)
 
     add_executable(http_tests
         http/bodies_test.cpp
@@ -282,7 +282,7 @@ if(KEYLEDGER_TESTS)
         PRIVATE test_support http spdlog::spdlog Catch2::Catch2WithMain)
     target_compile_options(http_cluster_tests PRIVATE
         $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
-    add_threaded_test_files(http_cluster_tests sockets)
+    add_threaded_test_files(http_cluster_tests server_threads)
 
     # Histories are made by the sequencer's own batches, so these link more than what they test.
     add_executable(projections_tests
@@ -375,7 +375,7 @@ if(KEYLEDGER_TESTS)
         replication/sequencer/use_batcher_test.cpp
         replication/retention/values_eraser_test.cpp)
     target_link_libraries(replication_tests PRIVATE test_support Catch2::Catch2WithMain)
-    add_threaded_test_files(replication_tests threaded)
+    add_threaded_test_files(replication_tests server_threads)
 
     add_executable(peer_tests
         replication/net/certificate_watch_test.cpp
@@ -388,7 +388,7 @@ if(KEYLEDGER_TESTS)
         replication/net/tls_files_test.cpp
         support/net/test_peer.cpp)
     target_link_libraries(peer_tests PRIVATE net spdlog::spdlog Catch2::Catch2WithMain)
-    add_threaded_test_files(peer_tests sockets)
+    add_threaded_test_files(peer_tests server_threads)
 
     add_executable(lease_tests
         replication/cluster/check_clock_test.cpp
@@ -472,14 +472,15 @@ if(KEYLEDGER_TESTS)
     target_link_libraries(ledger_simulation_tests PRIVATE test_support Catch2::Catch2WithMain)
     add_test_files(ledger_simulation_tests LABELS simulation)
 
-    # The headers that most tests include are precompiled once, by the target with the fewest definitions.
+    # In a batch, these headers must come before any file's own names and any use of Catch2's printers.
+    # They aren't precompiled, because ccache can't share the result between checkouts.
     if(CMAKE_UNITY_BUILD)
-        target_precompile_headers(test_events PRIVATE
-            <catch2/catch.hpp> <projections/tables/tables.hpp> <tests/support/given.hpp>)
+        set(first_headers catch2/catch.hpp projections/tables/tables.hpp tests/support/given.hpp)
+        list(TRANSFORM first_headers PREPEND "SHELL:-include ")
         foreach(target test_support ledger_tests limit_tests proof_tests stored_tests http_transport_tests
                 http_tests http_cluster_tests projections_tests threads_tests replication_tests lease_tests
                 raft_tests replica_tests simulation_tests ledger_simulation_tests tools_tests)
-            target_precompile_headers(${target} REUSE_FROM test_events)
+            target_compile_options(${target} PRIVATE ${first_headers})
         endforeach()
     endif()
 endif()
