@@ -33,6 +33,7 @@ int second(bool is_done) {
     if (is_done) owner.reset();
     return *number;
 }
+int caller_that_avoids_the_fault() { return second(false); }
 """
 
 
