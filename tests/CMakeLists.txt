@@ -27,7 +27,7 @@ if(KEYLEDGER_TESTS)
     # alone, and the program itself. Use it in place of add_test_files, and put tests of one thread
     # elsewhere: they cost minutes and find nothing. The group is a label, and GROUP_tests a target.
     # Only `tools/test --long` runs the group `server_threads` under that sanitizer, since the
-    # black-box tests reach the same threads.
+    # black-box tests reach most of the same threads.
     add_custom_target(threaded_tests)
     add_custom_target(server_threads_tests)
     add_dependencies(threaded_tests keyledger)

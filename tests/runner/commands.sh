@@ -16,6 +16,12 @@ fetch_tools() {
         tools/conda-tools store && tools/python-tools mkdocs && tests/providers/install oidc-provider
 }
 
+# The tests would do this themselves, but within their step's time limit.
+fetch_long_tools() {
+    tests/collector/build && tests/witnesses/build && tests/providers/install keycloak &&
+        tools/conda-tools kube-api && tools/conda-tools minio && tools/python-tools clients
+}
+
 # unit_tests PRESET [CTEST OPTION...]. ctest counts files; its log has the cases that Catch2 counted.
 # The step's own time limit ends a test that hangs.
 unit_tests() {

@@ -185,6 +185,9 @@ def run_steps(options: argparse.Namespace, run: Run, steps: list[Step], journal:
     names = [name for name in options.step if name not in kept] if options.step else checks
     if run.suite == "long":
         print(f"To repeat this run: {run.command()}", flush=True)
+    if not options.resume and not options.step:
+        for log in LOGS.glob("*.log"):  # A reader could take it for a result of this run.
+            log.unlink()
     journal.add(run)
     export_settings(run)
     results = kept | execute(with_setup(names, steps), run, journal, options.minutes or math.inf)

@@ -15,6 +15,7 @@ SUITES = {
 # A check never does: it would get so little time that its limit would end it.
 BACKGROUND = 10
 SETUP_MINUTES_MAX = 240
+BROWSER_TESTS = "tests/console/browser_tests"
 
 
 def setup(name: str, description: str, command: str, *needs: str) -> Step:
@@ -79,7 +80,10 @@ def full_steps(suite: str) -> list[Step]:
 
     rules = "make_preset dev rules_tests && unit_tests dev --label-regex rules"
     site = "tools/site --binary build/release/keyledger && echo '1 passed, 0 failed'"
-    browser = "tests/console/browser_tests"
+    browser = check("browser", "the console and portal", BROWSER_TESTS, "build-release")
+    long_tools = setup("long-tools", "fetches large test servers", "fetch_long_tools", "tools")
+    downloads = [long_tools.name] if suite == "long" else []
+    features = black_box("black-box", "every feature, from outside", "release", suite, *downloads)
     tsan_build, tsan_labels = "make_preset tsan threaded_tests", "threaded"
     if suite == "long":
         tsan_build += " && build tsan server_threads_tests"
@@ -87,6 +91,7 @@ def full_steps(suite: str) -> list[Step]:
     return [
         *setup_steps(suite),
         setup("tools", "fetches gateways, linters and test servers", "fetch_tools", "packages"),
+        *([long_tools] if suite == "long" else []),
         build("asan", "builds all code with ASan and UBSan", "make_preset asan all"),
         build("tsan", "builds the threaded code with TSan", tsan_build),
         build("released", "builds released programs from the history", "tests/released/build"),
@@ -95,9 +100,9 @@ def full_steps(suite: str) -> list[Step]:
         check("models", "the protocols, with a model checker", "tests/model/check"),
         check("lint", "formatting, linters and type checkers", "tools/lint"),
         check("site", "builds the manual's site and checks its links", site, "build-release"),
-        *parts(4, black_box("black-box", "every feature, from outside", "release", suite)),
+        *parts(4, features),
         # It runs one test at a time, and by itself would leave a core idle.
-        in_lane("browser", check("browser", "the console and portal", browser, "build-release")),
+        *parts(2, in_lane("browser", browser)),
         check(
             "units-asan",
             "unit tests and short fuzz runs under ASan",

@@ -95,6 +95,14 @@ class Steps(TreeCase):
             [["build", "setup"], ["one", "check"], ["two", "check"], ["three", "check"]],
         )
 
+    def test_only_a_new_run_deletes_the_logs_of_earlier_ones(self):
+        log = self.root / "build/test-logs/three.log"
+        self.check("--full", runs="build one two three")
+        self.check("--step", "two", runs="two")
+        self.assertTrue(log.exists())
+        self.check(runs="build one two")
+        self.assertFalse(log.exists())
+
     def test_a_step_runs_with_only_the_setup_that_it_needs(self):
         self.check("--step", "one", runs="build one", totals="2 passed, 0 failed")
         self.check("--step", "two", runs="two")
