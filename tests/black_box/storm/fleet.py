@@ -87,7 +87,7 @@ class Fleet(Cluster):
 
         answer = eventually(answered, 30, f"an answer to {method} {path}")
         assert answer.status < 300, f"{method} {path}: {answer}"
-        return answer.json
+        return answer.json if answer.body else None
 
     def wait_until_calm(self):
         self.wait_until_applied()

@@ -161,6 +161,11 @@ class Storm(unittest.TestCase):
         print(f"MiB after each storm: {list(sizes.values())}")
         self.assertEqual([sizes[server] for server in growing], [])
 
+    def delete_webhooks(self):
+        """Each has up to 8 connections for as long as the receiver needs for its backlog."""
+        for webhook in self.fleet.ask("GET", "/v1/webhooks")["items"]:
+            self.fleet.ask("DELETE", f"/v1/webhooks/{webhook['id']}")
+
     def wait_until_released(self, server, before):
         """Idle connections of light edges last 45 seconds."""
         edges = self.fleet.light_edges
@@ -184,6 +189,7 @@ class Storm(unittest.TestCase):
         self.storm([*first, "stall light edge"])
         # A sanitizer's own memory grows for several storms, and LeakSanitizer finds leaks exactly.
         (self.storm if SANITIZED else self.storm_until_memory_is_level)(second)
+        self.delete_webhooks()
         for server in self.servers:
             self.wait_until_released(server, descriptors_before[server])
         for customer in self.customers:
