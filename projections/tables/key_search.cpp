@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <cassert>
 #include <string>
 
 namespace keyledger { inline namespace projections {
@@ -27,6 +28,7 @@ std::optional<KeyBlock> next_among(const std::vector<std::size_t>& places, KeyOr
 
 // Removes the first key from a block that has one, and returns its place.
 std::size_t take_place(KeyBlock& block, KeyOrder order) {
+    assert(block.keys != 0);
     const int bit = order == KeyOrder::oldest ? std::countr_zero(block.keys)
                                               : 63 - std::countl_zero(block.keys);
     block.keys &= ~(std::uint64_t{1} << bit);
