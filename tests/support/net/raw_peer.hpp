@@ -85,7 +85,10 @@ private:
     friend class RawDoor;
     struct Socket {};
 
-    RawPeer(int socket, Socket) : socket_(socket) { be_patient(socket_); }
+    RawPeer(int socket, Socket) : socket_(socket) {
+        if (socket_ < 0) std::abort();
+        be_patient(socket_);
+    }
 
     int socket_;
 };
@@ -94,6 +97,7 @@ private:
 class RawDoor {
 public:
     RawDoor() : socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
+        if (socket_ < 0) std::abort();
         const int yes = 1;
         ::setsockopt(socket_, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
         sockaddr_in address = loopback_address(0);
