@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 
 namespace keyledger { inline namespace http {
 namespace {
@@ -103,6 +104,7 @@ void CheckRates::give_back() {
         else
             entry.rate.give_back(limit, check_.now);
     };
+    assert(check_.rate || !own_.is_taken());
     if (own_.is_taken()) undo(*check_.key, *check_.rate, own_);
     if (shared_.is_taken()) undo(*check_.account->entry, *account_rate(), shared_);
 }

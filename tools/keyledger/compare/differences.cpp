@@ -8,6 +8,10 @@
 namespace keyledger { inline namespace tools {
 namespace {
 
+bool is_same_item(const JsonValue& one, const JsonValue& other) {
+    return one == other;
+}
+
 // An environment that was added here stays.
 JsonValue narrower_environments(const JsonValue& here, const LostRecord& lost) {
     JsonValue both = json_array({});
@@ -165,9 +169,7 @@ Difference webhook_difference(const JsonValue& here, const LostRecord& lost,
     }
     const JsonValue& types = value_at(here, "types");
     const JsonValue& types_there = value_at(lost.after, "types");
-    const JsonValue both =
-        common_items(types, types_there,
-                     [](const JsonValue& one, const JsonValue& other) { return one == other; });
+    const JsonValue both = common_items(types, types_there, is_same_item);
     if (both.items.empty())
         difference.leave("types", types_there);
     else
@@ -194,8 +196,7 @@ Difference edge_group_difference(const JsonValue& here, const JsonValue& there,
     for (const std::string name : {"workspaces", "disclose"}) {
         const JsonValue &ours = value_at(here, name), &theirs = value_at(there, name);
         if (is_same_setting(theirs, value_at(shared, name))) continue;
-        const JsonValue both =
-            common_items(ours, theirs, [](const auto& one, const auto& two) { return one == two; });
+        const JsonValue both = common_items(ours, theirs, is_same_item);
         if (both.items.empty() && name == "workspaces")
             difference.leave(name, theirs);
         else
