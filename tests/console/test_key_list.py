@@ -92,8 +92,9 @@ class KeyList(ListCase):
         expect(page.get_by_text(f"Line 2: {mistyped[:12]}…")).to_be_visible()
         self.screenshot(page, "keys-pasted")
         job.click("button", "Revoke…")
-        listed = page.get_by_role("dialog").get_by_role("listitem").filter(has_text="Leak 39")
-        expect(listed).to_contain_text(made[39][0]["hint"] + "leaky")
+        listed = page.get_by_role("dialog").get_by_role("listitem")
+        hint = made[39][0]["hint"]  # By its name alone, "Leak 3" with a hint "9…" would match too.
+        expect(listed.filter(has_text=hint)).to_contain_text(f"Leak 39{hint}leaky")
         job.click("radio", "Leaked")
         job.click("button", "Revoke 40 keys")
         expect(page.get_by_text("No node accepts the 40 keys any more.")).to_be_visible()
