@@ -61,13 +61,8 @@ bool ClockKeeper::stepped() {
 
 void ClockKeeper::believe(Timestamp wall, BootTime boot) {
     const std::vector<NodeId>& voters = replica_.members().voters;
-    // A voter that joins during a hold doesn't confirm the jump.
     const bool was_held = jumps_.held.load() > Duration::zero();
-    Duration held{};
-    if (was_held || (voters.size() == 1 && voters.front() == self_))
-        held = guard_.look(wall, boot);
-    else
-        guard_.forget();
+    const Duration held = guard_.look(wall, boot, voters.size() == 1 && voters.front() == self_);
     if (!was_held && held > Duration::zero()) jumps_.held_since = wall - held;
     // Every check reads this value, so a needless store would cost each thread a cache miss.
     if (jumps_.held.load() != held) jumps_.held = held;

@@ -16,7 +16,8 @@ inline constexpr Duration ledger_ahead_told = std::chrono::seconds(10);
 // For a jump that the JumpGuard holds back.
 inline constexpr std::string_view held_jump_advice =
     "if the clock is wrong, correct it, and keys that expired early work again. If it is right, "
-    "restart the server once with --clock-jumps follow";
+    "restart the server once with --clock-jumps follow. Unless clock_jumps is hold, the ledger "
+    "follows the jump by itself after an hour";
 
 // For a log or a terminal. Whatever has a later time than `now` was decided since the clock ran
 // ahead.

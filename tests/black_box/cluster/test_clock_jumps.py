@@ -1,5 +1,6 @@
-"""A single server recovers from a jump of its clock, and doctor names the clocks that jumped."""
+"""Servers recover from a jump of their clocks, and doctor names the clocks that jumped."""
 
+import time
 import unittest
 
 from harness.cases import LedgerCase, rfc3339, seconds_of
@@ -79,12 +80,38 @@ class JumpThatTheSettingHolds(LedgerCase):
         self.assertGreater(seconds_of(self.key(self.workspace()).document["createdAt"]), before)
 
 
+class JumpThatTheDefaultHolds(JumpThatTheSettingHolds):
+    config = None
+    jump = 400 * DAY
+
+    def test_a_quota_refills_after_a_pause_of_a_day(self):
+        key = self.key(self.workspace(), quota={"limit": 1, "window": "day"})
+        self.assertEqual([self.code(key.token), self.code(key.token)], ["valid", "quota_exceeded"])
+        self.clock.move(DAY)
+        eventually(lambda: self.code(key.token) == "valid", 10, "a quota that has refilled")
+
+
 class ClusterWithClocks(Cluster):
     def make_node(self):
         node = Node(self.arguments)
         node.clock = MovedClock(node.directory)
         node.environment = node.clock.environment
         return node
+
+
+class AllClocksJump(unittest.TestCase):
+    def test_the_ledgers_time_does_not_follow(self):
+        cluster = ClusterWithClocks(arguments=QUICK_ELECTION)
+        self.addCleanup(cluster.close)
+        for seconds, logged in ((365 * DAY, "clock_jump_held"), (-365 * DAY, "clock_jump_ended")):
+            for node in cluster.nodes:
+                node.clock.move(seconds)
+            for node in cluster.nodes:
+                eventually(lambda n=node, text=logged: text in n.log_tail(0), 30, logged)
+            body = {"name": logged, "scopes": ["keys:read"]}
+            made = cluster.nodes[0].patient_root.post("/v1/workspaces/system/keys", body)
+            self.assertEqual(made.status, 201)
+            self.assertLess(seconds_of(made.json["key"]["createdAt"]), time.time() + HOUR)
 
 
 class TwoWrongClocks(unittest.TestCase):

@@ -63,6 +63,8 @@ class ServerClock(MovedClock):
     def __init__(self, server, start):
         self.server = server
         super().__init__(server.directory, start)
+        # A move stands for time that has passed, however long it is.
+        self.environment = self.environment | {"KEYLEDGER_CLOCK_JUMPS": "follow"}
 
     def move(self, seconds):
         super().move(seconds)

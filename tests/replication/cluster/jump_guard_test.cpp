@@ -17,20 +17,21 @@ struct Machine {
     Timestamp booted_at = std::chrono::sys_days(std::chrono::year(2026) / 3 / 1);
     Duration uptime = 1h;
     Timestamp ledger_time{};
-    std::optional<Duration> file{};
+    bool is_only_voter = true;
+    std::optional<SavedClock> file{};
     std::optional<JumpGuard> guard{};
 
     Duration start() {
         guard.emplace(JumpGuardSettings{.policy = policy,
                                         .saved = file,
-                                        .save = [this](Duration saved) { file = saved; },
+                                        .save = [this](auto saved) { file = saved; },
                                         .ledger_time = [this] { return ledger_time; }});
         return pass(0s);
     }
     Duration pass(Duration time) {
         uptime += time;
         const Timestamp wall = booted_at + uptime;
-        const Duration held = guard->look(wall, BootTime(uptime));
+        const Duration held = guard->look(wall, BootTime(uptime), is_only_voter);
         ledger_time = std::max(ledger_time, wall - held);
         return held;
     }
@@ -41,7 +42,7 @@ struct Machine {
     Duration reboot_after(Duration off) {
         booted_at += uptime + off;
         uptime = 0s;
-        file = Duration{};
+        if (file) file = SavedClock{};
         return start();
     }
 };
@@ -75,7 +76,7 @@ TEST_CASE("time that has an explanation passes at once") {
         CHECK(machine.set_clock(days(9000)) == 0s);
     }
     SECTION("a jump that other voters have confirmed") {
-        machine.guard->forget();
+        machine.is_only_voter = false;
         CHECK(machine.set_clock(days(1)) == 0s);
     }
 }
@@ -101,6 +102,47 @@ TEST_CASE("the policy hold keeps a jump back until the policy is follow") {
     CHECK(machine.pass(days(30)) == 1h);
     machine.policy = JumpPolicy::follow;
     CHECK(machine.start() == 0s);
+}
+
+TEST_CASE("by default, a jump of over 90 days is held for an hour") {
+    Machine machine{.policy = JumpPolicy::automatic, .is_only_voter = GENERATE(true, false)};
+    machine.start();
+    const Timestamp before = machine.ledger_time;
+    const Duration jump = days(90) + 1s;
+    CHECK(machine.set_clock(jump) == jump);
+    CHECK(machine.pass(59min) == jump);
+    SECTION("a correction leaves no trace, and the next jump has its own hour") {
+        CHECK(machine.set_clock(-jump) == 0s);
+        CHECK(machine.ledger_time == before + 59min);
+        machine.set_clock(jump);
+        CHECK(machine.pass(59min) == jump);
+    }
+    SECTION("a restart neither ends nor extends the hour") {
+        CHECK(machine.start() == jump);
+    }
+    SECTION("a further jump has its own hour") {
+        machine.set_clock(jump);
+        CHECK(machine.pass(59min) == 2 * jump);
+    }
+    SECTION("a leader that follows the jump ends the hold") {
+        machine.ledger_time += jump;
+        CHECK(machine.pass(0s) == 0s);
+    }
+    CHECK(machine.pass(1min) == 0s);
+    CHECK(!machine.file);
+}
+
+TEST_CASE("by default, other jumps are followed at once") {
+    Machine machine;
+    machine.start();  // leaves the file of the policy hold
+    machine.policy = JumpPolicy::automatic;
+    machine.booted_at += days(400);
+    CHECK(machine.start() == 0s);
+    CHECK(machine.set_clock(days(90)) == 0s);
+    CHECK(machine.pass(days(400)) == 0s);
+    CHECK(machine.reboot_after(days(4000)) == 0s);
+    CHECK(machine.set_clock(-days(400)) == 0s);
+    CHECK(machine.set_clock(days(400)) == 0s);
 }
 
 }}  // namespace keyledger::jump_guard_test

@@ -15,19 +15,30 @@ namespace {
 constexpr std::size_t clock_file_bytes_max = 256;
 constexpr Duration clock_offset_max = std::chrono::years(10'000);
 
-std::optional<Duration> read_clock_offset(const std::string& file) {
+std::optional<SavedClock> read_saved_clock(const std::string& file) {
     std::istringstream line(read_regular_file(file, clock_file_bytes_max).bytes);
     std::string boot_id;
     std::int64_t offset = 0;
     if (!(line >> boot_id >> offset) || offset < 0 || offset > clock_offset_max.count()) return {};
-    if (boot_id == unknown_boot_id || boot_id != kernel_boot_id()) return Duration::zero();
-    return Duration(offset);
+    if (boot_id == unknown_boot_id || boot_id != kernel_boot_id()) return SavedClock{};
+    SavedClock saved{.offset = Duration(offset)};
+    std::int64_t held_at = 0;
+    if (line >> held_at && held_at >= 0 &&
+        Duration(held_at) <= since_boot(system_boot_clock().now()))
+        saved.held_at = Duration(held_at);
+    return saved;
 }
 
-void write_clock_offset(const std::string& file, Duration offset) {
-    const std::string line = kernel_boot_id() + " " + std::to_string(offset.count()) + "\n";
+void save_clock(const std::string& file, const std::optional<SavedClock>& clock) {
+    if (!clock) {
+        std::error_code ignored;
+        std::filesystem::remove(file, ignored);
+        return;
+    }
+    std::string line = kernel_boot_id() + " " + std::to_string(clock->offset.count());
+    if (clock->held_at) line += " " + std::to_string(clock->held_at->count());
     // A full disk must not stop the server, and the guard works without the file until a restart.
-    (void)replace_private_file(file, line);
+    (void)replace_private_file(file, line + "\n");
 }
 
 }  // namespace
@@ -38,12 +49,11 @@ JumpGuardSettings jump_guard_settings(const std::string& data, JumpPolicy policy
     if (data.empty()) return settings;
     const std::string file = data + "/clock";
     if (policy == JumpPolicy::follow) {
-        std::error_code ignored;
-        std::filesystem::remove(file, ignored);
+        save_clock(file, std::nullopt);
         return settings;
     }
-    settings.saved = read_clock_offset(file);
-    settings.save = [file](Duration offset) { write_clock_offset(file, offset); };
+    settings.saved = read_saved_clock(file);
+    settings.save = [file](std::optional<SavedClock> clock) { save_clock(file, clock); };
     return settings;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // Keeps the JumpGuard's offset in DIR/clock, so that a restart doesn't hide a jump of the clock.
-// The file has one line: the kernel's boot ID, and the offset in milliseconds.
+// The file has one line: the kernel's boot ID, the offset, and during an automatic hold its
+// start. Both numbers are in milliseconds.
 
 #include "replication/cluster/jump_guard.hpp"
 

@@ -146,7 +146,7 @@ struct Settings {
     std::uint64_t format_max = ledger_format_newest;
     Duration seal_interval = std::chrono::minutes(5);
     Duration stop_delay{0};
-    JumpPolicy clock_jumps = JumpPolicy::follow;
+    JumpPolicy clock_jumps = JumpPolicy::automatic;
     LogSettings log;
     bool dev = false;
     std::vector<std::string> profiles;  // with dev alone

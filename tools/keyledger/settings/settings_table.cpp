@@ -19,7 +19,7 @@ constexpr std::size_t path_bytes_max = 4095;
 constexpr std::size_t origin_bytes_max = 255;
 
 constexpr std::array<std::string_view, 2> usage_details{"folded", "each"};
-constexpr std::array<std::string_view, 2> jump_policies{"follow", "hold"};
+constexpr std::array<std::string_view, 3> jump_policies{"follow", "hold", "auto"};
 constexpr std::array<std::string_view, 5> log_levels{"debug", "info", "warning", "error",
                                                      "critical"};
 constexpr std::array<std::string_view, 2> log_formats{"text", "json"};
@@ -270,8 +270,8 @@ const SettingRow settings[] = {
      "nodes",
      [](Settings& s) { return duration(s.cluster.election_timeout, 200ms, 10s); }},
     {"clock_jumps", serve, anywhere, "WORD",
-     "What a single server does when its clock jumps ahead; hold keeps the jump out of the "
-     "ledger",
+     "What happens when the clock jumps ahead; auto keeps a jump of over 90 days out of the "
+     "ledger for an hour",
      [](Settings& s) { return choice(jump_policies, s.clock_jumps); }, recorded},
     {"upstream", serve, anywhere, "URL",
      "Run as a light edge of the voters with these API URLs (docs/operate/edges.md)",
