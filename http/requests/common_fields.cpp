@@ -24,6 +24,8 @@ std::optional<Duration> read_window(const JsonField& field) {
 }
 
 bool read_quota_window(const JsonField& field, QuotaLimit& quota) {
+    // The same as null, for clients whose types can't tell null from a missing member.
+    if (field.is(JsonKind::string) && field->text == "never") return true;
     const bool is_word = field.is(JsonKind::string) && !field->text.empty() &&
                          std::isalpha(static_cast<unsigned char>(field->text.front()));
     if (!is_word) return (quota.window = read_window(field)).has_value();

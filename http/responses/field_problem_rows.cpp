@@ -206,8 +206,8 @@ constexpr auto field_problem_rows = std::to_array<FieldProblemRow>({
      {"The image can have at most {0} bytes. The console scales larger ones down.",
       "La imagen admite como máximo {0} bytes. La consola reduce las más grandes."}},
     {FieldProblem::not_a_quota_window,
-     {"This must be day, week, month, year, or a duration such as 24h or 30d.",
-      "Debe ser day, week, month, year o una duración como 24h o 30d."}},
+     {"This must be day, week, month, year, never, or a duration such as 24h or 30d.",
+      "Debe ser day, week, month, year, never o una duración como 24h o 30d."}},
     {FieldProblem::not_a_time_zone,
      {"This must be an IANA time zone that the server has, such as Europe/Madrid or UTC. Letter "
       "case matters.",
