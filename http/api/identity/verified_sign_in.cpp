@@ -7,6 +7,7 @@
 
 #include <boost/asio/use_awaitable.hpp>
 
+#include <map>
 #include <utility>
 
 namespace keyledger { inline namespace http {
@@ -69,6 +70,25 @@ std::optional<std::string> stored_trust_problem(const KeyState& workload) {
            " can't sign in, because its trust admits other customers of the issuer. Require an "
            "exact value for one of these claims: " +
            *missing;
+}
+
+std::vector<std::string> stored_trust_warnings(const std::vector<KeyState>& workloads) {
+    std::map<std::string, std::vector<KeyId>> by_issuer;
+    for (const KeyState& workload : workloads) {
+        const WorkloadTrust& trust = workload.settings.trust.value();
+        if (may_admit_other_tenants(trust)) by_issuer[trust.issuer].push_back(workload.id);
+    }
+    constexpr std::size_t named_max = 10;
+    std::vector<std::string> warnings;
+    for (const auto& [issuer, ids] : by_issuer) {
+        std::string names;
+        for (std::size_t i = 0; i < ids.size() && i < named_max; ++i)
+            names.append(names.empty() ? "" : ", ").append(to_text(ids[i]));
+        if (ids.size() > named_max)
+            names.append(" and ").append(std::to_string(ids.size() - named_max)).append(" more");
+        warnings.push_back(unknown_issuer_warning(issuer, names));
+    }
+    return warnings;
 }
 
 asio::awaitable<OrProblem<WorkloadSession>> sign_in_workload(AdminDoor& door, Exchange& exchange,

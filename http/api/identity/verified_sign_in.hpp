@@ -21,6 +21,9 @@ std::optional<KeyState> find_workload(const Tables& tables, std::string_view id)
 // Explains why a trust that an older version stored must not open sessions, if that is so.
 std::optional<std::string> stored_trust_problem(const KeyState& workload);
 
+// One warning for each unknown issuer that some of the workloads trust without a subject.
+std::vector<std::string> stored_trust_warnings(const std::vector<KeyState>& workloads);
+
 struct WorkloadSession {
     std::string token;
     Duration lasts{};

@@ -80,7 +80,31 @@ const std::vector<Platform> platforms = {
     {.issuers = {"oidc.modal.com"},
      .ids = {"workspace_id", "environment_id", "app_id"},
      .paths = {{"sub", 3}}},
+    // spiffe://identity.depot.dev/org/ORGANIZATION/ci/...
+    {.issuers = {"identity.depot.dev"},
+     .ids = {"org_id", "repository_id", "repository_owner_id"},
+     .others = {"repository_owner"},
+     .paths = {{"sub", 6}, {"repository", 1}, {"workflow_ref", 1}}},
+    // WORKSPACE/...
+    {.issuers = {"federation.namespaceapis.com"},
+     .ids = {"tenant_id"},
+     .others = {"instance_id"},
+     .paths = {{"sub", 1}}},
+    // DVC Studio, at its current and former addresses: credentials:OWNER/NAME
+    {.issuers = {"studio.datachain.ai/api", "studio.dvc.ai/api", "studio.iterative.ai/api"},
+     .ids = {"sub"},
+     .paths = {{"sub", 2}}},
+    // job:ORGANIZATION:...
+    {.issuers = {"tokens.cloud.shisho.dev"},
+     .ids = {"sub"},
+     .others = {"organization_id"},
+     .paths = {{"sub", 2}}},
+    // mcp:ORGANIZATION/CONTROL-PLANE:...
+    {.issuers = {"proidc.upbound.io"}, .ids = {"sub"}, .paths = {{"sub", 2}}},
 };
+
+// Most subjects begin with a fixed word and then the tenant, so `repo:*` names nobody.
+const Platform unknown_platform{.issuers = {}, .ids = {"sub"}, .paths = {{"sub", 2}}};
 
 const Platform* platform_of(std::string_view issuer) {
     constexpr std::string_view scheme = "https://";
@@ -117,6 +141,21 @@ std::optional<std::string> missing_tenant_claims(const WorkloadTrust& trust) {
     for (const std::string_view id : platform->ids)
         list.append(list.empty() ? "" : ", ").append(id);
     return list;
+}
+
+bool may_admit_other_tenants(const WorkloadTrust& trust) {
+    const auto names_subject = [](const ClaimRule& rule) {
+        return shared_issuers::names_tenant(shared_issuers::unknown_platform, rule);
+    };
+    return !shared_issuers::platform_of(trust.issuer) &&
+           std::ranges::none_of(trust.claims, names_subject);
+}
+
+std::string unknown_issuer_warning(const std::string& issuer, const std::string& workloads) {
+    return "keyledger doesn't know whether " + issuer +
+           " also issues tokens to other organizations. If it does, they may be able to sign in "
+           "as " +
+           workloads + ". Require a value for the claim sub that only your jobs have.";
 }
 
 }}  // namespace keyledger::http

@@ -8,6 +8,7 @@
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/log_value.hpp"
 #include "ledger/base/thread_pace.hpp"
+#include "projections/export/value_json.hpp"
 #include "replication/async/run_on.hpp"
 
 #include <boost/asio/executor_work_guard.hpp>
@@ -83,14 +84,23 @@ void answer_workload_sign_in(Exchange& exchange, const OrProblem<WorkloadSession
     if (status != 400) ask_to_retry(exchange, std::chrono::seconds(status == 429 ? 60 : 1));
 }
 
-void add_trust_findings(std::vector<ProviderFinding>& findings, const AdminDoor& door) {
+std::vector<KeyState> active_workloads(const AdminDoor& door) {
     constexpr std::size_t all = std::numeric_limits<std::uint32_t>::max();
+    std::vector<KeyState> workloads;
     for (const KeyId& id : door.tables().identities().list(Origin::workload, 0, all)) {
-        const std::optional<KeyState> workload = find_workload(door.tables(), to_text(id));
-        if (!workload || status_of(*workload, door.now()) != KeyStatus::active) continue;
-        if (const auto problem = stored_trust_problem(*workload))
+        std::optional<KeyState> workload = find_workload(door.tables(), to_text(id));
+        if (workload && status_of(*workload, door.now()) == KeyStatus::active)
+            workloads.push_back(*std::move(workload));
+    }
+    return workloads;
+}
+
+void add_trust_findings(std::vector<ProviderFinding>& findings,
+                        const std::vector<KeyState>& workloads) {
+    for (const KeyState& workload : workloads) {
+        if (const auto problem = stored_trust_problem(workload))
             findings.push_back(
-                {.issuer = workload->settings.trust->issuer, .check = "trust", .detail = *problem});
+                {.issuer = workload.settings.trust->issuer, .check = "trust", .detail = *problem});
     }
 }
 
@@ -258,7 +268,8 @@ asio::awaitable<void> SsoHandlers::test(Exchange& exchange) {
     const auto identity = door_.tables().identity();
     auto findings = co_await providers_->run(&RelyingParty::test, identity);
     if (findings.empty()) co_return answer_problem(exchange, ApiError::no_provider);
-    add_trust_findings(findings, door_);
+    const std::vector<KeyState> workloads = active_workloads(door_);
+    add_trust_findings(findings, workloads);
     std::string body;
     JsonWriter writer(body);
     writer.begin_object().field("ok", std::ranges::all_of(findings, &ProviderFinding::is_ok));
@@ -269,7 +280,10 @@ asio::awaitable<void> SsoHandlers::test(Exchange& exchange) {
         writer.begin_object().field("issuer", finding.issuer).field("check", finding.check);
         writer.field("ok", finding.is_ok).field("detail", finding.detail).end_object();
     }
-    writer.end_array().end_object();
+    writer.end_array();
+    if (const auto warnings = stored_trust_warnings(workloads); !warnings.empty())
+        write_texts(writer.key("warnings"), warnings);
+    writer.end_object();
     answer_sso_json(exchange, std::move(body));
 }
 

@@ -1,5 +1,6 @@
 #include "tools/keyledger/commands/identities.hpp"
 
+#include "http/api/keys/shared_issuers.hpp"
 #include "ledger/base/bytes.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -71,6 +72,7 @@ ExitCode submit_new_identity(Api& api, const std::string& path, RequestBody& bod
     const auto made = api.understand(
         answer, {"id"}, [&](std::string_view pointer) { return identity_flag_at(line, pointer); });
     if (!made) return answer.status == 400 ? ExitCode::usage : made.error();
+    warn_of_wide_trust(api, *made);
     const std::string end = text_at(*made, "expiresAt");
     if (!end.empty() && !line.has("expires-at"))
         api.fail("warning: it expires at " + end + ", with your own key or session",
@@ -91,6 +93,18 @@ std::string provider_checks_text(const JsonValue& report) {
 }
 
 }  // namespace
+
+void warn_of_wide_trust(const Api& api, const JsonValue& record) {
+    const JsonValue* const claims = member_at(record, "trust.claims");
+    if (!claims || text_at(record, "status") != "active") return;
+    WorkloadTrust trust;
+    trust.issuer = cell_text(member_at(record, "trust.issuer"));
+    for (const JsonValue& claim : claims->items)
+        trust.claims.push_back({.name = claim.name, .value = claim.text});
+    if (may_admit_other_tenants(trust))
+        api.fail("warning: " + unknown_issuer_warning(trust.issuer, "this workload"),
+                 ExitCode::success);
+}
 
 ExitCode run_people_list(Api& api) {
     return api.list("/v1/people", {}, people_columns);
@@ -137,7 +151,10 @@ ExitCode run_identity_show(Api& api) {
 ExitCode run_identity_test(Api& api) {
     const HttpCall call = api.call("POST", "/v1/sso:test");
     if (api.prints_curl()) return api.print_curl(call);
-    const JsonValue report = TRY(api.understand(api.ask(call), {"ok", "checks"}));
+    JsonValue report = TRY(api.understand(api.ask(call), {"ok", "checks"}));
+    for (const JsonValue& warning : items_at(report, "warnings"))
+        api.fail("warning: " + cell_text(&warning), ExitCode::success);
+    std::erase_if(report.items, [](const JsonValue& member) { return member.name == "warnings"; });
     const ExitCode shown = api.show(report, provider_checks_text);
     if (report.find("ok")->truth) return shown;
     return api.fail("a check failed", ExitCode::error);

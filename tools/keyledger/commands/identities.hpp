@@ -5,6 +5,9 @@
 
 namespace keyledger { inline namespace tools {
 
+// Warns if the record is a workload that other customers of its issuer might sign in as.
+void warn_of_wide_trust(const Api& api, const JsonValue& record);
+
 ExitCode run_people_list(Api& api);
 ExitCode run_people_invite(Api& api);
 ExitCode run_workloads_list(Api& api);

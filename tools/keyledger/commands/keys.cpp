@@ -3,6 +3,7 @@
 #include "http/import/run_import.hpp"
 #include "http/reports/event_detail.hpp"
 #include "tools/keyledger/commands/commands.hpp"
+#include "tools/keyledger/commands/identities.hpp"
 #include "tools/keyledger/commands/many_keys.hpp"
 #include "tools/keyledger/commands/new_keys.hpp"
 #include "tools/keyledger/commands/offboard.hpp"
@@ -85,6 +86,7 @@ ExitCode show_changed_record(Api& api, const HttpCall& call, Promised promised) 
     if (api.prints_curl()) return api.print_curl(call);
     const JsonValue record = TRY(api.understand(api.ask(call), promised));
     warn_of_descendants(api, record);
+    warn_of_wide_trust(api, record);
     const CommandLine& line = api.line();
     const auto warn_if_own = [&](const std::string& flag, std::string_view member) {
         const JsonValue* const own = record.find(member);

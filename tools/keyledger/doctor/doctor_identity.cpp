@@ -31,6 +31,9 @@ std::vector<Finding> judge_provider_test(const HttpAnswer& answer) {
                                 text_at(check, "detail"),
                             {}});
     }
+    for (const JsonValue& warning : items_at(report, "warnings"))
+        findings.push_back({Health::warn, "workloads", warning.text,
+                            "change the claims with `keyledger keys update ID --trust JSON`"});
     if (!findings.empty()) return findings;
     if (const JsonValue* ok = report.find("ok"); ok && ok->truth)
         return {{Health::ok, "sign-on", "all identity providers passed their checks", {}}};
