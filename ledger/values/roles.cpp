@@ -14,6 +14,7 @@ const std::vector<AdminRole>& admin_roles() {
         {"auditor", {"events:read", "keys:read", "workspaces:read"}},
         {"gateway", {"keys:verify"}},
         {"portal", {"portal:write"}},
+        {"checker", {"keys:check"}},
     };
     return roles;
 }

@@ -92,6 +92,7 @@ Handled answer_session(const AdminDoor& door, Exchange& exchange, int status, co
     std::string body;
     JsonWriter writer(body);
     write_session(writer.begin_object(), session->state, admin->state);
+    writer.field("ledgerFormat", std::uint64_t{door.tables().formats()->agreed});
     if (!token.empty()) writer.field("token", token);
     writer.end_object();
     append_header(exchange.response.headers, "Cache-Control", "no-store");
