@@ -231,12 +231,14 @@ add_library(tools_commands STATIC
     doctor/doctor_certificates.cpp
     doctor/doctor_checks.cpp
     doctor/doctor_cluster.cpp
+    doctor/doctor_defaults.cpp
     doctor/doctor_edges.cpp
     doctor/doctor_forgeries.cpp
     doctor/doctor_identity.cpp
     doctor/doctor_ledger.cpp
     doctor/doctor_log_files.cpp
     doctor/doctor_webhooks.cpp
+    doctor/doctor_workspaces.cpp
     doctor/doctor_zones.cpp
     doctor/health.cpp
     import/import_state.cpp
@@ -256,6 +258,7 @@ add_library(tools_commands STATIC
     program/command_aliases.cpp
     program/commands_table.cpp
     program/customer_commands.cpp
+    program/default_warnings.cpp
     program/edge_commands.cpp
     program/erasure_commands.cpp
     program/identity_commands.cpp

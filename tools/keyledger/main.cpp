@@ -4,6 +4,7 @@
 #include "ledger/base/random.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
 #include "tools/keyledger/program/commands_table.hpp"
+#include "tools/keyledger/program/default_warnings.hpp"
 #include "tools/keyledger/terminal/exit_codes.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -27,7 +28,7 @@ ExitCode run_arguments(const std::vector<std::string>& arguments) {
     const ParsedCommandLine parsed =
         parse_command_line(commands_with_aliases(), arguments, workspace ? workspace : "");
     for (const std::string& warning : parsed.warnings) print_error(warning);
-    if (parsed.problem.empty()) return parsed.line.command->run(parsed.line);
+    if (parsed.problem.empty()) return run_with_default_warnings(parsed.line);
     print_error(parsed.problem);
     std::istringstream help(parsed.help);
     for (std::string line; std::getline(help, line);) print_error(line);

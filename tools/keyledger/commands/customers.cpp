@@ -76,6 +76,7 @@ ExitCode open_customer_portal(Api& api) {
     body.argument("OWNER", "owner");
     body.text("person", "person");
     for (const char* list : {"rights", "scopes", "environments"}) body.words(list, list);
+    body.number("keys-max", "keysMax");
     body.text("expires-in", "expiresIn");
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     const std::string home = "/v1/workspaces/" + url_encoded(*line.value("workspace"));

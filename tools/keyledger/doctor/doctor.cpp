@@ -10,6 +10,7 @@
 #include "tools/keyledger/doctor/doctor_certificates.hpp"
 #include "tools/keyledger/doctor/doctor_checks.hpp"
 #include "tools/keyledger/doctor/doctor_cluster.hpp"
+#include "tools/keyledger/doctor/doctor_defaults.hpp"
 #include "tools/keyledger/doctor/doctor_edges.hpp"
 #include "tools/keyledger/doctor/doctor_forgeries.hpp"
 #include "tools/keyledger/doctor/doctor_identity.hpp"
@@ -17,6 +18,7 @@
 #include "tools/keyledger/doctor/doctor_log_files.hpp"
 #include "tools/keyledger/doctor/doctor_probe.hpp"
 #include "tools/keyledger/doctor/doctor_webhooks.hpp"
+#include "tools/keyledger/doctor/doctor_workspaces.hpp"
 #include "tools/keyledger/doctor/doctor_zones.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
@@ -212,6 +214,7 @@ void look_at_server(const AskedServer& server, Credential credential, const Sett
     report.add(look_for_forged_keys(server.client, token));
     report.add(look_at_time_zones(server.client, token));
     report.add(look_at_providers(server.client, credential));
+    report.add(look_at_workspaces(server.client, credential.token()));
 }
 
 }  // namespace
@@ -245,6 +248,7 @@ ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
         report.add(look_at_log_files(settings));
     }
     report.add(look_at_identity_files(settings));
+    report.add(judge_default_settings(loaded));
     if (line.has("backups")) report.add(look_at_backups(line));
     std::vector<Finding> certificates = look_at_certificates(settings);
     const bool has_subject = !settings.data.empty() || line.has("backups");

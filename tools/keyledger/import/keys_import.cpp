@@ -111,6 +111,15 @@ public:
 
     void note(const std::string& line) override { api_.note(line); }
     bool show(const JsonValue& summary) override {
+        // Said in the dry run, while the size can still be chosen.
+        constexpr std::uint64_t brief_batch_keys = 500;
+        if (api_.line().has("dry-run") && !api_.line().has("batch-size") &&
+            number_at(summary, "keys").value_or(0) > brief_batch_keys)
+            api_.fail(
+                "warning: revocations and exact quotas wait for each batch; on a server in use, "
+                "add --batch-size " +
+                    std::to_string(brief_batch_keys),
+                ExitCode::success);
         return api_.show(summary, summary_text) == ExitCode::success;
     }
     ImportJournal* journal() override { return state_file_.empty() ? nullptr : this; }

@@ -157,7 +157,8 @@ constexpr CommandRow rows[] = {
          "needs SLUG, --name, --prefix and --environment.\n",
      .example = "keyledger workspaces create --file workspace.json\n"
                 "keyledger workspaces create acme --profile hostreach --name Acme --prefix ac\n"
-                "keyledger workspaces create acme --name Acme --prefix ac --environment live\n",
+                "keyledger workspaces create app --name App --prefix ap --environment live "
+                "--require-customer true\n",
      .flags = create_flags,
      .argument = "[SLUG]",
      .client = ClientUse::commands},
@@ -197,8 +198,9 @@ constexpr CommandRow rows[] = {
          "KEYLEDGER_TOKEN.\n"
          "With --durable, a denial is also recorded first, unless that takes over 1.5 s or\n"
          "the node is stale or short of disk space. Unknown tokens leave no record.\n",
-     .example = "keyledger verify < token.txt\n"
-                "keyledger verify --file token.txt --workspace acme --scopes leads:read\n",
+     .example = "keyledger verify --workspace acme --environment live < token.txt\n"
+                "keyledger verify --file token.txt --workspace acme --environment live --scopes "
+                "leads:read\n",
      .flags = verify_flags,
      .client = ClientUse::reads,
      .reads_token = true},
@@ -213,7 +215,8 @@ constexpr CommandRow rows[] = {
                 "keyledger events list --type KeyRevoked --workspace acme -o ndjson\n"
                 "keyledger events list --order newest --limit 10\n"
                 "keyledger events list --follow --from 120\n"
-                "keyledger events list --follow -o ocsf --state events.state\n",
+                "keyledger events list --follow -o ocsf --no-personal --checks denied --state "
+                "events.state\n",
      .flags = events_flags,
      .client = ClientUse::lists,
      .more_outputs = event_outputs},

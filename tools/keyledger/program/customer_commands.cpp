@@ -75,6 +75,7 @@ constexpr CommandFlag portal_flags[] = {
     {"rights", "LIST", "Any of create, rotate, revoke, origins; '' only looks [all but origins]"},
     {"scopes", "LIST", "Scopes that their keys can have [all]"},
     {"environments", "LIST", "Environments that their keys can have [all]"},
+    {"keys-max", "N", "How many working keys they can have"},
     {"expires-in", "DURATION", "How long the session lasts, from 1m to 1h [30m]"},
     fields_file_flag,
     {"quiet", "", "Print only the URL"},
@@ -167,7 +168,8 @@ constexpr CommandRow rows[] = {
      .words = "customers credit",
      .summary = "Add credits to a customer's quota",
      .about = "Credits are spent once the limit is used up, and carry over to later periods.\n",
-     .example = "keyledger customers credit cus_42 --workspace acme --units 5000\n",
+     .example = "keyledger customers credit cus_42 --workspace acme --units 5000 --idempotency-key "
+                "order-7\n",
      .flags = credit_flags,
      .argument = "OWNER",
      .client = ClientUse::commands,
@@ -176,7 +178,8 @@ constexpr CommandRow rows[] = {
      .words = "customers charge",
      .summary = "Charge a customer for finished work",
      .about = "Use the job's ID as --idempotency-key, so that a retry doesn't charge twice.\n",
-     .example = "keyledger customers charge cus_42 --workspace acme --cost 10\n",
+     .example =
+         "keyledger customers charge cus_42 --workspace acme --cost 10 --idempotency-key job-7\n",
      .flags = charge_flags,
      .argument = "OWNER",
      .client = ClientUse::commands,
@@ -186,7 +189,8 @@ constexpr CommandRow rows[] = {
      .summary = "Take used units off a customer's bill",
      .about = "Gives back at most what they have used; `refunded` says how much that was.\n"
               "Use --idempotency-key, so that a retry doesn't refund twice.\n",
-     .example = "keyledger customers refund cus_42 --workspace acme --cost 10\n",
+     .example =
+         "keyledger customers refund cus_42 --workspace acme --cost 10 --idempotency-key job-7\n",
      .flags = refund_flags,
      .argument = "OWNER",
      .client = ClientUse::commands,
@@ -204,7 +208,8 @@ constexpr CommandRow rows[] = {
      .summary = "Open a portal session, and show its link",
      .about = "Anyone who has the link can manage the customer's keys until the session ends.\n"
               "Needs the scope portal:write or keys:write.\n",
-     .example = "keyledger customers portal cus_42 --workspace acme --quiet\n",
+     .example = "keyledger customers portal ada --workspace acme --environments live --scopes "
+                "a:read --keys-max 5\n",
      .flags = portal_flags,
      .argument = "OWNER",
      .client = ClientUse::reads,
@@ -224,8 +229,9 @@ constexpr CommandRow rows[] = {
      .about = "Each customer has their own period. The amount to bill is cost + adjustments.\n"
               "Prints nothing unless all statements have arrived. Warns if any is not final,\n"
               "or may lack checks.\n",
-     .example = "keyledger statements list --workspace acme --strict -o csv\n"
-                "keyledger statements list --workspace acme --period current\n",
+     .example =
+         "keyledger statements list --workspace acme --ended-after 2026-12-01 --strict -o csv\n"
+         "keyledger statements list --workspace acme --period current\n",
      .flags = statement_flags,
      .client = ClientUse::reads,
      .more_outputs = statement_outputs,

@@ -104,8 +104,8 @@ constexpr CommandRow rows[] = {
      .about = "Credits are spent once the window's limit is used up, and carry over to later\n"
               "windows. The limit stays the same. KEY can also be an account; it needs a quota.\n"
               "For a prepaid key, set --quota 0 and add credits.\n",
-     .example =
-         "keyledger keys credit key_01J00000000000000000000000 --units 5000 --reason 'order 118'\n",
+     .example = "keyledger keys credit key_01J00000000000000000000000 --units 5000 "
+                "--idempotency-key order-118\n",
      .flags = credit_flags,
      .argument = "KEY",
      .client = ClientUse::commands},
