@@ -4,7 +4,7 @@
 #     docker compose run --rm -T init >root.key
 #     docker compose up --detach --wait
 #
-# Whoever checks keys needs one with the scope keys:verify, or an address in KEYLEDGER_TRUSTED_NETWORKS.
+# Whoever checks keys needs one with the scope keys:check, or an address in KEYLEDGER_TRUSTED_NETWORKS.
 name: keyledger
 
 x-keyledger: &keyledger
