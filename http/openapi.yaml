@@ -4808,8 +4808,9 @@ paths:
         sessions can't open further sessions.
 
         A claim must name your organization or project at GitHub, GitLab.com, Codeberg, Buildkite, CircleCI,
-        Codefresh, HCP Terraform, Scalr, env0, Google, Vercel and Modal. GitHub needs an ID; elsewhere
-        `project_path=acme/*` or a similar name also counts.
+        Codefresh, HCP Terraform, Scalr, env0, Google, Vercel, Modal, Depot, Namespace, DVC Studio, Shisho Cloud
+        and Upbound. GitHub needs an ID; elsewhere `project_path=acme/*` or a similar name also counts. With any
+        other issuer, testSso warns unless the trust requires a `sub`.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -9298,8 +9299,9 @@ components:
       type: string
       description: |
         A calendar `day`, `week`, `month` or `year` in the quota's time zone, or a fixed length aligned to
-        the Unix epoch: a whole number with s, m, h or d, from one second to 366 days.
-      pattern: ^(day|week|month|year|[1-9][0-9]{0,7}[smhd])$
+        the Unix epoch: a whole number with s, m, h or d, from one second to 366 days. In a request,
+        `never` is the same as null: the quota never resets, even beside a plan. Responses show it as null.
+      pattern: ^(day|week|month|year|never|[1-9][0-9]{0,7}[smhd])$
       examples: [month, 30d]
     Overdraft:
       type: [integer, 'null']
@@ -9399,7 +9401,8 @@ components:
     Quota:
       type: object
       description: |
-        At most `limit` units in each window or, without a window, in the lifetime of the key. The limit is
+        At most `limit` units in each window or, with the window `never`, in the lifetime of the key. A quota
+        without a window takes the plan's, or else never resets. The limit is
         exact, even across restarts and rotations, unless there is an `overdraft`.
       required: [limit]
       additionalProperties: false
@@ -11433,6 +11436,13 @@ components:
                 type: boolean
               detail:
                 type: string
+        warnings:
+          type: array
+          description: |
+            One for each unknown issuer that active workloads trust without a specific `sub`. Warnings don't
+            affect `ok`. Omitted if there are none.
+          items:
+            type: string
     SignInLink:
       type: object
       required: [code, path, expiresAt]
