@@ -15,8 +15,9 @@ namespace asio = boost::asio;
 
 constexpr std::array charge_request_headers{"Content-Type", "Idempotency-Key", "If-Match",
                                             "Accept-Language", "traceparent"};
-constexpr std::array charge_response_headers{
-    "Idempotent-Replayed", "Retry-After", "WWW-Authenticate", "Content-Language", "Cache-Control"};
+constexpr std::array charge_response_headers{"Idempotent-Replayed", "Retry-After",
+                                             "WWW-Authenticate",    "Content-Language",
+                                             "Cache-Control",       "X-Keyledger-Refunded-Earlier"};
 
 // The voter judges and counts the caller's key. But it sees the edge's address unless it trusts the
 // edge as a proxy, so the caller's address is tested here. Returns nothing if it has answered.

@@ -392,6 +392,9 @@ private:
         if (!says_no_time(cell.text)) {
             plan_.add_notice("column " + log_value(cell.column->name) +
                              " sets no expiry where it has 0, -1 or infinity");
+        } else if (says_year_one(cell.text)) {
+            plan_.add_notice("column " + log_value(cell.column->name) +
+                             " sets no expiry where it has 0001-01-01");
         }
         return true;
     }

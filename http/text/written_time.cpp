@@ -202,6 +202,10 @@ bool says_no_time(std::string_view text) {
             read_foreign_time(text, DayOrder::unknown).text.starts_with("0001-01-01"));
 }
 
+bool says_year_one(std::string_view text) {
+    return text.find_first_of("123456789") != text.npos && says_no_time(text);
+}
+
 bool says_no_start(std::string_view text) {
     const bool is_zero = text.starts_with('0') && text.find_first_not_of("0.") == text.npos;
     return is_zero || text == "-1" || text == "-1.0" || says_no_time(text);

@@ -29,6 +29,8 @@ Result<JsonValue, std::string> written_time(std::string_view text);
 
 // Reads "never", "-", "n/a", MySQL's 0000-00-00, and the 0001-01-01 of Go and .NET.
 bool says_no_time(std::string_view text);
+// Only the forms of 0001-01-01, which could also be meant as a time long past.
+bool says_year_one(std::string_view text);
 // For the start of a key's validity: also 0 and -1, which elsewhere may be a state or an ID.
 bool says_no_start(std::string_view text);
 // For an expiry: also PostgreSQL's "infinity". 1970-01-01 is a time that has passed.

@@ -102,6 +102,19 @@ UseRow customers_refund_row(const Circumstances& given, const KeyState& key,
     return row;
 }
 
+// The first row is the key's, and the last one is its account's, if it has one that pays.
+Decision refund_decision(const Circumstances& given, const KeyState& key,
+                         std::vector<UseRow> rows) {
+    const UseRow& last = rows.back();
+    std::uint32_t earlier = std::max(rows.front().unrestored, last.unrestored);
+    if (last.billed) earlier = std::max(earlier, last.billed->refunded_late);
+    // A plain account's row has only the units of its current window.
+    if (!key.quota()) earlier = std::max(earlier, rows.front().refunded - last.refunded);
+    Decision decision = billed(given, std::move(rows));
+    decision.refunded_earlier = earlier;
+    return decision;
+}
+
 }  // namespace
 
 Result<Decision> decision_on(const Circumstances& given, const RefundKey& command) {
@@ -115,7 +128,8 @@ Result<Decision> decision_on(const Circumstances& given, const RefundKey& comman
     const KeyState& payer = has_customer || (account_pays && !key->quota()) ? *account : *key;
 
     std::uint64_t units = recorded_part(given, *key, payer, command.cost);
-    if (key->is_customer()) return billed(given, {customers_refund_row(given, *key, *key, units)});
+    if (key->is_customer())
+        return refund_decision(given, *key, {customers_refund_row(given, *key, *key, units)});
     // A refund to the customer itself may have covered the same units.
     if (has_customer) units = recorded_part(given, *account, *account, units);
     std::vector rows{restoring_row(given, *key, *key, units)};
@@ -124,7 +138,7 @@ Result<Decision> decision_on(const Circumstances& given, const RefundKey& comman
         rows.push_back(customers_refund_row(given, *key, *account, units));
     else if (account_pays)
         rows.push_back(restoring_row(given, *key, *account, units));
-    Decision decision = billed(given, std::move(rows));
+    Decision decision = refund_decision(given, *key, std::move(rows));
     if (given.state.formats().agreed < unrestored_refunds_format)
         restate_in_format_4(given, *key, decision.events);
     return decision;

@@ -186,6 +186,8 @@ struct Decision {
     // The command has too many keys for one batch, and must be submitted again.
     bool is_partial = false;
     ImportPreview preview{};  // of a dry run of ImportKeys
+    // Of RefundKey: the refunded units from before the current quota window or billing period.
+    std::uint64_t refunded_earlier = 0;
 };
 
 // The most text that one KeysUsed holds; a flush that is longer becomes several.

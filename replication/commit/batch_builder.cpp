@@ -270,6 +270,7 @@ Result<Receipt> BatchBuilder::add(const Submission& submission) {
     receipt.digests = std::move(decision.digests);
     receipt.preview = std::move(decision.preview);
     receipt.adoptions = std::move(decision.adoptions);
+    receipt.refunded_earlier = decision.refunded_earlier;
     receipt.is_partial = decision.is_partial;
     if (decision.is_partial)
         seal(without_idempotency(submission), decision.events, decided_at);

@@ -33,6 +33,7 @@ struct Receipt {
     std::vector<AdoptionResult> adoptions{};
     bool is_partial = false;  // as in Decision
     ImportPreview preview{};
+    std::uint64_t refunded_earlier = 0;  // as in Decision
 };
 
 // Lives on the ledger thread. All outlive it.

@@ -138,6 +138,10 @@ ChangeOrProblem bill_key(AdminDoor& door, Exchange& exchange, KeyId key) {
     const auto answer = [&door, &exchange, asked](const Receipt& receipt) -> Handled {
         std::string result = charge_result(door, asked, receipt.first_seq);
         if (result.empty()) return ApiError::internal;
+        if (receipt.refunded_earlier > 0 && !receipt.replayed) {
+            append_header(exchange.response.headers, "X-Keyledger-Refunded-Earlier",
+                          receipt.refunded_earlier);
+        }
         return answer_json(exchange, 200, std::move(result));
     };
     return AdminChange{.command = asked, .remarks = std::move(body.remarks), .answer = answer};

@@ -1,5 +1,6 @@
 // `keyledger accounts ...`, and the commands of `keys` that concern a quota's balance.
 
+#include "http/text/wording.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -80,6 +81,12 @@ ExitCode change_balance(Api& api, const std::string& path, const std::string& ac
     // The answer to a repeat looks like the first one, as if the balance had changed again.
     if (answer.header("Idempotent-Replayed") == "true") {
         api.fail("this " + action + " was already made with the same --idempotency-key",
+                 ExitCode::success);
+    }
+    if (const auto earlier = decimal_number(answer.header("X-Keyledger-Refunded-Earlier"))) {
+        api.fail("warning: the refund includes " + counted(*earlier, "unit", "units") +
+                     " from an earlier quota window or billing period; refund only what the "
+                     "failed work cost",
                  ExitCode::success);
     }
     return api.show(result);
