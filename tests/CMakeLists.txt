@@ -184,6 +184,7 @@ if(KEYLEDGER_TESTS)
         tools/command_line_test.cpp
         tools/completion_test.cpp
         tools/curl_test.cpp
+        tools/flag_words_test.cpp
         tools/golden_records_test.cpp
         tools/heads_file_test.cpp
         tools/http_client_test.cpp

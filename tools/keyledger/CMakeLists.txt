@@ -13,6 +13,8 @@ add_library(tools_base STATIC
     cli/completion_parts.cpp
     cli/completion_zsh.cpp
     cli/flag_values.cpp
+    cli/flag_warnings.cpp
+    cli/flag_words.cpp
     cli/man_page.cpp
     cli/token_inspect.cpp
     input/client_secret.cpp
@@ -214,6 +216,7 @@ add_library(tools_commands STATIC
     commands/link_advice.cpp
     commands/login.cpp
     commands/many_keys.cpp
+    commands/new_secret.cpp
     commands/plans.cpp
     commands/questions.cpp
     commands/retention.cpp

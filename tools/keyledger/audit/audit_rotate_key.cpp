@@ -68,7 +68,12 @@ ExitCode run_audit_rotate_key(const CommandLine& line) {
     say(line, webhooks_reminder(*overlap, until), ExitCode::success);
     if (read.previous)
         say(line, "webhooks from before the previous rotation stop sending now", ExitCode::success);
-    return show(to_text(keys.current.verifier()) + "\n");
+    const std::string verifier = to_text(keys.current.verifier());
+    if (show(verifier + "\n") == ExitCode::success) return ExitCode::success;
+    return say(line,
+               "the output could not be written, but the signing key was rotated; give verifiers "
+               "the new verifier key, " + verifier,
+               ExitCode::error);
 }
 
 }}  // namespace keyledger::tools

@@ -5,6 +5,8 @@
 #include "ledger/proof/signed_note.hpp"
 #include "tools/keyledger/cli/completion_parts.hpp"
 #include "tools/keyledger/cli/flag_values.hpp"
+#include "tools/keyledger/cli/flag_warnings.hpp"
+#include "tools/keyledger/cli/flag_words.hpp"
 #include "tools/keyledger/cli/token_inspect.hpp"
 #include "tools/keyledger/settings/settings_table.hpp"
 #include "tools/keyledger/terminal/nearest.hpp"
@@ -193,6 +195,8 @@ std::string take_unknown(const CLI::App& root, const Leaf& leaf, CommandLine& li
         const bool is_flag = text.size() > 2 && text.starts_with("--");
         const CommandFlag* const early = flag_before_command(leaf, text);
         if (early && early->value.empty()) {
+            const std::string name = shown_part(text);
+            if (text != name && text != name + "=true") return name + ": takes no value";
             line.flags[std::string(early->name)] = {"true"};
         } else if (early) {
             return "keyledger: " + shown_part(text) + " belongs after the command: keyledger " +
@@ -297,6 +301,13 @@ void add_default_workspace(CommandLine& line, std::string_view workspace) {
     if (!line.has("workspace")) line.flags["workspace"].emplace_back(workspace);
 }
 
+void add_line_warnings(ParsedCommandLine& parsed, const std::vector<std::string>& warnings) {
+    if (!parsed.problem.empty()) return;
+    const std::string command = "keyledger " + std::string(parsed.line.command->words);
+    for (const std::string& warning : warnings)
+        parsed.warnings.push_back(command + ": warning: " + warning);
+}
+
 ParsedCommandLine line_of(const CLI::App& root, const Leaf& leaf,
                           std::string_view default_workspace) {
     ParsedCommandLine parsed;
@@ -326,6 +337,7 @@ ParsedCommandLine line_of(const CLI::App& root, const Leaf& leaf,
         parsed.problem.find("--workspace is missing") != std::string::npos)
         parsed.help = "For safety, this command ignores KEYLEDGER_WORKSPACE.\n";
     if (parsed.problem.empty()) settle_repeated_flags(leaf, parsed);
+    add_line_warnings(parsed, flag_warnings(line));
     if (parsed.problem.empty()) parsed.problem = normalize_flag_values(line);
     if (!parsed.problem.empty()) parsed.exit_code = ExitCode::usage;
     return parsed;
@@ -395,6 +407,8 @@ std::span<const std::string> CommandLine::values(const std::string& flag) const 
 ParsedCommandLine parse_command_line(CommandTable table,
                                      const std::vector<std::string>& arguments,
                                      std::string_view default_workspace) {
+    const auto paired = pair_flags_with_values(table, arguments);
+    if (!paired) return usage(paired.error());
     CLI::App root;
     root.allow_extras();
     root.require_subcommand(0, 1);
@@ -403,7 +417,7 @@ ParsedCommandLine parse_command_line(CommandTable table,
     const std::vector<Leaf> leaves = add_commands(table, arguments, root);
     // CLI11 reports by throwing; from here on it is a value.
     try {
-        root.parse(std::vector<std::string>(arguments.rbegin(), arguments.rend()));
+        root.parse(std::vector<std::string>(paired->words.rbegin(), paired->words.rend()));
     } catch (const CLI::CallForHelp&) {
         return help_about(table, words_of(&innermost(root)));
     } catch (const CLI::ParseError& error) {
@@ -412,7 +426,10 @@ ParsedCommandLine parse_command_line(CommandTable table,
     const CLI::App& chosen = innermost(root);
     for (const Leaf& leaf : leaves) {
         const bool asked_by_flag = root.count("--version") > 0 && leaf.row->words == "version";
-        if (leaf.app == &chosen || asked_by_flag) return line_of(root, leaf, default_workspace);
+        if (leaf.app != &chosen && !asked_by_flag) continue;
+        ParsedCommandLine parsed = line_of(root, leaf, default_workspace);
+        add_line_warnings(parsed, paired->warnings);
+        return parsed;
     }
     return unknown_command(table, chosen);
 }

@@ -5,6 +5,7 @@
 #include "ledger/rules/edges.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "tools/keyledger/commands/deletion.hpp"
+#include "tools/keyledger/commands/new_secret.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -108,21 +109,6 @@ std::string group_and_token(const JsonValue& group) {
            "Edges read it from the file of `keyledger serve --upstream-token-file`.\n";
 }
 
-ExitCode show_group_token(Api& api, const HttpCall& call) {
-    if (api.prints_curl()) return api.print_curl(call);
-    const JsonValue group = TRY(api.understand(api.ask(call), {"id", "token"}));
-    const std::string token = text_at(group, "token");
-    if (token.empty() || !may_be_token(token)) {
-        return api.fail(
-            "the response has no token, since only the first request gets it; for a new one, run "
-            "`keyledger edges rotate-token " +
-                cell_text(group.find("id")) + "`",
-            ExitCode::error);
-    }
-    if (!api.line().has("quiet")) return api.show(group, group_and_token);
-    return print_all(token + "\n") ? ExitCode::success : ExitCode::error;
-}
-
 }  // namespace
 
 ExitCode run_edges_list(Api& api) {
@@ -194,7 +180,8 @@ ExitCode run_edges_create_group(Api& api) {
     body.words("disclose", "disclose");
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
-    return show_group_token(api, api.call("POST", groups_route, body.text()));
+    return show_new_secret(api, api.call("POST", groups_route, body.text()), SecretOf::edge_group,
+                           SecretChange::created, group_and_token);
 }
 
 ExitCode run_edges_change_group(Api& api) {
@@ -221,7 +208,8 @@ ExitCode run_edges_rotate_token(Api& api) {
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     const std::string group = TRY(resolve_edge_group(api, api.line().arguments.front()));
     const std::string route = route_to(groups_route, group) + ":rotate";
-    return show_group_token(api, api.call("POST", route, body.text()));
+    return show_new_secret(api, api.call("POST", route, body.text()), SecretOf::edge_group,
+                           SecretChange::rotated, group_and_token);
 }
 
 ExitCode run_edges_remove_group(Api& api) {

@@ -6,6 +6,7 @@
 #include "tools/keyledger/commands/identities.hpp"
 #include "tools/keyledger/commands/many_keys.hpp"
 #include "tools/keyledger/commands/new_keys.hpp"
+#include "tools/keyledger/commands/new_secret.hpp"
 #include "tools/keyledger/commands/offboard.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -62,21 +63,7 @@ std::string key_and_token(const JsonValue& value) {
 }  // namespace
 
 ExitCode show_token(Api& api, const HttpCall& call) {
-    if (api.prints_curl()) return api.print_curl(call);
-    const JsonValue answer = TRY(api.understand(api.ask(call), {"key", "token"}));
-    const JsonValue& token = *answer.find("token");
-    // It goes from here into files, variables and terminals: nothing else may go as one.
-    const bool is_token =
-        token.kind == JsonKind::string && !token.text.empty() && may_be_token(token.text);
-    if (!is_token && token.kind != JsonKind::null) {
-        return api.fail("the server's response does not contain a valid token", ExitCode::error);
-    }
-    if (!api.line().has("quiet")) return api.show(answer, key_and_token);
-    if (!is_token) {
-        return api.fail("this Idempotency-Key was already used, and the token can't be shown again",
-                        ExitCode::conflict);
-    }
-    return print_all(token.text + "\n") ? ExitCode::success : ExitCode::error;
+    return show_new_secret(api, call, SecretOf::key, SecretChange::created, key_and_token);
 }
 
 namespace {
@@ -263,7 +250,8 @@ ExitCode rotate_key(Api& api) {
     body.text("grace", "grace");
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
-    return show_token(api, api.call("POST", path_of(api, ":rotate"), body.text()));
+    const HttpCall call = api.call("POST", path_of(api, ":rotate"), body.text());
+    return show_new_secret(api, call, SecretOf::key, SecretChange::rotated, key_and_token);
 }
 
 ExitCode retire_secrets(Api& api) {

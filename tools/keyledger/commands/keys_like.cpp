@@ -6,6 +6,7 @@
 #include "ledger/base/moment.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/commands/new_keys.hpp"
+#include "tools/keyledger/commands/new_secret.hpp"
 #include "tools/keyledger/commands/revocation.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -127,7 +128,10 @@ public:
         for (JsonValue& member : answer->items) made.items.push_back(std::move(member));
         ++made_;
         mention_credits(api_, old_key);
-        return show(made);
+        warn_of_denied_token(api_, *made.find("key"), SecretChange::created);
+        if (show(made)) return true;
+        worst_ = report_unwritten_secret(api_, made, SecretOf::key, SecretChange::created);
+        return false;
     }
 
     // Completes a run that ended between creating and suspending `key`. Such a run showed no

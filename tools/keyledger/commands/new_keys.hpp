@@ -8,7 +8,7 @@ namespace keyledger { inline namespace tools {
 // What the flags say of a new key, in place of what the body has by then.
 void add_new_key_flags(RequestBody& body);
 
-// Makes the call whose answer has a token, and shows it, or the token alone with --quiet.
+// Makes a call that creates a key, and shows the response, or the token alone with --quiet.
 ExitCode show_token(Api& api, const HttpCall& call);
 
 // New keys with the settings of others.

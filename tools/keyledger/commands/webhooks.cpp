@@ -4,6 +4,7 @@
 #include "ledger/rules/webhook.hpp"
 #include "tools/keyledger/commands/commands.hpp"
 #include "tools/keyledger/commands/deletion.hpp"
+#include "tools/keyledger/commands/new_secret.hpp"
 #include "tools/keyledger/commands/webhook_headers.hpp"
 #include "tools/keyledger/commands/webhook_text.hpp"
 #include "tools/keyledger/input/read_file.hpp"
@@ -86,21 +87,6 @@ std::string webhook_and_secret(const JsonValue& webhook) {
            cell_text(webhook.find("id")) + "\n";
 }
 
-ExitCode show_new_webhook_secret(Api& api, const HttpCall& call) {
-    if (api.prints_curl()) return api.print_curl(call);
-    const JsonValue made = TRY(api.understand(api.ask(call), {"id", "secret"}));
-    const std::string secret = text_at(made, "secret");
-    if (secret.empty() || !may_be_token(secret)) {
-        return api.fail(
-            "the server's response does not contain a valid secret; get one with `keyledger "
-            "webhooks rotate " +
-                cell_text(made.find("id")) + "`",
-            ExitCode::error);
-    }
-    if (!api.line().has("quiet")) return api.show(made, webhook_and_secret);
-    return print_all(secret + "\n") ? ExitCode::success : ExitCode::error;
-}
-
 }  // namespace
 
 ExitCode create_webhook(Api& api) {
@@ -120,7 +106,7 @@ ExitCode create_webhook(Api& api) {
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
     const HttpCall call = api.call("POST", webhooks_path, body.text());
-    return show_new_webhook_secret(api, call);
+    return show_new_secret(api, call, SecretOf::webhook, SecretChange::created, webhook_and_secret);
 }
 
 ExitCode list_webhooks(Api& api) {
@@ -160,8 +146,8 @@ ExitCode rotate_webhook(Api& api) {
     body.text("grace", "grace");
     body.remarks();
     if (!body.problem().empty()) return api.fail(body.problem(), ExitCode::usage);
-    return show_new_webhook_secret(api,
-                                   api.call("POST", webhook_path(api) + ":rotate", body.text()));
+    const HttpCall call = api.call("POST", webhook_path(api) + ":rotate", body.text());
+    return show_new_secret(api, call, SecretOf::webhook, SecretChange::rotated, webhook_and_secret);
 }
 
 ExitCode remove_webhook(Api& api) {

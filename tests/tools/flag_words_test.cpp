@@ -1,0 +1,142 @@
+// These properties go through the command table, so they cover every new command and flag.
+
+#include "tools/keyledger/cli/command_line.hpp"
+#include "tools/keyledger/program/commands_table.hpp"
+#include "tools/keyledger/settings/settings_table.hpp"
+
+#include <catch2/catch.hpp>
+
+#include <map>
+#include <sstream>
+
+namespace keyledger::flag_words_test { namespace {
+
+using Words = std::vector<std::string>;
+
+struct Flag {
+    std::string name;
+    std::string spelling;
+    bool takes_value;
+};
+
+std::vector<Flag> all_flags(const CommandRow& row) {
+    std::vector<Flag> flags;
+    for (const CommandFlag& flag : flags_of(row)) {
+        const std::string name(flag.name);
+        flags.push_back({name, "--" + name, !flag.value.empty()});
+        if (flag.letter != 0) flags.push_back({name, {'-', flag.letter}, !flag.value.empty()});
+    }
+    for (const SettingRow& setting : settings_table()) {
+        if (row.settings && has_flag(setting, *row.settings))
+            flags.push_back({flag_of(setting), "--" + flag_of(setting), !setting.value.empty()});
+    }
+    return flags;
+}
+
+// Parses the command with these flags, followed by its required arguments.
+ParsedCommandLine parse(const CommandRow& row, const Words& flags) {
+    Words words;
+    std::string word;
+    for (std::istringstream rest{std::string(row.words)}; rest >> word;) words.push_back(word);
+    words.insert(words.end(), flags.begin(), flags.end());
+    for (std::istringstream rest{std::string(row.argument)}; rest >> word;) {
+        if (!word.starts_with('[')) words.emplace_back("argument");
+    }
+    return parse_command_line({&row, 1}, words);
+}
+
+ParsedCommandLine parse(const Words& words) {
+    return parse_command_line(commands_with_aliases(), words);
+}
+
+std::map<std::string, Words> values_in(const CommandLine& line) {
+    std::map<std::string, Words> values = line.flags;
+    for (const FlagValue& setting : line.settings) values[setting.flag] = setting.values;
+    return values;
+}
+
+// Gives the command all its flags, one of them with an empty value.
+void check_empty_value(const CommandRow& row, const Flag& empty) {
+    Words words;
+    std::map<std::string, Words> expected{{empty.name, {""}}};
+    for (const Flag& flag : all_flags(row)) {
+        if (flag.spelling == empty.spelling) words.push_back(flag.spelling + "=");
+        if (!expected.emplace(flag.name, Words{flag.takes_value ? "-7d" : "true"}).second) continue;
+        words.push_back(flag.spelling);
+        if (flag.takes_value) words.emplace_back("-7d");
+    }
+    const ParsedCommandLine parsed = parse(row, words);
+    CHECK(parsed.problem.empty());
+    CHECK(values_in(parsed.line) == expected);
+    for (const std::string& argument : parsed.line.arguments) CHECK(argument == "argument");
+}
+
+TEST_CASE("an empty value of any flag leaves all other flags and arguments as they are") {
+    for (const CommandRow& row : commands_with_aliases()) {
+        for (const Flag& flag : all_flags(row)) {
+            if (!flag.takes_value) continue;
+            INFO(row.words << " " << flag.spelling);
+            check_empty_value(row, flag);
+        }
+    }
+}
+
+TEST_CASE("a missing value of any flag is refused before any other flag") {
+    for (const CommandRow& row : commands_with_aliases()) {
+        const std::vector<Flag> flags = all_flags(row);
+        for (const Flag& flag : flags) {
+            if (!flag.takes_value) continue;
+            for (const Flag& other : flags) {
+                const std::string next = other.spelling + (other.takes_value ? "=x" : "");
+                const ParsedCommandLine parsed = parse(row, {flag.spelling, next});
+                if (parsed.exit_code != ExitCode::usage ||
+                    !parsed.problem.starts_with(flag.spelling + ": needs a value"))
+                    FAIL(row.words << " " << flag.spelling << " " << next);
+            }
+        }
+    }
+}
+
+TEST_CASE("an empty value turns no switch of any command on") {
+    for (const CommandRow& row : commands_with_aliases()) {
+        for (const CommandFlag& flag : flags_of(row)) {
+            if (!flag.value.empty()) continue;
+            const std::string name = "--" + std::string(flag.name);
+            CHECK(parse(row, {name + "="}).problem == name + ": takes no value");
+        }
+    }
+    for (const char* early : {"--yes=", "--yes=false"})
+        CHECK(parse({early, "keys", "revoke", "k"}).problem == "--yes: takes no value");
+    CHECK(parse({"serve", "--plain-http="}).warnings.size() == 1);
+}
+
+TEST_CASE("short flags, global flags and those of other commands are not taken as values") {
+    for (const char* next :
+         {"-h", "--help", "--version", "-o", "-ojson", "--dry-run", "--data=secret"}) {
+        INFO(next);
+        const ParsedCommandLine parsed = parse({"keys", "revoke", "k", "--reason", next});
+        CHECK(parsed.exit_code == ExitCode::usage);
+        CHECK(parsed.problem.find("secret") == std::string::npos);
+    }
+}
+
+TEST_CASE("a value may be empty, begin with a dash, or end with an equals sign") {
+    for (const std::string value :
+         {"", "-", "--", "-7d", "-owner", "--unheard-of=", "--dry-run was fine", "YQ==", "list"}) {
+        INFO(value);
+        for (const CommandLine& line : {parse({"erase", "--reason", value, "--dry-run"}).line,
+                                        parse({"erase", "--reason=" + value, "--dry-run"}).line}) {
+            CHECK(line.value("reason") == value);
+            CHECK(line.has("dry-run"));
+        }
+    }
+    CHECK(parse({"erase", "--reason=--dry-run"}).line.value("reason") == "--dry-run");
+    CHECK(parse({"erase", "--reason", "--dryrun"}).warnings.size() == 1);
+}
+
+TEST_CASE("the words after two dashes stay as they are") {
+    const Words words{"keys", "revoke", "--reason=", "--", "--owner=", "--owner", "--yes"};
+    CHECK(parse(words).line.arguments == Words{"--owner=", "--owner", "--yes"});
+}
+
+}}  // namespace keyledger::flag_words_test
