@@ -133,6 +133,7 @@ add_library(tools_commands STATIC
     api/own_key.cpp
     api/request_body.cpp
     apply/apply.cpp
+    apply/blank_values.cpp
     apply/config_files.cpp
     apply/entry_values.cpp
     apply/edge_group_kind.cpp

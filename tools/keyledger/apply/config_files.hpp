@@ -16,6 +16,7 @@ struct ConfigEntry {
     SourceValue source;
     // Signs of a template that wasn't filled in. An entry that has any is never written.
     std::vector<std::string> doubts{};
+    std::vector<std::string> blanks{};  // JSON Pointers to the fields that have no value
 
     // Returns "FILE:LINE: FIELD" for a JSON Pointer. A missing field has the line of its parent.
     std::string place(std::string_view pointer = {}) const;

@@ -66,7 +66,7 @@ private:
             JsonValue& item = parent.items[i];
             const std::string pointer =
                 path + "/" + (parent.kind == JsonKind::array ? std::to_string(i) : item.name);
-            if (lines.items[i].is_blank) doubt(pointer, "This is blank. Give it a value.");
+            if (lines.items[i].is_blank) entry_.blanks.push_back(pointer);
             read_items(item, lines.items[i], pointer,
                        is_typed && !is_one_of(" /errors /portal ", pointer));
             if (has_placeholder(item.text)) {

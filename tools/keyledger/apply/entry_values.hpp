@@ -8,7 +8,7 @@
 
 namespace keyledger { inline namespace tools {
 
-// Returns the mistakes, fills in the entry's `doubts`, and prints warnings.
+// Returns the mistakes, fills in the entry's `doubts` and `blanks`, and prints warnings.
 std::vector<std::string> read_entry_values(const ConfigKind& kind, ConfigEntry& entry);
 
 }}  // namespace keyledger::tools

@@ -1,3 +1,5 @@
+#include "tools/keyledger/apply/identity_kind.hpp"
+
 #include "http/api/identity/identity_bodies.hpp"
 #include "projections/export/identity_json.hpp"
 #include "tools/keyledger/apply/field_changes.hpp"
@@ -5,19 +7,19 @@
 
 namespace keyledger { inline namespace tools {
 
-namespace {
-
-std::optional<JsonValue> identity_entry(const JsonValue& shown) {
-    if (!parse_identity(to_json(shown))) return {};
-    return without_fields(shown, {"revision"});
-}
-
 JsonValue normalized_identity(const IdentityDocument& document) {
     std::string text;
     JsonWriter writer(text);
     write_identity_members(writer.begin_object(), document);
     writer.end_object();
     return parse_answer(text).value_or(JsonValue{});
+}
+
+namespace {
+
+std::optional<JsonValue> identity_entry(const JsonValue& shown) {
+    if (!parse_identity(to_json(shown))) return {};
+    return without_fields(shown, {"revision"});
 }
 
 std::string why_identity_needs_yes(const IdentityDocument& before, const IdentityDocument& after) {

@@ -1,13 +1,43 @@
 // `keyledger identity set`, which reads its file as `apply` does.
 
 #include "tools/keyledger/apply/apply.hpp"
+#include "tools/keyledger/apply/blank_values.hpp"
 #include "tools/keyledger/apply/config_files.hpp"
 #include "tools/keyledger/apply/entry_values.hpp"
+#include "tools/keyledger/apply/field_changes.hpp"
+#include "tools/keyledger/apply/identity_kind.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 
 #include <unistd.h>
 
 namespace keyledger { inline namespace tools {
+
+namespace {
+
+// Returns the exit code if a blank value would lift a limit of the server's document.
+std::optional<ExitCode> check_identity_blanks(Api& api, const ConfigEntry& entry) {
+    if (entry.blanks.empty()) return {};
+    ConfigChange change{.kind = &identity_kind, .entry = &entry};
+    if (!api.prints_curl()) {
+        HttpCall call = api.call("GET", "/v1/identity");
+        call.headers.push_back({"X-Ledger-At-Least", "latest"});
+        change.shown = TRY(api.understand(api.ask(call), {"revision"}));
+        if (const Parsed<IdentityBody> stated = parse_identity(to_json(change.stated())))
+            change.compare(without_fields(*change.shown, {"revision"}),
+                           normalized_identity(stated->document));
+        else
+            change.compare(*change.shown, change.stated());
+    }
+    for (const std::string& pointer : entry.blanks) {
+        const std::string place = entry.place(pointer) + ": ";
+        if (blank_lifts_limit(change, pointer))
+            return api.fail(place + blank_refusal, ExitCode::usage);
+        api.fail(place + blank_warning, ExitCode::success);
+    }
+    return {};
+}
+
+}  // namespace
 
 ExitCode run_identity_set(Api& api) {
     constexpr std::size_t bytes_max = std::size_t{1} << 20;
@@ -28,6 +58,7 @@ ExitCode run_identity_set(Api& api) {
         return refuse(" has the section `identity`, so it is for `keyledger apply --file`");
     read_entry_values(identity_kind, entry);
     if (!entry.doubts.empty()) return api.fail(entry.doubts.front(), ExitCode::usage);
+    if (const auto refused = check_identity_blanks(api, entry)) return *refused;
 
     RequestBody body(api.line());
     body.start_from(entry.source.value);

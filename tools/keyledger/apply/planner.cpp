@@ -4,6 +4,7 @@
 #include "ledger/values/identifiers.hpp"
 #include "ledger/values/scope.hpp"
 #include "tools/keyledger/api/own_key.hpp"
+#include "tools/keyledger/apply/blank_values.hpp"
 #include "tools/keyledger/apply/field_changes.hpp"
 
 #include <algorithm>
@@ -15,6 +16,8 @@ namespace keyledger { inline namespace tools {
 void ConfigChange::compare(const JsonValue& before, const JsonValue& after) {
     lines = field_changes(without_fields(before, {kind->key}), without_fields(after, {kind->key}));
     body = patch_between(before, after);
+    old_settings = before;
+    new_settings = after;
 }
 
 namespace {
@@ -130,6 +133,12 @@ void ConfigPlanner::plan_entry(ConfigChange change) {
     if (change.kind == &workspace_kind) known_workspaces_.insert(change.name);
     change.method = change.shown ? "PATCH" : "POST";
     change.kind->plan(*this, change);
+    for (const std::string& pointer : entry_->blanks) {
+        if (blank_lifts_limit(change, pointer))
+            refuse(pointer, blank_refusal);
+        else
+            api_.fail(entry_->place(pointer) + ": " + blank_warning, ExitCode::success);
+    }
     for (const std::string& doubt : entry_->doubts)
         note_failure(api_.fail(doubt, change.is_needed() ? ExitCode::usage : ExitCode::success));
     changes_.push_back(std::move(change));

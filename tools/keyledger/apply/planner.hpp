@@ -23,8 +23,9 @@ struct ConfigChange {
     std::vector<std::string> lines{};  // what differs, without secrets
     std::string method{};
     JsonValue body{};
-    std::string workspace{system_slug};  // the caller's authority must reach it
-    std::string needs_yes{};             // why a question is not enough
+    std::string workspace{system_slug};        // the caller's authority must reach it
+    std::string needs_yes{};                   // why a question is not enough
+    JsonValue old_settings{}, new_settings{};  // as compare() got them
 
     const JsonValue& stated() const { return entry->source.value; }
     bool is_needed() const { return !entry || !shown || !lines.empty(); }
