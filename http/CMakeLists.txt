@@ -74,6 +74,7 @@ add_library(http_documents STATIC
     api/sso/exchanged_tokens.cpp
     api/sso/sign_on_limit.cpp
     api/webhooks/webhook_body.cpp
+    api/workspaces/fitted_profile.cpp
     api/workspaces/workspace_body.cpp
     api/workspaces/workspace_document.cpp
     edge/edge_identity.cpp
@@ -213,6 +214,7 @@ add_library(http STATIC
     api/audit/event_format.cpp
     api/audit/event_progress.cpp
     api/audit/event_query.cpp
+    api/audit/recorded_requests.cpp
     api/audit/explanation_handler.cpp
     api/audit/key_proof_handler.cpp
     api/audit/ledger_handlers.cpp

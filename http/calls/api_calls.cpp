@@ -55,6 +55,8 @@ HttpAnswer ApiCalls::ask(const HttpCall& call) {
     HttpAnswer answer = send(call);
     if (const auto format = decimal_number(answer.header(format_moved_header)))
         warn(format_moved_text(*format));
+    if (const auto since = answer.header("X-Ledger-Requests-Since"); !since.empty())
+        requests_since_ = since;
     return answer;
 }
 

@@ -75,6 +75,8 @@ public:
     }
     // Before which event the last list lacks details that the retention rule has removed; 0: none.
     std::uint64_t details_from() const { return details_from_; }
+    // "never" or a time, if a list lacked requests that the ledger didn't record; otherwise empty.
+    const std::string& requests_since() const { return requests_since_; }
 
 protected:
     virtual HttpAnswer send(const HttpCall& call) = 0;
@@ -92,6 +94,7 @@ private:
     CallPatience patience_;
     mutable std::set<std::string> said_;  // warnings, once for all calls
     std::uint64_t details_from_ = 0;
+    std::string requests_since_;
 };
 
 }}  // namespace keyledger::http

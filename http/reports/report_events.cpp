@@ -133,18 +133,29 @@ Called<> remark_on_missing_requests(ReportRun& run, JsonValue& head) {
                             FailureKind::not_authorised);
     }
     std::optional<Timestamp> since;
-    bool is_whole = false;  // the ledger was created in format 5
+    bool is_whole = false;  // no server has run on the ledger in an older format
+    std::size_t starts = 0;
+    std::uint64_t after_start = 0;
     const auto take = [&](const std::vector<JsonValue>& items) -> Called<ListStep> {
         for (const JsonValue& event : items) {
+            if (text_at(event, "type") == "LedgerStarted") {
+                // The first start is that of `init`, and the second that of the first server.
+                if (++starts <= 2) after_start = number_at(event, "seq").value_or(0) + 1;
+                continue;
+            }
             if (number_at(event, "seq") < run.api.details_from()) continue;
             if (number_at(event, "seq") <= run.source.seq)
                 since = parse_rfc3339(text_at(event, "time"));
-            is_whole = number_at(event, "seq") == 1U;
+            const JsonValue* const actor = event.find("actor");
+            is_whole = text_at(event, "type") == "FormatRaised" && actor &&
+                       text_at(*actor, "kind") == "system" &&
+                       number_at(event, "seq") == after_start;
             return ListStep::stop;
         }
         return ListStep::go_on;
     };
-    TRY(run.api.each_page("/v1/events", {{"type", "FormatRaised,RequestAnswered"}}, take));
+    const Parameters types{{"type", "LedgerStarted,FormatRaised,RequestAnswered"}};
+    TRY(run.api.each_page("/v1/events", types, take));
     add_member(head, "recordedSince", json_time(since));
     add_member(head, "counts",
                json_text("may be too low for the last hour before asOf.time: "

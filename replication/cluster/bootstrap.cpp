@@ -68,7 +68,7 @@ std::string version_for(const std::vector<WorkspaceDocument>& workspaces, FirstF
     const bool needs_newer = std::ranges::any_of(workspaces, [](const WorkspaceDocument& document) {
         return format_of(WorkspaceCreated{document}) > ledger_format_oldest;
     });
-    return needs_newer || format != FirstFormat::oldest
+    return needs_newer || format == FirstFormat::with_audit_trail
                ? version_with_format(program_version(), ledger_format_newest)
                : program_version();
 }
@@ -95,8 +95,10 @@ Bootstrapped begin_ledger(EventLog& log, const Clock& clock, Random& random,
         all.push_back(of_system(CreateWorkspace{workspace}, "created with the ledger"));
     }
     all.push_back(of_system(RecordStop{{.node = node, .boot = 1}}, ""));
-    if (auto fault =
-            log.change({.erased = {}, .written = {row_of_node_id(node)}}, Durability::deferred))
+    std::vector<Row> rows{row_of_node_id(node)};
+    if (format == FirstFormat::open)
+        rows.push_back({Family::meta, std::string(format_open_row), {}});
+    if (auto fault = log.change({.erased = {}, .written = std::move(rows)}, Durability::deferred))
         return std::move(*fault);
     Tables tables;
     TRY(write_all(log, tables, clock, random, all));

@@ -49,7 +49,11 @@ MintedRootKey mint_root_key(const Clock& clock, Random& random);
 std::optional<MintedRootKey> root_key_of(std::string_view token, const Clock& clock,
                                          Random& random);
 
-enum class FirstFormat : std::uint8_t { oldest, with_audit_trail };
+enum class FirstFormat : std::uint8_t {
+    oldest,  // until a feature needs a newer one
+    with_audit_trail,
+    open,  // the first start takes the newest, if the server's format_max allows it
+};
 
 // For an empty log: this node's id, the workspace `system`, a root key with all scopes, and the
 // `workspaces` besides. Refused as a whole, without an event, if one of those can't be made. The

@@ -340,8 +340,10 @@ void Sequencer::start(std::function<void()> started, std::vector<Submission> uns
         is_start_recorded_ = true;
         started();
     };
-    if (owes_settings()) {
+    const bool raises_format = settings_.format >= audit_trail_format && is_format_open(log_);
+    if (raises_format || owes_settings()) {
         submit_own(RecordStart{start}, [](const Submitted&) {});
+        if (raises_format) submit_own(RaiseFormat{}, [](const Submitted&) {});
         state_settings(std::move(recorded));
     } else {
         submit_own(RecordStart{start}, std::move(recorded));

@@ -2,6 +2,7 @@
 
 #include "http/api/audit/event_progress.hpp"
 #include "http/api/audit/event_query.hpp"
+#include "http/api/audit/recorded_requests.hpp"
 #include "http/door/paging.hpp"
 #include "http/wire/body_stream.hpp"
 #include "http/wire/media_type.hpp"
@@ -265,9 +266,12 @@ asio::awaitable<Handled> AuditHandlers::events(Exchange& exchange, const Caller&
     const std::uint64_t newest = door_.tables().applied();
     std::optional<EventSearch> begun;
     EventPage page{.limit = question.page.limit, .newest = newest};
+    std::string requests_since;
     const auto search_on = [&] {
-        if (!begun && question.filter.format.identify_ledger(door_.history()))
+        if (!begun && question.filter.format.identify_ledger(door_.history())) {
             begun.emplace(door_, question.filter, question.range);
+            requests_since = requests_since_text(door_, question.filter, question.range.begin);
+        }
         return begun && format == Format::page && page.fill(*begun);
     };
     co_await door_.history_thread().run(search_on);
@@ -294,6 +298,8 @@ asio::awaitable<Handled> AuditHandlers::events(Exchange& exchange, const Caller&
                                                         caller.authority);
     }
     tell_removed_details(exchange, shown_from, whole_from);
+    if (!requests_since.empty())
+        append_header(exchange.response.headers, "X-Ledger-Requests-Since", requests_since);
     door_.note_read(caller, query, view);
     co_return Responded{};
 }

@@ -8,6 +8,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 namespace keyledger { inline namespace http {
 
@@ -31,7 +32,7 @@ private:
     boost::asio::awaitable<Handled> answer_as_of(Exchange& exchange, std::uint64_t seq);
 
     AdminDoor& door_;
-    std::string profiles_ = R"({"items":[]})";
+    std::vector<WorkspaceDocument> profiles_;
 };
 
 }}  // namespace keyledger::http

@@ -268,6 +268,29 @@ private:
     bool left_at_until_ = false;   // this connection was ended for that
 };
 
+void warn_of_unrecorded_requests(const Api& api) {
+    const std::string& since = api.requests_since();
+    if (since.empty()) return;
+    const std::string records = "admin requests, refused sign-ins or the nodes' settings";
+    api.fail(since == "never"
+                 ? "warning: below format 5, this ledger doesn't record " + records +
+                       "; to record them from now on, run `keyledger ledger upgrade`"
+                 : "warning: before " + since + ", this ledger didn't record " + records,
+             ExitCode::success);
+}
+
+// A stream's headers are known only when it ends, so this asks for a page first.
+void warn_before_following(Api& api, Parameters parameters) {
+    const std::string types = api.line().value("type").value_or("");
+    const bool asks = api.line().has("refused") || types.find("RequestAnswered") != types.npos ||
+                      types.find("SettingsStated") != types.npos;
+    if (!asks || api.prints_curl()) return;
+    parameters.emplace_back("limit", "1");
+    api.ask(api.call("GET", "/v1/events" + query_text(parameters)));
+    if (api.requests_since() == "never" || api.line().has("from") || api.line().has("since"))
+        warn_of_unrecorded_requests(api);
+}
+
 }  // namespace
 
 ExitCode show_events(Api& api) {
@@ -278,7 +301,9 @@ ExitCode show_events(Api& api) {
         return api.fail("--accept-gap needs --state", ExitCode::usage);
     if (!api.line().has("follow")) {
         if (api.line().has("state")) return api.fail("--state needs --follow", ExitCode::usage);
-        return api.list("/v1/events", parameters, event_columns(api.line()));
+        const ExitCode listed = api.list("/v1/events", parameters, event_columns(api.line()));
+        warn_of_unrecorded_requests(api);
+        return listed;
     }
     if (api.line().has("limit")) {
         return api.fail("--follow and --limit can't be combined", ExitCode::usage);
@@ -287,6 +312,7 @@ ExitCode show_events(Api& api) {
         return api.fail("--follow can't print json, because the list never ends; use -o ndjson",
                         ExitCode::usage);
     }
+    warn_before_following(api, parameters);
     EventPrinter printer(api);
     return Follower(api, std::move(parameters), printer, format).run();
 }

@@ -1,5 +1,6 @@
 #include "tools/keyledger/datadir/init.hpp"
 
+#include "http/text/json_build.hpp"
 #include "ledger/log/descriptor.hpp"
 #include "ledger/log/directory.hpp"
 #include "replication/cluster/bootstrap.hpp"
@@ -142,11 +143,17 @@ ExitCode recover(const std::string& data, RootKeyPlace& place) {
     return say(reason_of(made.error(), "the ledger refused a new root key"), ExitCode::error);
 }
 
+FirstFormat first_format_of(const Settings& settings) {
+    if (settings.format.empty()) return FirstFormat::open;
+    return decimal_number(settings.format) < audit_trail_format ? FirstFormat::oldest
+                                                                : FirstFormat::with_audit_trail;
+}
+
 void print_next_steps(const Settings& settings) {
     // A script may capture both streams, and take all of it for the root key.
     if (!is_terminal(STDERR_FILENO)) return;
     print_error("Created a ledger in " + settings.data + ".");
-    if (settings.format.empty())
+    if (first_format_of(settings) == FirstFormat::oldest)
         print_error("It won't record admin requests until you run `keyledger ledger upgrade`.");
     print_error("Start the server, set KEYLEDGER_TOKEN to the root key, and create a workspace:");
     print_error(
@@ -154,8 +161,7 @@ void print_next_steps(const Settings& settings) {
 }
 
 MadeLedger make_configured_ledger(const Settings& settings, std::optional<MintedRootKey> root) {
-    const auto format =
-        settings.format.empty() ? FirstFormat::oldest : FirstFormat::with_audit_trail;
+    const FirstFormat format = first_format_of(settings);
     return make_ledger(settings.data, settings.origin, {}, std::move(root), system_clock(), format);
 }
 

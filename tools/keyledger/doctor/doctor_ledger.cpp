@@ -1,6 +1,7 @@
 #include "tools/keyledger/doctor/doctor_ledger.hpp"
 
 #include "ledger/log/format_row.hpp"
+#include "replication/raft/node_identity.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/datadir/directory_in_use.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
@@ -52,6 +53,12 @@ void read_newest(const EventLog& log) {
     });
 }
 
+Finding judge_stopped_audit_trail(const EventLog& log, const Settings& settings) {
+    if (settings.format_max < audit_trail_format || !is_format_open(log))
+        return judge_audit_trail(format_stated_in(log));
+    return {Health::ok, "audit trail", "admin requests are recorded from the first start on", {}};
+}
+
 }  // namespace
 
 std::vector<Finding> look_at_ledger(const Settings& settings) {
@@ -73,7 +80,7 @@ std::vector<Finding> look_at_ledger(const Settings& settings) {
          "ledger",
          "no server has it open; it can be read, up to event " + grouped(ledger.log->next_seq()),
          {}},
-        judge_audit_trail(format_stated_in(*ledger.log))};
+        judge_stopped_audit_trail(*ledger.log, settings)};
 }
 
 Finding judge_audit_trail(std::uint32_t format) {
@@ -84,7 +91,8 @@ Finding judge_audit_trail(std::uint32_t format) {
             "route, address and cause of refused requests, reads of single records and of the "
             "configuration, which checks used derived tokens, the access rules that a review saw, "
             "or the nodes' settings",
-            "run `keyledger ledger upgrade`, after which older versions can't read the ledger"};
+            "once no node has a lower format_max, run `keyledger ledger upgrade`, after which "
+            "older versions can't read the ledger"};
 }
 
 }}  // namespace keyledger::tools

@@ -4,6 +4,7 @@
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/demo/demo_ledger.hpp"
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <system_error>
@@ -70,7 +71,12 @@ MadeDevLedger make_dev_ledger(std::vector<WorkspaceDocument> workspaces,
     }
     const Timestamp now = system_clock().now();
     const StandingClock begin(data ? now - demo_length : now);
-    MadeLedger made = make_ledger(name, "", workspaces, {}, begin);
+    // A profile may move the format before the first start, which then wouldn't record the move.
+    const bool moves_early = std::ranges::any_of(workspaces, [](const WorkspaceDocument& profile) {
+        return format_of(WorkspaceCreated{profile}) >= audit_trail_format;
+    });
+    const FirstFormat format = moves_early ? FirstFormat::with_audit_trail : FirstFormat::open;
+    MadeLedger made = make_ledger(name, "", workspaces, {}, begin, format);
     if (made.root && data) {
         const auto filled =
             fill_demo_ledger(name, made.root->key, begin.now(), now, data->webhook_url);

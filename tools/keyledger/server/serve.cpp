@@ -1,5 +1,6 @@
 #include "tools/keyledger/server/serve.hpp"
 
+#include "http/api/workspaces/fitted_profile.hpp"
 #include "http/edge/edge_identity.hpp"
 #include "http/front_door.hpp"
 #include "projections/tables/session_spill.hpp"
@@ -222,6 +223,17 @@ ExitCode serve_ledger(const Settings& asked, spdlog::logger& logger, const DevLe
     return ExitCode::success;
 }
 
+// A user's own file is taken as it is.
+WorkspaceDocument within_format_max(const std::string& name, WorkspaceDocument profile,
+                                    const Settings& settings, spdlog::logger& logger) {
+    if (std::ranges::count(shipped_profiles(), name, &ShippedProfile::name) == 0) return profile;
+    const auto format = static_cast<std::uint32_t>(settings.format_max);
+    FittedProfile fitted = fit_profile(std::move(profile), format, format);
+    for (const OmittedField& field : fitted.omitted)
+        logger.warn("profile_field_omitted what=\"{}\"", omission_warning(name, field));
+    return std::move(fitted.document);
+}
+
 }  // namespace
 
 ExitCode run_serve(const Settings& asked, spdlog::logger& logger) {
@@ -247,7 +259,8 @@ ExitCode run_serve(const Settings& asked, spdlog::logger& logger) {
             print_error("--profile: " + profile.problem);
             return ExitCode::configuration;
         }
-        workspaces.push_back(std::move(*profile.document));
+        workspaces.push_back(
+            within_format_max(name, std::move(*profile.document), settings, logger));
     }
     Settings with_data = settings;
     std::optional<DemoReceiver> receiver;

@@ -1,6 +1,7 @@
 #include "tools/keyledger/settings/settings_check.hpp"
 
 #include "http/client/server_url.hpp"
+#include "http/text/json_build.hpp"
 #include "tools/keyledger/input/read_file.hpp"
 #include "tools/keyledger/settings/witness_setting.hpp"
 
@@ -226,7 +227,7 @@ void check_data(LoadedSettings& loaded, SettingsUse use) {
         loaded.problems.push_back(
             "--format: is for a new ledger; move this one with `keyledger ledger upgrade`");
     }
-    if (!settings.format.empty() && settings.format_max < audit_trail_format)
+    if (decimal_number(settings.format) > settings.format_max)
         loaded.problems.push_back("--format: is above format_max, so the server could not start");
     if (settings.if_missing && settings.recover)
         loaded.problems.push_back("--if-missing: can't be combined with --recover");

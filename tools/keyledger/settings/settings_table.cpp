@@ -2,6 +2,7 @@
 
 #include "http/client/proxy_rules.hpp"
 #include "http/client/server_url.hpp"
+#include "http/text/json_build.hpp"
 #include "ledger/values/identifiers.hpp"
 #include "tools/keyledger/settings/witness_setting.hpp"
 
@@ -86,7 +87,9 @@ std::string_view edge_name_problem(std::string_view text) {
 }
 
 std::string_view first_format_problem(std::string_view text) {
-    return text == "5" ? "" : "must be 5; leave it out for a ledger that older versions can read";
+    const std::uint64_t format = decimal_number(text).value_or(0);
+    const bool is_known = format >= ledger_format_oldest && format <= ledger_format_newest;
+    return is_known ? "" : "must be a whole number from 1 to 5";
 }
 
 Field path(std::string& value) {
@@ -167,9 +170,10 @@ const SettingRow settings[] = {
          return TextField{s.origin, "a name", origin_problem};
      }},
     {"format", init, flag, "N",
-     "Start in ledger format 5, which records every admin request; older versions can't read it",
+     "Create a ledger that versions with this format can read, until it uses a newer feature; by "
+     "default, the first start takes the newest format that format_max allows",
      [](Settings& s) -> Field {
-         return TextField{s.format, "5", first_format_problem};
+         return TextField{s.format, "a whole number from 1 to 5", first_format_problem};
      }},
     {"recover", init, flag, "",
      "Create another root key for an existing ledger, recorded as an event; the server may be "
