@@ -1591,6 +1591,8 @@ paths:
         '200':
           description: The quota after the refund.
           headers:
+            X-Keyledger-Refunded-Earlier:
+              $ref: '#/components/headers/RefundedEarlier'
             X-Request-Id:
               $ref: '#/components/headers/RequestId'
             X-Ledger-Seq:
@@ -2995,6 +2997,8 @@ paths:
         '200':
           description: The quotas after the refund.
           headers:
+            X-Keyledger-Refunded-Earlier:
+              $ref: '#/components/headers/RefundedEarlier'
             X-Request-Id:
               $ref: '#/components/headers/RequestId'
             X-Ledger-Seq:
@@ -8694,6 +8698,13 @@ components:
       schema:
         type: string
         const: 'true'
+    RefundedEarlier:
+      description: |
+        How many of the refunded units were used before the current quota window or billing period.
+        Omitted if there are none, and in a repeated response.
+      schema:
+        type: integer
+        minimum: 1
     DetailsFrom:
       description: |
         From this event on, the response is complete. Details of earlier checks, or of earlier reads of the
