@@ -11354,6 +11354,9 @@ components:
           oneOf:
             - $ref: '#/components/schemas/Identity'
             - type: 'null'
+        ledgerFormat:
+          description: The ledger's current format. Nodes of version 0.4.0 or older omit it.
+          type: integer
         token:
           description: Only when it is opened with `bearer`.
           type: string

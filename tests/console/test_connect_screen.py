@@ -157,7 +157,8 @@ class WithOwnKey(ConnectCase):
         self.assert_guards(client, "acme")
         self.assertEqual(client.get("/").json, {"n": 404, "it's": ODD_TEXT})
         own = self.anonymous.get("/v1/me", token=own_token).json
-        self.assertEqual((own["scopes"], own["resource"]["id"]), (["keys:verify"], "acme"))
+        self.assertEqual((own["scopes"], own["resource"]["id"]), (["keys:check"], "acme"))
+        expect(page.get_by_text("can check keys, and nothing else")).to_be_visible()
         page.reload()
         expect(done_steps(page)).to_have_count(4)
         self.assertNotIn(own_token, page.content())

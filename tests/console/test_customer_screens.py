@@ -392,13 +392,13 @@ class Billing(CustomerCase):
 
 
 class NewWorkspace(JobCase):
-    def test_it_announces_the_format_and_its_first_key_gets_a_customer(self):
+    def test_its_first_key_gets_a_customer(self):
         job, path = self.job(), "/v1/workspaces/bakery"
         page = job.page
         page.goto(f"{self.url}#/workspaces/new")
         job.fill("Name", "Bakery")
         page.get_by_label("prefix").fill("bk")
-        expect(page.get_by_text("This moves the ledger to format 5")).to_be_visible()
+        expect(page.get_by_label("must belong to a customer")).to_be_checked()
         self.screenshot(page, "workspace-new")
         job.click("button", "Create workspace")
         expect(page.get_by_text("Bakery was created.")).to_be_visible()

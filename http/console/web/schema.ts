@@ -911,6 +911,7 @@ export type SsoTest = {
     ok: boolean;
     detail: string;
   }[];
+  warnings?: string[];
 };
 export type Statement = {
   id: string;

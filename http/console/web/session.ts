@@ -121,6 +121,7 @@ export function may(scope: string): boolean {
 
 export function holds(scope: string): boolean {
   if (scope === 'portal:write' && holds('keys:write')) return true;
+  if (scope === 'keys:check' && holds('keys:verify')) return true;
   const held = session.value?.scopes ?? [];
   const [area] = scope.split(':');
   return held.some((one) => one === '*' || one === scope || one === `${area}:*`);

@@ -118,7 +118,7 @@ std::string dev_help(const DevLedger& ledger, const std::string& address, bool i
            trial.environment + R"(", "scopes": [")" + trial.scope + R"("]}'
 
   curl -s $KEYLEDGER_URL/v1/verify -H 'Content-Type: application/json' \
-    -d '{"token": "THE TOKEN", "scopes": [")" +
+    -d '{"token": "THE TOKEN", "workspace": ")" + trial.workspace + R"(", "environment": ")" + trial.environment + R"(", "scopes": [")" +
            trial.scope + R"("]}')" + credential("Authorization: Bearer") + R"(
 
 Check it as a gateway does; the second call shows what clients without a valid key get:
@@ -127,7 +127,7 @@ Check it as a gateway does; the second call shows what clients without a valid k
            question + R"( -H "Authorization: Bearer THE TOKEN")" +
            credential("X-Keyledger-Caller:") + R"(
   curl -si $KEYLEDGER_URL/v1/authorize/)" +
-           trial.workspace + credential("X-Keyledger-Caller:") + "\n\n" + quick_start_path() +
+           question + credential("X-Keyledger-Caller:") + "\n\n" + quick_start_path() +
            " continues from here: revoke the key, and read its history.\n";
 }
 

@@ -52,6 +52,9 @@ function About({ item, words }: { item: Key; words: string }): ReactElement {
   return <p>{fill(words, { key, when })}</p>;
 }
 
+const abilitiesOf = ({ scopes }: Key): string =>
+  scopes.join() === 'keys:check' ? text.connectOwnExists : text.connectOwnAlsoBills;
+
 // The example request should pass with the newest key.
 function routeFor(key: Key | undefined, routes: ApiRoute[]): ApiRoute {
   const isHeld = ({ scope }: ApiRoute) =>
@@ -131,7 +134,7 @@ export function Connect({ workspace }: WorkspaceProperties): ReactElement {
               title={isLibrary ? text.connectStepAppKey : text.connectStepGatewayKey}
               isDone={Boolean(ownKey)}
             >
-              {ownKey && <About item={ownKey} words={text.connectOwnExists} />}
+              {ownKey && <About item={ownKey} words={abilitiesOf(ownKey)} />}
               {!ownKey && <p className="muted">{text.connectOwnHelp}</p>}
               <OwnKey slug={slug} name={`${slug}-${id}`} isFirst={!ownKey} onMade={adopt} />
             </Step>

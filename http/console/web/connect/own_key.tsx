@@ -1,6 +1,7 @@
 // Makes the key with which a gateway or an application checks the keys of one workspace.
 
 import { useState, type ReactElement } from 'react';
+import { checkScopeFormat, useHasFormat } from '../ledger_format';
 import { Reveal } from '../parts/reveal';
 import { Trouble } from '../parts/trouble';
 import { useWriting } from '../reading';
@@ -19,12 +20,14 @@ interface Properties {
 export function OwnKey({ slug, name, isFirst, onMade }: Properties): ReactElement {
   const [made, setMade] = useState<KeyAndToken | null>(null);
   const { busy, problem, write } = useWriting();
-  if (session.value?.workspace || !may('keys:write') || !may('keys:verify')) {
-    return <p>{text.connectAskAdmin}</p>;
+  const onlyChecks = useHasFormat(checkScopeFormat);
+  const scope = onlyChecks ? 'keys:check' : 'keys:verify';
+  if (session.value?.workspace || !may('keys:write') || !may(scope)) {
+    return <p>{text.connectAskAdmin(scope)}</p>;
   }
   const create = async (): Promise<void> => {
     const resource = { kind: 'workspace', id: slug };
-    const body = { name, environment: 'admin', scopes: ['keys:verify'], resource };
+    const body = { name, environment: 'admin', scopes: [scope], resource };
     const path = `workspaces/${systemWorkspace}/keys`;
     setMade((await write<KeyAndToken>(path, { method: 'POST', body }))?.body ?? null);
   };
@@ -34,6 +37,9 @@ export function OwnKey({ slug, name, isFirst, onMade }: Properties): ReactElemen
   };
   return (
     <div>
+      <p className={onlyChecks ? 'muted' : 'banner warn'}>
+        {onlyChecks ? text.connectOwnChecks : text.connectOwnOldFormat}
+      </p>
       <button type="button" disabled={busy} onClick={() => void create()}>
         {isFirst ? text.connectCreateOwn : text.connectCreateAnother}
       </button>

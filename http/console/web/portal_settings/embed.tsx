@@ -23,7 +23,7 @@ export function Embed({ workspace }: { workspace: Workspace }): ReactElement {
   const [language, setLanguage] = useState<SnippetLanguage>('curl');
   const [hasWidgets, setHasWidgets] = useState(false);
   const server = new URL('..', location.href).href.slice(0, -1);
-  const snippets = sessionSnippets(server, workspace.slug, hasWidgets);
+  const snippets = sessionSnippets(server, workspace, hasWidgets);
   return (
     <section className="portal-embed" aria-labelledby="embed">
       <h2 id="embed">{text.portalEmbed}</h2>
@@ -43,6 +43,7 @@ export function Embed({ workspace }: { workspace: Workspace }): ReactElement {
         </label>
       </div>
       <Snippet code={snippets[language]} copy={text.portalCopySession} />
+      <p className="muted">{text.portalAnyScope}</p>
       <h3>{text.portalStepFrame}</h3>
       <p className="muted">{text.portalStepFrameHelp}</p>
       {!workspace.portal?.origins?.length && <p className="banner warn">{text.portalNoOrigins}</p>}

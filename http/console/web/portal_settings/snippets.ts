@@ -1,15 +1,18 @@
 // The code that embeds the portal, filled in for one workspace.
 
+import type { Workspace } from '../types';
+
 export const snippetLanguages = ['curl', 'TypeScript', 'Python', 'Go'] as const;
 export type SnippetLanguage = (typeof snippetLanguages)[number];
 
 // `server` has no final slash.
 export function sessionSnippets(
   server: string,
-  slug: string,
+  { slug, environments }: Workspace,
   hasWidgets: boolean,
 ): Record<SnippetLanguage, string> {
   const rights = '"create", "rotate", "revoke", "origins"';
+  const names = environments.map(({ name }) => `"${name}"`).join(', ');
   const widgets = (code: string): string => (hasWidgets ? code : '');
   const quoted = (word: string): string => `'${word.replace(/'/g, '%27')}'`;
   // The libraries tell the server about a proxy's prefix by themselves.
@@ -19,24 +22,31 @@ export function sessionSnippets(
       `curl -sSf ${quoted(`${server}/v1/workspaces/${slug}/portal-sessions`)}`,
       `-H "Authorization: Bearer $KEYLEDGER_TOKEN" -H 'Content-Type: application/json'`,
       ...(hasPrefix ? [`-H ${quoted(`X-Keyledger-Url: ${server}`)}`] : []),
-      `-d '{"owner": "customer-42"${widgets(`, "rights": [${rights}]`)}}'`,
+      `-d '{"owner": "customer-42", "environments": [${names}], "keysMax": 20` +
+        `${widgets(`, "rights": [${rights}]`)}}'`,
     ].join(' \\\n  '),
     TypeScript: `import { Keyledger } from "keyledger";
 
 const client = new Keyledger({ url: "${server}", token: process.env.KEYLEDGER_TOKEN });
 const { url } = await client.portalSessions.create("${slug}", {
-  owner: "customer-42",${widgets(`\n  rights: [${rights}],`)}
+  owner: "customer-42",
+  environments: [${names}],
+  keysMax: 20,${widgets(`\n  rights: [${rights}],`)}
 });`,
     Python: `import os
 from keyledger import Keyledger
 
 client = Keyledger("${server}", os.environ["KEYLEDGER_TOKEN"])
 url = client.create_portal_session(
-    "${slug}", owner="customer-42"${widgets(`, rights=[${rights}]`)}
+    "${slug}", owner="customer-42",
+    environments=[${names}], keysMax=20${widgets(`, rights=[${rights}]`)}
 )["url"]`,
     Go: `client := keyledger.New("${server}", os.Getenv("KEYLEDGER_TOKEN"))
+keysMax := int64(20)
 session, err := client.CreatePortalSession(ctx, "${slug}", keyledger.NewPortalSession{
-    Owner: "customer-42",${widgets(`\n    Rights: []string{${rights}},`)}
+    Owner: "customer-42",
+    Environments: []string{${names}},
+    KeysMax: &keysMax,${widgets(`\n    Rights: []string{${rights}},`)}
 })`,
   };
 }

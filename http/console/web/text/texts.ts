@@ -1422,6 +1422,7 @@ export const text = {
     support: t('Support', 'Soporte'),
     reviewer: t('Reviewer', 'Revisor'),
     auditor: t('Auditor', 'Auditor'),
+    checker: t('Checker', 'Verificador'),
     gateway: t('Gateway', 'Pasarela'),
     portal: t('Portal', 'Portal'),
   } as Record<string, string>,
@@ -1443,7 +1444,11 @@ export const text = {
       'Lo mismo que Soporte, y hacer revisiones de acceso',
     ),
     auditor: t('See keys, workspaces and events', 'Ver claves, espacios y eventos'),
-    gateway: t('Check keys, and nothing else', 'Comprobar claves y nada más'),
+    checker: t('Check keys, and nothing else', 'Comprobar claves y nada más'),
+    gateway: t(
+      'Check keys, charge and refund units, and revoke leaked tokens',
+      'Comprobar claves, cobrar y reembolsar unidades, y revocar tokens filtrados',
+    ),
     portal: t(
       'Open the customer portal of one workspace, and nothing else',
       'Abrir el portal de clientes de un espacio y nada más',
@@ -2436,6 +2441,18 @@ export const text = {
     'Every new key must belong to a customer',
     'Toda clave nueva debe pertenecer a un cliente',
   ),
+  workspacesAnyOwner: t(
+    'Without this, a mistyped owner gets a key that has no plan and is on no statement.',
+    'Sin esto, un propietario mal escrito obtiene una clave sin plan que no se factura.',
+  ),
+  workspacesLimitScopes: t(
+    'Limit the scopes of keys that are bound to a resource',
+    'Limitar los permisos de las claves vinculadas a un recurso',
+  ),
+  workspacesScopesUnlimited: t(
+    'Without this, such a key can have any scope, and so may change its own resource.',
+    'Sin esto, una clave así puede tener cualquier permiso y cambiar su propio recurso.',
+  ),
   planKeyRate: t('Rate limit per key', 'Límite por clave'),
   planKeyRateWindow: t('Each key is counted per', 'Cada clave se cuenta por'),
   planPerKey: (rate: string) => t(`${rate} for each key`, `${rate} para cada clave`),
@@ -2706,6 +2723,10 @@ export const text = {
     'Los clientes eligen los sitios web de sus widgets',
   ),
   portalCopySession: t('Copy server code', 'Copiar el código del servidor'),
+  portalAnyScope: t(
+    'Customers can give their keys any scope, unless the request lists some in “scopes”.',
+    'Los clientes pueden dar cualquier permiso a sus claves, salvo que se limiten en «scopes».',
+  ),
   portalStepFrame: t('2. Your page shows it', '2. La página lo muestra'),
   portalStepFrameHelp: t(
     'Replace SESSION_URL with the url from step 1. A plain link works too.',
@@ -3231,10 +3252,23 @@ export const text = {
     'Este espacio no tiene ninguna clave activa.',
   ),
   connectOwnHelp: t(
-    'This key can only check the keys of this workspace. A caller in trusted_networks ' +
-      '(by default, keyledger’s own machine) needs none.',
-    'Esta clave solo puede comprobar las claves de este espacio. No hace falta desde ' +
-      'trusted_networks (por defecto, la máquina de keyledger).',
+    'A caller in trusted_networks (by default, keyledger’s own machine) needs no key.',
+    'No hace falta una clave desde trusted_networks (por defecto, la máquina de keyledger).',
+  ),
+  connectOwnChecks: t(
+    'A key created here can only check the keys of this workspace.',
+    'Una clave creada aquí solo puede comprobar las claves de este espacio.',
+  ),
+  connectOwnOldFormat: t(
+    'A key created here can check keys, charge and refund units, and revoke leaked tokens. ' +
+      'A key that only checks needs ledger format 5: run “keyledger ledger upgrade” first.',
+    'Una clave creada aquí puede comprobar claves, cobrar y reembolsar unidades, y revocar ' +
+      'tokens filtrados. Para que solo compruebe se requiere el formato 5: ejecute antes ' +
+      '«keyledger ledger upgrade».',
+  ),
+  connectOwnAlsoBills: t(
+    '{key} can check keys, charge and refund units, and revoke leaked tokens.',
+    '{key} puede comprobar claves, cobrar y reembolsar unidades, y revocar tokens filtrados.',
   ),
   connectOwnExists: t(
     '{key} can check keys, and nothing else.',
@@ -3242,10 +3276,11 @@ export const text = {
   ),
   connectCreateOwn: t('Create its key', 'Crear su clave'),
   connectCreateAnother: t('Create another', 'Crear otra'),
-  connectAskAdmin: t(
-    'An admin of all workspaces with keys:write and keys:verify can create it.',
-    'Puede crearla un administrador de todos los espacios con keys:write y keys:verify.',
-  ),
+  connectAskAdmin: (scope: string) =>
+    t(
+      `An admin of all workspaces with keys:write and ${scope} can create it.`,
+      `Puede crearla un administrador de todos los espacios con keys:write y ${scope}.`,
+    ),
   connectFields: {
     listen: t('The gateway listens on', 'El gateway escucha en'),
     app: t('Your application listens on', 'Su aplicación escucha en'),

@@ -2,6 +2,7 @@
 
 import { useState, type FormEvent, type ReactElement } from 'react';
 import { customersFormat } from '../customers/record';
+import { useHasFormat } from '../ledger_format';
 import { expecting, TextField, Tick } from '../parts/fields';
 import { FormatNote } from '../parts/format_note';
 import { SelectField } from '../parts/select';
@@ -20,14 +21,17 @@ function slugOf(name: string): string {
 }
 
 export function NewWorkspace(): ReactElement {
-  const [form, setForm] = useState({ name: '', slug: '', prefix: '', requireCustomer: true });
+  const [entered, setForm] = useState({ name: '', slug: '', prefix: '' });
+  // On an older ledger, these would move the format, so the user must ask for them.
+  const hasFormat = useHasFormat(customersFormat);
+  const form = { requireCustomer: hasFormat, limitsScopes: hasFormat, ...entered };
   const { busy, problem, write } = useWriting();
   const profiles = useReading<{ items: Workspace[] }>('profiles').body?.items ?? [];
   const [profile, setProfile] = useState<Workspace>();
   const choose = (name: string): void => {
     const next = profiles.find((one) => one.slug === name);
     setProfile(next);
-    if (next) setForm({ ...form, name: next.name, slug: next.slug, prefix: next.prefix });
+    if (next) setForm({ ...entered, name: next.name, slug: next.slug, prefix: next.prefix });
   };
   const change = (part: Partial<typeof form>): void =>
     setForm((old) => {
@@ -35,11 +39,13 @@ export function NewWorkspace(): ReactElement {
       const follows = part.name !== undefined && old.slug === slugOf(old.name);
       return follows ? { ...next, slug: slugOf(next.name) } : next;
     });
+  const resourceScopes = form.limitsScopes ? profile?.resourceScopes : undefined;
   const create = async (): Promise<void> => {
     const environments = ['live', 'test'].map((name) => ({ name, tag: name }));
     // Older nodes refuse the member, so it is sent only if needed.
     const requireCustomer = form.requireCustomer || undefined;
-    const body = { environments, ...profile, ...form, name: form.name.trim(), requireCustomer };
+    const names = { name: form.name.trim(), slug: form.slug, prefix: form.prefix };
+    const body = { environments, ...profile, ...names, requireCustomer, resourceScopes };
     if (!(await write('workspaces', { method: 'POST', body }))) return;
     await readWorkspaces();
     announce(text.workspacesCreated(form.name));
@@ -81,7 +87,16 @@ export function NewWorkspace(): ReactElement {
         required
       />
       <Tick {...field} name="requireCustomer" label={text.workspacesRequireCustomer} />
-      {(form.requireCustomer || profile?.resourceScopes) && <FormatNote needs={customersFormat} />}
+      {!form.requireCustomer && <p className="banner warn">{text.workspacesAnyOwner}</p>}
+      {profile?.resourceScopes && (
+        <>
+          <Tick {...field} name="limitsScopes" label={text.workspacesLimitScopes} />
+          {!resourceScopes && <p className="banner warn">{text.workspacesScopesUnlimited}</p>}
+        </>
+      )}
+      {!hasFormat && (form.requireCustomer || resourceScopes) && (
+        <FormatNote needs={customersFormat} />
+      )}
       <Trouble problem={problem} change again={() => void create()} />
       <button className="primary" disabled={busy}>
         {text.workspacesSubmit}
