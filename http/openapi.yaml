@@ -400,7 +400,9 @@ paths:
       summary: List the built-in profiles
       description: |
         Any administrator key. A profile is a complete workspace document, ready for `POST /v1/workspaces`:
-        environments, scopes and error format of a published API.
+        environments, scopes and error format of a published API. Fields that the ledger's format lacks are left
+        out, and listed in `omitted`. Only `portal` and Horneross's `resourceScopes` can move the format: they stay
+        if all nodes and light edges can read them.
       responses:
         '200':
           description: All profiles.
@@ -419,6 +421,19 @@ paths:
                     type: array
                     items:
                       $ref: '#/components/schemas/WorkspaceDocument'
+                  omitted:
+                    type: array
+                    items:
+                      type: object
+                      required: [profile, field, format]
+                      properties:
+                        profile:
+                          type: string
+                        field:
+                          type: string
+                        format:
+                          description: The ledger format that the field needs.
+                          type: integer
         '400':
           $ref: '#/components/responses/InvalidRequest'
         '401':
@@ -4011,6 +4026,13 @@ paths:
               $ref: '#/components/headers/LedgerSeq'
             X-Ledger-Details-From:
               $ref: '#/components/headers/DetailsFrom'
+            X-Ledger-Requests-Since:
+              description: |
+                Only if the query asks for requests or settings (by `refused`, `type`, `actor` or `address`) of a
+                time when the ledger was below format 5, and didn't record them. It is the time of the move to
+                that format, or `never`.
+              schema:
+                type: string
             Cache-Control:
               description: Only for streams.
               schema:
@@ -13532,7 +13554,10 @@ components:
       additionalProperties: false
       properties:
         rulesAsOf:
-          description: That of the review. It is needed if the rules were widened after the opening (`rules_widened`).
+          description: |
+            That of the review. It is needed to sign for rules that were widened after the opening. Without it, the
+            answer is then `rules_widened`; on a ledger that took format 5 by default, the signature succeeds and
+            covers no rules, as in older formats.
           type: [integer, 'null']
           format: int64
           minimum: 0

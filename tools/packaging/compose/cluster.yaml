@@ -70,7 +70,7 @@ services:
     <<: *node
     profiles: ["init"]
     restart: "no"
-    command: ["init", "--format=5", "--root-key-from", "/run/secrets/root.key"]
+    command: ["init", "--root-key-from", "/run/secrets/root.key"]
     volumes: ["data-1:/var/lib/keyledger"]
 
 secrets:

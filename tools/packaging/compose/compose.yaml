@@ -31,7 +31,7 @@ services:
   init:
     <<: *keyledger
     profiles: ["init"]
-    command: ["init", "--format=5"]
+    command: ["init"]
 
 volumes:
   data:

@@ -2959,6 +2959,15 @@ export const text = {
     ),
   eraseRevoke: t('Revoke', 'Revocar'),
   eraseKeep: t('Keep without an owner', 'Conservar sin propietario'),
+  formatLacksRequests: t(
+    'Below format 5, a ledger records no admin requests or refused sign-ins.',
+    'Antes del formato 5, el registro no guarda solicitudes de administración ni accesos fallidos.',
+  ),
+  formatOmits: (field: string, format: number) =>
+    t(
+      `The profile is used without its ${field}, which needs ledger format ${format}.`,
+      `El perfil se usa sin ${field}, que necesita el formato ${format} del registro.`,
+    ),
   formatMoves: (format: number) =>
     t(
       `This moves the ledger to format ${format}, which older versions may not read.`,

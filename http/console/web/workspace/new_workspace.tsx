@@ -20,13 +20,19 @@ function slugOf(name: string): string {
   return plain.replace(/[^a-z0-9]+/g, '-').replace(/^-|-$/g, '').slice(0, 40);
 }
 
+interface Profiles {
+  items: Workspace[];
+  omitted?: { profile: string; field: string; format: number }[];
+}
+
 export function NewWorkspace(): ReactElement {
   const [entered, setForm] = useState({ name: '', slug: '', prefix: '' });
   // On an older ledger, these would move the format, so the user must ask for them.
   const hasFormat = useHasFormat(customersFormat);
   const form = { requireCustomer: hasFormat, limitsScopes: hasFormat, ...entered };
   const { busy, problem, write } = useWriting();
-  const profiles = useReading<{ items: Workspace[] }>('profiles').body?.items ?? [];
+  const listed = useReading<Profiles>('profiles').body;
+  const profiles = listed?.items ?? [];
   const [profile, setProfile] = useState<Workspace>();
   const choose = (name: string): void => {
     const next = profiles.find((one) => one.slug === name);
@@ -97,6 +103,13 @@ export function NewWorkspace(): ReactElement {
       {!hasFormat && (form.requireCustomer || resourceScopes) && (
         <FormatNote needs={customersFormat} />
       )}
+      {listed?.omitted
+        ?.filter((one) => one.profile === profile?.slug)
+        .map((one) => (
+          <p key={one.field} className="banner warn">
+            {text.formatOmits(one.field, one.format)}
+          </p>
+        ))}
       <Trouble problem={problem} change again={() => void create()} />
       <button className="primary" disabled={busy}>
         {text.workspacesSubmit}
