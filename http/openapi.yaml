@@ -4453,6 +4453,13 @@ paths:
           schema:
             type: boolean
             default: true
+        - name: X-Backup-Verdict
+          in: header
+          description: |
+            With `true`, the manifest has the line `# verified true` or `# verified false`. Versions up to 0.4.0
+            can't read such an archive.
+          schema:
+            type: string
       requestBody:
         content:
           application/json:
@@ -9094,7 +9101,7 @@ components:
     Denied401:
       description: |
         The token is missing or not valid. Body and content type follow the error format of the workspace. The
-        limits are those of the key, if it is known. `/v1/ext-authz` omits them if the error body has no `{code}`.
+        response has no limit headers, even if the key is known.
       headers:
         X-Request-Id:
           $ref: '#/components/headers/RequestId'
@@ -9106,16 +9113,6 @@ components:
           $ref: '#/components/headers/DenialCodeHeader'
         WWW-Authenticate:
           $ref: '#/components/headers/WwwAuthenticate'
-        X-RateLimit-Limit:
-          $ref: '#/components/headers/RateLimitLimit'
-        X-RateLimit-Remaining:
-          $ref: '#/components/headers/RateLimitRemaining'
-        X-RateLimit-Reset:
-          $ref: '#/components/headers/RateLimitReset'
-        RateLimit-Policy:
-          $ref: '#/components/headers/RateLimitPolicy'
-        RateLimit:
-          $ref: '#/components/headers/RateLimit'
         Access-Control-Allow-Origin:
           $ref: '#/components/headers/AllowOrigin'
         Access-Control-Expose-Headers:
