@@ -81,6 +81,8 @@ def require(holds, what):
 
 def said(wrong):
     """What is wrong, in words. Only a bug in this script shows the name of an exception."""
+    if isinstance(wrong, MemoryError):
+        return "out of memory; allow the process more memory, or give it a smaller input"
     if isinstance(wrong, OSError) and wrong.filename is not None:
         return f"{wrong.filename}: {wrong.strerror}"
     return str(wrong) if isinstance(wrong, (Wrong, OSError)) else f"internal error, {wrong!r}"
@@ -2187,7 +2189,7 @@ def run(arguments):
         return main(arguments)
     except Exception as wrong:
         print(f"failed: {printable(said(wrong))}", file=sys.stderr)
-        return 1 if isinstance(wrong.__cause__ or wrong, (Newer, Unavailable)) else 6
+        return 1 if isinstance(wrong.__cause__ or wrong, (Newer, Unavailable, MemoryError)) else 6
 
 
 if __name__ == "__main__":

@@ -46,6 +46,7 @@ add_library(tools_base STATIC
     store/s3_signature.cpp
     terminal/item_stream.cpp
     terminal/nearest.cpp
+    terminal/out_of_memory.cpp
     terminal/progress.cpp
     terminal/sign_in_prompt.cpp
     terminal/terminal.cpp)
@@ -254,6 +255,7 @@ add_library(tools_commands STATIC
     offline/folder_proof.cpp
     offline/report_comparison.cpp
     offline/saved_report.cpp
+    offline/saved_review.cpp
     program/apply_commands.cpp
     program/audit_commands.cpp
     program/backup_commands.cpp

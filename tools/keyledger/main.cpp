@@ -6,6 +6,7 @@
 #include "tools/keyledger/program/commands_table.hpp"
 #include "tools/keyledger/program/default_warnings.hpp"
 #include "tools/keyledger/terminal/exit_codes.hpp"
+#include "tools/keyledger/terminal/out_of_memory.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
 #include <fcntl.h>
@@ -54,11 +55,15 @@ int main(int argc, char** argv) {
     // A write past a limit, or to who has gone, is to fail where it stands.
     for (const int signal : {SIGPIPE, SIGXFSZ}) std::signal(signal, SIG_IGN);
     keyledger::set_openssl_random(keyledger::system_random());
+    keyledger::explain_lack_of_memory();
     // Our code does not throw; what a library throws and nobody took ends the program here.
     try {
-        return static_cast<int>(keyledger::run_arguments({argv + 1, argv + argc}));
+        const keyledger::ExitCode code = keyledger::run_arguments({argv + 1, argv + argc});
+        if (code != keyledger::ExitCode::success) keyledger::report_refused_allocation();
+        return static_cast<int>(code);
     } catch (const std::exception& error) {
-        keyledger::print_error(std::string("keyledger: ") + error.what());
+        if (!keyledger::report_lack_of_memory(error))
+            keyledger::print_error(std::string("keyledger: ") + error.what());
         return static_cast<int>(keyledger::ExitCode::error);
     }
 }

@@ -2,26 +2,18 @@
 
 #include "http/reports/review_report.hpp"
 #include "http/text/json_view.hpp"
-#include "http/text/single_byte_text.hpp"
 #include "ledger/base/text.hpp"
 #include "ledger/proof/saved_note.hpp"
 #include "tools/keyledger/audit/audit_verify.hpp"
 #include "tools/keyledger/audit/file_trust.hpp"
 #include "tools/keyledger/cli/command_output.hpp"
+#include "tools/keyledger/offline/saved_review.hpp"
 #include "tools/keyledger/report/verdict_code.hpp"
 
 #include <utility>
 
 namespace keyledger { inline namespace tools {
 namespace {
-
-// An editor may have saved the report in code page 1252.
-std::optional<JsonValue> parse_saved_report(std::string_view text) {
-    if (is_utf8(text)) return parse_answer(text);
-    std::string decoded;
-    append_decoded(text, SingleByteEncoding::windows_1252, decoded);
-    return parse_answer(decoded);
-}
 
 std::string review_verdict(const ReviewReport& report) {
     const auto at = [&](const std::string& path) {
@@ -53,12 +45,9 @@ ExitCode verify_review_file(const CommandLine& line, const InputFile& input, Jso
             return say(line, std::string("--") + flag + " can't be used with a report",
                        ExitCode::usage);
     }
-    std::vector<JsonValue> documents;
-    while (const auto text = texts.next()) {
-        std::optional<JsonValue> document = parse_saved_report(*text);
-        if (!document) return say(line, file + " is not valid JSON", ExitCode::integrity);
-        documents.push_back(std::move(*document));
-    }
+    auto read = read_saved_review(input, texts);
+    if (!read) return say(line, file + " " + read.error(), ExitCode::integrity);
+    std::vector<JsonValue>& documents = *read;
     if (!input.problem().empty())
         return say(line, file + " can't be read: " + input.problem(), ExitCode::error);
     if (!texts.problem().empty())

@@ -200,7 +200,7 @@ Result<void, Failure> erase_again(const std::string& directory, std::uint64_t ev
         told = std::string("personal data that was erased after the ") +
                (lists.empty() ? "" : "newest ") + "backup is back: see --erasures\n";
     if (!file.empty()) {
-        FileText read = read_file(file, erasure_list_bytes_max);
+        FileText read = within_line_limit(read_file(file, erasure_list_bytes_max));
         if (!read.problem.empty())
             return Failure{file + " can't be read: " + read.problem, ExitCode::error};
         lists.push_back(std::move(read.text));

@@ -26,8 +26,9 @@ std::string parts_key(const Api& api, std::size_t part) {
 }  // namespace
 
 ListedLines read_lines(const std::string& file) {
-    const FileText read = file == "-" ? read_descriptor(STDIN_FILENO, list_file_bytes_max)
-                                      : read_file(file, list_file_bytes_max);
+    const FileText read =
+        within_line_limit(file == "-" ? read_descriptor(STDIN_FILENO, list_file_bytes_max)
+                                      : read_file(file, list_file_bytes_max));
     if (!read.problem.empty()) return {{}, file + ": can't be read: " + read.problem};
     ListedLines result;
     // jq without -r adds quotes, and a spreadsheet the separators of empty columns.

@@ -6,6 +6,7 @@
 #include "projections/export/event_json.hpp"
 #include "replication/raft/raft_tail.hpp"
 #include "tools/keyledger/datadir/data_directory.hpp"
+#include "tools/keyledger/input/json_size.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 
 #include <filesystem>
@@ -16,6 +17,7 @@ namespace keyledger { inline namespace tools {
 namespace {
 
 constexpr std::size_t read_bytes_at_once = std::size_t{1024} * 1024;
+constexpr std::size_t exported_line_bytes_max = std::size_t{64} * 1024 * 1024;
 
 OtherEvent other_event_of(Event event) {
     OtherEvent other{event.envelope.seq, std::string(type_name(event.body)), {}};
@@ -87,15 +89,24 @@ Result<void, Failure> read_other_export(const std::string& name, const TakeOther
     std::string rest;
     std::uint64_t number = 0;
     bool has_events = false;
+    const auto above_limit = [&name](std::uint64_t line, std::size_t limit, const char* unit) {
+        return Failure{name + ":" + std::to_string(line) + " is not an event: it is longer than " +
+                       std::to_string(limit) + " " + unit};
+    };
     for (bool more = true; more;) {
+        const std::size_t searched = rest.size();
+        if (searched > exported_line_bytes_max)
+            return above_limit(number + 1, exported_line_bytes_max, "bytes");
         more = text.read(rest, read_bytes_at_once);
         if (!more) rest += '\n';
         std::size_t begin = 0;
-        for (std::size_t end = 0; (end = rest.find('\n', begin)) != rest.npos; begin = end + 1) {
+        for (std::size_t end = searched; (end = rest.find('\n', end)) != rest.npos; begin = ++end) {
             ++number;
             std::string_view line = std::string_view(rest).substr(begin, end - begin);
             line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
             if (line.empty()) continue;
+            if (has_too_many_values(line))
+                return above_limit(number, saved_row_values_max, "values");
             auto event = other_event_in(line);
             if (!event)
                 return Failure{name + ":" + std::to_string(number) +

@@ -3,14 +3,33 @@
 #include "ledger/base/text_decoder.hpp"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <deque>
 
 namespace keyledger { inline namespace tools {
+namespace {
+
+FileText too_long(std::size_t limit, const char* unit) {
+    return {.text = {},
+            .problem = "longer than " + std::to_string(limit) + " " + unit,
+            .is_too_long = true};
+}
+
+// 0 for a pipe or a device, whose length shows only by reading it.
+std::size_t known_bytes_left(int descriptor) {
+    struct stat status {};
+    if (::fstat(descriptor, &status) != 0 || !S_ISREG(status.st_mode)) return 0;
+    const off_t at = ::lseek(descriptor, 0, SEEK_CUR);
+    return at >= 0 && at < status.st_size ? static_cast<std::size_t>(status.st_size - at) : 0;
+}
+
+}  // namespace
 
 FileText read_file(const std::string& path, std::size_t bytes_max) {
     const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
@@ -21,23 +40,35 @@ FileText read_file(const std::string& path, std::size_t bytes_max) {
 }
 
 FileText read_descriptor(int descriptor, std::size_t bytes_max) {
-    FileText result;
-    std::array<char, 4096> buffer;
-    while (true) {
-        const ssize_t count = ::read(descriptor, buffer.data(), buffer.size());
+    if (known_bytes_left(descriptor) > bytes_max) return too_long(bytes_max, "bytes");
+    // One growing string would need three times the limit before the limit is reached.
+    std::deque<std::string> pieces;
+    std::array<char, 65536> buffer;
+    std::size_t bytes = 0;
+    while (const ssize_t count = ::read(descriptor, buffer.data(), buffer.size())) {
         if (count < 0 && errno == EINTR) continue;
         if (count < 0) return {.text = {}, .problem = std::strerror(errno)};
-        if (count == 0) {
-            result.text = decoded_text(result.text);
-            return result;
-        }
-        result.text.append(buffer.data(), static_cast<std::size_t>(count));
-        if (result.text.size() > bytes_max) {
-            return {.text = {},
-                    .problem = "longer than " + std::to_string(bytes_max) + " bytes",
-                    .is_too_long = true};
-        }
+        bytes += pieces.emplace_back(buffer.data(), static_cast<std::size_t>(count)).size();
+        if (bytes > bytes_max) return too_long(bytes_max, "bytes");
     }
+    FileText result;
+    result.text.reserve(bytes);
+    TextDecoder decoder;
+    for (; !pieces.empty(); pieces.pop_front()) decoder.decode(pieces.front(), result.text);
+    decoder.finish(result.text);
+    return result;
+}
+
+FileText within_line_limit(FileText list) {
+    constexpr std::size_t lines_max = 10'000'000;  // 256 MiB have room for fewer key IDs
+    std::size_t lines = 0;
+    bool is_in_line = false;
+    for (const char byte : list.text) {
+        const bool ends_line = byte == '\n' || byte == '\r';
+        if (!ends_line && !is_in_line && ++lines > lines_max) return too_long(lines_max, "lines");
+        is_in_line = !ends_line;
+    }
+    return list;
 }
 
 FileText read_token_file(const std::string& path) {

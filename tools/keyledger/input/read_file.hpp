@@ -21,6 +21,8 @@ struct FileText {
 FileText read_file(const std::string& path, std::size_t bytes_max);
 // What comes from an open descriptor until its end, such as standard input.
 FileText read_descriptor(int descriptor, std::size_t bytes_max);
+// Refuses a list of very many short lines, which would take many times its size once it is split.
+FileText within_line_limit(FileText list);
 // The one token in a file, or in standard input if `path` is "-", without blanks around it.
 FileText read_token_file(const std::string& path);
 // The same of a token that was read already.

@@ -6,6 +6,7 @@
 #include "http/text/json_view.hpp"
 #include "ledger/proof/saved_note.hpp"
 #include "tools/keyledger/input/json_sequence.hpp"
+#include "tools/keyledger/offline/saved_review.hpp"
 
 #include <utility>
 
@@ -35,11 +36,9 @@ Result<FolderProof, std::string> read_proof_of_key(JsonSequence& pages,
     return proof;
 }
 
-Result<FolderProof, std::string> read_proof_of_review(JsonSequence& texts,
+Result<FolderProof, std::string> read_proof_of_review(const InputFile& file, JsonSequence& texts,
                                                       std::span<const VerifierKey> keys) {
-    std::vector<JsonValue> documents;
-    while (const auto text = texts.next())
-        documents.push_back(parse_answer(*text).value_or(JsonValue{}));
+    std::vector<JsonValue> documents = TRY(read_saved_review(file, texts));
     const auto checked = verify_review_report(std::move(documents), keys);
     const auto* report = std::get_if<ReviewReport>(&checked);
     if (!report) return std::get<std::string>(checked);
@@ -63,8 +62,9 @@ Result<FolderProof, std::string> read_folder_proof(const std::string& path,
     TextFile text(file);
     const auto read_more = [&](std::string& out) { return text.read(out, bundle_bytes_max); };
     JsonSequence objects({}, read_more, bundle_bytes_max);
-    auto proof = begins_report(objects.peek().value_or("")) ? read_proof_of_review(objects, keys)
-                                                            : read_proof_of_key(objects, keys);
+    auto proof = begins_report(objects.peek().value_or(""))
+                     ? read_proof_of_review(file, objects, keys)
+                     : read_proof_of_key(objects, keys);
     if (!file.problem().empty()) return "can't be read: " + file.problem();
     if (!objects.problem().empty()) return objects.problem();
     return proof;

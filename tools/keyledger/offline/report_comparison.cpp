@@ -13,6 +13,9 @@
 namespace keyledger { inline namespace tools {
 namespace {
 
+// Rows without a match stay in memory. A true report has no added row, whatever its size and order.
+constexpr std::uint64_t added_rows_max = 10'000;
+
 std::string row_identity(const ReportCells& row) {
     if (const std::string id = cell_at(row, "id"); id.starts_with("key_")) return "id " + id;
     std::vector<std::string> parts;
@@ -229,6 +232,10 @@ void ReportComparison::finish() {
     FolderFindings& findings = folder_.findings;
     const std::uint64_t before = findings.differences;
     while (take_saved()) {
+        if (saved_count_ <= writer_.count() + added_rows_max) continue;
+        only_saved_.clear();
+        return findings.differs(file_, "has more than " + std::to_string(added_rows_max) +
+                                           " added rows, so it was not compared further");
     }
     const ReportParser& parsed = saved_.parsed();
     if (!parsed.problem.empty()) return findings.differs(file_, parsed.problem);

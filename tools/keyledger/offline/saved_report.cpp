@@ -4,12 +4,21 @@
 #include "http/reports/audit_bundle.hpp"
 #include "http/text/csv.hpp"
 #include "http/text/json_view.hpp"
+#include "tools/keyledger/input/json_size.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace keyledger { inline namespace tools {
 namespace {
+
+// A short text can expand to many cells with long names, so their memory has its own limit.
+constexpr std::size_t held_cell_bytes_max = std::size_t{128} * 1024 * 1024;
+constexpr std::size_t cell_overhead_bytes = 100;
+
+std::string too_many_values_text() {
+    return "has more than " + std::to_string(saved_row_values_max) + " values";
+}
 
 // Windows programs save in code page 1252.
 std::string saved_as_utf8(std::string text) {
@@ -27,6 +36,7 @@ std::string cell_at(const ReportCells& cells, const std::string& name) {
 }
 
 void ReportParser::add(std::string_view text) {
+    if (rows.empty()) row_bytes_ = 0;
     for (char next : text) {
         if (!problem.empty()) return;
         if (std::exchange(follows_return_, next == '\r') && next == '\n') continue;
@@ -34,7 +44,8 @@ void ReportParser::add(std::string_view text) {
         is_csv_ ? add_csv(next) : add_json(next);
         if (next == '\n') ++line_;
     }
-    if (text_.size() > bundle_bytes_max) fail("is too long");
+    if (text_.size() > bundle_bytes_max)
+        fail("is too long: the limit is " + std::to_string(bundle_bytes_max) + " bytes");
 }
 
 void ReportParser::finish() {
@@ -42,23 +53,32 @@ void ReportParser::finish() {
     if (!text_.empty()) fail("is cut off");
 }
 
+bool ReportParser::is_overfull() const {
+    return head_bytes_ + row_bytes_ > held_cell_bytes_max;
+}
+
 void ReportParser::fail(const std::string& what) {
     if (problem.empty()) problem = "line " + std::to_string(line_) + " " + what;
 }
 
 void ReportParser::set(ReportCells& cells, const std::string& name, std::string_view value) {
+    (&cells == &head ? head_bytes_ : row_bytes_) +=
+        name.size() + value.size() + cell_overhead_bytes;
+    if (is_overfull())
+        return fail("expands to more than " + std::to_string(held_cell_bytes_max) + " bytes");
     // Spreadsheets drop or keep the apostrophe that protects a text, and capitalize these words.
     if (value.starts_with('\'')) value.remove_prefix(1);
     if (value == "TRUE") value = "true";
     if (value == "FALSE") value = "false";
-    if (!cells.emplace(name, value).second) fail("has a second " + name);
+    // Earlier versions protected only the start of a cell.
+    if (!cells.emplace(name, without_inner_guards(value)).second) fail("has a second " + name);
 }
 
 void ReportParser::flatten(const JsonValue& value, const std::string& name, ReportCells& cells) {
     const bool is_object = value.kind == JsonKind::object;
     if (value.items.empty() || (!is_object && value.items.front().kind != JsonKind::object))
         return set(cells, name, csv_cell(&value));
-    for (std::size_t i = 0; i < value.items.size(); ++i) {
+    for (std::size_t i = 0; i < value.items.size() && problem.empty(); ++i) {
         std::string part = is_object ? value.items[i].name : std::to_string(i);
         // A member "actor.id" must not pass for the member "id" of "actor".
         if (part.empty() || part.find('.') != part.npos) part = '"' + part + '"';
@@ -89,6 +109,8 @@ void ReportParser::add_json(char next) {
 }
 
 void ReportParser::take_object(std::size_t begin) {
+    if (has_too_many_values(std::string_view(text_).substr(begin)))
+        return fail(too_many_values_text());
     const std::optional<JsonValue> object = parse_answer(saved_as_utf8(text_.substr(begin)));
     text_.resize(begin);
     if (!object) return fail("ends an object that is not valid JSON");
@@ -116,6 +138,10 @@ void ReportParser::add_csv(char next) {
 void ReportParser::take_record() {
     const std::string record = saved_as_utf8(std::exchange(text_, {}));
     if (is_empty_row(record)) return;
+    const auto separates = [](char c) { return c == ',' || c == ';' || c == '\t' || c == '|'; };
+    if (record.size() > saved_row_values_max &&
+        std::cmp_greater(std::ranges::count_if(record, separates), saved_row_values_max))
+        return fail(too_many_values_text());
     if (separator_ == 0) separator_ = separator_of(record);
     std::vector<std::string> cells = cells_of(record, separator_);
     std::vector<std::string> filled = cells;
@@ -151,6 +177,10 @@ std::optional<ReportCells> SavedReport::next_row() {
         is_at_end_ = !text_.read(piece, piece_bytes);
         parser_.add(piece);
         if (is_at_end_) parser_.finish();
+        if (parser_.is_overfull()) {  // so that nobody copies or prints all of it
+            parser_.head.clear();
+            parser_.rows.clear();
+        }
         if (!file_.problem().empty()) parser_.problem = "can't be read: " + file_.problem();
     }
     if (parser_.rows.empty()) return {};

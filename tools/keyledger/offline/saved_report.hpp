@@ -26,6 +26,8 @@ public:
 
     void add(std::string_view text);
     void finish();
+    // Whether the head and the waiting rows are above their limit, which is a problem.
+    bool is_overfull() const;
 
     ReportCells head;
     std::deque<ReportCells> rows;  // that the caller hasn't taken yet
@@ -47,6 +49,7 @@ private:
     bool follows_return_ = false, in_quotes_ = false, is_escaped_ = false;
     std::size_t depth_ = 0;
     std::size_t items_begin_ = 0;  // in text_, while the list of rows is open
+    std::size_t head_bytes_ = 0, row_bytes_ = 0;
     char separator_ = 0;
     std::vector<std::string> columns_;
 };
