@@ -4723,7 +4723,8 @@ paths:
         inviter is suspended or revoked.
 
         To resume or invite a blocked person, you need all scopes of whoever suspended or revoked them. If your access
-        came from that person, you can resume, invite or erase them only if you blocked them yourself.
+        came from that person, you can resume, invite or erase them only if you blocked them yourself. Revoking a
+        suspended invitation needs the same authority as resuming it. Neither expiry nor erasure ends a block.
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -5752,6 +5753,7 @@ paths:
       summary: Sign off a review
       description: |
         Scope `reviews:write`. The caller must be a person. Every key must be kept or revoked (`review_incomplete`).
+        From ledger format 5, whoever added or widened one of the review's `rules` can't sign it (`own_request`).
       parameters:
         - $ref: '#/components/parameters/idempotencyKeyParam'
       requestBody:
@@ -14993,7 +14995,12 @@ components:
           description: Only in a preview, and only if the erasure would move the ledger to a newer format.
         unblocks:
           type: array
-          description: Only in the response to a POST. Blocked people who can sign in again once they are erased.
+          description: Only in the response to a POST. Erased people whose block ends, because its record is erased.
+          items:
+            $ref: '#/components/schemas/KeyId'
+        keptBlocks:
+          type: array
+          description: Only in the response to a POST. The new records that keep erased people blocked by a keyed hash.
           items:
             $ref: '#/components/schemas/KeyId'
         remainingCount:
