@@ -49,6 +49,7 @@ export function ErasureProgress(of: { erasure: Erasure; onClose: () => void }): 
         <Nodes of={now} />
         {!now.finished && <p className="muted small">{text.eraseGoesOn}</p>}
         <Trouble problem={reading.problem} again={reading.again} />
+        {erasure.keptBlocks && <p>{text.eraseKeepsBlock}</p>}
         {erasure.unblocks && <Warning>{text.eraseUnblocks}</Warning>}
         <Remaining of={erasure} />
         <NeverErased of={erasure} />
@@ -103,6 +104,7 @@ export function EraseDialog({ subject, name, onClose, onErased }: Properties): R
             onChange={(keys) => field.change({ keys })}
           />
         )}
+        {found?.keptBlocks && <p>{text.eraseKeepsBlock}</p>}
         {found?.unblocks && <Warning>{text.eraseUnblocks}</Warning>}
         {found && <Remaining of={found} />}
         {found?.movesToFormat && <p>{text.formatMoves(found.movesToFormat)}</p>}

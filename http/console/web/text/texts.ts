@@ -149,8 +149,8 @@ export const text = {
   problemReload: t('Load again', 'Recargar'),
   problemRules: {
     last_administrator: t(
-      'This would leave no administrator. Create a second one first.',
-      'No quedaría ningún administrador. Antes hay que crear otro.',
+      'No other administrator key can replace this one. Create one first.',
+      'Ninguna otra clave de administrador puede sustituir a esta. Antes hay que crear una.',
     ),
     scopes_would_grant_all: t(
       'Without scopes this key would have full access.',
@@ -3028,6 +3028,10 @@ export const text = {
       'Una mención puede ser de otra persona. Para borrarla, añádala en Otros nombres.',
     ),
   },
+  eraseKeepsBlock: t(
+    'This person stays blocked by a keyed hash. To let them back in, invite them again.',
+    'Esta persona sigue bloqueada mediante un hash con clave. Para readmitirla, invítela de nuevo.',
+  ),
   eraseUnblocks: t(
     'Erasing lifts this person’s block. Remove them at the identity provider.',
     'El borrado desbloquea a esta persona. Elimínela en el proveedor de identidad.',
