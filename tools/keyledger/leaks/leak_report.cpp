@@ -211,7 +211,8 @@ private:
             say(digests_.text() + ": a digest can't be reported; use `keyledger tokens revoke`");
         if (shapeless_.count() > 0)
             say(shapeless_.text() + ": matches no key, and does not look like a keyledger token");
-        if (refused > 0) say("the last administrator key was kept; use --force to revoke it too");
+        if (refused > 0)
+            say("kept an administrator key that no other can replace; use --force to revoke it");
         print_error(std::to_string(counts_["revoked"]) + " revoked, " +
                     std::to_string(counts_["already_revoked"]) + " already revoked, " +
                     counted(counts_["secret_ended"], "older secret", "older secrets") + " ended, " +

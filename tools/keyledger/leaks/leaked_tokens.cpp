@@ -324,7 +324,7 @@ private:
                 exit_code);
         }
         if (kept_ > 0) {
-            api_.fail("the last administrator key was kept; use --force to revoke it too",
+            api_.fail("kept an administrator key that no other can replace; use --force to revoke it",
                       exit_code);
         }
         if (is_empty) api_.fail("none of the tokens belongs to a key", exit_code);
