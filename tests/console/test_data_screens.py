@@ -15,6 +15,15 @@ def preview_erasure(page: Page) -> None:
 
 
 class Formats(JobCase):
+    @classmethod
+    def start(cls, *arguments: str) -> None:
+        super().start(*arguments, "--format-max", "4")
+
+    def test_the_events_say_that_refusals_are_not_recorded(self) -> None:
+        page = self.signed_in("#/events")
+        page.get_by_label("Refused requests").check()
+        expect(page.get_by_text("a ledger records no admin requests")).to_be_visible()
+
     def test_an_erasure_says_that_it_will_move_the_format(self) -> None:
         self.admin_key("for eva@example.com")
         page = self.signed_in("#/data")

@@ -124,12 +124,12 @@ class History(BrowserCase):
 
 class Requests(BrowserCase):
     def test_the_events_show_refused_requests_and_no_others(self):
-        self.root.post("/v1/ledger:upgrade", {"format": 5})
         page = self.signed_in("#/events")
         page.get_by_label("Refused requests").check()
         self.server.client("wrong").get("/v1/webhooks")
         expect(page.get_by_role("row", name="GET /v1/webhooks 401")).to_contain_text("Anonymous")
         expect(page.get_by_role("row", name="GET /v1/events 200")).to_have_count(0)
+        expect(page.get_by_text("Below format 5")).to_have_count(0)
 
 
 class Audit(BrowserCase):

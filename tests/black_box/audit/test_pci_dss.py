@@ -26,7 +26,6 @@ def value_at(event, path):
 
 
 class Requirement(TerminalCase):
-    format = 5
     arguments = (*ALLOW_LOOPBACK, "--usage-detail", "each")
 
     @classmethod

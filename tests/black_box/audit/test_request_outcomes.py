@@ -35,8 +35,6 @@ def derive(client, client_id, token):
 
 
 class EveryRoute(LedgerCase):
-    format = 5
-
     def walk(self, token, network):
         """Calls each route from its own address. Returns the expected records by address."""
         home = self.workspace()
@@ -133,8 +131,6 @@ class OlderFormats(LedgerCase):
 
 
 class Callers(PeopleCase):
-    format = 5
-
     def portal(self, opener, home):
         body = {"owner": "acme", "person": "Somebody Else"}
         opened = opener.post(f"/v1/workspaces/{home}/portal-sessions", body)
@@ -224,8 +220,6 @@ class Callers(PeopleCase):
 
 
 class Floods(MovedClockCase):
-    format = 5
-
     def test_a_flood_is_counted_within_a_minute_and_hides_no_other_caller(self):
         for number in range(1000):
             client = self.server.client("guess", f"127.1.{number // 250}.{1 + number % 250}")
@@ -246,9 +240,6 @@ class SeveralNodes(unittest.TestCase):
         cluster = Cluster(voters=1, edges=1)
         self.addCleanup(cluster.close)
         leader, edge = cluster.nodes
-        cluster.wait_for_format(5)
-        self.assertEqual(leader.root().post("/v1/ledger:upgrade", {"format": 5}).status, 200)
-        cluster.wait_until_applied()
         client = edge.client(None, "127.0.7.7")
         self.assertEqual(client.post("/v1/workspaces", {}).status, 401)
         leader.stop()

@@ -17,7 +17,6 @@ from audit.test_siem import SiemCase
 
 
 class Records(SiemCase):
-    format = 5
     arguments = ("--usage-detail", "each")
 
     def refuse(self, token, source):
@@ -140,7 +139,6 @@ class Records(SiemCase):
 class OneFlush(TerminalCase):
     """Checks are recorded late, so they share an event that follows the changes."""
 
-    format = 5
     arguments = ("--usage-detail", "each", "--usage-flush-interval", "10s")
 
     def test_tokens_keep_their_numbers_and_are_older_only_once_replaced(self):
@@ -173,7 +171,6 @@ class OneFlush(TerminalCase):
 
 
 class Waiting(SignOnCase):
-    format = 5
     arguments = (*SignOnCase.arguments, "--usage-flush-interval", "10s")
 
     def test_records_that_wait_during_an_erasure_lose_only_its_subjects_addresses(self):
@@ -190,6 +187,8 @@ class Waiting(SignOnCase):
 
 
 class Missing(MovedClockCase, TerminalCase):
+    format = 4
+
     def report(self, query=""):
         return self.expect(self.root.get(f"/v1/reports/requests?refused=true{query}"))
 

@@ -4,6 +4,8 @@ from harness.cases import LedgerCase
 
 
 class NarrowCallers(LedgerCase):
+    format = 4  # the first key with keys:check moves it
+
     def test_one_workspace_cannot_take_all_webhooks(self):
         def add(client, slug):
             url = (

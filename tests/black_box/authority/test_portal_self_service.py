@@ -92,6 +92,8 @@ class Changes(PortalCase):
 
 
 class Formats(PortalCase):
+    format = 3
+
     def test_a_customers_origin_does_not_move_the_ledger_to_format_4(self):
         customer, app = Customer(self, self.home, rights=WIDGETS), ["capacitor://localhost"]
         self.refused(customer.try_to_create(allowedOrigins=app), 403, "beyond_authority")

@@ -189,6 +189,7 @@ class LateStart(EdgeCase):
 
 
 class NotYetStarted(ClusterCase):
+    format = 3
     voters, edges = 1, 0
 
     def test_a_change_that_needs_a_newer_format_waits_for_a_new_member(self):

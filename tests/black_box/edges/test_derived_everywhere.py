@@ -10,6 +10,7 @@ from edges.test_edge_leases import LeaseCase
 
 
 class Everywhere(ClusterCase):
+    format = 4  # one test moves it to 5
     voters, edges = 3, 1
 
     def setUp(self):

@@ -115,7 +115,7 @@ class LedgerCase(unittest.TestCase):
     election = ()  # more arguments, which a subclass keeps when it sets its own; see EdgeCase
     config = None
     profile = None  # of a throw-away ledger, which then has that workspace alone
-    format = None  # 5 for a ledger that records admin requests; not with `profile`
+    format = None  # for `init --format`, only in tests about formats; not with `profile`
     server = None
     clock = None  # see MovedClockCase
     maxDiff = None

@@ -114,11 +114,14 @@ class Node(Server):
 class Cluster:
     """Nodes that found each other. Closes them all."""
 
-    def __init__(self, voters=3, edges=0, arguments=(), tls=None):
+    format = None  # for `init --format`, only in tests about formats
+
+    def __init__(self, voters=3, edges=0, arguments=(), tls=None, format=None):
         """`tls` gives the arguments for the peers' certificates of the node of that name."""
         self.nodes = []
         self.arguments = arguments
         self.tls = tls
+        self.format = format
         first = self.add_first()
         self.token = first.root_token
         for _ in range(voters - 1):
@@ -134,6 +137,7 @@ class Cluster:
     def add_first(self):
         node = self.make_node()
         self.nodes.append(node)
+        node.format = self.format
         node.init(node.environment)
         node.start()
         return node

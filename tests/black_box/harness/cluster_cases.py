@@ -23,11 +23,12 @@ class ClusterCase(unittest.TestCase):
 
     voters, edges = 3, 0
     arguments = ()
+    format = None  # for `init --format`, only in tests about formats
     cluster = None
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster(cls.voters, cls.edges, cls.arguments)
+        cls.cluster = Cluster(cls.voters, cls.edges, cls.arguments, format=cls.format)
         cls.addClassCleanup(cls.cluster.close)
 
     def run(self, result=None):

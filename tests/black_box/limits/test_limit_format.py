@@ -66,6 +66,8 @@ class HeldAtFormat3(FormatCase):
 
 
 class FirstUse(FormatCase):
+    format = 2
+
     def new_ledger(self):
         self.server.stop()
         shutil.rmtree(self.server.data)

@@ -170,6 +170,8 @@ class Charges(ReportingCase):
 
 
 class OlderFormat(ReportingCase):
+    format = 4
+
     def test_the_checks_count_as_usage_and_raise_no_format(self):
         account, key = self.customer(quota(10))
         self.report(self.row(key, 14))

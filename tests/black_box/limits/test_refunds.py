@@ -223,6 +223,8 @@ class AfterRemoval(PrunedCase, RefundStory):
 
 
 class FirstRefund(PrunedCase, StoryCase):
+    format = 3
+
     def test_credits_that_were_spent_before_format_4_are_refunded(self):
         self.assertEqual(self.expect(self.root.get("/v1/cluster"))["format"], 3)
         self.assertEqual(self.refund(self.prepaid, 99)["refunded"], 3)

@@ -70,6 +70,8 @@ class BucketCase(AuditCase, TerminalCase):
 
 
 class Uploading(BucketCase):
+    format = 2  # the first confirmation moves it
+
     def test_a_second_export_uploads_only_new_tiles_and_the_checkpoint_last(self) -> None:
         self.bucket.page_size = 2
         self.check(NOT_FOUND)

@@ -61,6 +61,8 @@ class ChangeSteps(ReviewSteps):
 
 
 class InFormat4(ChangeSteps, TerminalCase):
+    format = 4
+
     def test_each_widening_reopens_a_kept_key(self):
         home = self.workspace()
         plans, rate = f"/v1/workspaces/{home}/plans", {"limit": 5, "window": "1m"}
@@ -145,6 +147,22 @@ class InFormat4(ChangeSteps, TerminalCase):
         self.key(home, scopes=["b:read"])
         seq = self.review(self.open(home, scope="a:read"))["seq"]
         self.forgery_fails(self.exported(), seq, b"a:read", b"b:read", "does not list the keys")
+
+
+class InTheDefaultFormat(ChangeSteps, TerminalCase):
+    def test_widened_rules_prevent_no_plain_signature_which_then_leaves_them_out(self):
+        self.person("kim", "keepers")
+        review = self.open("system")
+        seen = self.review(review)["rulesAsOf"]
+        self.set_roles(RAISED)
+        _, ren = self.person("ren", "reviewers")
+        self.expect(self.decide(review, dict.fromkeys(self.items(review), "keep"), ren))
+        sign = ("reviews", "sign", review, "--yes")
+        self.cli(*sign, "--rules-as-of", seen, token=self.ada_token, status=5)
+        self.assertIn("cover the sign-on rules", self.cli(*sign, token=self.ada_token).stderr)
+        self.assertNotIn("rules", self.review(review))
+        self.verifies(self.report(review), "kept")
+        self.exported()
 
 
 class InFormat5(ChangeSteps, TerminalCase):

@@ -88,7 +88,9 @@ class RunsProgram:
         return result.stdout
 
     def init(self, environment=None):
-        self.root_token = self.run("init", "--data", self.data, environment=environment).strip()
+        flags = ("--format", self.format) if self.format and not self.program.commit else ()
+        printed = self.run("init", "--data", self.data, *flags, environment=environment)
+        self.root_token = printed.strip()
         return self.root_token
 
 

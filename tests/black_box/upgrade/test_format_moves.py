@@ -7,6 +7,8 @@ MOVED = "X-Ledger-Format-Moved"
 
 
 class Commands(TerminalCase):
+    format = 2
+
     def test_each_command_that_moves_the_format_says_so(self):
         home = self.workspace()
         update = "workspaces", "update", home, "--max-key-lifetime"
@@ -19,6 +21,7 @@ class Commands(TerminalCase):
 
 
 class Forwarded(ClusterCase):
+    format = 2
     voters, edges = 1, 1
 
     def test_the_header_reaches_a_client_of_another_node(self):

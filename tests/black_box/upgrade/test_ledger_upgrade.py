@@ -21,6 +21,8 @@ def stated(client, count):
 
 
 class Upgrade(TerminalCase):
+    format = 4
+
     def test_it_happens_once_on_request_and_a_restore_that_loses_it_is_noticed(self):
         self.assertIn(ADVICE, self.server.log_path.read_text())
         self.assertRegex(self.cli("doctor").stdout, f"warn +audit trail.*sign-ins.*{ADVICE}")
@@ -69,14 +71,14 @@ class Upgrade(TerminalCase):
 class NewLedger(TerminalCase):
     format = 5
 
-    def test_init_starts_there_only_if_asked(self):
+    def test_init_takes_the_format_that_it_is_given(self):
         self.assertEqual(self.one("ledger", "upgrade")["sinceSeq"], 1)
         data = self.server.directory / "plain"
-        for flags in ("4",), ("5", "--recover"):
+        for flags in ("0",), ("6",), ("5", "--recover"):
             self.cli("init", "--data", data, "--format", *flags, status=78)
         held = {"KEYLEDGER_FORMAT_MAX": "4"}
         self.cli("init", "--data", data, "--format", "5", environment=held, status=78)
-        self.assertIn(ADVICE, on_terminal(("init", "--data", data), {})[1])
+        self.assertIn(ADVICE, on_terminal(("init", "--data", data, "--format", "4"), {})[1])
         self.cli("init", "--data", data, "--format", "5", "--if-missing")
         self.assertRegex(run_program("doctor", "--data", data).stdout, "warn +audit trail")
 
@@ -110,6 +112,8 @@ class NewLedger(TerminalCase):
 
 
 class MovedByFeature(EdgeCase):
+    format = 4
+
     def test_the_moment_and_the_settings_are_known_too(self):
         home = self.workspace()
         self.assertNotIn("requestsSince", self.root.get("/v1/cluster").json)
@@ -122,6 +126,7 @@ class MovedByFeature(EdgeCase):
 
 
 class Fleet(ClusterCase):
+    format = 4
     voters = 1
 
     def test_it_waits_for_every_node_and_then_each_states_its_settings(self):

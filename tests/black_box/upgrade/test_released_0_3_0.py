@@ -52,6 +52,8 @@ class StoredTrust(unittest.TestCase):
 
 
 class BesideALightEdge(EdgeCase):
+    format = 4
+
     def test_an_old_edge_holds_the_format_back_and_is_later_told_to_upgrade(self):
         home = self.workspace()
         key = self.key(home, quota={"limit": 1000, "window": "month"})
@@ -96,4 +98,5 @@ class BesideALightEdge(EdgeCase):
 class ProofDatesOfAnOlderServer(test_released_proof_dates.ProofDates):
     """It sends no `datedBy`, so the command and the script add it."""
 
+    format = 4
     program = RELEASE_0_3_0

@@ -26,6 +26,7 @@ class ReleasedEdge(RunsProgram, LightEdge):
 
 
 class OldVerifiers(ReviewSteps, TerminalCase, MovedClockCase):
+    format = 4
     arguments = (*SERVE_FLAGS, "--seal-interval", "100ms")
 
     def setUp(self):

@@ -323,6 +323,7 @@ class NoWayBack(unittest.TestCase):
     def test_a_released_program_refuses_a_ledger_of_a_newer_format_and_leaves_it_whole(self):
         ledger = Ledger(TODAY, 0)
         self.addCleanup(ledger.close)
+        ledger.format = 3
         ledger.init()
         ledger.arguments += ALLOW_LOOPBACK
         history = History(ledger.start(), 3, "acme")

@@ -21,6 +21,7 @@ class MixedLightEdges:
     def upgrade_an_edge_of(self, program):
         voter = Ledger(program, 0)
         self.addCleanup(voter.close)
+        voter.format = 4
         voter.init()
         history = History(voter.start(), 4, "acme")
         history.write_workspace()

@@ -32,6 +32,7 @@ def git(*arguments):
 
 
 class ReleasedVerifiers(LedgerCase):
+    format = 2  # which every release reads
     config = 'seal_interval = "200ms"\n'
 
     def verifiers_of(self, release, with_console=True):
@@ -76,6 +77,7 @@ class ReleasedVerifiers(LedgerCase):
 class ReportOfTwoPages:
     """`release` is from before paging. Today's report alone is tested in test_proof_paging.py."""
 
+    format = 3
     config = ReleasedVerifiers.config
     release = None
 

@@ -7,6 +7,8 @@ from upgrade.released import BEFORE_FORMAT_4
 
 
 class UpgradedWatch(SealCase):
+    format = 4
+
     def test_a_state_of_a_released_watch_says_when_it_cannot_verify_seals(self):
         gateway, state = self.admin(["keys:verify"]), self.new_path()
         verifiable = self.seal()
