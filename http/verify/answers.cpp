@@ -345,9 +345,8 @@ void answer_denied(Exchange& exchange, const Check& check, std::string_view work
         const std::optional<std::uint64_t> seconds = retry_after_seconds(check);
         if (seconds) append_header(headers, "Retry-After", *seconds);
     }
-    // An unknown token has no limits, so they would reveal that this one was once valid.
-    if (response.status != 401 || !exchange.hides_ledger_headers)
-        append_limit_headers(headers, check);
+    // Whoever holds a revoked or expired token must not be able to watch the customer's balance.
+    if (response.status != 401) append_limit_headers(headers, check);
 }
 
 void append_percent_encoded(std::string& out, std::string_view text) {

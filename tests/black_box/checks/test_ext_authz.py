@@ -87,13 +87,13 @@ class HiddenCodes(EdgeCase):
                 unknown = self.headers(server, read, made_up_token(), 401)
                 self.assertEqual(unknown & private, shown)
                 known = self.headers(server, read, revoked.token, 401)
-                self.assertEqual(known == unknown, not shown, known)
+                self.assertEqual(known, unknown)
                 self.assertEqual(self.headers(server, write, spent.token, 403) & private, shown)
                 self.assertEqual(self.headers(server, read, spent.token, 429) & private, shown)
                 # nginx needs the code to fetch the body.
                 for_nginx = self.headers(server, f"/v1/authorize/{home}", revoked.token, 401)
                 self.assertLessEqual(private, for_nginx)
-                self.assertIn("RateLimit", for_nginx)
+                self.assertNotIn("RateLimit", for_nginx)
                 asked = {"token": revoked.token, "workspace": home, "answer": True}
                 for_library = self.expect(server.client().post("/v1/verify", asked))["answer"]
-                self.assertIn("RateLimit", for_library["headers"])
+                self.assertNotIn("RateLimit", for_library["headers"])
