@@ -4,6 +4,7 @@
 #include "http/import/import_digest.hpp"
 #include "http/import/import_item.hpp"
 #include "http/import/import_row.hpp"
+#include "http/text/csv.hpp"
 #include "http/text/json_build.hpp"
 #include "http/text/json_problem.hpp"
 #include "http/text/wording.hpp"
@@ -302,6 +303,12 @@ ImportRow ImportFormat::read_cells(std::uint64_t line) {
     // Other tables may come from a spreadsheet, where a backslash is only a backslash.
     if (separator_ == '\t' && !plan_.source().name.empty())
         std::ranges::for_each(cells, unescape_cell);
+    // Our own CSV protects these texts from spreadsheets. A token must stay exactly as it is.
+    for (std::size_t i = 0; i < columns; ++i) {
+        const std::string_view name = row_.columns[i]->name;
+        if ((name == "name" || name == "owner") && cells[i].find('\'') != std::string::npos)
+            cells[i] = without_inner_guards(cells[i]);
+    }
     return read_import_row(plan_, row_, {line, 0, is_first_reading_});
 }
 

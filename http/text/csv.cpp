@@ -31,10 +31,46 @@ std::string text_of(const JsonValue& value) {
     return text;
 }
 
-// Most cells begin with a letter or a digit, which no formula does.
-bool begins_harmless(std::string_view text) {
+// A spreadsheet that expects another separator than the file's doesn't see the quotes around a
+// cell, and starts a new cell after any of these. In a file with tabs, the comma is one of them.
+constexpr std::string_view cell_breaks = ";|\t\r\n";
+
+bool is_cell_break(char character) {
+    return std::ranges::count(cell_breaks, character) > 0;
+}
+
+// The length of the blank or invisible character that begins the text, or 0.
+std::size_t invisible_bytes(std::string_view text) {
+    if (static_cast<unsigned char>(text.front()) <= ' ') return is_cell_break(text.front()) ? 0 : 1;
+    if (text.starts_with("\u00a0")) return 2;
+    const std::string_view wide = text.substr(0, 3);
+    const bool is_invisible = (wide >= "\u2000" && wide <= "\xe2\x80\x8f") || wide == "\u202f" ||
+                              wide == "\u2060" || wide == "\u3000" || wide == "\ufeff";
+    return is_invisible ? wide.size() : 0;
+}
+
+// Some spreadsheets trim a cell first. One that has cut a cell apart also drops its quotes.
+bool begins_formula(std::string_view text, bool follows_break) {
     static constexpr CharacterSet alphanumeric = letters_digits_and("");
-    return text.empty() || is_in(alphanumeric, text.front());
+    while (!text.empty() && !is_in(alphanumeric, text.front())) {
+        const std::size_t skipped = follows_break && text[0] == '"' ? 1 : invisible_bytes(text);
+        if (skipped == 0) {
+            return std::ranges::any_of(formula_begins,
+                                       [&](auto sign) { return text.starts_with(sign); });
+        }
+        text.remove_prefix(skipped);
+    }
+    return false;
+}
+
+void append_guarded(std::string& out, std::string_view text, const auto& is_break) {
+    std::size_t copied = 0;
+    for (std::size_t at = 1; at < text.size(); ++at) {
+        if (!is_break(text[at - 1]) || !begins_formula(text.substr(at), true)) continue;
+        out.append(text.substr(copied, at - copied)) += '\'';
+        copied = at;
+    }
+    out += text.substr(copied);
 }
 
 bool needs_csv_quotes(std::string_view cell) {
@@ -79,22 +115,31 @@ std::string excel_cell(std::string_view text) {
 }
 
 std::string harmless_cell(std::string_view text) {
-    if (begins_harmless(text)) return std::string(text);
-    const std::size_t begin = std::min(text.find_first_not_of(" \t\r\n"), text.size());
-    const std::string_view rest = text.substr(begin);
-    const bool is_formula =
-        std::ranges::any_of(formula_begins, [&](auto sign) { return rest.starts_with(sign); });
-    // A cell that begins with a tab or a new line is one to some, whatever follows.
-    const bool begins_white = !text.empty() && text.front() != ' ' && begin > 0;
-    return (is_formula || begins_white ? "'" : "") + std::string(text);
+    // A cell that begins with a tab or a new line is a formula to some, whatever follows.
+    const bool begins_white = text.substr(0, 1).find_first_of("\t\r\n") != text.npos;
+    std::string cell = begins_white || begins_formula(text, false) ? "'" : "";
+    append_guarded(cell, text, [](char character) { return is_cell_break(character); });
+    return cell;
+}
+
+std::string without_inner_guards(std::string_view cell) {
+    std::string text;
+    std::size_t copied = 0;
+    for (std::size_t at = 0; (at = cell.find('\'', at + 1)) != cell.npos;) {
+        const bool follows_break = cell[at - 1] == ',' || is_cell_break(cell[at - 1]);
+        if (!follows_break || !begins_formula(cell.substr(at + 1), true)) continue;
+        text += cell.substr(copied, at - copied);
+        copied = at + 1;
+    }
+    text += cell.substr(copied);
+    return text;
 }
 
 std::string csv_cell(const JsonValue* value) {
     if (!value || value->kind == JsonKind::null) return {};
+    if (value->kind == JsonKind::string) return harmless_cell(value->text);
     const bool is_plain = value->kind == JsonKind::number || value->kind == JsonKind::boolean;
-    std::string text = text_of(*value);
-    if (!is_plain && !begins_harmless(text)) text = harmless_cell(text);
-    return text;
+    return is_plain ? text_of(*value) : harmless_cell(text_of(*value));
 }
 
 std::string csv_record(const std::vector<std::string>& cells, char separator) {
@@ -108,8 +153,10 @@ std::string csv_record(const std::vector<std::string>& cells, char separator) {
             record += cell;
             continue;
         }
+        std::string guarded;
+        append_guarded(guarded, cell, [&](char c) { return c == ',' && separator != ','; });
         record += '"';
-        for (const char character : cell) {
+        for (const char character : guarded) {
             if (character == '"') record += '"';
             record += character;
         }

@@ -47,6 +47,9 @@ export default run({
       }
     }
   },
+  'a formula after a bar is text too': () => {
+    isEqual(csvLine(['a|=1', 'a|b']), "a|'=1,a|b\r\n");
+  },
   'other values stay as they are': () => {
     const line = csvLine([-5, 0, false, null, 'a-b@c', 'Ñu, "S.A."']);
     isEqual(line, '-5,0,false,,a-b@c,"Ñu, ""S.A."""\r\n');

@@ -39,7 +39,7 @@ const std::vector<std::string> items{R"({"id":"k1","actor":{"id":"=a"}})",
                                      R"({"id":"k2, \"x\"","actor":null})"};
 
 TEST_CASE("no cell of a spreadsheet is a formula") {
-    for (const std::string text : {"=1+1", "+1", "-1", "@SUM(A1)", " =1", "\t1", "\r=1", "\n1",
+    for (const std::string text : {"=1+1", "+1", "-1", "@SUM(A1)", " =1", "\t1", "\r1", "\n1",
                                    "\xef\xbc\x9d" "1", "\xef\xbc\x8b" "1", "  @x"}) {
         INFO(text);
         CHECK(harmless_cell(text) == "'" + text);
@@ -52,6 +52,20 @@ TEST_CASE("no cell of a spreadsheet is a formula") {
     CHECK(csv_cell(&hidden) == "'=a, b");
     const JsonValue number = json("-5");
     CHECK(csv_cell(&number) == "-5");
+}
+
+TEST_CASE("a formula inside a cell is text with any separator, and can be read back") {
+    for (const std::string before : {"x;", "x|", "x\t", "x\r", "x\r\n", ";;"}) {
+        for (const std::string formula : {"=6*7;", " +1", "\"@a", "\u00a0-1", "\uff1d"}) {
+            CAPTURE(before, formula);
+            CHECK(harmless_cell(before + formula) == before + "'" + formula);
+            CHECK(without_inner_guards(before + "'" + formula) == before + formula);
+        }
+    }
+    CHECK(harmless_cell("\r=1") == "'\r'=1");
+    CHECK(csv_record({"x,=1"}) == "\"x,=1\"\r\n");
+    CHECK(csv_record({"x,=1"}, '\t') == "\"x,'=1\"\r\n");
+    CHECK(without_inner_guards("a;'b' c'=1") == "a;'b' c'=1");
 }
 
 TEST_CASE("a record of CSV can be told apart again") {

@@ -8,9 +8,9 @@ export const csvType = 'text/csv;charset=utf-8';
 // Without this mark, Excel reads the file in the system's legacy encoding.
 const byteOrderMark = '\ufeff';
 
-// Where the list separator is a semicolon or a tab, a spreadsheet starts a new cell there, and
+// Where the list separator is a semicolon, bar or tab, a spreadsheet starts a new cell there, and
 // after a line break, whatever the quotes say. Some also skip blanks and take full-width signs.
-const formula = /(?<=^|[;\t\r\n])(?=[\s\p{Cc}\p{Cf}"]*[=+\-@＝＋－＠])/gu;
+const formula = /(?<=^|[;|\t\r\n])(?=[\s\p{Cc}\p{Cf}"]*[=+\-@＝＋－＠])/gu;
 
 function cellOf(value: CsvValue): string {
   if (typeof value !== 'string') return String(value ?? '');

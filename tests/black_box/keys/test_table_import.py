@@ -28,6 +28,11 @@ class TableImport(TerminalCase):
             self.assertEqual(self.code(token, scopes=["a:read"]), "valid")
             self.assertEqual(self.expect(self.send(slug, table))["thereBefore"], 1)
 
+    def test_an_owner_from_our_own_csv_is_read_back_and_a_token_stays(self) -> None:
+        token = secrets.token_hex(20) + "|'=1"
+        self.expect(self.send(self.workspace(), f'token,owner\n{token},"x;\'=6*7;"\n'))
+        self.assertEqual(self.root.post("/v1/verify", {"token": token}).json["owner"], "x;=6*7;")
+
     def test_an_unknown_column_stops_it_until_it_is_chosen(self) -> None:
         slug, token = self.workspace(), secrets.token_hex(20)
         table = f"token,name,sunset,color\n{token},Old,2020-01-01,blue\n"
