@@ -18,6 +18,7 @@ constexpr std::string_view made_mark = "# made ";
 constexpr std::string_view events_mark = "# events ";
 constexpr std::string_view bytes_mark = "# bytes ";
 constexpr std::string_view flaw_mark = "# unrestorable ";
+constexpr std::string_view verified_mark = "# verified ";
 constexpr std::string_view digest_mark = "  ";
 constexpr std::string_view log_begins_with = "ledger/CURRENT";
 
@@ -85,6 +86,8 @@ std::string to_text(const BackupManifest& manifest) {
     text.append("\n").append(events_mark).append(std::to_string(manifest.events));
     text.append("\n").append(bytes_mark).append(std::to_string(manifest.bytes)).append("\n");
     if (!manifest.flaw.empty()) text.append(flaw_mark).append(manifest.flaw) += '\n';
+    if (manifest.is_verified.has_value())
+        text.append(verified_mark).append(*manifest.is_verified ? "true\n" : "false\n");
     for (const BackupFile& file : manifest.files)
         text.append(to_hex(view_of(file.digest))).append(digest_mark).append(file.name) += '\n';
     return text;
@@ -100,6 +103,8 @@ std::optional<BackupManifest> parse_backup_manifest(std::string_view text) {
     if (!read_number(after(events_mark, text), manifest.events)) return {};
     if (!read_number(after(bytes_mark, text), manifest.bytes)) return {};
     if (text.starts_with(flaw_mark)) manifest.flaw = after(flaw_mark, text).value_or("");
+    if (text.starts_with(verified_mark))
+        manifest.is_verified = after(verified_mark, text) == "true";
     while (!text.empty() && manifest.files.size() < backup_files_max) {
         auto file = parse_file(take_line(text).value_or(""));
         const bool rises =

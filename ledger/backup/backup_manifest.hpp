@@ -63,6 +63,8 @@ struct BackupManifest {
     std::uint64_t bytes = 0;
     std::vector<BackupFile> files;
     std::string flaw{};  // why its events failed verification, in one line; usually empty
+    // Whether its events passed verification. Older readers refuse a manifest that says so.
+    std::optional<bool> is_verified{};
 
     const BackupFile* find(std::string_view name) const;
     friend bool operator==(const BackupManifest&, const BackupManifest&) = default;

@@ -36,6 +36,7 @@ void BackupWriter::check_on() {
     if (!verdict) return;
     check_ = nullptr;
     manifest_.flaw = std::move(*verdict);
+    if (!manifest_.flaw.empty()) note_unverified();
     std::ranges::replace(manifest_.flaw, '\n', ' ');
 }
 

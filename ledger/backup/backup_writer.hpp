@@ -30,6 +30,13 @@ public:
     // `made` stands in the manifest, and so does a flaw that `check` finds.
     BackupWriter(std::unique_ptr<BackupCopy> copy, Timestamp made, BackupCheck check = {});
 
+    // Makes the manifest say whether the events passed verification. Call it before next().
+    void state_verdict() { manifest_.is_verified = check_ != nullptr; }
+    // The check ends without having read all events.
+    void note_unverified() {
+        if (manifest_.is_verified.has_value()) manifest_.is_verified = false;
+    }
+
     // The next bytes, about backup_piece_bytes; empty when all has been given. Waits for the disk.
     // While the check runs, the pieces are small: they keep a connection alive. A fault ends the
     // archive, so don't call this again after one.

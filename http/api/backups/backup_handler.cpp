@@ -50,12 +50,16 @@ bool RunningBackup::make_copy(BackupBody asked, bool verifies, Timestamp now,
         return false;
     }
     auto& copy = *made;
+    const auto give_up = [this](std::string_view reason) {
+        held_->writer->note_unverified();
+        sources_.on_unverified(reason);
+    };
     BackupCheck check;
     if (!verifies) {
         why_unverified_ = verification_is_off;
     } else if (!asked.is_incremental || checks.is_due(std::chrono::steady_clock::now())) {
         if (has_memory_to_verify(sources_.keys_count()))
-            check = checks.begin(*copy, sources_.on_unverified);
+            check = checks.begin(*copy, give_up);
         else
             why_unverified_ = verification_lacks_memory;
     }
@@ -114,6 +118,8 @@ asio::awaitable<Handled> BackupHandler::make(Exchange& exchange, const Caller& c
     };
     co_await sources_.thread.once(copy);
     if (!is_made) co_return ApiError::internal;
+    // A header, because older servers ignore it, whereas they refuse an unknown parameter.
+    if (header(exchange.request, "X-Backup-Verdict") == "true") backup->state_verdict();
     door_.note_read(
         caller, query,
         {.route = "/v1/backups", .until = backup->events() - 1, .events = backup->events()});

@@ -63,6 +63,7 @@ public:
     // piece is the last, and deletes the copy. It is false too if the backup has a flaw.
     bool read_on(std::string& piece);
 
+    void state_verdict() { held_->writer->state_verdict(); }
     std::uint64_t events() const { return held_->writer->events(); }
     const BackupLineage& lineage() const { return held_->writer->lineage(); }
     // Empty unless make_copy skipped a verification that was due.

@@ -15,9 +15,17 @@ class Bucket(ForgedCase):
         self.assert_not_counted(server)
         good, bad = backups.listed()
         self.assertEqual((good["unrestorable"], bad["unrestorable"]), (False, True))
+        self.assertEqual((good["verified"], bad["verified"]), (True, False))
         refused = backups.restore(self.place("refused"), status=INTEGRITY)
         self.assertIn(f"--backup {good['name']}", refused)
         backups.restore(self.place("restored"), "--backup", good["name"])
 
         self.assertIn("is unverified", backups.take(self.server, "--no-verify", "--keep", "1ms"))
         self.assertEqual([name for name in backups.bucket.objects() if bad["name"] in name], [])
+        (skipped,) = backups.listed()
+        self.assertEqual((skipped["verified"], skipped["unrestorable"]), (False, False))
+
+        # Earlier releases stored the manifest without metadata.
+        manifest = f"backups/{skipped['name']}/manifest"
+        backups.bucket.put(manifest, backups.bucket.get(manifest))
+        self.assertIsNone(backups.listed()[0]["verified"])

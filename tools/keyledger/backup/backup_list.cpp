@@ -15,8 +15,9 @@ namespace keyledger { inline namespace tools {
 namespace {
 
 constexpr Column backup_columns[] = {
-    {"NAME", "name"},   {"MADE", "madeAt"},     {"SEQ", "seq"},
-    {"BYTES", "bytes"}, {"HISTORY", "history"}, {"UNRESTORABLE", "unrestorable"},
+    {"NAME", "name"},         {"MADE", "madeAt"},     {"SEQ", "seq"},
+    {"BYTES", "bytes"},       {"HISTORY", "history"}, {"UNRESTORABLE", "unrestorable"},
+    {"VERIFIED", "verified"},
 };
 
 JsonValue listed_backup(const BucketCatalog& catalog, const BucketManifest& manifest) {
@@ -28,6 +29,8 @@ JsonValue listed_backup(const BucketCatalog& catalog, const BucketManifest& mani
     add_member(item, "encrypted", json_truth(manifest.is_encrypted));
     add_member(item, "history", json_text(to_text(manifest.history)));
     add_member(item, "unrestorable", json_truth(catalog.is_unrestorable(manifest.name)));
+    const std::optional<bool> verified = catalog.was_verified(manifest.name);
+    add_member(item, "verified", verified.has_value() ? json_truth(*verified) : JsonValue{});
     return item;
 }
 

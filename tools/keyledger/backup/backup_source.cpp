@@ -85,8 +85,9 @@ private:
         if (!increment) return api_.stream(api_.call("POST", path), take);
         const BackupBase& base = increment->base;
         for (std::size_t files = std::min(base.have.size(), backup_files_max);; files /= 2) {
-            HttpAnswer answer =
-                api_.stream(api_.call("POST", path, increment_body(base, files)), take);
+            HttpCall call = api_.call("POST", path, increment_body(base, files));
+            call.headers.push_back({"X-Backup-Verdict", "true"});
+            HttpAnswer answer = api_.stream(call, take);
             if (answer.status != 413 || files == 0) return answer;
         }
     }
@@ -191,20 +192,25 @@ public:
                                       .base = increment ? increment->base : BackupBase{}});
         if (!made) return say(line_, made.error().what, ExitCode::integrity);
         auto& copy = *made;
-        const auto warn = [this](std::string_view reason) { warn_unverified(line_, reason); };
+        std::optional<BackupWriter> writer;
+        const auto warn = [&](std::string_view reason) {
+            if (writer) writer->note_unverified();
+            warn_unverified(line_, reason);
+        };
         BackupCheck check;
         if (line_.has("no-verify"))
             warn(verification_is_off);
         else
             check = backup_check(*copy, warn);
-        BackupWriter writer(std::move(copy), system_clock().now(), std::move(check));
+        writer.emplace(std::move(copy), system_clock().now(), std::move(check));
         if (increment) {
             const UseTail no_uses;
-            increment->lineage = writer.lineage();
+            writer->state_verdict();
+            increment->lineage = writer->lineage();
             increment->erasures = erasure_list(History(*source.ledger.log, no_uses));
         }
         for (;;) {
-            const auto piece = writer.next();
+            const auto piece = writer->next();
             if (!piece) return say(line_, piece.error().what, exit_code_of(piece.error()));
             if (piece->empty() || !take(*piece)) return ExitCode::success;
         }

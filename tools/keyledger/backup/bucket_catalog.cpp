@@ -10,6 +10,9 @@ std::string unrestorable_object(const BackupName& name) {
     return "backups/" + to_text(name) + "/unrestorable";
 }
 
+// Labels of the manifest's object. Older versions ignore them, and prune them with the manifest.
+constexpr std::string_view verified_label = "verified", unverified_label = "unverified";
+
 std::string_view second_segment(std::string_view object) {
     object.remove_prefix(object.find('/') + 1);
     return object.substr(0, object.find('/'));
@@ -52,9 +55,9 @@ std::set<std::string> pieces_of_backup(const BucketManifest& manifest) {
     return pieces;
 }
 
-Result<void, Failure> put_new_object(Bucket& bucket, std::string_view name,
-                                     std::string_view bytes) {
-    auto stored = bucket.put(name, bytes);
+Result<void, Failure> put_new_object(Bucket& bucket, std::string_view name, std::string_view bytes,
+                                     std::string_view label) {
+    auto stored = bucket.put(name, bytes, label);
     if (!stored) (void)bucket.remove(name);
     return stored;
 }
@@ -98,7 +101,9 @@ Result<void, Failure> BucketCatalog::find_some() {
 
 Result<BucketManifest, Failure> BucketCatalog::read(const BackupName& name) {
     const std::string object = manifest_object(name);
-    const auto text = TRY(bucket_.get(object, backup_manifest_bytes_max));
+    std::string label;
+    const auto text = TRY(bucket_.get(object, backup_manifest_bytes_max, &label));
+    if (!label.empty()) verified_[name] = label == verified_label;
     auto manifest = parse_bucket_manifest(text);
     if (!manifest || manifest->name != name)
         return Failure{
@@ -113,8 +118,17 @@ Result<void, Failure> BucketCatalog::mark_unrestorable(const BackupName& name,
     return put_new_object(bucket_, unrestorable_object(name), flaw + '\n');
 }
 
-Result<void, Failure> BucketCatalog::add(const BucketManifest& manifest) {
-    TRY(put_new_object(bucket_, manifest_object(manifest.name), to_text(manifest)));
+std::optional<bool> BucketCatalog::was_verified(const BackupName& name) const {
+    if (is_unrestorable(name)) return false;
+    const auto found = verified_.find(name);
+    return found == verified_.end() ? std::nullopt : std::optional(found->second);
+}
+
+Result<void, Failure> BucketCatalog::add(const BucketManifest& manifest,
+                                         std::optional<bool> is_verified) {
+    std::string_view label;
+    if (is_verified.has_value()) label = *is_verified ? verified_label : unverified_label;
+    TRY(put_new_object(bucket_, manifest_object(manifest.name), to_text(manifest), label));
     names_.insert(manifest.name);
     auto noted = bucket_.put(newest_object, to_text(manifest.name));
     if (noted || !is_store_refusal(noted.error())) return noted;
@@ -128,6 +142,7 @@ Result<void, Failure> BucketCatalog::add(const BucketManifest& manifest) {
 Result<void, Failure> BucketCatalog::remove(const BackupName& name) {
     TRY(bucket_.remove(manifest_object(name)));
     names_.erase(name);
+    verified_.erase(name);
     if (unrestorable_.erase(name) > 0) return bucket_.remove(unrestorable_object(name));
     return {};
 }

@@ -5,6 +5,7 @@
 #include "ledger/base/result.hpp"
 #include "tools/keyledger/store/bucket.hpp"
 
+#include <map>
 #include <set>
 
 namespace keyledger { inline namespace tools {
@@ -40,7 +41,9 @@ public:
     // Whether the backup failed verification when it was made, as of the last refresh.
     bool is_unrestorable(const BackupName& name) const { return unrestorable_.contains(name); }
     Result<void, Failure> mark_unrestorable(const BackupName& name, const std::string& flaw);
-    Result<void, Failure> add(const BucketManifest& manifest);
+    // Whether a backup that was read had passed verification. Older versions didn't record that.
+    std::optional<bool> was_verified(const BackupName& name) const;
+    Result<void, Failure> add(const BucketManifest& manifest, std::optional<bool> is_verified);
     Result<void, Failure> remove(const BackupName& name);
 
 private:
@@ -48,10 +51,12 @@ private:
 
     Bucket& bucket_;
     std::set<BackupName> names_, unrestorable_;
+    std::map<BackupName, bool> verified_;
 };
 
 // Stores an object that doesn't exist yet. After a failure it tries to delete what may have
 // arrived.
-Result<void, Failure> put_new_object(Bucket& bucket, std::string_view name, std::string_view bytes);
+Result<void, Failure> put_new_object(Bucket& bucket, std::string_view name, std::string_view bytes,
+                                     std::string_view label = {});
 
 }}  // namespace keyledger::tools

@@ -243,7 +243,7 @@ Result<void, Failure> BucketWriter::store(BackupSpool& spool, const BackupManife
                        ExitCode::integrity};
     // Before the manifest, so that an interruption can't leave the backup looking good.
     if (!sent.flaw.empty()) TRY(catalog_.mark_unrestorable(manifest.name, sent.flaw));
-    TRY(catalog_.add(manifest));
+    TRY(catalog_.add(manifest, sent.is_verified));
     uploaded_ += to_text(manifest).size();
     remember(manifest);
     return {};

@@ -25,6 +25,7 @@ constexpr unsigned empty_pages_max = 10'000;
 // Ends a transfer that only trickles. A piece of 64 MiB needs 19 kB/s.
 constexpr std::chrono::hours request_time_max{1};
 constexpr const char* checksum_header = "x-amz-meta-sha256";
+constexpr const char* label_header = "x-amz-meta-label";
 
 // Returns an empty text if OpenSSL's configuration forbids MD5.
 std::string md5_of(std::string_view bytes) {
@@ -196,10 +197,12 @@ Bucket::Outcome Bucket::upload(std::string_view name, const std::vector<HttpHead
     return first;
 }
 
-Result<void, Failure> Bucket::put(std::string_view name, std::string_view bytes) {
+Result<void, Failure> Bucket::put(std::string_view name, std::string_view bytes,
+                                  std::string_view label) {
     const std::string md5 = md5_of(bytes), range = "bytes 0-0/" + std::to_string(bytes.size());
     std::vector<HttpHeader> headers = upload_headers("application/octet-stream", md5);
     headers.push_back({checksum_header, to_hex(view_of(sha256(bytes)))});
+    if (!label.empty()) headers.push_back({label_header, std::string(label)});
     return retry("upload", name, [&]() -> Outcome {
         if (const auto sent = upload(name, headers, bytes); !sent) {
             if (!is_store_refusal(sent.error())) return sent.error();
@@ -221,14 +224,16 @@ Result<void, Failure> Bucket::put(std::string_view name, std::string_view bytes)
     });
 }
 
-Result<std::string, Failure> Bucket::get(std::string_view name, std::size_t bytes_max) {
+Result<std::string, Failure> Bucket::get(std::string_view name, std::size_t bytes_max,
+                                         std::string* label) {
     std::string bytes;
     const auto take = [&](std::string_view piece) {
         return bytes.append(piece).size() <= bytes_max;
     };
     const auto attempt = [&]() -> Outcome {
         bytes.clear();
-        TRY(download(name, take));
+        const HttpAnswer answer = TRY(download(name, take));
+        if (label) *label = answer.header(label_header);
         if (bytes.size() <= bytes_max) return {};
         return Failure{"it is longer than " + std::to_string(bytes_max) + " bytes",
                        ExitCode::integrity};

@@ -26,10 +26,13 @@ public:
     Bucket(BucketAddress address, S3CredentialSource credentials, unsigned attempts);
 
     // Succeeds only once a second request has shown that the store has these bytes.
-    Result<void, Failure> put(std::string_view name, std::string_view bytes);
+    // A `label` is a word that the store keeps in the object's metadata.
+    Result<void, Failure> put(std::string_view name, std::string_view bytes,
+                              std::string_view label = {});
     // Fails with `not_found` if the object is missing, and with `integrity` if it is too long.
     // The caller must verify the content.
-    Result<std::string, Failure> get(std::string_view name, std::size_t bytes_max);
+    Result<std::string, Failure> get(std::string_view name, std::size_t bytes_max,
+                                     std::string* label = nullptr);
     // Succeeds only once a second request has shown that the object is gone. A bucket with versions
     // only hides it.
     Result<void, Failure> remove(std::string_view name);
