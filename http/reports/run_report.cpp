@@ -113,6 +113,25 @@ Called<> run_with_proof(ReportRun& run, const BegunReport& report, ProofFile* fi
                                   file);
 }
 
+// `all` writes what it can, where asking for one of these reports alone is an error.
+void drop_impossible_reports(ApiCalls& api, const ReportSource& source, ReportSink& sink,
+                             std::vector<const ReportKind*>& chosen) {
+    const auto drop = [&](std::string_view name, const char* why) {
+        if (std::erase(chosen, find_report(name)) > 0)
+            sink.warn("the report " + std::string(name) + " is left out: " + why);
+    };
+    if (!source.caller.has_newest_filters &&
+        api.get("/v1/events?type=RequestAnswered&limit=1").status == 400) {
+        for (const char* name : {"access", "requests"})
+            drop(name, "the server is older than version 0.4.0");
+    }
+    if (source.caller.bound_workspace)
+        drop("requests", "it needs a key that isn't bound to a workspace");
+    const Timestamp since = source.since.value_or(Timestamp{});
+    if (since > source.time || (source.until && since >= *source.until))
+        drop("access", "its period must begin in the past, before its end");
+}
+
 }  // namespace
 
 Called<std::vector<const ReportKind*>> choose_reports(const ReportOptions& options) {
@@ -125,9 +144,7 @@ Called<std::vector<const ReportKind*>> choose_reports(const ReportOptions& optio
     if (!one && !is_all) return refused("unknown report; choose " + names_of_reports());
     std::vector<const ReportKind*> chosen;
     for (const ReportKind& kind : report_kinds()) {
-        const bool is_in_all = kind.subject.empty() && kind.report != Report::access &&
-                               kind.report != Report::requests;
-        const bool is_wanted = is_all ? is_in_all : &kind == one;
+        const bool is_wanted = is_all ? kind.subject.empty() : &kind == one;
         if (is_wanted) chosen.push_back(&kind);
     }
     const bool is_review = one && one->report == Report::review;
@@ -152,12 +169,13 @@ Called<std::vector<const ReportKind*>> choose_reports(const ReportOptions& optio
 Called<WrittenReports> run_report(ApiCalls& api, const ReportOptions& options,
                                   const ReportCaller& caller, ReportSink& sink,
                                   ProgressView& progress) {
-    const std::vector<const ReportKind*> chosen = TRY(choose_reports(options));
+    std::vector<const ReportKind*> chosen = TRY(choose_reports(options));
     const ReportSource source = TRY(open_report_source(api, options, caller));
+    if (options.name == all_name) drop_impossible_reports(api, source, sink, chosen);
     std::vector<BegunReport> reports;
     for (const ReportKind* kind : chosen) {
         ReportWriter* const writer = TRY(sink.open(*kind));
-        reports.push_back({*kind, *writer});
+        if (writer) reports.push_back({*kind, *writer});
     }
     ReportRun run{.api = api, .source = source, .progress = progress};
     TRY(options.subject ? run_with_proof(run, reports.front(), sink.open_proof())

@@ -17,9 +17,12 @@ public:
     virtual ~ReportSink() = default;
 
     // Called for each report before any is written. The writer lives as long as the sink.
+    // Null leaves a report out of `all`.
     virtual Called<ReportWriter*> open(const ReportKind& kind) = 0;
     // Null if the proof of a key or review is not to be saved.
     virtual ProofFile* open_proof() { return nullptr; }
+    // Says why `all` lacks a report.
+    virtual void warn(const std::string& /*what*/) {}
 };
 
 struct WrittenReports {

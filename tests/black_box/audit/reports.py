@@ -9,7 +9,7 @@ from harness.stand_in import StandInCase
 from harness.terminal import TerminalCase
 
 ALL = ["inventory", "dormant", "over-age", "no-expiry", "over-lifetime", "privileged",
-       "revocations", "access-log", "integrity"]
+       "revocations", "access-log", "integrity", "access", "requests"]
 
 
 class ReportCase(TerminalCase):

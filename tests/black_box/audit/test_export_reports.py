@@ -183,6 +183,49 @@ class Folders(ExportCase):
         self.assertIn("summary.txt: added file", said)
         self.assertIn("5 differences", said)
 
+    def test_a_folder_may_lack_access_and_requests_only_together(self):
+        folder = self.copy(self.folder)
+        (folder / "requests.json").unlink()
+        cover_up(folder)
+        said = self.check(folder, self.export, status=INTEGRITY)
+        self.assertIn("requests.json: missing file", said)
+        (folder / "access.json").unlink()
+        cover_up(folder)
+        self.assertIn("requests.json: not in the folder", self.check(folder, self.export))
+
+    def test_all_leaves_out_access_for_an_empty_period(self):
+        done = self.cli("audit", "report", "all", "--since", "2099-01-01", "--to", self.new_path())
+        self.assertIn("the report access is left out", done.stderr)
+
+    def test_the_comparison_ends_at_its_limits(self):
+        for name, member, more, said in (
+            ("inventory", "items", [{"id": "x"}] * 10_001, "more than 10000 added rows"),
+            ("index", "files", [{"file": "x"}] * 10_001, "more than 10000 files"),
+            ("inventory", "items", [{"id": [0] * 2_000_001}], "more than 2000000 values"),
+        ):
+            path = self.copy(self.folder) / f"{name}.json"
+            document = json.loads(path.read_text())
+            document[member] += more
+            path.write_text(json.dumps(document))
+            self.assertIn(said, self.check(path.parent, self.export, status=INTEGRITY))
+
+    def test_formulas_stay_text_with_any_separator_and_older_tables_still_verify(self):
+        names = ["x;=6*7;", "x,=6*7,", 'x;"=6*7', "x| =6*7"]
+        key = self.key(self.workspace(), name=" ".join(names))
+        self.act(key.id, "revoke", {"reason": " ".join(names) + "\n=6*7"})
+        table, excel = self.save("key", key.id, "-o", "csv"), self.save("key", key.id, "--excel")
+        source = self.source()
+        for path, encoding in ((table / "key.csv", "utf-8"), (excel / "key.csv", "utf-16")):
+            text = path.read_text(encoding)
+            for separator in ",;\t|":
+                rows = csv.reader(text.splitlines(keepends=True), delimiter=separator)
+                formulas = [cell for row in rows for cell in row if cell.strip().startswith("=")]
+                self.assertEqual(formulas, [], separator)
+            self.check(path.parent, source)
+            self.assertIn(";'=", text)
+            path.write_text(text.replace("'=", "="), encoding)
+            self.check(path.parent, source)
+
     def test_an_altered_head_hides_nothing(self):
         def narrow(report):
             report["report"]["filters"]["since"] = "2099-01-01T00:00:00.000Z"

@@ -130,6 +130,10 @@ public:
         return proof_.get();
     }
 
+    void warn(const std::string& what) override {
+        print_error("keyledger audit report: warning: " + what);
+    }
+
     CallFailure left_incomplete(CallFailure failure) const {
         if (to_ && !going_.empty())
             failure.lines.push_back(*to_ + " is incomplete: it has no index.json");

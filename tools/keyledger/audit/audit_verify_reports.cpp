@@ -23,6 +23,8 @@
 namespace keyledger { inline namespace tools {
 namespace {
 
+constexpr std::size_t listed_files_max = 10'000;
+
 // Null unless it is the name of a report's file.
 const ReportKind* report_in_file(const std::filesystem::path& file) {
     for (const char* extension : {".json", ".ndjson", ".csv", ".txt"})
@@ -106,7 +108,14 @@ private:
         if (error) return Failure{folder_.path + ": " + error.message(), ExitCode::not_found};
         if (!expect("index.json")) return {};
         SavedReport index(path_of("index.json"));
-        while (const auto entry = index.next_row()) listed_[cell_at(*entry, "file")] = *entry;
+        for (std::size_t count = 1; const auto entry = index.next_row(); ++count) {
+            if (count > listed_files_max) {
+                return Failure{
+                    "index.json lists more than " + std::to_string(listed_files_max) + " files",
+                    ExitCode::integrity};
+            }
+            listed_[cell_at(*entry, "file")] = *entry;
+        }
         if (!index.parsed().problem.empty())
             findings_.differs("index.json", index.parsed().problem);
         folder_.head = index.parsed().head;
@@ -215,12 +224,20 @@ private:
         const std::string file = is_known
                                      ? reports_.at(&kind)
                                      : std::string(kind.name) + sibling.substr(sibling.find('.'));
-        const bool is_recent = kind.report == Report::over_lifetime;  // older versions lack it
-        if (!is_known && is_recent && folder_.is_of_other_version)
+        if (!is_known && may_lack(kind.report)) {
             findings_.note(file, "not in the folder; older versions lack this report");
-        else if (expect(file))
-            return &comparisons_.try_emplace(file, folder_, file, kind).first->second.writer();
-        return &discarded_;
+            return static_cast<ReportWriter*>(nullptr);
+        }
+        if (!expect(file)) return &discarded_;
+        return &comparisons_.try_emplace(file, folder_, file, kind).first->second.writer();
+    }
+
+    bool may_lack(Report report) const {
+        if (report == Report::over_lifetime) return folder_.is_of_other_version;
+        // An older program leaves out both, and so does this one with an older server.
+        return (report == Report::access || report == Report::requests) &&
+               !reports_.contains(find_report("access")) &&
+               !reports_.contains(find_report("requests"));
     }
 
     void check_index(const ReportSource& source) {
