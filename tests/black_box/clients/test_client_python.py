@@ -135,6 +135,10 @@ class Python(client_cases.ClientCases, TransportCases, LedgerCase):
             },
         )
 
+    def test_every_callback_is_run_or_refused(self):
+        arguments = (self.proxy.url, self.server.root_token, self.customer().token)
+        run(installed("package") / "bin" / "python", DRIVERS / "python_callbacks.py", *arguments)
+
     def test_flask_and_django(self):
         for framework in ("flask", "django"):
             with (

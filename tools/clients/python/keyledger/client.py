@@ -21,6 +21,7 @@ from typing import Any, TypeVar, Unpack, cast
 from urllib.parse import quote, urlencode
 
 from . import schema
+from .callbacks import check_callback, synchronous
 from .errors import KeyledgerError, Unavailable
 from .nodes import REFUSED_SECONDS, SILENT_SECONDS, Nodes
 from .statements import read_statements
@@ -125,6 +126,7 @@ class Keyledger:
         token = (token or "").strip()
         if not (token.isascii() and token.isprintable()):
             raise ValueError("the token must be printable ASCII")
+        check_callback("traceparent", traceparent)
         urls = [url] if isinstance(url, str) else list(url or ())
         self._nodes = Nodes([Transport(one, timeout, ssl_context) for one in urls])
         self._timeout = timeout
@@ -160,7 +162,8 @@ class Keyledger:
         if method not in ("GET", "HEAD"):
             # Every attempt has the same key and bytes, so the server applies the change once.
             sent["Idempotency-Key"] = idempotency_key or str(uuid.uuid4())
-        if self._traceparent and SAFE_TRACEPARENT.fullmatch(trace := self._traceparent() or ""):
+        trace = synchronous("traceparent", self._traceparent()) if self._traceparent else None
+        if trace and SAFE_TRACEPARENT.fullmatch(trace):
             sent["Traceparent"] = trace
         sent |= {name.title(): value for name, value in (headers or {}).items()}
         if parameters := {
@@ -523,6 +526,7 @@ class Keyledger:
         **query: Any,
     ) -> schema.UsageTotals:
         """Calls `visit` for each row as it arrives. Discard the rows if this raises."""
+        check_callback("visit", visit)
         path = workspace_path(workspace, "usage:export")
         with self.call("GET", path, query=query, timeout=timeout, stream=True) as response:
             return read_usage(response, visit)

@@ -4,9 +4,10 @@ import ipaddress
 import json
 import logging
 import re
-from collections.abc import Callable, Mapping
-from typing import Any, Literal, NamedTuple, Unpack
+from collections.abc import Awaitable, Callable, Mapping
+from typing import Any, ClassVar, Literal, NamedTuple, Unpack
 
+from .callbacks import check_callback, check_started
 from .client import Keyledger
 from .errors import KeyledgerError, Unavailable
 from .schema import VerifyAllowed, VerifyOptions
@@ -30,6 +31,8 @@ class Decision(NamedTuple):
     headers: Mapping[str, str]
     body: bytes = b""
     key: VerifyAllowed | None = None
+    error: KeyledgerError | None = None  # why the key could not be checked
+    report: object = None  # what `on_error` returned, which the middleware may have to await
 
 
 PASS = Decision(200, {})
@@ -88,23 +91,35 @@ def log_error(error: KeyledgerError) -> None:
     logging.getLogger("keyledger").error("could not check an API key: %s", error)
 
 
+def log_unreported(error: KeyledgerError, report: object) -> None:
+    """Logs the error if `on_error` didn't run. Raising instead would change the response."""
+    try:
+        check_started("on_error", report)
+    except TypeError as mistake:
+        logging.getLogger("keyledger").warning("%s", mistake)
+        log_error(error)
+
+
 class Guard:
     """The settings of a middleware. Other keyword arguments are options of `verify`.
 
     `per_request` and `skip` get the ASGI scope or the WSGI environ. The first returns options that
-    override the fixed ones; the second returns True for requests that need no key.
+    override the fixed ones; the second returns True for requests that need no key. These two
+    and `on_error` may be async under ASGI, but not under WSGI.
 
     `preflight="pass"` passes CORS preflights on, without a key, instead of answering them. Anyone
     can send one, so the application must answer it without doing any work.
     """
+
+    awaits_callbacks: ClassVar[bool] = False
 
     def __init__(
         self,
         app: Callable[..., Any],
         client: Keyledger,
         *,
-        per_request: Callable[[Any], VerifyOptions] | None = None,
-        skip: Callable[[Any], bool] | None = None,
+        per_request: Callable[[Any], VerifyOptions | Awaitable[VerifyOptions]] | None = None,
+        skip: Callable[[Any], bool | Awaitable[bool]] | None = None,
         proxies: int = 0,
         on_unavailable: Literal["deny", "allow"] = "deny",
         preflight: Literal["answer", "pass"] = "answer",
@@ -121,16 +136,18 @@ class Guard:
             raise ValueError('preflight must be "answer" or "pass"')
         if proxies < 0:
             raise ValueError("proxies must not be negative")
+        check_callback("skip", skip, may_await=self.awaits_callbacks)
+        check_callback("on_error", on_error, may_await=self.awaits_callbacks)
+        # Its result goes to dict.update, which also takes a generator of pairs.
+        check_callback("per_request", per_request, may_await=self.awaits_callbacks, may_yield=True)
         self.app, self.client, self.options = app, client, options
         self.per_request, self.skip, self.proxies = per_request, skip, proxies
         self.on_unavailable, self.preflight, self.on_error = on_unavailable, preflight, on_error
 
     def question(
-        self, request: object, method: str, headers: Headers, peer: str
+        self, method: str, headers: Headers, peer: str
     ) -> tuple[str, VerifyOptions] | Decision:
         """The token and options to verify, or the decision if it needs no check."""
-        if self.skip and self.skip(request):
-            return PASS
         token = token_of(headers)
         if not token and is_preflight(method, headers):
             return PASS if self.preflight == "pass" else PREFLIGHT
@@ -140,26 +157,26 @@ class Guard:
             "origin": origin[:FIELD_LENGTH_MAX] or None,
         }
         options.update(self.options)
-        if self.per_request:
-            options.update(self.per_request(request))
-        options["workspace"] = options["workspace"] or self.options["workspace"]
-        options["answer"] = True
         return token, options
 
     def decide(self, token: str, options: VerifyOptions) -> Decision:
+        options["workspace"] = options["workspace"] or self.options["workspace"]
+        options["answer"] = True
         try:
             verdict = self.client.verify(token, **options)
             answer = verdict.get("answer")
             if not answer or verdict["valid"] != (answer["status"] == 200):
                 raise KeyledgerError(200, {"detail": "the verdict has no usable answer"})
         except KeyledgerError as error:
-            self.on_error(error)
-            if not isinstance(error, Unavailable):
-                return failure(500, "internal", {})
-            if self.on_unavailable == "allow":
-                return PASS
-            return failure(503, "unavailable", {"Retry-After": "1"})
+            return self.without_verdict(error)._replace(error=error, report=self.on_error(error))
         key = verdict if verdict["valid"] is True else None
         # This header would tell an unknown key from a revoked one, which a workspace may hide.
         headers = {k: v for k, v in answer["headers"].items() if k.lower() != "x-keyledger-code"}
         return Decision(answer["status"], headers, answer["body"].encode(), key)
+
+    def without_verdict(self, error: KeyledgerError) -> Decision:
+        if not isinstance(error, Unavailable):
+            return failure(500, "internal", {})
+        if self.on_unavailable == "allow":
+            return PASS
+        return failure(503, "unavailable", {"Retry-After": "1"})

@@ -9,7 +9,8 @@ from collections.abc import Awaitable, Callable, Iterable, MutableMapping
 from typing import Any
 from wsgiref.types import StartResponse, WSGIEnvironment
 
-from .guard import Decision, Guard
+from .callbacks import awaited, synchronous, truth_of
+from .guard import PASS, Decision, Guard, log_unreported
 from .schema import VerifyAllowed
 
 THREADS = 32
@@ -27,15 +28,28 @@ def response_headers(decision: Decision) -> list[tuple[str, str]]:
 class WSGIMiddleware(Guard):
     """For Flask and Django. The verdict is `environ["keyledger.key"]`, or None without a check."""
 
-    def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+    def check(self, environ: WSGIEnvironment) -> Decision:
+        if self.skip and truth_of("skip", self.skip(environ)):
+            return PASS
         headers = {
             name[5:].lower().replace("_", "-"): value
             for name, value in environ.items()
             if name.startswith("HTTP_")
         }
         peer = environ.get("REMOTE_ADDR") or ""
-        question = self.question(environ, environ["REQUEST_METHOD"], headers, peer)
-        decision = question if isinstance(question, Decision) else self.decide(*question)
+        question = self.question(environ["REQUEST_METHOD"], headers, peer)
+        if isinstance(question, Decision):
+            return question
+        token, options = question
+        if self.per_request:
+            options.update(synchronous("per_request", self.per_request(environ)))
+        decision = self.decide(token, options)
+        if decision.error:
+            log_unreported(decision.error, decision.report)
+        return decision
+
+    def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        decision = self.check(environ)
         added = response_headers(decision)
         if decision.status != 200:
             phrase = http.client.responses.get(decision.status, "Denied")
@@ -57,23 +71,33 @@ class WSGIMiddleware(Guard):
 class ASGIMiddleware(Guard):
     """For FastAPI and Starlette. The verdict is `request.state.key`, or None without a check."""
 
+    awaits_callbacks = True
+
     @functools.cached_property
     def executor(self) -> concurrent.futures.Executor:
         # Not the loop's default executor: a slow keyledger must not block the application's DNS.
         return concurrent.futures.ThreadPoolExecutor(THREADS, "keyledger")
 
     async def check(self, scope: Message) -> Decision:
+        if self.skip and truth_of("skip", await awaited(self.skip(scope))):
+            return PASS
         headers: dict[str, str] = {}
         for raw_name, raw_value in scope["headers"]:
             name, value = raw_name.decode("latin-1").lower(), raw_value.decode("latin-1")
             headers[name] = f"{headers[name]},{value}" if name in headers else value
         peer = (scope.get("client") or [""])[0]
         method = scope.get("method", "GET") if scope["type"] == "http" else "GET"
-        question = self.question(scope, method, headers, peer)
+        question = self.question(method, headers, peer)
         if isinstance(question, Decision):
             return question
-        decide = functools.partial(contextvars.copy_context().run, self.decide, *question)
-        return await asyncio.get_running_loop().run_in_executor(self.executor, decide)
+        token, options = question
+        if self.per_request:
+            options.update(await awaited(self.per_request(scope)))
+        decide = functools.partial(contextvars.copy_context().run, self.decide, token, options)
+        decision = await asyncio.get_running_loop().run_in_executor(self.executor, decide)
+        if decision.error:
+            log_unreported(decision.error, await awaited(decision.report))
+        return decision
 
     async def __call__(self, scope: Message, receive: Receive, send: Send) -> None:
         if scope["type"] == "lifespan":

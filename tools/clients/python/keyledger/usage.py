@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple, cast
 
 from . import schema
+from .callbacks import check_started
 from .errors import KeyledgerError
 
 
@@ -46,5 +47,5 @@ def read_usage(
 ) -> schema.UsageTotals:
     checked = checked_lines(lines)
     while "rows" not in (line := next(checked)):
-        visit(line)
+        check_started("visit", visit(line))
     return cast(schema.UsageTotals, line)

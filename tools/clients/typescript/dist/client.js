@@ -1,3 +1,4 @@
+import { refuseFunctions } from "./callbacks.js";
 import { customerPath, readStatements } from "./customers.js";
 import { KeyledgerError } from "./errors.js";
 import { idempotencyKeyOf, Transport } from "./transport.js";
@@ -24,6 +25,7 @@ export class Keyledger {
         }
     }
     async verify(token, check = {}, options) {
+        refuseFunctions({ ...check });
         const verdict = await this.#post("/v1/verify", { ...check, token }, options);
         if (typeof verdict?.valid === "boolean")
             return verdict;

@@ -9,8 +9,8 @@ export interface GuardOptions<R> extends Check {
     /** Options that depend on the request, such as `resource`, `cost` or `ip`. They take priority. */
     check?: (request: R) => Check | Promise<Check>;
     /** Finds the token. Default: `Authorization: Bearer`, or `X-Api-Key`. */
-    token?: (request: R) => string | null | undefined;
-    /** How many reverse proxies append to `X-Forwarded-For`. Default: 0. */
+    token?: (request: R) => string | null | undefined | Promise<string | null | undefined>;
+    /** How many reverse proxies append to `X-Forwarded-For`. Next.js isn't one. Default: 0. */
     proxies?: number | undefined;
     /** During an outage, respond 503 (`deny`, the default), or run the handler without a key. */
     onUnavailable?: "deny" | "allow" | undefined;

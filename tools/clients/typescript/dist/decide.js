@@ -1,3 +1,4 @@
+import { checkCallbacks, kindOf, refuseFunctions, refuseGenerator } from "./callbacks.js";
 import { KeyledgerError, UnavailableError } from "./errors.js";
 import { addressOf, bounded, isPreflight, originOf, tokenOf } from "./incoming.js";
 const WITHOUT_KEY = { allowed: true, key: null, headers: {} };
@@ -23,6 +24,8 @@ export function headersOf(decision, own) {
 }
 export function decider(client, options) {
     const { check, token: findToken, proxies = 0, preflight = "answer", onUnavailable, onError, ...fixed } = options;
+    checkCallbacks({ check, token: findToken, onError });
+    refuseFunctions(fixed);
     if (!fixed.workspace)
         throw new TypeError("workspace is required");
     if (!Number.isInteger(proxies) || proxies < 0)
@@ -31,10 +34,13 @@ export function decider(client, options) {
         throw new TypeError('preflight must be "answer" or "pass"');
     }
     async function verify(request, incoming) {
-        const token = bounded(findToken ? findToken(request) ?? "" : tokenOf(incoming));
+        const token = bounded(findToken ? (await findToken(request)) ?? "" : tokenOf(incoming));
         if (!token && isPreflight(incoming))
             return preflight === "pass" ? WITHOUT_KEY : PREFLIGHT;
-        const dynamic = Object.entries((await check?.(request)) ?? {}).filter(([, value]) => value !== undefined);
+        const own = (await check?.(request)) || {};
+        if (kindOf(own) !== "Object")
+            throw new TypeError("check must return an object of options");
+        const dynamic = Object.entries(own).filter(([, value]) => value !== undefined);
         const asked = { ...fixed, ...Object.fromEntries(dynamic) };
         const verdict = await client.verify(token, {
             ip: addressOf(incoming, proxies),
@@ -53,7 +59,7 @@ export function decider(client, options) {
     }
     async function report(error, request) {
         if (onError)
-            await onError(error, request);
+            refuseGenerator("onError", await onError(error, request));
         else
             console.error("keyledger:", error);
     }

@@ -8,7 +8,7 @@ export interface ClientOptions {
     /** Attempts after the first. Default: 2, or enough to ask every node. */
     retries?: number | undefined;
     /** Returns the W3C `traceparent` header for a call. A change is recorded with its trace ID. */
-    traceparent?: (() => string | null | undefined) | undefined;
+    traceparent?: (() => string | null | undefined | Promise<string | null | undefined>) | undefined;
     fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
 }
 export interface RequestOptions extends Pick<ClientOptions, "timeout" | "retries"> {

@@ -1,3 +1,4 @@
+import { checkCallbacks, isBug } from "./callbacks.js";
 import { KeyledgerError, UnavailableError } from "./errors.js";
 const REFUSED_MS = 5000;
 const SILENT_MS = 30_000;
@@ -12,6 +13,7 @@ export class Transport {
         this.#nodes = [options.url].flat().map((url) => ({ url: baseUrl(url), avoidedUntil: 0 }));
         this.#token = options.token?.trim() ?? "";
         this.#options = { ...options };
+        checkCallbacks({ fetch: options.fetch, traceparent: options.traceparent });
         if (this.#nodes.length === 0)
             throw new TypeError("url is empty");
         if (/[^!-~]/.test(this.#token))
@@ -28,6 +30,11 @@ export class Transport {
         const target = withQuery(path, options.query ?? {});
         const headers = this.#headers(method, options);
         const body = options.body === undefined ? null : JSON.stringify(options.body);
+        if (this.#options.traceparent && !headers.has("traceparent")) {
+            const trace = (await this.#options.traceparent()) ?? "";
+            if (SAFE_TRACEPARENT.test(trace))
+                headers.set("traceparent", trace);
+        }
         const init = { method, headers, body, redirect: "manual" };
         const timeout = options.timeout ?? this.#options.timeout ?? 2000;
         const repeatable = method !== "POST" || !NOT_REPEATABLE.test(path);
@@ -79,11 +86,6 @@ export class Transport {
             headers.set("if-match", `"${options.ifMatch}"`);
         if (method !== "GET")
             headers.set("idempotency-key", idempotencyKeyOf(options) ?? uniqueId());
-        if (!headers.has("traceparent")) {
-            const trace = this.#options.traceparent?.() ?? "";
-            if (SAFE_TRACEPARENT.test(trace))
-                headers.set("traceparent", trace);
-        }
         return headers;
     }
     async #attempt(node, target, init, timeout, { signal, consume }) {
@@ -97,6 +99,9 @@ export class Transport {
         try {
             const send = this.#options.fetch ?? fetch;
             const response = await send(node.url + target, { ...init, signal: controller.signal });
+            if (typeof response?.ok !== "boolean") {
+                return { error: new KeyledgerError(0, { detail: "fetch must return a Response" }) };
+            }
             if (!consume || !response.ok)
                 return await read(response);
             consuming = true;
@@ -107,7 +112,7 @@ export class Transport {
                 avoid(node, SILENT_MS);
             if (signal?.aborted)
                 throw signal.reason;
-            if (consuming)
+            if (consuming || isBug(cause))
                 throw cause;
             const timedOut = controller.signal.aborted;
             return { error: networkError(timedOut ? new Error(`timed out after ${timeout} ms`) : cause) };

@@ -1,3 +1,4 @@
+import { refuseGenerator } from "./callbacks.js";
 import { KeyledgerError } from "./errors.js";
 export async function readUsage(response, visit) {
     const names = ["rows", "allowed", "denied", "cost"];
@@ -9,7 +10,7 @@ export async function readUsage(response, visit) {
         if (line?.id) {
             for (const name of names)
                 sums[name] += name === "rows" ? 1 : line[name];
-            await visit(line);
+            refuseGenerator("visit", await visit(line));
         }
         else {
             if (names.some((name) => line?.[name] !== sums[name]))

@@ -1,3 +1,4 @@
+import { refuseFunctions } from "./callbacks.js";
 import { customerPath, readStatements } from "./customers.js";
 import { KeyledgerError } from "./errors.js";
 import type * as api from "./schema.js";
@@ -51,6 +52,7 @@ export class Keyledger {
 
   /** Checks a token. A denial is a result with `valid: false`, not an error. */
   async verify(token: string, check: VerifyOptions = {}, options?: RequestOptions) {
+    refuseFunctions({ ...check });
     const verdict = await this.#post<Verdict>("/v1/verify", { ...check, token }, options);
     if (typeof verdict?.valid === "boolean") return verdict;
     throw new KeyledgerError(200, { detail: "the response is not a verdict; check the url" });

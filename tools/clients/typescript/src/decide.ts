@@ -1,4 +1,5 @@
 // The part of the middleware that all frameworks share.
+import { checkCallbacks, kindOf, refuseFunctions, refuseGenerator } from "./callbacks.js";
 import type { Keyledger, VerifyOptions } from "./client.js";
 import { KeyledgerError, UnavailableError } from "./errors.js";
 import type { Incoming } from "./incoming.js";
@@ -14,8 +15,8 @@ export interface GuardOptions<R> extends Check {
   /** Options that depend on the request, such as `resource`, `cost` or `ip`. They take priority. */
   check?: (request: R) => Check | Promise<Check>;
   /** Finds the token. Default: `Authorization: Bearer`, or `X-Api-Key`. */
-  token?: (request: R) => string | null | undefined;
-  /** How many reverse proxies append to `X-Forwarded-For`. Default: 0. */
+  token?: (request: R) => string | null | undefined | Promise<string | null | undefined>;
+  /** How many reverse proxies append to `X-Forwarded-For`. Next.js isn't one. Default: 0. */
   proxies?: number | undefined;
   /** During an outage, respond 503 (`deny`, the default), or run the handler without a key. */
   onUnavailable?: "deny" | "allow" | undefined;
@@ -68,6 +69,8 @@ export function decider<R>(client: Keyledger, options: GuardOptions<R>) {
   const {
     check, token: findToken, proxies = 0, preflight = "answer", onUnavailable, onError, ...fixed
   } = options;
+  checkCallbacks({ check, token: findToken, onError });
+  refuseFunctions(fixed);
   if (!fixed.workspace) throw new TypeError("workspace is required");
   if (!Number.isInteger(proxies) || proxies < 0) throw new TypeError("proxies must be a count");
   if (preflight !== "answer" && preflight !== "pass") {
@@ -75,12 +78,13 @@ export function decider<R>(client: Keyledger, options: GuardOptions<R>) {
   }
 
   async function verify(request: R, incoming: Incoming): Promise<Decision> {
-    const token = bounded(findToken ? findToken(request) ?? "" : tokenOf(incoming));
+    const token = bounded(findToken ? (await findToken(request)) ?? "" : tokenOf(incoming));
     if (!token && isPreflight(incoming)) return preflight === "pass" ? WITHOUT_KEY : PREFLIGHT;
+    // `condition && { ... }` may give any falsy value. A Map or a Response would look empty.
+    const own = (await check?.(request)) || {};
+    if (kindOf(own) !== "Object") throw new TypeError("check must return an object of options");
     // An undefined value must not remove a fixed requirement.
-    const dynamic = Object.entries((await check?.(request)) ?? {}).filter(
-      ([, value]) => value !== undefined,
-    );
+    const dynamic = Object.entries(own).filter(([, value]) => value !== undefined);
     const asked = { ...fixed, ...Object.fromEntries(dynamic) };
     const verdict = await client.verify(token, {
       ip: addressOf(incoming, proxies),
@@ -98,7 +102,7 @@ export function decider<R>(client: Keyledger, options: GuardOptions<R>) {
   }
 
   async function report(error: unknown, request: R): Promise<void> {
-    if (onError) await onError(error, request);
+    if (onError) refuseGenerator("onError", await onError(error, request));
     else console.error("keyledger:", error);
   }
 

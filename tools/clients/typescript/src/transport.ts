@@ -1,4 +1,5 @@
 // Sends requests, with timeouts, retries and failover.
+import { checkCallbacks, isBug } from "./callbacks.js";
 import { KeyledgerError, UnavailableError } from "./errors.js";
 import type { Problem } from "./schema.js";
 
@@ -12,7 +13,7 @@ export interface ClientOptions {
   /** Attempts after the first. Default: 2, or enough to ask every node. */
   retries?: number | undefined;
   /** Returns the W3C `traceparent` header for a call. A change is recorded with its trace ID. */
-  traceparent?: (() => string | null | undefined) | undefined;
+  traceparent?: (() => string | null | undefined | Promise<string | null | undefined>) | undefined;
   fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
 }
 
@@ -57,6 +58,7 @@ export class Transport {
     this.#nodes = [options.url].flat().map((url) => ({ url: baseUrl(url), avoidedUntil: 0 }));
     this.#token = options.token?.trim() ?? "";
     this.#options = { ...options };
+    checkCallbacks({ fetch: options.fetch, traceparent: options.traceparent });
     if (this.#nodes.length === 0) throw new TypeError("url is empty");
     if (/[^!-~]/.test(this.#token)) throw new TypeError("token has invalid characters");
     if (!((options.timeout ?? 1) > 0)) throw new TypeError("timeout must be positive");
@@ -69,6 +71,10 @@ export class Transport {
     const target = withQuery(path, options.query ?? {});
     const headers = this.#headers(method, options);
     const body = options.body === undefined ? null : JSON.stringify(options.body);
+    if (this.#options.traceparent && !headers.has("traceparent")) {
+      const trace = (await this.#options.traceparent()) ?? "";
+      if (SAFE_TRACEPARENT.test(trace)) headers.set("traceparent", trace);
+    }
     // Following a redirect would send the checked token to another address.
     const init: RequestInit = { method, headers, body, redirect: "manual" };
     const timeout = options.timeout ?? this.#options.timeout ?? 2000;
@@ -115,10 +121,6 @@ export class Transport {
     if (options.body !== undefined) headers.set("content-type", "application/json");
     if (options.ifMatch !== undefined) headers.set("if-match", `"${options.ifMatch}"`);
     if (method !== "GET") headers.set("idempotency-key", idempotencyKeyOf(options) ?? uniqueId());
-    if (!headers.has("traceparent")) {
-      const trace = this.#options.traceparent?.() ?? "";
-      if (SAFE_TRACEPARENT.test(trace)) headers.set("traceparent", trace);
-    }
     return headers;
   }
 
@@ -136,6 +138,9 @@ export class Transport {
     try {
       const send = this.#options.fetch ?? fetch;
       const response = await send(node.url + target, { ...init, signal: controller.signal });
+      if (typeof response?.ok !== "boolean") {
+        return { error: new KeyledgerError(0, { detail: "fetch must return a Response" }) };
+      }
       if (!consume || !response.ok) return await read(response);
       consuming = true;
       return { value: await consume(response) };
@@ -143,7 +148,8 @@ export class Transport {
       // The caller's deadline may always come before the timeout.
       if (signal?.reason?.name === "TimeoutError") avoid(node, SILENT_MS);
       if (signal?.aborted) throw signal.reason;
-      if (consuming) throw cause;
+      // A bug in the application's `fetch` must not look like an outage, which may fail open.
+      if (consuming || isBug(cause)) throw cause;
       const timedOut = controller.signal.aborted;
       return { error: networkError(timedOut ? new Error(`timed out after ${timeout} ms`) : cause) };
     } finally {

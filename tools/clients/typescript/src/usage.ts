@@ -1,4 +1,5 @@
 // Reads a usage export, and refuses one that is incomplete.
+import { refuseGenerator } from "./callbacks.js";
 import { KeyledgerError } from "./errors.js";
 import type { UsageRow, UsageTotals } from "./schema.js";
 
@@ -15,7 +16,7 @@ export async function readUsage(response: Response, visit: (row: UsageRow) => un
     if (totals) throw incomplete();
     if (line?.id) {
       for (const name of names) sums[name] += name === "rows" ? 1 : line[name];
-      await visit(line);
+      refuseGenerator("visit", await visit(line));
     } else {
       if (names.some((name) => line?.[name] !== sums[name])) throw incomplete();
       totals = line;

@@ -6,7 +6,8 @@ import http from "node:http";
 import https, { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
-import { guard, Keyledger, nodeFetch, UnavailableError } from "keyledger";
+import { expressGuard, fastifyGuard, guard, honoGuard } from "keyledger";
+import { Keyledger, nodeFetch, UnavailableError } from "keyledger";
 import type { ClientOptions, GuardOptions } from "keyledger";
 
 type Reply = (init: RequestInit) => Response | Promise<Response>;
@@ -211,6 +212,65 @@ test("options of one request take priority, but undefined removes nothing", asyn
   });
   // The handler's redirect has immutable headers.
   assert.equal(response.headers.get("RateLimit"), "r");
+});
+
+test("token and traceparent are awaited", async () => {
+  const trace = `00-${"a".repeat(32)}-${"b".repeat(16)}-01`;
+  const { client, sent } = scripted([valid], { traceparent: async () => trace });
+  await visit(client, { token: async () => "k" });
+  assert.deepEqual([sent[0].body.token, sent[0].headers.get("traceparent")], ["k", trace]);
+  const token = () => Promise.reject(new Error());
+  assert.equal((await visit(client, { onUnavailable: "allow", token })).status, 500);
+});
+
+test("a callback that would never run is refused at set-up", async () => {
+  const { client } = scripted([valid]);
+  const refused = (name: string, value: unknown) => {
+    for (const adapter of [guard, expressGuard, fastifyGuard, honoGuard] as Function[]) {
+      assert.throws(() => adapter(client, { workspace: "acme", [name]: value }), RegExp(name));
+    }
+  };
+  for (const wrong of [function* () {}, async function* () {}, "text", {}]) {
+    for (const name of ["check", "token", "onError"]) refused(name, wrong);
+    for (const name of ["fetch", "traceparent"]) {
+      assert.throws(() => scripted([], { [name]: wrong }), TypeError);
+    }
+  }
+  for (const name of ["workspace", "environment", "scopes", "perRequest"]) {
+    refused(name, () => "a");
+    await assert.rejects(client.verify("t", { [name]: () => "a" }), TypeError);
+  }
+});
+
+test("a result of check is used or refused, but never dropped", async () => {
+  const { client } = scripted([valid]);
+  const status = async (result: unknown) =>
+    (await visit(client, { onUnavailable: "allow", check: () => result as never })).status;
+  for (const result of [
+    (function* () {})(), new Map([["cost", 5]]), new Response(), new Error(), () => ({}), true, 5,
+    { scopes: () => ["a"] },
+  ]) {
+    assert.equal(await status(result), 500, String(result));
+  }
+  for (const result of [undefined, null, false, Object.create(null), new (class {})()]) {
+    assert.equal(await status(result), 303);
+  }
+});
+
+test("a bug in the application's fetch doesn't fail open", async () => {
+  const status = async (fetch: any) =>
+    (await visit(scripted([], { fetch, retries: 0 }).client, { onUnavailable: "allow" })).status;
+  for (const fetch of [
+    async () => {}, () => ({ status: 401 }), async (url: any) => url.a.b, nodeFetch, false,
+  ]) {
+    assert.equal(await status(fetch), 500, String(fetch));
+  }
+  assert.equal(await status(() => Promise.reject(new TypeError("fetch failed"))), 303);
+});
+
+test("an export doesn't lose its rows to a generator", async () => {
+  const { client } = scripted([json({ id: "a" })]);
+  await assert.rejects(client.usage.stream("acme", {}, function* () {}), /visit must not/);
 });
 
 test("only a well-formed address is passed on", async () => {
