@@ -3,6 +3,7 @@
 import { useState, type FormEvent, type ReactElement } from 'react';
 import { useForm } from '../form';
 import { Trouble } from '../parts/trouble';
+import { Warning } from '../parts/warning';
 import { useReading, useWriting } from '../reading';
 import { pastMoment } from '../routes';
 import { announce } from '../store';
@@ -86,6 +87,7 @@ function Test({ isHeld }: { isHeld: boolean }): ReactElement {
             <p className={result.ok ? 'banner good' : 'banner bad'}>
               {result.ok ? text.identityPassed : text.identityFailed}
             </p>
+            {result.warnings?.map((warning) => <Warning key={warning}>{warning}</Warning>)}
             <ul className="says beneath">
               {result.checks.map(({ issuer, check, ok, detail }, index) => (
                 <li key={index}>
