@@ -105,6 +105,7 @@ add_library(projections STATIC
     indexes/use_tail.cpp
     usage/account_usage.cpp
     usage/day_shares.cpp
+    usage/old_runs.cpp
     usage/period_margins.cpp
     usage/usage_pass.cpp
     usage/daily_check.cpp

@@ -32,12 +32,13 @@ AccountUsage::AccountUsage(const History& history, const Tables& tables, const K
       account_(account),
       width_(width),
       period_(period),
-      details_since_(tables.retention()->removal(Details::uses).before) {}
+      details_since_(tables.retention()->removal(Details::uses).before),
+      old_runs_(history, tables) {}
 
 UsageIndex::Reading AccountUsage::go_on() {
     using Reading = UsageIndex::Reading;
     if (!step()) return Reading::unavailable;
-    const bool is_done = members_ && charges_.from >= charges_.until;
+    const bool is_done = stated_ && stated_->empty();
     return is_done ? Reading::complete : Reading::unfinished;
 }
 
@@ -46,12 +47,17 @@ bool AccountUsage::step() {
         if (!index_terms(tables_, account_.workspace, {account_term(account_.id)})) return true;
         members_ = index_.possible_members(account_);
         charges_ = {seq_before(std::max(period_.since, details_since_)), tables_.applied() + 1};
-        return add_stated_charges();
+        return true;
     }
-    if (shared_.empty()) return members_->empty() ? add_charges() : add_members();
-    const SharedBucket bucket = shared_.back();
-    shared_.pop_back();
-    return split(bucket);
+    if (!shared_.empty()) {
+        const SharedBucket bucket = shared_.back();
+        shared_.pop_back();
+        return split(bucket);
+    }
+    if (!members_->empty()) return add_members();
+    if (charges_.from < charges_.until) return add_charges();
+    if (!stated_) return read_stated_days();
+    return old_runs_.is_complete() ? settle_stated_day() : old_runs_.read_on();
 }
 
 std::uint64_t AccountUsage::seq_before(Timestamp time) const {
@@ -155,20 +161,72 @@ bool AccountUsage::add_events(SharedBucket bucket) {
     return true;
 }
 
-bool AccountUsage::add_stated_charges() {
+// Adds the charges to the account itself, and notes the days that may need a correction.
+bool AccountUsage::read_stated_days() {
+    stated_.emplace();
     if (width_ != BucketWidth::day || period_.since >= details_since_) return true;
     Buckets days;
     history_.add_usage(days, {&account_.id, 1}, width_, period_.since,
                        std::min(period_.until, details_since_));
-    for (const auto& [start, counts] : days) {
+    for (const auto& [start, counts] : buckets_)
+        if (start < details_since_) days.try_emplace(start);
+    for (const auto& [start, paid] : days) {
+        if (!period_.contains(start)) continue;
         const auto shares = index_.day_shares(account_.id, day_number_of(start), true);
         if (!shares) return false;
+        UsageCounts charges;
         for (const DayShare& share : *shares) {
             if (share.sums.signed_cost() < 0)
-                add(start, {.refunded = share.sums.negated().cost});
+                charges.refunded += share.sums.negated().cost;
             else
-                add(start, {.cost = share.sums.cost});
+                charges.cost += share.sums.cost;
         }
+        add(start, charges);
+        stated_->emplace(start, StatedDay{paid, charges});
+    }
+    return true;
+}
+
+bool AccountUsage::settle_stated_day() {
+    const auto [day, stated] = *stated_->begin();
+    stated_->erase(day);
+    if (!has_old_summary(day)) return true;
+    if (!correct_old_day(day, stated, buckets_[day])) return false;
+    if (buckets_[day] == UsageCounts()) buckets_.erase(day);
+    return true;
+}
+
+// The first summary after a day's end states it.
+bool AccountUsage::has_old_summary(Timestamp day) const {
+    IndexCursor summaries(tables_.event_index());
+    summaries.add({.events = class_of(UsageSummarized{})});
+    const auto seq =
+        summaries.first_in({seq_before(day + length_of(width_)) + 1, tables_.applied() + 1});
+    return seq && old_runs_.contains(*seq);
+}
+
+// What the account's own rows include depends on its quota: every unit if that was exact, only the
+// charges to the account if it had none, and something in between if it was leased or changed.
+bool AccountUsage::correct_old_day(Timestamp day, const StatedDay& stated,
+                                   UsageCounts& counts) const {
+    const std::uint64_t created = [&] {
+        const ReadGuard reading = tables_.read();
+        return account_.state().created_seq;
+    }();
+    bool was_exact = true, was_unlimited = true;
+    for (const Timestamp time : {day, day + length_of(width_)}) {
+        const auto past = history_.key_at(account_.id, std::max(created, seq_before(time)));
+        if (!past) return false;
+        const auto& quota = past->state.quota();
+        was_exact = was_exact && quota && !quota->lease;
+        was_unlimited = was_unlimited && !quota;
+    }
+    if (was_unlimited) {
+        counts.cost += stated.paid.cost - stated.charges.cost;
+        counts.refunded += stated.paid.refunded - stated.charges.refunded;
+    } else if (was_exact || stated.paid.cost > counts.cost) {
+        counts.cost = stated.paid.cost;
+        counts.refunded = stated.paid.refunded;
     }
     return true;
 }

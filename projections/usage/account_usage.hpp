@@ -1,8 +1,12 @@
 #pragma once
 // An account's usage by minute, hour or day: what keys used while they belonged to it, and the
 // charges to the account itself. Its own rows would show only what its quota paid for directly.
+//
+// Summaries from before 0.4.0 don't say when a key moved, and may not set the account's charges
+// apart. For their days, the account's own rows are the better source of units.
 
 #include "projections/history/history.hpp"
+#include "projections/usage/old_runs.hpp"
 #include "projections/usage/usage_index.hpp"
 
 #include <cstdint>
@@ -35,6 +39,12 @@ private:
         std::uint64_t next_seq = 0;
     };
 
+    // A day whose details are removed.
+    struct StatedDay {
+        UsageCounts paid;     // all of the account's own rows
+        UsageCounts charges;  // the part that the summary sets apart as charged to the account
+    };
+
     bool step();
     void add(Timestamp time, const UsageCounts& counts);
     bool add_members();
@@ -42,7 +52,10 @@ private:
     bool split(const SharedBucket& bucket);
     bool add_day_shares(const SharedBucket& bucket);
     bool add_events(SharedBucket bucket);
-    bool add_stated_charges();
+    bool read_stated_days();
+    bool settle_stated_day();
+    bool has_old_summary(Timestamp day) const;
+    bool correct_old_day(Timestamp day, const StatedDay& stated, UsageCounts& counts) const;
     bool add_charges();
     std::uint64_t seq_before(Timestamp time) const;
 
@@ -57,7 +70,9 @@ private:
     KeyId key_{};                                        // whose buckets are in `shared_`
     std::vector<Membership> memberships_;                // of that key
     std::vector<SharedBucket> shared_;
-    SeqRange charges_{};  // the events that are left
+    SeqRange charges_{};                                    // the events that are left
+    std::optional<std::map<Timestamp, StatedDay>> stated_;  // the days that are left
+    OldRuns old_runs_;
     Buckets buckets_;
 };
 
