@@ -57,6 +57,13 @@ void describe_interruption(Exchange& exchange, const std::exception& failure) {
     exchange.trail.cause = has_left ? "client_left" : to_text(ApiError::internal);
 }
 
+// A change may have been committed already, so it doesn't get the status that invites a retry.
+void answer_unreadable(const Route& row, Exchange& exchange) {
+    exchange.response = Response{};
+    if (row.changes()) return answer_problem(exchange, ApiError::internal);
+    answer_unavailable(exchange, ApiError::unavailable);
+}
+
 }  // namespace
 
 Application::Application(const Tables& tables, AppliedSignal& signal, DataPlane& data,
@@ -331,7 +338,11 @@ asio::awaitable<void> Application::run(const Route& row, Exchange& exchange) {
     const OrProblem<void> admitted = row.admits(call);
     if (!admitted) co_return answer_request_problem(exchange, admitted.error());
     Later later = row.handler(call);
-    if (later) co_await std::move(*later);
+    try {
+        if (later) co_await std::move(*later);
+    } catch (const UnreadableLedger&) {
+        answer_unreadable(row, exchange);
+    }
     if (rule.is_logged) record_export(handlers_.door, row, exchange, *caller);
 }
 
@@ -370,7 +381,11 @@ asio::awaitable<void> Application::read_as(const Caller& caller, const Request& 
     const OrProblem<void> admitted = routed.row->admits(call);
     if (!admitted) co_return answer_request_problem(now, admitted.error());
     Later later = routed.row->handler(call);
-    if (later) co_await std::move(*later);
+    try {
+        if (later) co_await std::move(*later);
+    } catch (const UnreadableLedger&) {
+        answer_unreadable(*routed.row, now);
+    }
     append_common_headers(now);
 }
 

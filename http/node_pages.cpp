@@ -30,7 +30,11 @@ boost::asio::awaitable<std::monostate> read_holdings(
     const auto read = [&] {
         return holdings.read_on() && std::chrono::steady_clock::now() < deadline;
     };
-    co_await history.run(read);
+    try {
+        co_await history.run(read);
+    } catch (const UnreadableLedger&) {  // NOLINT(bugprone-empty-catch)
+        // A damaged node needs its metrics most. The count shows what couldn't be read as open.
+    }
     co_return std::monostate();
 }
 

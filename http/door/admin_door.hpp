@@ -130,7 +130,8 @@ private:
     const Tables& tables_;
     const History& history_;
     HistoryThread& history_thread_;
-    mutable HistoryThread revocation_thread_{"revocations", Pace::busy};
+    // A revocation is confirmed even if the key's recent usage can't be read.
+    mutable HistoryThread revocation_thread_{"revocations", Pace::busy, OnReadFault::go_on};
     Sequencer& sequencer_;
     const Authenticator& authenticator_;
     const Checker& checker_;

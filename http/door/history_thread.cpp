@@ -1,5 +1,6 @@
 #include "http/door/history_thread.hpp"
 
+#include "ledger/log/read_watch.hpp"
 #include "replication/async/reply.hpp"
 
 #include <boost/asio/executor_work_guard.hpp>
@@ -9,6 +10,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <exception>
 #include <thread>
 #include <utility>
 
@@ -25,7 +27,8 @@ struct HistoryThread::Reading {
     std::thread thread;
 };
 
-HistoryThread::HistoryThread(const char* name, Pace pace) : reading_(std::make_unique<Reading>()) {
+HistoryThread::HistoryThread(const char* name, Pace pace, OnReadFault on_read_fault)
+    : on_read_fault_(on_read_fault), reading_(std::make_unique<Reading>()) {
     reading_->thread = std::thread([&io = reading_->io, name, pace] {
         begin_thread(name, pace);
         io.run();
@@ -44,7 +47,13 @@ struct HistoryThread::Reader {
 void HistoryThread::take_turn(Reader reader) {
     asio::post(reading_->io, [this, reader = std::move(reader)]() mutable {
         if (reading_->stopping.load() || reader.done.is_abandoned()) return;
-        if (reader.turns.call(reader.turns.it)) return take_turn(std::move(reader));
+        const ReadWatch reads;
+        const bool has_more = reader.turns.call(reader.turns.it);
+        if (const auto fault = reads.fault(); fault && on_read_fault_ == OnReadFault::fail) {
+            reading_->pinned.reset();  // they may be incomplete too
+            return reader.done.fail(std::make_exception_ptr(UnreadableLedger(fault->what)));
+        }
+        if (has_more) return take_turn(std::move(reader));
         reader.done();
     });
 }

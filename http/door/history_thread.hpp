@@ -6,7 +6,9 @@
 
 #include <boost/asio/awaitable.hpp>
 
+#include <cstdint>
 #include <memory>
+#include <stdexcept>
 
 namespace keyledger { inline namespace projections {
 class PinnedUses;
@@ -14,12 +16,22 @@ class PinnedUses;
 
 namespace keyledger { inline namespace http {
 
+// Ends a request whose result would be incomplete, because a file of the ledger can't be read.
+class UnreadableLedger : public std::runtime_error {
+public:
+    using std::runtime_error::runtime_error;
+};
+
+// Whether `run` and `once` throw UnreadableLedger after a turn in which a read has failed.
+enum class OnReadFault : std::uint8_t { fail, go_on };
+
 // `run` and `once` on any HTTP thread. They take what they call by name, since GCC 12 destroys an
 // owning temporary of a co_await expression twice; it must last until they resume.
 class HistoryThread {
 public:
     // `name` is shown where the system lists threads; at most 15 characters.
-    explicit HistoryThread(const char* name = "history", Pace pace = Pace::patient);
+    explicit HistoryThread(const char* name = "history", Pace pace = Pace::patient,
+                           OnReadFault on_read_fault = OnReadFault::fail);
     ~HistoryThread();  // stops
     HistoryThread(const HistoryThread&) = delete;
     HistoryThread& operator=(const HistoryThread&) = delete;
@@ -63,6 +75,7 @@ private:
     boost::asio::awaitable<void> take(Turns turns);
     void take_turn(Reader reader);
 
+    OnReadFault on_read_fault_;
     std::unique_ptr<Reading> reading_;
 };
 

@@ -2,6 +2,7 @@
 
 #include "ledger/base/bytes.hpp"
 #include "ledger/log/format_row.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "ledger/rocksdb/rocksdb_options.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "ledger/stored/packed_uses.hpp"
@@ -32,7 +33,7 @@ public:
         next_seq_ = load_u64(*stated);
 
         const std::unique_ptr<rocksdb::Iterator> events(
-            database_.NewIterator(rocksdb::ReadOptions(), column(Column::events)));
+            database_.NewIterator(scan_options(), column(Column::events)));
         if (auto wrong = check_ends(*events)) return *wrong;
         if (auto wrong = check_newest(*events)) return *wrong;
         return next_seq_;
@@ -63,6 +64,7 @@ private:
 
     std::optional<LogFault> check_ends(rocksdb::Iterator& events) {
         events.SeekToFirst();
+        if (!events.status().ok()) return unreadable(events);
         const std::uint64_t first = events.Valid() ? seq_at(events) : 0;
         events.SeekToLast();
         const std::uint64_t next = events.Valid() ? seq_at(events) + 1 : 0;
@@ -120,9 +122,15 @@ LogFault fault_of(std::string_view operation, const std::string& directory,
     return {std::string(operation) + " " + directory + ": " + words};
 }
 
+LogFault read_fault(const std::string& directory, const rocksdb::Status& status) {
+    LogFault fault = fault_of("read", directory, status);
+    ReadWatch::note(fault);
+    return fault;
+}
+
 std::uint64_t seq_behind_last(rocksdb::DB& database, rocksdb::ColumnFamilyHandle* events) {
     const std::unique_ptr<rocksdb::Iterator> rows(
-        database.NewIterator(rocksdb::ReadOptions(), events));
+        database.NewIterator(scan_options(), events));
     rows->SeekToLast();
     return rows->Valid() ? seq_at(*rows) + 1 : 0;
 }

@@ -31,6 +31,9 @@ std::uint64_t seq_at(const rocksdb::Iterator& rows);
 LogFault fault_of(std::string_view operation, const std::string& directory,
                   const rocksdb::Status& status);
 
+// The same for a read, which the thread's ReadWatch then sees.
+LogFault read_fault(const std::string& directory, const rocksdb::Status& status);
+
 // Whatever is before it: 0 where there are no events, or they can't be read.
 std::uint64_t seq_behind_last(rocksdb::DB& database, rocksdb::ColumnFamilyHandle* events);
 

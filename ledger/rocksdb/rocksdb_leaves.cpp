@@ -87,12 +87,12 @@ LogFault RocksdbLeaves::damage_of(std::uint64_t seq, const char* what) const {
 
 std::optional<KeyId> RocksdbLeaves::read_created(std::uint64_t seq) {
     if (!events_)
-        events_.reset(database_.NewIterator(rocksdb::ReadOptions(),
+        events_.reset(database_.NewIterator(scan_options(),
                                             columns_[static_cast<std::size_t>(Column::events)]));
     events_->Seek(key_of_seq(seq));
     if (!events_->Valid() || seq_at(*events_) != seq) {
         fault_ = events_->status().ok() ? damage_of(seq, "is missing")
-                                        : fault_of("read", database_.GetName(), events_->status());
+                                        : read_fault(database_.GetName(), events_->status());
         return {};
     }
     const auto key = created_key(events_->value().ToStringView());

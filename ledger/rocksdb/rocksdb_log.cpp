@@ -67,8 +67,8 @@ struct RocksdbLog::State {
     // Keeps the first fault for good.
     std::optional<LogFault> outcome(const rocksdb::Status& status, std::string_view operation);
 
-    void report(std::string_view operation, const rocksdb::Status& status) const {
-        report(fault_of(operation, options.directory, status));
+    void report(const rocksdb::Status& status) const {
+        report(read_fault(options.directory, status));
     }
     void report(const LogFault& fault) const {
         if (options.on_read_fault) options.on_read_fault(fault);
@@ -212,24 +212,24 @@ std::optional<std::string> RocksdbLog::row(Family family, std::string_view key) 
     const rocksdb::Status status =
         state_->database->Get(options, state_->column(family), key, &value);
     if (status.ok()) return value;
-    if (!status.IsNotFound()) state_->report("read", status);
+    if (!status.IsNotFound()) state_->report(status);
     return std::nullopt;
 }
 
 void RocksdbLog::rows(
     Family family, std::string_view from, std::string_view until,
     const std::function<bool(std::string_view key, std::string_view value)>& visit) const {
-    const rocksdb::Status status =
-        visit_rows(*state_->database, state_->column(family), from, until, visit);
-    if (!status.ok()) state_->report("read", status);
+    const rocksdb::Status status = visit_rows(*state_->database, state_->column(family),
+                                              {family, from, until, RowOrder::forward}, visit);
+    if (!status.ok()) state_->report(status);
 }
 
 void RocksdbLog::rows_backward(
     Family family, std::string_view from, std::string_view until,
     const std::function<bool(std::string_view key, std::string_view value)>& visit) const {
-    const rocksdb::Status status =
-        visit_rows_backward(*state_->database, state_->column(family), from, until, visit);
-    if (!status.ok()) state_->report("read", status);
+    const rocksdb::Status status = visit_rows(*state_->database, state_->column(family),
+                                              {family, from, until, RowOrder::backward}, visit);
+    if (!status.ok()) state_->report(status);
 }
 
 std::optional<LogFault> RocksdbLog::put(const std::vector<Row>& rows) {
@@ -311,21 +311,21 @@ Result<bool, LogFault> RocksdbLog::compact_events(std::uint64_t from, std::uint6
 
 std::optional<std::uint64_t> RocksdbLog::next_personal(std::uint64_t seq) const {
     const std::unique_ptr<rocksdb::Iterator> found(
-        state_->database->NewIterator(rocksdb::ReadOptions(), state_->column(Column::personal)));
+        state_->database->NewIterator(scan_options(), state_->column(Column::personal)));
     found->Seek(key_of_seq(seq));
     if (found->Valid()) return load_u64(found->key().ToStringView());
-    if (!found->status().ok()) state_->report("read", found->status());
+    if (!found->status().ok()) state_->report(found->status());
     return std::nullopt;
 }
 
 bool RocksdbLog::each_personal(std::uint64_t from, const PersonalVisit& visit) const {
-    rocksdb::ReadOptions options;
+    rocksdb::ReadOptions options = scan_options();
     options.fill_cache = false;
     const std::unique_ptr<rocksdb::Iterator> found(
         state_->database->NewIterator(options, state_->column(Column::personal)));
     for (found->Seek(key_of_seq(from)); found->Valid(); found->Next())
         if (!visit(load_u64(found->key().ToStringView()), found->value().ToStringView())) break;
-    if (!found->status().ok()) state_->report("read", found->status());
+    if (!found->status().ok()) state_->report(found->status());
     return found->status().ok();
 }
 

@@ -394,6 +394,12 @@ std::vector<rocksdb::ColumnFamilyDescriptor> column_families(
     return families;
 }
 
+rocksdb::ReadOptions scan_options() {
+    rocksdb::ReadOptions options;
+    options.ignore_range_deletions = true;
+    return options;
+}
+
 rocksdb::WriteOptions synced_write() {
     return write_options(true);
 }

@@ -48,6 +48,20 @@ inline constexpr int slowing_file_count = 64, stopping_file_count = 96;
 inline constexpr int unreachable_file_count = 1 << 30;
 
 Column column_of(Family family);
+
+// Only these families may have range tombstones. Scans of the others ignore them.
+constexpr bool has_erased_ranges(Family family) {
+    return family == Family::raft || family == Family::snapshots || family == Family::index ||
+           family == Family::meta;
+}
+
+// The options for every iterator that reads files.
+//
+// Before 8.4.4, the code that applies range tombstones drops the error if an iterator moves on to
+// the next file of a level and can't read it (facebook/rocksdb#11782 and #11786). The scan then
+// lacks the rest of that level but continues in the others, so a seek after its last row proves
+// nothing. These options bypass that code, which otherwise runs even without any tombstone.
+rocksdb::ReadOptions scan_options();
 // Of the column family that it is.
 std::string_view name_of(Family family);
 

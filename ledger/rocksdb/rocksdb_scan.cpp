@@ -27,7 +27,7 @@ public:
           on_fault_(std::move(on_fault)) {
         if (range_.from >= range_.until) return;
         count_nothing();
-        rocksdb::ReadOptions read;
+        rocksdb::ReadOptions read = scan_options();
         read.fill_cache = range_.until - range_.from < long_scan_events;
         std::vector<rocksdb::Iterator*> both;
         const rocksdb::Status status =
@@ -106,6 +106,68 @@ private:
     std::optional<LogFault> fault_;
 };
 
+// Walks through a range of rows in either order.
+class RowWalk {
+public:
+    RowWalk(rocksdb::DB& database, rocksdb::ColumnFamilyHandle* column,
+            const rocksdb::ReadOptions& read, const RowScan& scan)
+        : database_(database),
+          column_(column),
+          is_forward_(scan.order == RowOrder::forward),
+          end_(is_forward_ ? scan.until : scan.from),
+          rows_(database.NewIterator(read, column)) {
+        is_forward_ ? rows_->Seek(scan.from) : rows_->SeekToLast();
+    }
+
+    bool has_row() const { return rows_->Valid(); }
+    std::string_view key() const { return rows_->key().ToStringView(); }
+    std::string_view value() const { return rows_->value().ToStringView(); }
+    rocksdb::Status status() const { return rows_->status(); }
+    void step() { is_forward_ ? rows_->Next() : rows_->Prev(); }
+
+    // False if a block on the way to the other's row, or to the end, can't be read.
+    bool catch_up_with(const RowWalk& other) {
+        constexpr std::size_t walked_bytes_max = std::size_t{256} * 1024;
+        const std::string_view goal = other.has_row() ? other.key() : end_;
+        for (std::size_t bytes = 0; has_row() && precedes(key(), goal); step()) {
+            bytes += key().size() + value().size();
+            if (bytes > walked_bytes_max) return jump_to(goal);
+        }
+        return status().ok();
+    }
+
+private:
+    bool precedes(std::string_view one, std::string_view other) const {
+        return is_forward_ ? one < other : one > other;
+    }
+
+    bool seek(std::string_view row) {
+        is_forward_ ? rows_->Seek(row) : rows_->SeekForPrev(row);
+        return status().ok();
+    }
+
+    // An erased snapshot can have gigabytes. RocksDB loses errors where it enters a file, so only
+    // those blocks are read.
+    bool jump_to(std::string_view goal) {
+        const std::string start(key());
+        rocksdb::ColumnFamilyMetaData all;
+        database_.GetColumnFamilyMetaData(column_, &all);
+        for (const rocksdb::LevelMetaData& level : all.levels) {
+            for (const rocksdb::SstFileMetaData& file : level.files) {
+                const std::string& entry = is_forward_ ? file.smallestkey : file.largestkey;
+                if (precedes(start, entry) && precedes(entry, goal) && !seek(entry)) return false;
+            }
+        }
+        return seek(goal);
+    }
+
+    rocksdb::DB& database_;
+    rocksdb::ColumnFamilyHandle* column_;
+    bool is_forward_;
+    std::string_view end_;
+    std::unique_ptr<rocksdb::Iterator> rows_;
+};
+
 }  // namespace
 
 Result<StoredEvent, LogFault> read_event(rocksdb::DB& database,
@@ -123,7 +185,7 @@ Result<StoredEvent, LogFault> read_event(rocksdb::DB& database,
         return LogFault{"read " + database.GetName() + ": event " + std::to_string(seq) +
                         " is missing"};
     if (status.ok()) status = get(Column::personal, event.personal);
-    if (!status.ok() && !status.IsNotFound()) return fault_of("read", database.GetName(), status);
+    if (!status.ok() && !status.IsNotFound()) return read_fault(database.GetName(), status);
     if (!is_packed(stored)) {
         event.leaf = std::move(stored);
     } else if (auto fault =
@@ -134,31 +196,25 @@ Result<StoredEvent, LogFault> read_event(rocksdb::DB& database,
 }
 
 rocksdb::Status visit_rows(rocksdb::DB& database, rocksdb::ColumnFamilyHandle* column,
-                           std::string_view from, std::string_view until, const VisitRow& visit) {
-    if (from >= until) return rocksdb::Status::OK();
-    const rocksdb::Slice upper = until;
-    rocksdb::ReadOptions read;
-    read.iterate_upper_bound = &upper;
-    const std::unique_ptr<rocksdb::Iterator> found(database.NewIterator(read, column));
-    for (found->Seek(from); found->Valid(); found->Next())
-        if (!visit(found->key().ToStringView(), found->value().ToStringView()))
-            return rocksdb::Status::OK();
-    return found->status();
-}
-
-rocksdb::Status visit_rows_backward(rocksdb::DB& database, rocksdb::ColumnFamilyHandle* column,
-                                    std::string_view from, std::string_view until,
-                                    const VisitRow& visit) {
-    if (from >= until) return rocksdb::Status::OK();
-    const rocksdb::Slice lower = from, upper = until;
-    rocksdb::ReadOptions read;
+                           const RowScan& scan, const VisitRow& visit) {
+    if (scan.from >= scan.until) return rocksdb::Status::OK();
+    const rocksdb::Slice lower = scan.from, upper = scan.until;
+    rocksdb::ReadOptions read = scan_options();
     read.iterate_lower_bound = &lower;
     read.iterate_upper_bound = &upper;
-    const std::unique_ptr<rocksdb::Iterator> found(database.NewIterator(read, column));
-    for (found->SeekToLast(); found->Valid(); found->Prev())
-        if (!visit(found->key().ToStringView(), found->value().ToStringView()))
-            return rocksdb::Status::OK();
-    return found->status();
+    // An iterator that hides erased ranges may hide errors too, so one that hides neither reads the
+    // same blocks beside it.
+    std::optional<RowWalk> witness;
+    if (has_erased_ranges(scan.family)) {
+        witness.emplace(database, column, read, scan);
+        read.ignore_range_deletions = false;
+    }
+    for (RowWalk rows(database, column, read, scan);; rows.step()) {
+        if (witness && !witness->catch_up_with(rows)) return witness->status();
+        if (!rows.has_row() || !visit(rows.key(), rows.value())) return rows.status();
+        // It goes first, so that the other one usually finds the block in the cache.
+        if (witness && witness->has_row() && witness->key() == rows.key()) witness->step();
+    }
 }
 
 std::unique_ptr<EventCursor> scan_events(rocksdb::DB& database,

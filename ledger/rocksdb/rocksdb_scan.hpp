@@ -24,13 +24,17 @@ Result<StoredEvent, LogFault> read_event(rocksdb::DB& database,
                                          const std::vector<rocksdb::ColumnFamilyHandle*>& columns,
                                          KnownKeys& known, std::uint64_t seq);
 
-// EventLog::rows and rows_backward.
+enum class RowOrder : std::uint8_t { forward, backward };
+struct RowScan {
+    Family family;
+    std::string_view from, until;
+    RowOrder order;
+};
+
+// EventLog::rows and rows_backward. Fails before it would visit a row beyond an unreadable block.
 using VisitRow = std::function<bool(std::string_view key, std::string_view value)>;
 rocksdb::Status visit_rows(rocksdb::DB& database, rocksdb::ColumnFamilyHandle* column,
-                           std::string_view from, std::string_view until, const VisitRow& visit);
-rocksdb::Status visit_rows_backward(rocksdb::DB& database, rocksdb::ColumnFamilyHandle* column,
-                                    std::string_view from, std::string_view until,
-                                    const VisitRow& visit);
+                           const RowScan& scan, const VisitRow& visit);
 
 struct ScanRange {
     std::uint64_t from, until;  // events up to `until` are there, or it is a fault

@@ -73,12 +73,12 @@ void RocksdbWrites::add(const Row& row) {
 // single row needs no range tombstone.
 void RocksdbWrites::erase(const RowRange& range) {
     if (range.from >= range.until) return;
-    assert(range.family != Family::access);
+    assert(has_erased_ranges(range.family) || range.until == range.from + '\0');
     rocksdb::ColumnFamilyHandle* const family = column(column_of(range.family));
     std::string from = range.from;
     rocksdb::Status status;
     while (status.ok() && from < range.until &&
-           (is_named_row(from) || from.size() == key_row_bytes || range.until == from + '\0')) {
+           (is_named_row(from) || range.until == from + '\0')) {
         status = writes_->Delete(family, from);
         from += '\0';
     }

@@ -1,5 +1,6 @@
 #include "projections/history/edge_holdings.hpp"
 
+#include "ledger/log/read_watch.hpp"
 #include "ledger/stored/personal.hpp"
 #include "ledger/values/edge_version.hpp"
 #include "projections/indexes/index_cursor.hpp"
@@ -49,14 +50,17 @@ bool EdgeHoldings::read_on() {
         const std::optional<PastEvent> past = seq ? history_.event(*seq) : std::nullopt;
         is_stuck_ = seq && !past;
         if (is_stuck_) break;
-        next_seq_ = seq ? *seq + 1 : end;
         const auto take = [&]<class Fact>(const Fact& fact) {
             if constexpr (OfEdges<Fact> || OneOf<Fact, ErasureFinished>)
                 this->apply(past->event.envelope, fact);
             else if constexpr (OneOf<Fact, ValuesErased>)
                 this->note_erasure(past->event.envelope.seq);
         };
+        const ReadWatch reads;
         if (past) std::visit(take, past->event.body);
+        is_stuck_ = reads.has_failed();
+        if (is_stuck_) break;
+        next_seq_ = seq ? *seq + 1 : end;
     }
     count_outstanding(next_seq_ >= end);
     return !is_stuck_ && next_seq_ < end;

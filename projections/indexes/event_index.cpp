@@ -1,9 +1,11 @@
 #include "projections/indexes/event_index.hpp"
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "projections/indexes/index_rows.hpp"
 
 #include <algorithm>
+#include <numeric>
 
 namespace keyledger { inline namespace projections {
 namespace {
@@ -12,6 +14,13 @@ namespace {
 constexpr std::size_t unstored_segments_max = 64;
 // Enough for a usual page.
 constexpr std::size_t seqs_per_read = 128;
+
+// Stands in for a list that can't be read, so that no cursor skips an event.
+ListedEvents every_event_in(SeqRange range) {
+    ListedEvents all{range, std::vector<std::uint64_t>(range.until - range.from)};
+    std::iota(all.seqs.begin(), all.seqs.end(), range.from);
+    return all;
+}
 
 }  // namespace
 
@@ -60,6 +69,7 @@ ListedEvents EventIndex::first_of(const IndexTerm& term, SeqRange range) const {
     ListedEvents newest = unstored(term, range);
     if (newest.covered == range) return newest;
     ListedEvents found{range, {}};
+    const ReadWatch reads;
     log_.load()->rows(Family::index, list_row_key(term, range.from),
                       list_row_key(term, newest.covered.from - 1) + '\0',
                       [&](std::string_view key, std::string_view value) {
@@ -67,6 +77,8 @@ ListedEvents EventIndex::first_of(const IndexTerm& term, SeqRange range) const {
                               if (seq >= range.from && seq < range.until) found.seqs.push_back(seq);
                           return found.seqs.size() < seqs_per_read;
                       });
+    if (reads.has_failed())
+        return every_event_in({range.from, std::min(range.until, range.from + seqs_per_read)});
     if (found.seqs.size() >= seqs_per_read)
         found.covered.until = found.seqs.back() + 1;
     else
@@ -83,8 +95,13 @@ ListedEvents EventIndex::last_of(const IndexTerm& term, SeqRange range) const {
         found.seqs.insert(found.seqs.begin(), seqs.begin(), seqs.end());
         return found.seqs.size() < seqs_per_read;
     };
+    const ReadWatch reads;
     log_.load()->rows_backward(Family::index, list_row_key(term, range.from),
                                list_row_key(term, found.covered.from - 1) + '\0', prepend);
+    if (reads.has_failed()) {
+        const auto count = std::min<std::uint64_t>(range.until - range.from, seqs_per_read);
+        return every_event_in({range.until - count, range.until});
+    }
     found.covered.from = found.seqs.size() >= seqs_per_read ? found.seqs.front() : range.from;
     return found;
 }

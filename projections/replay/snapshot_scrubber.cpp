@@ -1,6 +1,7 @@
 #include "projections/replay/snapshot_scrubber.hpp"
 
 #include "ledger/base/fields.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "projections/replay/base_chunk.hpp"
 #include "projections/replay/snapshot.hpp"
 
@@ -39,7 +40,10 @@ std::optional<LogFault> SnapshotScrubber::step() {
 }
 
 std::optional<LogFault> SnapshotScrubber::list_snapshots() {
-    for (const FoundSnapshot& found : all_snapshots(log_)) {
+    const ReadWatch reads;
+    const std::vector<FoundSnapshot> all = all_snapshots(log_);
+    if (reads.has_failed()) return reads.fault();
+    for (const FoundSnapshot& found : all) {
         if (!found.end || !is_usable(log_, *found.end)) {
             if (auto fault = drop_snapshot(log_, found.snapshot)) return fault;
             continue;

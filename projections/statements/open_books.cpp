@@ -1,5 +1,7 @@
 #include "projections/statements/open_books.hpp"
 
+#include "ledger/log/read_watch.hpp"
+
 #include <algorithm>
 
 namespace keyledger { inline namespace projections {
@@ -24,9 +26,12 @@ OpenBooks::Reading OpenBooks::catch_up() {
     if (is_damaged_) return Reading::damaged;
     const std::uint64_t until = tables_.applied() + 1;
     if (until == end_) return Reading::complete;
+    const ReadWatch reads;
     if (!feed_ && tables_.formats()->agreed >= StatementsPosted::event_kind.format) {
         if (const auto needed = stored_book_marks(log_, until).needed_from)
             feed_.emplace(log_, tables_, *needed);
+        is_damaged_ = reads.has_failed();
+        if (is_damaged_) return Reading::damaged;
     }
     if (feed_) {
         const std::uint64_t from = std::max(feed_->position().end, feed_->position().needed_from);
@@ -38,7 +43,7 @@ OpenBooks::Reading OpenBooks::catch_up() {
             feed_.reset();
             return Reading::unfinished;
         }
-        is_damaged_ = !is_read;
+        is_damaged_ = !is_read || reads.has_failed();
         if (is_damaged_) return Reading::damaged;
         if (feed_->position().end < until) return Reading::unfinished;
     }

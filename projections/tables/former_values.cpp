@@ -2,6 +2,7 @@
 
 #include "ledger/base/keyed_hash.hpp"
 #include "ledger/base/unicode.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "projections/indexes/index_rows.hpp"
 #include "projections/tables/tables.hpp"
@@ -79,7 +80,9 @@ FormerValues::Reading FormerValues::read_on(const EventLog& log, const Tables& t
             const KeyEntry* key = tables.find_key(*id);
             // The tables show neither this change nor any later one yet.
             if (!key || key->record().head().seq < *seq) return Reading::complete;
+            const ReadWatch reads;
             add(log, *key, *event);
+            if (reads.has_failed()) return Reading::unavailable;
         }
         ++end_;
     }

@@ -109,7 +109,9 @@ std::optional<TextIndex::Block> TextIndexer::read_values(TextIndex::Range range)
             block.range.until = seq + 1;
         return true;
     };
-    if (log_.each_personal(from, add) && block.range.until != TextIndex::open_end) return block;
+    const bool is_read = log_.each_personal(from, add);
+    if (!is_read) next_valued_ = from;  // or the next attempt would take the range for empty
+    if (is_read && block.range.until != TextIndex::open_end) return block;
     too_few_until_ = end;
     return {};
 }

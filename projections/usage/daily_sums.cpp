@@ -3,6 +3,7 @@
 #include "ledger/base/fields.hpp"
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/log/expiry.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "ledger/stored/removed_event.hpp"
 #include "projections/indexes/index_rows.hpp"
 
@@ -78,9 +79,10 @@ void negate_all(std::span<UsageSums> sums) {
 }  // namespace
 
 DailySums::DailySums(const EventLog& log) : log_(log) {
+    const ReadWatch reads;
     const std::optional<std::string> row = log.row(Family::index, daily_progress_key);
+    has_foreign_rows_ = row || reads.has_failed();
     if (!row) return;
-    has_foreign_rows_ = true;
     const auto progress = decode_fields<DailyProgress>(*row, fixed_integers);
     if (!progress) return;
     const auto& [stored, written, since, until, uses, lateness, leaf] = *progress;

@@ -3,6 +3,7 @@
 #include "ledger/base/keyed_hash.hpp"
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/base/unicode.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "ledger/rules/erasure.hpp"
 #include "ledger/rules/sign_in.hpp"
 
@@ -62,8 +63,8 @@ bool KeyLabels::read_on(std::uint64_t until) {
         const std::optional<Event> event = event_at(end_);
         if (!event) return false;
         const ReadGuard reading = tables_.read();
-        if (const auto* changed = std::get_if<KeyChanged>(&event->body))
-            add_change(event->envelope, *changed);
+        const auto* changed = std::get_if<KeyChanged>(&event->body);
+        if (changed && !add_change(event->envelope, *changed)) return false;
         if (const auto* erased = std::get_if<ValuesErased>(&event->body))
             for (const ErasedKey& key : erased->keys) add_erasure(key);
     }
@@ -82,14 +83,17 @@ KeyLabel& KeyLabels::forget(const KeyPlaces::Found& found) {
     return labels.keys[found.place];
 }
 
-void KeyLabels::add_change(const Envelope& envelope, const KeyChanged& changed) {
-    if (!changed.has(Setting::owner) && !changed.has(Setting::account)) return;
+// False if the former owner can't be read.
+bool KeyLabels::add_change(const Envelope& envelope, const KeyChanged& changed) {
+    if (!changed.has(Setting::owner) && !changed.has(Setting::account)) return true;
     const auto found = places_.find(changed.key);
-    if (!found) return;
+    if (!found) return true;
     OfWorkspace& labels = of(found->key->workspace);
     KeyMove change{.made = {envelope.time, envelope.seq}, .place = found->place};
     if (changed.has(Setting::owner)) {
+        const ReadWatch reads;
         const std::string owner = owner_before(log_, changed, envelope.stream_revision);
+        if (reads.has_failed()) return false;
         change.owner = labels.owners.number_of(tidied(owner));
     }
     if (changed.has(Setting::account)) change.account = account_label(changed.before.account);
@@ -97,6 +101,7 @@ void KeyLabels::add_change(const Envelope& envelope, const KeyChanged& changed) 
     change.previous = label.newest_move;
     labels.moves.push_back(change);
     label.newest_move = static_cast<std::uint32_t>(labels.moves.size());
+    return true;
 }
 
 // The log loses the values only some time after this event.

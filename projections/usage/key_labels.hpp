@@ -113,7 +113,7 @@ private:
     std::optional<Event> event_at(std::uint64_t seq) const;
     std::uint32_t account_label(const std::optional<KeyId>& account);
     KeyLabel& forget(const KeyPlaces::Found& found);
-    void add_change(const Envelope& envelope, const KeyChanged& changed);
+    bool add_change(const Envelope& envelope, const KeyChanged& changed);
     void add_erasure(const ErasedKey& erased);
 
     const EventLog& log_;

@@ -1,6 +1,7 @@
 #include "projections/usage/last_refusals.hpp"
 
 #include "ledger/base/thread_pace.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "ledger/stored/event_codec.hpp"
 
 #include <algorithm>
@@ -64,7 +65,9 @@ bool LastRefusals::recall_on(const WorkspaceEntry& workspace, const DailySums& s
         const bool is_noted = place < known.packed.size() && known.packed[place] != 0;
         if (is_noted || page[place % keys_per_usage_page].denied == 0) continue;
         give_way();
+        const ReadWatch reads;
         recall_key(workspace, place, now);
+        if (reads.has_failed()) return false;
         ++read;
     }
     return true;

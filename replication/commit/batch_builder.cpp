@@ -4,6 +4,8 @@
 #include "ledger/base/unicode.hpp"
 #include "ledger/decide/decide_uses.hpp"
 #include "ledger/log/idempotency_row.hpp"
+#include "ledger/log/read_watch.hpp"
+#include "ledger/rules/overloaded.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/stored/event_codec.hpp"
 #include "replication/commit/check_batches.hpp"
@@ -38,6 +40,18 @@ bool changes_payer(const Command& command) {
     return (change && (change->changed & payers) != 0) ||
            std::holds_alternative<SetCustomer>(command) ||
            std::holds_alternative<CloseAccount>(command);
+}
+
+// A refund or recount that is based on part of the history would stay wrong. But damage must not
+// stop checks, the server's own records, or an administrator who signs in to disable a token.
+bool needs_complete_reads(const Submission& submission) {
+    const auto needs = [&]<class Kind>(const Kind&) {
+        if (OneOf<Kind, StartNextPlans, RecountPlanUsers, PostStatements>) return true;
+        return submission.authority.has_value() &&
+               !OneOf<Kind, UseKey, OpenSession, RevokeKey, RevokeKeys, RevokeDigests, SuspendKey,
+                      RotateKey, RetireSecrets>;
+    };
+    return std::visit(needs, static_cast<const AnyCommand&>(submission.command));
 }
 
 Submission signed_in_as(Submission submission, const ActingIdentity& identity) {
@@ -194,8 +208,9 @@ void BatchBuilder::start_due_plans(const Command& command, Timestamp now) {
     end_uses();
     Submission own;
     own.command = StartNextPlans{std::move(due)};
-    if (Result<Decision> decision = decide(growing_.view(), own, now))
-        seal(own, decision->events, now);
+    const ReadWatch reads;
+    Result<Decision> decision = decide(growing_.view(), own, now);
+    if (decision && !reads.has_failed()) seal(own, decision->events, now);
 }
 
 Result<Receipt> BatchBuilder::add_use(const Submission& submission) {
@@ -239,6 +254,7 @@ void BatchBuilder::end_uses() {
 }
 
 Result<Receipt> BatchBuilder::add(const Submission& submission) {
+    const ReadWatch reads;
     end_uses();
     if (submission.idempotency) {
         if (auto before = answered_before(*submission.idempotency)) {
@@ -262,6 +278,9 @@ Result<Receipt> BatchBuilder::add(const Submission& submission) {
         decided_at = std::max(decided_at, clock_.now() + Duration(1));
     start_due_plans(submission.command, decided_at);
     Decision decision = TRY(decide(growing_.view(), submission, decided_at));
+    // The sequencer answers any refusal that follows a failed read as unavailable.
+    if (reads.has_failed() && needs_complete_reads(submission))
+        return Rejection{Refusal::stale_revision};
     Receipt receipt;
     receipt.first_seq = growing_.view().next_seq();
     receipt.events = decision.events.size();

@@ -18,6 +18,7 @@ constexpr Duration between_searches{200};
 // Leaves followers and light edges time for other changes while very many keys are due.
 constexpr Duration between_unused_keys{10};
 constexpr Duration between_plan_steps{2};
+constexpr Duration after_read_fault{10'000};
 
 }  // namespace
 
@@ -37,6 +38,13 @@ NoticeRaiser::NoticeRaiser(const Tables& tables, const History& history, Sequenc
 NoticeRaiser::~NoticeRaiser() = default;
 
 PeriodicThread::Next NoticeRaiser::step() {
+    // The finders may remember an incomplete result, so they start over.
+    if (reads_ && reads_->has_failed()) {
+        reads_.reset();
+        notices_.reset();
+        unused_.reset();
+        return after_read_fault;
+    }
     if (!cluster_.leads()) {
         notices_.reset();
         return between_searches;
@@ -56,6 +64,7 @@ PeriodicThread::Next NoticeRaiser::step() {
 }
 
 void NoticeRaiser::begin_to_lead() {
+    reads_.emplace();
     // A new finder delays suspensions, so it outlasts a moment of doubt about the clock.
     const std::uint64_t before = std::exchange(term_, cluster_.status().term);
     if (!unused_ || term_ != before) unused_.emplace(tables_, history_, unused_key_hooks());
@@ -110,6 +119,7 @@ RecordedUntil NoticeRaiser::recorded_until(const std::string& workspace) const {
 
 // Refused if this node no longer leads. The next leader then finds the same notices.
 bool NoticeRaiser::commit(Command command) {
+    if (reads_->has_failed()) return false;
     BlockingWait<bool> committed;
     Submission submission;
     submission.command = std::move(command);

@@ -3,6 +3,7 @@
 
 #include "ledger/base/clock.hpp"
 #include "ledger/base/periodic_thread.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "replication/cluster/cluster.hpp"
 #include "replication/notices/notice_finder.hpp"
 #include "replication/notices/plan_keeper.hpp"
@@ -10,6 +11,7 @@
 #include "replication/sequencer/sequencer.hpp"
 
 #include <functional>
+#include <optional>
 #include <string>
 
 namespace keyledger { inline namespace replication {
@@ -32,6 +34,7 @@ private:
     UnusedKeyFinder::Hooks unused_key_hooks();
     RecordedUntil recorded_until(const std::string& workspace) const;
 
+    std::optional<ReadWatch> reads_;  // since the finders were created
     const Tables& tables_;
     const History& history_;
     Sequencer& sequencer_;

@@ -1,5 +1,6 @@
 #include "replication/retention/retention_keeper.hpp"
 
+#include "ledger/log/read_watch.hpp"
 #include "projections/history/history.hpp"
 #include "projections/usage/usage_index.hpp"
 #include "replication/async/reply.hpp"
@@ -74,16 +75,19 @@ bool RetentionKeeper::step() {
 }
 
 bool RetentionKeeper::summarize(const RetentionState& state, Timestamp now) {
-    return submit(parts_.next(state, now));
+    const ReadWatch reads;
+    SummarizeUsage part = parts_.next(state, now);
+    return !reads.has_failed() && submit(std::move(part));
 }
 
 bool RetentionKeeper::remove(const RetentionState& state, Timestamp now, Timestamp ledger_time) {
+    const ReadWatch reads;
     const History history(log_, tables_.use_tail());
     EventTimes events = event_times(history, tables_.applied());
     events.newest = ledger_time;
     for (const Details details : {Details::uses, Details::reads})
         if (const auto removed = due_removal(state, details, now, events))
-            if (submit(RemoveDetails{*removed})) return true;
+            if (!reads.has_failed() && submit(RemoveDetails{*removed})) return true;
     return false;
 }
 

@@ -1,6 +1,7 @@
 #include "replication/retention/values_eraser.hpp"
 
 #include "ledger/base/bytes.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "ledger/stored/personal.hpp"
 #include "projections/indexes/index_rows.hpp"
 
@@ -35,6 +36,13 @@ std::uint64_t ValuesEraser::erased_until(const EventLog& log) {
 
 bool ValuesEraser::step(Moment now) {
     if (fault_) return false;
+    const ReadWatch reads;
+    const bool has_more = advance(now);
+    if (!fault_) fault_ = reads.fault();
+    return has_more && !fault_;
+}
+
+bool ValuesEraser::advance(Moment now) {
     if (!keys_.empty()) return erase_indexed();
     if (next_ < tables_.retention()->erased_until) return next_erasure(now);
     if (!erased_.empty()) return erase_unindexed();

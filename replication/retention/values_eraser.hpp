@@ -57,6 +57,7 @@ private:
     // in this order.
     enum class Stage : std::uint8_t { idle, entries, snapshots, files, readers };
 
+    bool advance(Moment now);
     bool next_erasure(Moment now);
     bool erase_indexed();
     bool erase_unindexed();

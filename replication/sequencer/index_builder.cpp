@@ -2,6 +2,7 @@
 
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/log/expiry.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "replication/async/reply.hpp"
 
 #include <chrono>
@@ -52,7 +53,9 @@ bool IndexBuilder::open() {
 
 // True if the usage index has room for more events again.
 bool IndexBuilder::store_rows() {
-    const auto write_if_room = [this](const RowChanges& changes) {
+    const ReadWatch reads;
+    const auto write_if_room = [&](const RowChanges& changes) {
+        if (reads.has_failed()) return false;  // new sums include the stored ones
         std::uint64_t bytes = 0;
         for (const Row& row : changes.written) bytes += row.key.size() + row.value.size();
         return bytes <= room_() && write(changes);

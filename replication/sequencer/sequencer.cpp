@@ -3,6 +3,7 @@
 #include "ledger/base/bytes.hpp"
 #include "ledger/base/sha256.hpp"
 #include "ledger/base/version.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "replication/async/ledger_coroutines.hpp"
 #include "replication/cluster/passed_command.hpp"
 #include "replication/commit/check_batches.hpp"
@@ -180,10 +181,13 @@ std::vector<Submitted> Sequencer::decide(std::vector<Waiting>& turn) {
             answers.emplace_back(Unavailable::not_leading);
             continue;
         }
+        const ReadWatch reads;
         Result<Receipt> receipt =
             BatchBuilder::may_share(next) ? builder_.add_use(next) : builder_.add(next);
         if (receipt) {
             answers.emplace_back(std::move(*receipt));
+        } else if (reads.has_failed()) {
+            answers.emplace_back(Unavailable::queue_full);
         } else {
             answers.emplace_back(receipt.error());
         }

@@ -73,7 +73,8 @@ private:
     const AdminDoor& door_;
     ProofSources proofs_;
     std::deque<Kept> kept_;  // oldest first; only `thread_` touches it
-    HistoryThread thread_{"feed", Pace::usual};
+    // If the index is damaged, a search reads the events themselves.
+    HistoryThread thread_{"feed", Pace::usual, OnReadFault::go_on};
     HistoryThread snapshot_thread_{"feed-snapshot"};
 };
 

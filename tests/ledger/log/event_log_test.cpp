@@ -208,9 +208,8 @@ TEST_CASE("erased rows are gone, the others stay") {
 
 TEST_CASE("a range may begin with a row that RocksDB keeps an insert hint for") {
     Subject log(each_kind());
-    const Family family = GENERATE(Family::streams, Family::history, Family::meta);
-    const std::size_t length = GENERATE(23U, 24U);
-    const auto key = [length](char letter) { return std::string(length, letter); };
+    const Family family = GENERATE(Family::raft, Family::meta);
+    const auto key = [](char letter) { return std::string(1, letter); };
     REQUIRE_FALSE(log->put({{family, key('x'), "1"}, {family, key('y'), "2"}}));
     REQUIRE_FALSE(log->erase(family, key('x'), key('y')));
     REQUIRE_FALSE(log->put({{family, key('z'), "3"}}));

@@ -129,7 +129,8 @@ private:
     OldHashes old_hashes_;
     DataPlane data_;
     HistoryThread history_thread_;
-    HistoryThread backup_thread_{"backup"};
+    // A backup reports damage in its own verdict.
+    HistoryThread backup_thread_{"backup", Pace::patient, OnReadFault::go_on};
     NewestBackup newest_backup_;
     AdminDoor door_;
     Application application_;
