@@ -233,6 +233,17 @@ void add_backup(MetricsPage& page, const MetricsSources& sources) {
                time.count());
 }
 
+void add_safeguards(MetricsPage& page, const MetricsSources& sources) {
+    page.gauge("keyledger_checkpoint_copy_enabled",
+               "1 if checkpoint_copy was writable at the start, and is outside the data directory.",
+               sources.copies_checkpoints ? 1.0 : 0.0);
+    page.gauge("keyledger_signing_key_in_data_directory",
+               "1 if the data directory holds the signing key.",
+               sources.has_signing_key_inside ? 1.0 : 0.0);
+    page.gauge("keyledger_ledger_temporary", "1 if the ledger is deleted when the server stops.",
+               sources.is_temporary ? 1.0 : 0.0);
+}
+
 void add_statement_gauges(MetricsPage& page, const MetricsSources& sources) {
     page.gauge("keyledger_statements_overdue_seconds",
                "For how long the oldest open statement should have been final, in seconds.",
@@ -447,6 +458,7 @@ std::string metrics_page(const MetricsSources& sources) {
                   "Time to write and sync changes to disk, in seconds.", *sources.syncs);
     add_disk(page, sources);
     add_backup(page, sources);
+    add_safeguards(page, sources);
     add_statement_gauges(page, sources);
     add_retention(page, sources);
     add_erasures(page, sources.tables, sources.erasing_light_edges);

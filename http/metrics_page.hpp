@@ -54,6 +54,9 @@ struct MetricsSources {
     std::uint64_t erasing_light_edges = 0;
     Duration statements_overdue{};
     bool are_statements_damaged = false;
+    bool copies_checkpoints = false;
+    bool has_signing_key_inside = false;  // its data directory
+    bool is_temporary = false;
 };
 
 struct EdgeMetricsSources {

@@ -84,7 +84,9 @@ add_library(tools_server STATIC
     datadir/init.cpp
     datadir/last_events.cpp
     datadir/living_cluster.cpp
+    datadir/newest_backup.cpp
     datadir/regular_files.cpp
+    datadir/safeguards.cpp
     datadir/trial_copy.cpp
     datadir/wanted_root_key.cpp
     demo/demo_ledger.cpp
@@ -103,7 +105,6 @@ add_library(tools_server STATIC
     server/cluster_door.cpp
     server/dev_ledger.cpp
     server/join.cpp
-    server/newest_backup.cpp
     server/running_node.cpp
     server/secret_for_issuer.cpp
     server/serve.cpp
@@ -242,6 +243,7 @@ add_library(tools_commands STATIC
     doctor/doctor_identity.cpp
     doctor/doctor_ledger.cpp
     doctor/doctor_log_files.cpp
+    doctor/doctor_safeguards.cpp
     doctor/doctor_webhooks.cpp
     doctor/doctor_workspaces.cpp
     doctor/doctor_zones.cpp

@@ -127,6 +127,7 @@ ExitCode back_up_to_output(const CommandLine& line, BackupSource& source) {
     };
     const auto manifest = TRY(receive_backup(line, send, files));
     if (!manifest.flaw.empty()) return report_unrestorable(line, manifest, "standard output");
+    source.note_full_backup();
     print_error(backup_summary(manifest, "standard output"));
     return ExitCode::success;
 }
@@ -139,6 +140,7 @@ ExitCode back_up_from(const CommandLine& line, BackupSource& source, HttpClient*
     const auto send = [&](const TakeArchive& take) { return source.send(take, nullptr); };
     const auto manifest = TRY(receive_backup(line, send, to));
     if (!manifest.flaw.empty()) return report_unrestorable(line, manifest, to);
+    source.note_full_backup();
     return show(backup_summary(manifest, to) + '\n');
 }
 

@@ -17,6 +17,7 @@
 #include "tools/keyledger/datadir/data_directory.hpp"
 #include "tools/keyledger/datadir/directory_in_use.hpp"
 #include "tools/keyledger/datadir/last_events.hpp"
+#include "tools/keyledger/datadir/newest_backup.hpp"
 #include "tools/keyledger/terminal/progress.hpp"
 #include "tools/keyledger/terminal/terminal.hpp"
 
@@ -214,6 +215,15 @@ public:
             if (!piece) return say(line_, piece.error().what, exit_code_of(piece.error()));
             if (piece->empty() || !take(*piece)) return ExitCode::success;
         }
+    }
+
+    ExitCode confirm() override {
+        note_full_backup();
+        return ExitCode::success;
+    }
+
+    void note_full_backup() override {
+        NewestBackup(line_.value("data").value_or("")).note(system_clock().now(), std::nullopt);
     }
 
 private:

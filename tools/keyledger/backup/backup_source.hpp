@@ -32,7 +32,9 @@ public:
     // Sends a full backup if `increment` is null.
     virtual ExitCode send(const TakeArchive& take, Increment* increment) = 0;
     // Reports that the incremental backup is stored.
-    virtual ExitCode confirm() { return ExitCode::success; }
+    virtual ExitCode confirm() = 0;
+    // Reports that a full backup is stored. A server has noted that by itself.
+    virtual void note_full_backup() {}
 };
 
 std::unique_ptr<BackupSource> server_source(Api& api);

@@ -30,7 +30,7 @@ namespace keyledger { inline namespace tools {
 //   DIR/log.key.pub  its public half
 //   DIR/log.vkey     the log's verifier keys, where a backup without log.key was restored
 //   DIR/backup.copy  what a backup is read from, while one is made
-//   DIR/backup.time  when the newest backup was sent (tools/keyledger/server/newest_backup.hpp)
+//   DIR/backup.time  when the newest backup was made (tools/keyledger/datadir/newest_backup.hpp)
 //   DIR/reserve      room that is freed when the disk is nearly full (replication/disk)
 //   DIR/log.key.recovered  the key of a recovery that is not finished
 std::string ledger_path(const std::string& data);

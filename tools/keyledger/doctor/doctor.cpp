@@ -1,6 +1,7 @@
 #include "tools/keyledger/doctor/doctor.hpp"
 
 #include "http/edge/edge_identity.hpp"
+#include "ledger/base/clock.hpp"
 #include "ledger/base/log_value.hpp"
 #include "replication/cluster/way_back.hpp"
 #include "tools/keyledger/api/api.hpp"
@@ -17,6 +18,7 @@
 #include "tools/keyledger/doctor/doctor_ledger.hpp"
 #include "tools/keyledger/doctor/doctor_log_files.hpp"
 #include "tools/keyledger/doctor/doctor_probe.hpp"
+#include "tools/keyledger/doctor/doctor_safeguards.hpp"
 #include "tools/keyledger/doctor/doctor_webhooks.hpp"
 #include "tools/keyledger/doctor/doctor_workspaces.hpp"
 #include "tools/keyledger/doctor/doctor_zones.hpp"
@@ -172,12 +174,13 @@ std::vector<JsonValue> probe_list(HttpClient& client, const char* path, const st
 }
 
 void look_at_server(const AskedServer& server, Credential credential, const Settings& settings,
-                    bool is_ledger_bad, DoctorReport& report) {
+                    bool is_ledger_bad, Safeguards& safeguards, DoctorReport& report) {
     Finding readiness = judge_readiness(server.readiness);
     if (server.readiness.status == 0 && is_ledger_bad)
         readiness.advice = "if this is the server of this ledger, repair the ledger first";
     if (!server.is_keyledger()) return report.add(readiness);
     const HttpAnswer metrics = probe(server.client, "/metrics");
+    safeguards.read_metrics(metrics.body);
     if (is_light_edge_page(metrics.body)) {
         report.add(judge_light_edge(server.readiness, metrics.body));
         return report.add(look_at_metrics(server, metrics, settings));
@@ -237,6 +240,7 @@ ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
         report.add(Finding{Health::ok, "credential", what, {}});
     }
     bool is_ledger_bad = false;
+    Safeguards safeguards;
     if (!settings.upstream.urls.empty() || is_edge_directory(settings.data)) {
         report.add(look_at_edge_directory(settings));
         report.add(look_at_upstreams(settings.upstream));
@@ -246,6 +250,7 @@ ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
         is_ledger_bad = std::ranges::find(ledger, Health::fail, &Finding::health) != ledger.end();
         report.add(ledger);
         report.add(look_at_log_files(settings));
+        if (!is_ledger_bad) safeguards.read_directory(settings);
     }
     report.add(look_at_identity_files(settings));
     report.add(judge_default_settings(loaded));
@@ -254,13 +259,16 @@ ExitCode run_doctor(const CommandLine& line, const LoadedSettings& loaded) {
     const bool has_subject = !settings.data.empty() || line.has("backups");
     if (has_subject && !line.has("url") && !std::getenv("KEYLEDGER_URL")) {
         report.add(certificates);
+        report.add(judge_safeguards(safeguards, system_clock().now()));
         return report.exit_code();
     }
     HttpClient client(access->url, access->authority);
     const AskedServer server = ask_server(client);
     doubt_certificates(certificates, server);
     report.add(certificates);
-    look_at_server(server, access->credential, settings, is_ledger_bad, report);
+    look_at_server(server, access->credential, settings, is_ledger_bad, safeguards, report);
+    const Timestamp server_time = system_clock().now() + server.ahead.value_or(milliseconds(0));
+    report.add(judge_safeguards(safeguards, server_time));
     return report.exit_code();
 }
 

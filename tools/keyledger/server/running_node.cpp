@@ -14,6 +14,7 @@
 #include "replication/commit/closed_commit_log.hpp"
 #include "replication/raft/node_identity.hpp"
 #include "replication/raft/raft_engine.hpp"
+#include "tools/keyledger/datadir/safeguards.hpp"
 #include "tools/keyledger/datadir/trial_copy.hpp"
 #include "tools/keyledger/datadir/wanted_root_key.hpp"
 #include "tools/keyledger/server/secret_for_issuer.hpp"
@@ -179,7 +180,8 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
     application_.set_profiles(shipped_workspaces());
     application_.set_tls(!settings.tls_cert.empty());
     application_.set_portal_url(settings.portal_url);
-    application_.set_metrics([this] {
+    // The copy's disk is examined only once, because an HTTP thread must not wait for it.
+    application_.set_metrics([this, copies = can_copy_checkpoints(settings)] {
         return metrics_page({tables_, checker_, old_hashes_.pool.hashes_computed(),
                              sequencer_.counts(),
                              server_->counts(),
@@ -191,7 +193,8 @@ RunningNode::RunningNode(const Settings& settings, ServedLedger& ledger, Tables&
                              webhook_statuses(), newest_backup_.time(), newest_backup_.interval(),
                              application_.reserved_body_bytes(), &application_.sso().counts(),
                              application_.erasing_light_edges(), books_.overdue(checker_.now()),
-                             books_.is_damaged()});
+                             books_.is_damaged(), copies, has_signing_key_inside(settings_),
+                             settings_.dev});
     });
     application_.set_disk([this] { return disk_.space(); });
 }

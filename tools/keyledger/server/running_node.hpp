@@ -20,7 +20,7 @@
 #include "replication/sequencer/sequencer.hpp"
 #include "replication/sequencer/use_indexer.hpp"
 #include "replication/statements/bookkeeper.hpp"
-#include "tools/keyledger/server/newest_backup.hpp"
+#include "tools/keyledger/datadir/newest_backup.hpp"
 #include "tools/keyledger/server/served_ledger.hpp"
 #include "tools/keyledger/server/witnesses.hpp"
 #include "tools/keyledger/settings/settings.hpp"

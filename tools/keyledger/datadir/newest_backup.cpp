@@ -1,4 +1,4 @@
-#include "tools/keyledger/server/newest_backup.hpp"
+#include "tools/keyledger/datadir/newest_backup.hpp"
 
 #include "ledger/base/lines.hpp"
 #include "ledger/log/checkpoint_file.hpp"
