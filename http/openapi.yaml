@@ -3313,6 +3313,8 @@ paths:
         If the retention rule keeps the details of checks for a shorter time, so are buckets of a minute and an
         hour; `detailsFrom` then says how far they reach back. For an account, it counts what keys used while they
         belonged to it, and the charges to the account itself; that is 503 while the node builds its usage index.
+        On days that a version before 0.4.0 summarized, an account with an exact quota has the units that the quota
+        paid for, and a moved key's checks count for its last account of the day.
       parameters:
         - name: since
           in: query
@@ -3662,7 +3664,7 @@ paths:
 
         An export of a statement's period gives its `cost + adjustments`, except for late reports, and for the first
         period of an owner who had keys before becoming a customer. After retention, a day's earliest usage may
-        count for the key's last owner and account if it moved over 200 times that day. Days that older versions
+        count for the key's last owner and account if it moved over 200 times that day. Days that versions before 0.4.0
         summarized count for the last owner too, and may lack charges to accounts; those versions recorded a cost of
         0 where no quota applied.
       parameters:
