@@ -118,7 +118,7 @@ void drop_impossible_reports(ApiCalls& api, const ReportSource& source, ReportSi
                              std::vector<const ReportKind*>& chosen) {
     const auto drop = [&](std::string_view name, const char* why) {
         if (std::erase(chosen, find_report(name)) > 0)
-            sink.warn("the report " + std::string(name) + " is left out: " + why);
+            sink.say_left_out("the report " + std::string(name) + " is left out: " + why);
     };
     if (!source.caller.has_newest_filters &&
         api.get("/v1/events?type=RequestAnswered&limit=1").status == 400) {

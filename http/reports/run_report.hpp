@@ -22,7 +22,7 @@ public:
     // Null if the proof of a key or review is not to be saved.
     virtual ProofFile* open_proof() { return nullptr; }
     // Says why `all` lacks a report.
-    virtual void warn(const std::string& /*what*/) {}
+    virtual void say_left_out(const std::string& /*what*/) {}
 };
 
 struct WrittenReports {

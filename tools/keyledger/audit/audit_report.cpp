@@ -130,7 +130,7 @@ public:
         return proof_.get();
     }
 
-    void warn(const std::string& what) override {
+    void say_left_out(const std::string& what) override {
         print_error("keyledger audit report: warning: " + what);
     }
 
