@@ -131,6 +131,8 @@ add_library(ledger STATIC
     policy/key_lifetime.cpp
     policy/lineage.cpp
     policy/admission.cpp
+    policy/erased_blocks.cpp
+    policy/rule_authors.cpp
     policy/spending.cpp
     policy/token_bounds.cpp
     decide/decide_retention.cpp

@@ -60,6 +60,41 @@ std::optional<LanguageRange> parse_language(std::string_view element) {
     return range;
 }
 
+// Clients know these cases under one rule. The rejection's first argument tells them apart.
+struct RefusalCase {
+    Refusal refusal;
+    std::string_view name;
+    Translated text;
+};
+
+// clang-format off
+constexpr auto refusal_cases = std::to_array<RefusalCase>({
+    {Refusal::last_administrator, "*",
+     {"This is the last administrator key with the scope `*`, and the other keys can't create "
+      "one. To proceed anyway, use \"force\": true.",
+      "Es la última clave de administrador con el permiso `*`, y las demás no pueden crear otra "
+      "igual. Para continuar de todos modos, use \"force\": true."}},
+    {Refusal::last_administrator, "unrestricted",
+     {"Every remaining administrator key would have an expiry, a quota or allowed addresses. To "
+      "proceed anyway, use \"force\": true.",
+      "Todas las claves de administrador restantes tendrían caducidad, cuota o direcciones "
+      "permitidas. Para continuar de todos modos, use \"force\": true."}},
+    {Refusal::own_request, "rule",
+     {"Another person must sign, because this review covers a sign-on rule or edge group that "
+      "came from you (event {1}).",
+      "Debe firmar otra persona, porque la revisión incluye una regla de inicio de sesión o un "
+      "grupo de nodos ligeros que procede de usted (evento {1})."}},
+});
+// clang-format on
+
+const Translated& refusal_text(Refusal refusal, std::span<const std::string> arguments) {
+    for (const RefusalCase& one : refusal_cases) {
+        if (one.refusal == refusal && !arguments.empty() && one.name == arguments.front())
+            return one.text;
+    }
+    return error_row(refusal).text;
+}
+
 }  // namespace
 
 std::string filled_in(std::string_view text, std::span<const std::string> arguments) {
@@ -83,7 +118,7 @@ std::string filled_in(std::string_view text, std::span<const std::string> argume
 }
 
 std::string text_of(Locale locale, Refusal refusal, std::span<const std::string> arguments) {
-    std::string text(error_row(refusal).text.in(locale));
+    std::string text(refusal_text(refusal, arguments).in(locale));
     if (refusal == Refusal::document_too_large && arguments.size() > 1)
         text += fitting_scopes_text.in(locale);
     return filled_in(text, arguments);

@@ -1,6 +1,7 @@
 #include "ledger/decide/authorize.hpp"
 
 #include "ledger/decide/decide_edges.hpp"
+#include "ledger/policy/admission.hpp"
 #include "ledger/policy/owner_bounds.hpp"
 #include "ledger/policy/widening.hpp"
 #include "ledger/rules/admin_grants.hpp"
@@ -139,6 +140,10 @@ Result<void> authorize_admin_key(const Circumstances& given, const Draft& event)
     }
     const KeyState& key = *given.state.key(event.stream.key);
     TRY(require_own_scopes(authority, key.scopes, ""));
+    // An erasure keeps the blocks of those whom it revokes.
+    if (std::holds_alternative<KeyRevoked>(event.body) &&
+        !std::holds_alternative<EraseValues>(given.submission.command))
+        TRY(require_right_to_revoke(given, key));
     if (!widens(key, event.body)) return {};
     if (const auto* scoped = std::get_if<KeyScoped>(&event.body))
         TRY(require_own_scopes(authority, scoped->after, "/scopes"));

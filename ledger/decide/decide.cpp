@@ -21,6 +21,7 @@
 #include "ledger/decide/decide_workspaces.hpp"
 #include "ledger/inheritance/successors.hpp"
 #include "ledger/policy/admission.hpp"
+#include "ledger/policy/erased_blocks.hpp"
 #include "ledger/policy/imported_customers.hpp"
 #include "ledger/policy/membership.hpp"
 #include "ledger/policy/recount.hpp"
@@ -119,6 +120,13 @@ Result<Decision> decide_command(const Circumstances& given) {
     return decision;
 }
 
+// These events only keep people out, so they need no authority of their own.
+void add_admission_events(const Circumstances& given, std::vector<Draft>& events) {
+    end_invitations(given, events);
+    if (const auto* erase = std::get_if<EraseValues>(&given.submission.command))
+        keep_erased_blocks(given, *erase, events);
+}
+
 }  // namespace
 
 Result<Decision> decide(LedgerView& state, const Submission& submission, Timestamp now) {
@@ -126,7 +134,7 @@ Result<Decision> decide(LedgerView& state, const Submission& submission, Timesta
         const Circumstances given{state, submission, now};
         Result<Decision> decision = decide_command(given);
         if (!decision) return decision;
-        end_invitations(given, decision->events);
+        add_admission_events(given, decision->events);
         append_recounts(given, decision->events);
         return decision;
     }
@@ -143,7 +151,7 @@ Result<Decision> decide(LedgerView& state, const Submission& submission, Timesta
         decision.events.clear();
         return decision;
     }
-    end_invitations(given, decision.events);
+    add_admission_events(given, decision.events);
     decision.notice = break_glass_notice(given, decision);
     append_recounts(given, decision.events);
     return decision;

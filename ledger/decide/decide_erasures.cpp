@@ -4,6 +4,7 @@
 #include "ledger/decide/authorize.hpp"
 #include "ledger/decide/decide_customers.hpp"
 #include "ledger/policy/admission.hpp"
+#include "ledger/policy/erased_blocks.hpp"
 #include "ledger/values/edge_version.hpp"
 
 #include <algorithm>
@@ -56,18 +57,14 @@ Result<LivingKeys> living_keys(const Circumstances& given, const EraseValues& co
     return living;
 }
 
-// Without their subject, a person would sign in as a new one. That lifts a suspension or
-// revocation, so the caller needs the authority to change them.
+// No sign-in finds a person without their subject, so the caller needs the authority to end them.
 Result<void> revoke_erased_people(const Circumstances& given, const EraseValues& command,
                                   std::vector<Draft>& events) {
     for (const OwnedKey& owned : command.keys) {
         const KeyState& key = *given.state.key(owned.key);
-        const bool loses_subject = std::ranges::any_of(owned.times, [](const ErasedKey& time) {
-            return (time.lost & bit_of(Setting::metadata)) != 0;
-        });
-        if (key.origin != Origin::person || !loses_subject) continue;
+        if (key.origin != Origin::person || !loses_subject(owned)) continue;
         TRY(require_reach(given, key));
-        TRY(require_independent_caller(given, key));
+        TRY(require_right_to_erase(given, key));
         if (!key.revoked_at) events.push_back(on_key_stream(key, KeyRevoked{key.id}));
     }
     return {};

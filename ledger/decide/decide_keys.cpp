@@ -410,7 +410,7 @@ Result<Decision> decision_on(const Circumstances& given, const RehashKeys& comma
 Result<Decision> decision_on(const Circumstances& given, const SuspendKey& command) {
     const KeyState* key = TRY(living_key(given, command.key));
     // A deliberate suspension also blocks the owner in the portal, so it replaces the server's.
-    if (key->is_suspended_deliberately()) return Decision{};
+    if (key->is_suspended_deliberately() && !strengthens_block(given, *key)) return Decision{};
     TRY(require_administrator_without(given, *key));
     return one_event(on_key_stream(*key, KeySuspended{key->id, key->is_account()}));
 }

@@ -65,6 +65,15 @@ Result<std::optional<EffectiveAccess>> check_keeping(const Circumstances& given,
     return std::optional<EffectiveAccess>();
 }
 
+// Whether the signer caused the event, or a credential that came from them. True if unreadable.
+bool is_signers_edit(const Circumstances& given, std::uint64_t seq) {
+    const std::optional<Envelope> edit = given.state.envelope(seq);
+    if (!edit) return true;
+    const KeyState* author = given.state.key(principal_of(given.state, edit->actor));
+    return author && descends_from(given.state, *author, given.authority->admin_key(),
+                                   Invitations::ignored, LedgerMoment{seq, edit->time});
+}
+
 Result<void> check_signing(const Circumstances& given, const Review& review,
                            const CloseReview& command, ReviewClosed& closed) {
     if (const std::uint64_t pending = closed.counts.pending + command.reopened; pending > 0)
@@ -79,6 +88,10 @@ Result<void> check_signing(const Circumstances& given, const Review& review,
     if (command.rule_revisions != rule_revisions(given.state.identity(), given.state.edges()))
         return Rejection{Refusal::stale_revision};
     if (command.are_rules_widened) return Rejection{Refusal::rules_widened, "/rulesAsOf"};
+    for (const std::uint64_t seq : command.rule_edits) {
+        if (is_signers_edit(given, seq))
+            return Rejection{Refusal::own_request, "", {"rule", std::to_string(seq)}};
+    }
     closed.rules = command.rules;
     return {};
 }

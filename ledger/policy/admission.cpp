@@ -1,5 +1,6 @@
 #include "ledger/policy/admission.hpp"
 
+#include "ledger/policy/erased_blocks.hpp"
 #include "ledger/policy/lineage.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/values/scope.hpp"
@@ -40,21 +41,26 @@ Author inviter_of(const LedgerView& state, const KeyState& invitation) {
     return author_of(state, state.envelope(invitation.created_seq));
 }
 
-// A revocation adds to a suspension, so that a weaker caller can't take over the block. `key` is
-// null if two administrators imposed it.
+// Each suspension and revocation adds to the block, so that a weaker caller can't take it over. The
+// result's `key` is null if several administrators imposed it.
 Author blocker_of(const LedgerView& state, const KeyState& key) {
-    std::optional<Envelope> suspension, revocation;
+    std::vector<Envelope> blocks;
+    bool is_unused = false;  // a deliberate suspension replaces the server's
     for (const Event& event : state.life_cycle(key.id).value_or(std::vector<Event>())) {
-        if (std::holds_alternative<KeySuspended>(event.body)) suspension = event.envelope;
-        if (std::holds_alternative<KeyResumed>(event.body)) suspension.reset();
-        if (std::holds_alternative<KeyRevoked>(event.body)) revocation = event.envelope;
+        const auto* suspended = std::get_if<KeySuspended>(&event.body);
+        if (suspended ? is_unused : std::holds_alternative<KeyResumed>(event.body)) blocks.clear();
+        if (suspended) is_unused = suspended->unused;
+        if (suspended || (key.revoked_at && std::holds_alternative<KeyRevoked>(event.body)))
+            blocks.push_back(event.envelope);
     }
-    Author blocker = author_of(state, suspension ? suspension : revocation);
-    if (!suspension || !revocation) return blocker;
-    const Author revoker = author_of(state, revocation);
-    blocker.scopes.insert(blocker.scopes.end(), revoker.scopes.begin(), revoker.scopes.end());
-    blocker.seq = revoker.seq;
-    if (!is_same_author(blocker, revoker)) blocker.key = nullptr;
+    if (blocks.empty()) return {};
+    Author blocker = author_of(state, blocks.front());
+    for (const Envelope& block : std::span(blocks).subspan(1)) {
+        const Author next = author_of(state, block);
+        blocker.scopes.insert(blocker.scopes.end(), next.scopes.begin(), next.scopes.end());
+        blocker.seq = next.seq;
+        if (!is_same_author(blocker, next)) blocker.key = nullptr;
+    }
     return blocker;
 }
 
@@ -67,12 +73,6 @@ const std::string* first_lacking(const std::vector<std::string>& held,
 
 bool is_blocked(const KeyState& key) {
     return key.revoked_at || key.suspended_at;
-}
-
-bool gives_more(const RoleRule* role, const KeyState& invited) {
-    const std::optional<Resource>& bound = invited.settings.resource;
-    return role && (first_lacking(invited.scopes, role->scopes) ||
-                    (bound && bound != workspace_binding(role->workspace)));
 }
 
 // An invitation overrides a role only if its inviter has that role's scopes.
@@ -91,27 +91,67 @@ bool readmits(const LedgerView& state, const KeyState& invitation, const KeyStat
             !descends_from(state, invitation, person.id, Invitations::followed));
 }
 
-// Those that are open, and expired ones that must not give way to the role. An address that the
-// provider hasn't verified can be blocked by an invitation, but not claim it.
+// An expired invitation must not give way to a stronger role. Anybody may tidy it away, but that
+// ends the block only if they have the role's scopes.
+bool withholds_role(const Circumstances& given, const KeyState& invitation, const RoleRule* role) {
+    if (!role || !has_lapsed(invitation, given.now) || !gives_more(role, invitation)) return false;
+    if (!invitation.revoked_at) return true;
+    const std::optional<Envelope> revocation = given.state.envelope(invitation.seq);
+    return !first_lacking(inviter_of(given.state, invitation).scopes, role->scopes) &&
+           (!revocation || first_lacking(author_of(given.state, revocation).scopes, role->scopes));
+}
+
+// Returns the invitations that can decide the sign-in, newest first. A suspension outlasts expiry
+// and erasure, so such invitations go to `barred`. An address that the provider hasn't verified can
+// be blocked by an invitation, but not claim it.
 std::vector<KeyState> invitations_for(const Circumstances& given, const SignInPerson& command,
-                                      const RoleRule* role) {
-    std::vector<KeyState> found;
-    if (command.email.empty()) return found;
+                                      const RoleRule* role, std::vector<KeyState>& barred) {
+    if (command.email.empty()) return {};
+    std::vector<KeyState> all = erased_invitations(given.state, command.email), found;
     given.state.each_key_of_owner(system_slug, command.email, [&](const KeyState& key) {
-        if (is_unclaimed_invitation(key) && !key.revoked_at) found.push_back(key);
+        if (is_unclaimed_invitation(key)) all.push_back(key);
     });
-    std::erase_if(found, [&](const KeyState& invitation) {
-        if (has_ended(invitation, given.now)) return !gives_more(role, invitation);
-        if (invitation.suspended_at) return false;
-        // Older versions left invitations open when their inviter ended.
-        const KeyState* inviter = inviter_of(given.state, invitation).key;
-        return !command.is_email_verified || (inviter && is_blocked(*inviter));
-    });
-    std::ranges::sort(found, std::greater(), &KeyState::created_seq);
+    std::ranges::sort(all, std::greater(), &KeyState::created_seq);
+    for (const KeyState& invitation : all) {
+        const bool is_open = !has_ended(*given.state.key(invitation.id), given.now);
+        if (invitation.suspended_at && !invitation.revoked_at) {
+            if (is_open)
+                found.push_back(invitation);
+            else if (overrides_role(given.state, invitation, role))
+                barred.push_back(invitation);
+        } else if (is_open) {
+            // Older versions left invitations open when their inviter ended.
+            const KeyState* inviter = inviter_of(given.state, invitation).key;
+            if (command.is_email_verified && !(inviter && is_blocked(*inviter)))
+                found.push_back(invitation);
+        } else if (withholds_role(given, invitation, role)) {
+            found.push_back(invitation);
+        }
+    }
     return found;
 }
 
 }  // namespace
+
+bool has_lapsed(const KeyState& key, Timestamp now) {
+    return key.settings.expires_at && *key.settings.expires_at <= key.revoked_at.value_or(now);
+}
+
+bool gives_more(const RoleRule* role, const KeyState& invited) {
+    const std::optional<Resource>& bound = invited.settings.resource;
+    return role && (first_lacking(invited.scopes, role->scopes) ||
+                    (bound && bound != workspace_binding(role->workspace)));
+}
+
+bool strengthens_block(const Circumstances& given, const KeyState& suspended) {
+    if (!given.authority || suspended.origin != Origin::person) return false;
+    const Author blocker = blocker_of(given.state, suspended);
+    const auto descends = [&](const KeyState* key) {
+        return key && descends_from(given.state, *key, suspended.id, Invitations::followed);
+    };
+    return first_lacking(blocker.scopes, given.authority->scopes) ||
+           (descends(blocker.key) && !descends(given.state.key(given.authority->admin_key())));
+}
 
 Result<void> require_independent_caller(const Circumstances& given, const KeyState& blocked) {
     if (!given.authority || blocked.workspace != system_slug || !is_blocked(blocked)) return {};
@@ -136,6 +176,23 @@ Result<void> require_right_to_readmit(const Circumstances& given, const KeyState
     return require_independent_caller(given, blocked);
 }
 
+Result<void> require_right_to_revoke(const Circumstances& given, const KeyState& key) {
+    if (!is_unclaimed_invitation(key) || !key.is_suspended_deliberately()) return {};
+    return require_right_to_readmit(given, key);
+}
+
+Result<void> require_right_to_erase(const Circumstances& given, const KeyState& person) {
+    if (!given.authority) return {};
+    if (!is_block_record(person)) return require_independent_caller(given, person);
+    const KeyState blocked = blocked_by_record(given.state, person);
+    if (has_lapsed(blocked, given.now)) {
+        const Author inviter = inviter_of(given.state, blocked);
+        if (const std::string* scope = first_lacking(given.authority->scopes, inviter.scopes))
+            return Rejection{Refusal::blocked_by_stronger, "", {*scope}};
+    }
+    return require_right_to_readmit(given, blocked);
+}
+
 std::optional<KeyState> known_person(const Circumstances& given, const SsoSettings& sso,
                                      const SignInPerson& command) {
     const RoleRule* role = command.role ? &sso.roles.at(*command.role) : nullptr;
@@ -150,7 +207,10 @@ std::optional<KeyState> known_person(const Circumstances& given, const SsoSettin
     for (const bool invited : {false, true})
         given.state.each_person(person_metadata(sso, command.subject, invited), sort_in);
     if (living) return living;
-    for (const KeyState& invitation : invitations_for(given, command, role)) {
+    const std::string metadata = person_metadata(sso, command.subject, false);
+    for (const KeyState& person : erased_people(given.state, metadata))
+        if (is_blocked(person) || gives_more(role, person)) barred.push_back(person);
+    for (const KeyState& invitation : invitations_for(given, command, role, barred)) {
         const auto is_readmitted = [&](const KeyState& person) {
             return readmits(given.state, invitation, person);
         };
@@ -158,7 +218,7 @@ std::optional<KeyState> known_person(const Circumstances& given, const SsoSettin
                            : std::ranges::all_of(barred, is_readmitted))
             return invitation;
     }
-    return barred.empty() ? std::nullopt : std::optional(barred.front());
+    return barred.empty() ? std::nullopt : std::optional(*given.state.key(barred.front().id));
 }
 
 bool depends_on_unknown_claims(const Circumstances& given, const SsoSettings& sso,
@@ -167,9 +227,14 @@ bool depends_on_unknown_claims(const Circumstances& given, const SsoSettings& ss
     if (known && !is_unclaimed_invitation(*known) && !has_ended(*known, given.now)) return false;
     if (command.lacks_userinfo && command.email.empty()) {
         // Any invitation may be theirs, and may block them or replace their role.
-        bool has_invitations = false;
+        bool has_invitations = has_erased_invitations(given.state);
+        std::vector<KeyState> invitations;
         given.state.each_person(std::string(invitation_metadata),
-                                [&](const KeyState& key) { has_invitations |= !key.revoked_at; });
+                                [&](const KeyState& key) { invitations.push_back(key); });
+        const RoleRule* role = command.role ? &sso.roles.at(*command.role) : nullptr;
+        for (const KeyState& one : invitations)
+            has_invitations =
+                has_invitations || !one.revoked_at || withholds_role(given, one, role);
         return has_invitations;
     }
     SignInPerson possible = command;

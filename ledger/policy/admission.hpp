@@ -10,12 +10,26 @@ inline bool is_unclaimed_invitation(const KeyState& key) {
     return key.origin == Origin::person && key.settings.metadata == invitation_metadata;
 }
 
+// Whether the key has expired, and wasn't revoked before that.
+bool has_lapsed(const KeyState& key, Timestamp now);
+// Whether the role, which may be null, allows anything that the invitation didn't.
+bool gives_more(const RoleRule* role, const KeyState& invited);
+
+// Whether the caller's suspension of a person would be harder to lift than the one in force.
+bool strengthens_block(const Circumstances& given, const KeyState& suspended);
+
 // Refuses a caller whose credential the suspended or revoked administrator may hold.
 Result<void> require_independent_caller(const Circumstances& given, const KeyState& blocked);
 
 // Whether the caller may resume a blocked person, or invite them again. A refusal blames `field`.
 Result<void> require_right_to_readmit(const Circumstances& given, const KeyState& blocked,
                                       const std::string& field = {});
+
+// Revoking a suspended invitation lifts its block, so it needs the same authority as resuming it.
+Result<void> require_right_to_revoke(const Circumstances& given, const KeyState& key);
+
+// Erasing a block record lifts its block too.
+Result<void> require_right_to_erase(const Circumstances& given, const KeyState& person);
 
 // The person or invitation that decides a sign-in, which fails unless that is active. Nothing for
 // a newcomer.

@@ -65,8 +65,9 @@ Result<void> require_administrator_without(const Circumstances& given,
     // Weaker callers can only report its token as leaked, and a leaked root key is worse than none.
     const bool loses_root =
         had_root && !has_root && given.authority && covers(given.authority->scopes, "*");
-    if (after < before || loses_root) return Rejection{Refusal::last_administrator};
-    return {};
+    if (after >= before && !loses_root) return {};
+    if (after == Administers::no) return Rejection{Refusal::last_administrator};
+    return Rejection{Refusal::last_administrator, "", {loses_root ? "*" : "unrestricted"}};
 }
 
 Result<void> require_administrator_without(const Circumstances& given, const KeyState& removed,

@@ -49,14 +49,14 @@ std::vector<Handover> handovers_in(const KeyRecords& records, std::span<const Ev
 }
 
 bool descends_from(const LedgerView& state, const KeyState& key, const KeyId& ancestor,
-                   Invitations invitations) {
+                   Invitations invitations, std::optional<LedgerMoment> at) {
     constexpr std::uint64_t events_read_max = 10'000;
     std::uint64_t events_read = 0;
     std::map<KeyId, std::vector<Handover>> handovers;
     std::set<std::uint64_t> followed;
     const std::optional<Envelope> newest = state.envelope(state.next_seq() - 1);
     const LedgerMoment now{state.next_seq(), newest ? newest->time : key.created_at};
-    std::vector<std::pair<KeyId, LedgerMoment>> open{{key.id, now}};
+    std::vector<std::pair<KeyId, LedgerMoment>> open{{key.id, at.value_or(now)}};
     while (!open.empty()) {
         const auto [id, moment] = open.back();
         open.pop_back();

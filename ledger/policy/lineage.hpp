@@ -30,7 +30,9 @@ enum class Invitations : std::uint8_t { ignored, followed };
 
 // Whether `key` is `ancestor`, or a chain of handovers leads from `ancestor` to it, also through
 // keys that have ended since. True if the chain is unreadable or too long to follow.
+// The answer is for the moment `at`, or else for now.
 bool descends_from(const LedgerView& state, const KeyState& key, const KeyId& ancestor,
-                   Invitations invitations = Invitations::ignored);
+                   Invitations invitations = Invitations::ignored,
+                   std::optional<LedgerMoment> at = {});
 
 }}  // namespace keyledger::ledger

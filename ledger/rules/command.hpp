@@ -522,6 +522,8 @@ struct CloseReview {
     std::vector<RuleEvent> rules{};
     std::map<Uuid, std::uint64_t> rule_revisions{};
     bool are_rules_widened = false;  // since the signer saw them
+    // The events that added or widened those rules. Their authors can't sign.
+    std::vector<std::uint64_t> rule_edits{};
 };
 
 using AnyCommand =

@@ -57,6 +57,7 @@ struct ErasureFindings {
     std::set<LeftValue> left;      // the first `left_max`
     std::size_t left_count = 0;
     std::vector<std::string> unblocked;  // IDs of people who can sign in again afterwards
+    std::vector<std::string> blocks;     // IDs of the block records that the erasure adds
     std::set<std::string> owners;        // of the subject's account and of the keys erased with it
     bool has_account = false;            // the subject's account exists
     bool is_unreadable = false;

@@ -38,7 +38,14 @@ std::optional<PastErasure> erasure_at(const History& history, std::uint64_t seq)
         erasure->times.insert(erasure->times.end(), erased->keys.begin(), erased->keys.end());
         erasure->values.insert(erasure->values.end(), erased->values.begin(), erased->values.end());
     }
-    if (erasure) erasure->revoked = end - 1 - erasure->last;
+    if (!erasure) return {};
+    // Block records come before the revocations, with two events each.
+    std::uint64_t next = erasure->last + 1;
+    for (; next + 1 < end; next += 2) {
+        const std::optional<PastEvent> read = history.event(next);
+        if (!read || !std::holds_alternative<KeyCreated>(read->event.body)) break;
+    }
+    erasure->revoked = end - next;
     return erasure;
 }
 

@@ -1,5 +1,6 @@
 #include "projections/history/review_subjects.hpp"
 
+#include "ledger/policy/rule_authors.hpp"
 #include "ledger/rules/evolve.hpp"
 #include "projections/history/stored_keys.hpp"
 #include "projections/indexes/index_rows.hpp"
@@ -8,6 +9,21 @@
 #include <utility>
 
 namespace keyledger { inline namespace projections {
+namespace {
+
+template <class Rules>
+std::optional<Rules> replay_rules(AdminHistory& admins, const History& history, std::uint64_t seq) {
+    Rules rules;
+    for (const std::uint64_t at : admins.document_changes(seq)) {
+        const std::optional<PastEvent> past = history.event(at);
+        if (!past) return {};
+        rules.add(past->event);
+    }
+    if (admins.has_failed()) return {};
+    return rules;
+}
+
+}  // namespace
 
 std::uint64_t ReviewSubjects::changed_at(const KeyId& id) const {
     const StoredKeys keys(tables_, nullptr);
@@ -60,14 +76,12 @@ std::optional<ReviewedAccess> ReviewSubjects::access_at(const KeyId& id, std::ui
 }
 
 std::optional<ReviewedRules> ReviewSubjects::rules_at(std::uint64_t seq) {
-    ReviewedRules rules;
-    for (const std::uint64_t at : admins_.document_changes(seq)) {
-        const std::optional<PastEvent> past = history_.event(at);
-        if (!past) return {};
-        rules.add(past->event);
-    }
-    if (admins_.has_failed()) return {};
-    return rules;
+    return replay_rules<ReviewedRules>(admins_, history_, seq);
+}
+
+std::optional<std::vector<std::uint64_t>> ReviewSubjects::rule_edits_at(std::uint64_t seq) {
+    const auto authors = replay_rules<RuleAuthors>(admins_, history_, seq);
+    return authors ? std::optional(authors->edits()) : std::nullopt;
 }
 
 }}  // namespace keyledger::projections

@@ -24,6 +24,8 @@ public:
     std::uint64_t changed_at(const KeyId& id) const;
     std::optional<ReviewedAccess> access_at(const KeyId& id, std::uint64_t seq);
     std::optional<ReviewedRules> rules_at(std::uint64_t seq);
+    // See RuleAuthors::edits().
+    std::optional<std::vector<std::uint64_t>> rule_edits_at(std::uint64_t seq);
 
 private:
     std::optional<KeyState> state_at(const KeyId& id, std::uint64_t seq) const;

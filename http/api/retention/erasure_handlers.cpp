@@ -6,7 +6,7 @@
 #include "http/requests/query.hpp"
 #include "http/wire/idempotency_key.hpp"
 #include "ledger/base/json_writer.hpp"
-#include "ledger/policy/admission.hpp"
+#include "ledger/policy/erased_blocks.hpp"
 #include "ledger/rules/command.hpp"
 #include "ledger/rules/node_formats.hpp"
 #include "ledger/rules/webhook.hpp"
@@ -126,19 +126,19 @@ DeletionProgress deletion_progress(const AdminDoor& door) {
     return {ValuesEraser::erased_until(log), undeleted};
 }
 
-// A block recognizes a person by their subject or address, so it ends when these are erased.
-void note_lifted_blocks(const AdminDoor& door, ErasureFindings& found) {
-    const auto takes_subject = [](const ErasedKey& time) {
-        return (time.lost & bit_of(Setting::metadata)) != 0;
-    };
+void note_blocks(const AdminDoor& door, ErasureFindings& found) {
+    const auto identity = door.tables().identity();
     const ReadGuard reading = door.tables().read();
+    std::vector<KeyState> people;
     for (const auto& [id, owned] : found.keys) {
-        if (!owned.is_person || std::ranges::none_of(owned.times, takes_subject)) continue;
-        const KeyState person = door.tables().find_key(id)->state();
-        const bool is_withdrawn = person.revoked_at && is_unclaimed_invitation(person);
-        if (status_of(person, door.now()) != KeyStatus::active && !is_withdrawn)
-            found.unblocked.push_back(to_text(id));
+        const KeyEntry& entry = *door.tables().find_key(id);
+        if (!entry.record().is_identity() || !loses_subject(owned)) continue;
+        KeyState key = entry.state();
+        if (is_block_record(key)) found.unblocked.push_back(to_text(block_partner(id)));
+        if (key.origin == Origin::person) people.push_back(std::move(key));
     }
+    for (const KeyId& id : blocks_to_keep(people, identity->document, door.now()))
+        found.blocks.push_back(to_text(block_partner(id)));
 }
 
 asio::awaitable<OrProblem<ErasureFindings>> search_for(const AdminDoor& door,
@@ -150,7 +150,7 @@ asio::awaitable<OrProblem<ErasureFindings>> search_for(const AdminDoor& door,
     if (search.findings().is_unreadable) co_return ApiError::internal;
     if (subject.account && !search.findings().has_account)
         co_return Rejection{Refusal::unknown_account, "/account"};
-    note_lifted_blocks(door, search.findings());
+    note_blocks(door, search.findings());
     co_return std::move(search.findings());
 }
 
@@ -221,6 +221,7 @@ void write_what_is_left(JsonWriter& writer, const ErasureFindings* found) {
     writer.end_array();
     if (!found) return;
     if (!found->unblocked.empty()) write_texts(writer.key("unblocks"), found->unblocked);
+    if (!found->blocks.empty()) write_texts(writer.key("keptBlocks"), found->blocks);
     writer.field("remainingCount", found->left_count).key("remaining").begin_array();
     for (const LeftValue& left : found->left) {
         writer.begin_object().field("why", to_text(left.why)).field("seq", left.seq);

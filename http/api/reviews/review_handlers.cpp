@@ -82,7 +82,9 @@ bool find_signed_rules(StoredReview& review, std::uint64_t seen_at, CloseReview&
     if (command.workspace != system_slug) return true;
     const auto seen = review.subjects().rules_at(std::max(seen_at, review.terms().as_of));
     const auto rules = review.subjects().rules_at(command.checked_at);
-    if (!seen || !rules) return false;
+    const auto edits = review.subjects().rule_edits_at(command.checked_at);
+    if (!seen || !rules || !edits) return false;
+    command.rule_edits = *edits;
     command.rules = rules->events();
     command.rule_revisions = rules->revisions();
     command.are_rules_widened = rules->exceeds(*seen);

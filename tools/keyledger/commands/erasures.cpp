@@ -95,16 +95,23 @@ std::string coming_format_text(const JsonValue& found, char end) {
            ", which older versions may not read." + end;
 }
 
-std::string lifted_block_text(const JsonValue& erasure, char end) {
-    if (!erasure.find("unblocks")) return "";
-    return "Erasing lifts the block on " + cell_text(erasure.find("unblocks")) +
-           ": they can sign in again unless you remove them at the identity provider." + end;
+std::string erased_blocks_text(const JsonValue& erasure, char end) {
+    std::string text;
+    if (const JsonValue* kept = erasure.find("keptBlocks")) {
+        text += "The person stays blocked by a keyed hash in " + cell_text(kept) +
+                ". To let them back in, invite them again." + end;
+    }
+    if (const JsonValue* lifted = erasure.find("unblocks")) {
+        text += "Erasing lifts the block on " + cell_text(lifted) +
+                ": they can sign in again unless you remove them at the identity provider." + end;
+    }
+    return text;
 }
 
 std::string erasure_preview_text(const JsonValue& found) {
     return "Nothing was erased. To erase: " + erased_count(found, "keys", "key") + ", " +
            erased_beside_keys(found) + ".\n" + coming_format_text(found, '\n') +
-           lifted_block_text(found, '\n') + remaining_text(found) + not_erased_text(found);
+           erased_blocks_text(found, '\n') + remaining_text(found) + not_erased_text(found);
 }
 
 std::string erasure_text(const JsonValue& erasure) {
@@ -123,7 +130,7 @@ std::string erasure_text(const JsonValue& erasure) {
         {"revoked", erased_count(erasure, "revoked", "key")},
         {"deleted", deleted},
     };
-    return table_text(table, terminal_columns()) + lifted_block_text(erasure, '\n') +
+    return table_text(table, terminal_columns()) + erased_blocks_text(erasure, '\n') +
            remaining_text(erasure) + not_erased_text(erasure);
 }
 
@@ -132,7 +139,7 @@ std::optional<ExitCode> refused_at_terminal(Api& api, const std::string& subject
                                             const HttpCall& preview) {
     if (!can_ask() || api.line().has("yes")) return {};
     const JsonValue found = TRY(api.understand(api.ask(preview), erasure_members));
-    std::string caution = coming_format_text(found, ' ') + lifted_block_text(found, ' ');
+    std::string caution = coming_format_text(found, ' ') + erased_blocks_text(found, ' ');
     if (has_remaining(found, "upgrade_unfinished"))
         caution += "Values that need format 4 will remain. ";
     return refused_by_person(api, "erase",

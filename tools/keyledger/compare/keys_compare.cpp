@@ -239,7 +239,7 @@ private:
         } else if (lost_.is_exact) {
             key = with_lost_changes({}, lost);
             const Resource resource{text_at(value_at(key, "resource"), "kind"), {}};
-            if (!lost.revoked && !is_sign_in(lost.workspace, resource))
+            if (lost.revoked ? lacks_block_record(id, key) : !is_sign_in(lost.workspace, resource))
                 difference.lose("created", key);
             const bool is_blocked = lost.revoked ? has_subject(key) : lost.suspended == true;
             if (is_blocked && could_sign_in(key))
@@ -315,6 +315,14 @@ private:
 
     static bool has_subject(const JsonValue& person) {
         return value_at(person, "metadata").find("subject") != nullptr;
+    }
+
+    // A restore that repeats an erasure creates the same record, if the backup has the block.
+    bool lacks_block_record(const std::string& id, const JsonValue& key) {
+        const JsonValue& metadata = value_at(key, "metadata");
+        return text_at(key, "origin") == "person" &&
+               (metadata.find("erasedSubject") || metadata.find("erasedAddress")) &&
+               fetch("/v1/keys/", id).kind == JsonKind::null;
     }
 
     // Unlike a key, a person whom this ledger doesn't know gets in: a sign-in creates them again.
