@@ -126,8 +126,6 @@ class SampleData(ExportCase):
 
 
 class Folders(ExportCase):
-    format = 5
-
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
