@@ -29,7 +29,7 @@ class Auditor(JobCase):
             job.click("button", "Download all")
         with zipfile.ZipFile(saved.value.path()) as archive:
             files = {name: archive.read(name).decode() for name in archive.namelist()}
-        self.assertEqual(set(files), {f"{name}.csv" for name in [*ALL, "access"]})
+        self.assertEqual(set(files), {f"{name}.csv" for name in ALL})
         moments = {one.split("# asOf.time,")[1].split(",")[0] for one in files.values()}
         self.assertEqual(len(moments), 1)
         self.assertIn("'" + key["name"], [one["name"] for one in rows_of(files["inventory.csv"])])
@@ -91,7 +91,7 @@ class Auditor(JobCase):
         key, _ = self.key()
         self.root.post(f"/v1/keys/{key['id']}:revoke", {"reason": "Leaked"})
         page = self.signed_in("#/reports")
-        for name in [*ALL, f"key?id={key['id']}"]:
+        for name in [*sorted(set(ALL) - {"requests"}), f"key?id={key['id']}"]:
             page.goto(f"{self.url}#/reports/{name}")
             page.reload()
             expect(page.get_by_text("As of ")).to_be_visible()

@@ -18,7 +18,7 @@ class ServedReports(ReportCase):
         self.act(self.key(slug, scopes=["a:read"]).id, "revoke")
         seq = self.served("integrity")["report"]["asOf"]["seq"]
         flags, query = ("--workspace", slug, "--as-of", seq), f"workspace={slug}&asOf={seq}"
-        for name in sorted({*ALL, "access"} - {"integrity"}):
+        for name in sorted(set(ALL) - {"integrity"}):
             with self.subTest(name):
                 self.assertEqual(self.served(f"{name}?{query}")["items"], self.items(name, *flags))
         history = self.served(f"key?id={key.id}&{query}")["items"]

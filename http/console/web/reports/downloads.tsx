@@ -5,6 +5,7 @@ import { asProblem, Problem, query, read } from '../api';
 import { dayOf } from '../days';
 import { download } from '../download';
 import { Trouble } from '../parts/trouble';
+import { session } from '../session';
 import { text } from '../text';
 import { number } from '../text/formats';
 import { usableKinds } from './kinds';
@@ -79,7 +80,10 @@ export function DownloadAll({ asked, period }: { asked: Asked; period: Asked }):
       // The first report settles the moment, so that all of them agree.
       const { report } = await read<{ report: Head }>(`reports/integrity${query(asked)}`, stop);
       const files: [string, Blob][] = [];
-      for (const { name, hasPeriod } of usableKinds().filter((kind) => !kind.hasSubject)) {
+      const lists = usableKinds().filter((kind) => !kind.hasSubject);
+      // This report has no table of its own, and a bound admin can't read it.
+      const requests = session.value?.workspace ? [] : [{ name: 'requests', hasPeriod: true }];
+      for (const { name, hasPeriod } of [...lists, ...requests]) {
         const own = { ...asked, ...(hasPeriod ? period : {}), asOf: report.asOf?.time, format };
         files.push([`${name}.csv`, await reportFile(name, own, stop, onBytes)]);
       }
