@@ -31,6 +31,12 @@ class Values(ApplyCase):
         self.apply({"workspaces": [self.shop | {"defaultPlan": "Pro", "maxKeyLifetime": "never"}]})
         self.assertEqual(self.root.get(self.path).json["defaultPlan"], "pro")
 
+    def test_a_quota_that_never_refills_is_applied_once(self):
+        self.apply(self.plan("quota: {limit: 5, window: never}"))
+        self.assertIsNone(self.root.get(f"{self.path}/plans/pro").json["quota"]["window"])
+        for written in ("{limit: 5, window: never}", "5/never", "{limit: 5, window: null}"):
+            self.assertEqual(self.apply(self.plan(f"quota: {written}")), UNCHANGED)
+
     def test_an_overdraft_can_be_a_percentage_of_the_limit(self):
         self.apply(self.plan("quota: {overdraft: 0.5%, limit: 2.5E+04, window: month}"))
         self.assertEqual(self.root.get(f"{self.path}/plans/pro").json["quota"]["overdraft"], 125)
