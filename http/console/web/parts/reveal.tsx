@@ -41,6 +41,13 @@ function useFirstUse(id: string, isAsked: boolean): boolean {
   return used;
 }
 
+function whyDenied(key: Key): string | undefined {
+  if (key.status === 'expired') return text.revealExpired;
+  if (key.status === 'suspended') return text.revealSuspended;
+  if (key.accountSuspendedAt || key.accountExpiredAt) return text.revealAccount;
+  return key.status === 'pending' ? text.revealPending : undefined;
+}
+
 interface Properties {
   made: KeyAndToken;
   isNew?: boolean;
@@ -78,6 +85,7 @@ export function Reveal({ made, isNew, withoutTrial, onDone }: Properties): React
       </Dialog>
     );
   }
+  const denial = whyDenied(key);
   const command = curlWithKey(serverAddress('me'), key);
   const connect = address('connect', '', { workspace: key.workspace });
   return (
@@ -94,6 +102,7 @@ export function Reveal({ made, isNew, withoutTrial, onDone }: Properties): React
       onDone={finish}
       onward={isNew ? [text.connectOffer, connect] : undefined}
     >
+      {denial && <p className="banner warn">{denial}</p>}
       <section hidden={withoutTrial}>
         <div className="head">
           <h3>{text.revealTry}</h3>

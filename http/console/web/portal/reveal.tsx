@@ -8,7 +8,7 @@ import { useWriting } from '../reading';
 import type { KeyAndToken } from '../types';
 import { Deadline } from './meter';
 import { overlapEnd } from './overlap';
-import type { Right } from './session';
+import { session, type Right } from './session';
 import { fill, text } from './text';
 import { Trouble } from './trouble';
 
@@ -26,6 +26,7 @@ export function Reveal({ made, grace, rights, onDone }: Properties): ReactElemen
   const output = useRef<HTMLOutputElement>(null);
   const { token, key } = shown;
   const until = overlapEnd(key);
+  const isDenied = key.status !== 'active' || key.accountSuspendedAt || key.accountExpiredAt;
 
   useEffect(() => {
     if (token === null) return undefined;
@@ -45,6 +46,11 @@ export function Reveal({ made, grace, rights, onDone }: Properties): ReactElemen
         {until && fill(text.overlap.switchBy, { time: <Deadline at={until} /> })}{' '}
         {made.fullAccess && text.reveal.fullAccess}
       </p>
+      {isDenied && (
+        <p className="error">
+          {text.reveal.denied} {text.problem.contact(session.value?.workspace.name ?? '')}
+        </p>
+      )}
       <Cut hint={key.hint} large />
       <div>
         <output ref={output} className="token" aria-label={text.reveal.label}>

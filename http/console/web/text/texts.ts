@@ -345,6 +345,22 @@ export const text = {
     'It is shown only this once. keyledger keeps just its digest.',
     'Se muestra solo esta vez. keyledger conserva únicamente su huella.',
   ),
+  revealExpired: t(
+    'This key has expired, so the token is denied. Give the key a later expiry.',
+    'La clave caducó y el token se rechaza. Amplíe su caducidad.',
+  ),
+  revealSuspended: t(
+    'This key is suspended, so the token is denied until you resume it.',
+    'La clave está suspendida: el token se rechaza hasta que la reanude.',
+  ),
+  revealPending: t(
+    'The token is denied until the key’s start time.',
+    'El token se rechaza hasta la fecha de inicio de la clave.',
+  ),
+  revealAccount: t(
+    'The token is denied until you resume or extend the key’s customer or account.',
+    'El token se rechaza hasta que reanude o prorrogue el cliente o la cuenta de la clave.',
+  ),
   revealLabel: t('The new key', 'La nueva clave'),
   revealCopy: t('Copy key', 'Copiar clave'),
   revealManual: t(

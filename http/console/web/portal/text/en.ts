@@ -141,6 +141,7 @@ export const en = {
     title: 'Copy your new key',
     help: 'It is shown only this once. Store it where your program can read it.',
     renewed: 'The old key has stopped working. Give this one to your program.',
+    denied: 'This key doesn’t work at the moment, because its access is not active.',
     fullAccess: 'This key has full access.',
     label: 'The new key',
     copy: 'Copy key',

@@ -142,6 +142,7 @@ export const es: typeof en = {
     title: 'Copiar la clave nueva',
     help: 'Solo se muestra esta vez. Conviene guardarla donde el programa pueda leerla.',
     renewed: 'La clave anterior ya no funciona. El programa necesita esta.',
+    denied: 'Esta clave no funciona por ahora, porque su acceso no está activo.',
     fullAccess: 'Esta clave tiene acceso total.',
     label: 'La clave nueva',
     copy: 'Copiar clave',
