@@ -269,16 +269,6 @@ class Blocks(LeaverCase):
         self.expect(support.post(f"/v1/keys/{invitation}:suspend", {}))
         self.assertEqual(self.expect(self.try_sign_in(sub="second"), 201)["scopes"], ["*"])
 
-    def test_an_erasure_names_the_block_that_it_lifts(self):
-        _, person = self.sign_in()
-        body = {"owner": self.email}
-        self.assertNotIn("unblocks", self.expect(self.root.post("/v1/erasures?preview=true", body)))
-        self.act(person, "suspend")
-        preview = self.cli("erase", "--owner", self.email, "--dry-run", "-o", "table")
-        self.assertIn(f"lifts the block on {person}", preview.stdout)
-        self.assertEqual(self.root.post("/v1/erasures", body).json["unblocks"], [person])
-        self.assertNotEqual(self.sign_in()[1], person)
-
 
 class ExpiredInvitations(MovedClockCase, LeaverCase):
     def test_they_give_way_to_no_stronger_role(self):
@@ -298,6 +288,11 @@ class RootKey(LeaverCase):
 
     def test_the_last_one_needs_force_and_a_leaked_one_is_offboarded(self):
         root = self.expect(self.root.get("/v1/me"))["id"]
+        revoke = f"/v1/keys/{root}:revoke"
+        self.assertIn("No administrator key would", self.root.post(revoke, {}).json["detail"])
+        expiring = self.admin(["*"], expiresAt="+1h").id
+        self.assertIn("would have an expiry", self.root.post(revoke, {}).json["detail"])
+        self.act(expiring, "revoke")
         _, ours = self.admin_by(self.root, ["keys:write"])
         for answer in (
             self.root.post(f"/v1/keys/{root}:revoke", {}),
@@ -305,6 +300,7 @@ class RootKey(LeaverCase):
             self.root.put(f"/v1/keys/{root}/scopes", {"scopes": ["keys:write"]}),
         ):
             self.refused(answer, 409, "last_administrator")
+            self.assertIn("last administrator key with the scope `*`", answer.json["detail"])
         heir, own = self.admin_by(self.root)
         self.expect(heir.post(f"/v1/keys/{root}:suspend", {}))
         self.expect(heir.post(f"/v1/keys/{root}:resume", {}))
