@@ -1,5 +1,6 @@
 """Numbers, blanks and variables in the files of `apply`, and in the server's settings."""
 
+import json
 import re
 
 from harness.program import run_program
@@ -60,21 +61,39 @@ class Values(ApplyCase):
         self.assertIn("- quota", self.apply(self.plan("quota: null")))
         self.assertIn(UNCHANGED, self.apply(self.plan("quota:")))
 
-    def test_blanks_are_refused_in_every_section(self):
+    def test_a_blank_that_lifts_nothing_gets_the_default_and_a_warning(self):
         text = f"""
 workspaces: [{{slug: a, name: A, prefix: a, maxKeyLifetime: , requireCustomer: ,
                environments: [{{name: a, tag: a, rateLimit: }}]}}]
+plans: [{{workspace: a, slug: a, name: A, quota: }}]
 edgeGroups: [{{name: a, workspaces: [a], disclose: }}]
 webhooks: [{{name: a, url: '{self.receiver.url}', types: , headers: }}]
-retention: {{details: 90d, archive: }}
 identity: {{url: 'http://127.0.0.1:1', sso: }}
 """
-        printed = self.apply(text, status=USAGE)
-        self.assertEqual(
-            re.findall(r"(\w+): This is blank", printed), re.findall(r"(\w+): [,}]", text)
-        )
-        result = self.cli("identity", "set", self.file("sso:\n"), status=USAGE)
-        self.assertIn("sso: This is blank", result.stderr)
+        for version in (text, text.replace("name: A", "name: B")):
+            warned = re.findall(r"(\w+): warning: this is blank", self.apply(version))
+            self.assertEqual(warned, re.findall(r"(\w+): [,}]", text))
+        self.assertIn("sso: warning", self.cli("identity", "set", self.file("sso:\n")).stderr)
+        self.apply(self.plan("quota: {limit: 10, overdraft: 1}"))
+        self.assertIn("overdraft", self.apply(self.plan("quota: {limit: 10, overdraft: }")))
+
+    def test_a_blank_lifts_no_protection_of_any_kind(self):
+        def blanked(content):
+            return "# YAML\n" + json.dumps(content).replace("null", "")
+
+        live, test = ({"name": name, "tag": name, "rateLimit": None} for name in ("live", "test"))
+        limits = {"maxKeyLifetime": "9d", "requireCustomer": True}
+        shop = self.shop | limits | {"environments": [live | {"rateLimit": "5/1m"}, test]}
+        hook = self.hook | {"headers": {"Authorization": "Bearer hush"}}
+        self.apply({"workspaces": [shop], "webhooks": [hook]})
+        for field in limits:
+            self.refused(blanked({"workspaces": [shop | {field: None}]}), f"{field}: This is blank")
+        self.refused(blanked({"workspaces": [shop | {"environments": [test, live]}]}), "This is")
+        self.apply(blanked({"workspaces": [shop | {"environments": shop["environments"][::-1]}]}))
+        self.refused(blanked({"webhooks": [hook | {"headers": None}]}), "headers: This is blank")
+        self.cli("identity", "set", self.file("url: http://127.0.0.1:1\n"))
+        result = self.cli("identity", "set", self.file("url:\n"), status=USAGE)
+        self.assertIn("url: This is blank", result.stderr)
         self.refused({"webhooks": [self.hook | {"workspace": None}]}, "Give the workspace's slug")
 
     def test_a_variable_does_not_replace_a_credential(self):
