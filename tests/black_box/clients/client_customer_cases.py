@@ -55,6 +55,17 @@ class CustomerCases:
         ):
             self.assertEqual((do(operation)["status"], self.code(token)), (status, code))
 
+    def test_a_quota_beside_a_monthly_plan_can_be_for_life(self):
+        slug, do = self.workspace(), self.shared.do
+        monthly = {"slug": "pro", "quota": {"limit": 100, "window": "month"}}
+        do("createPlan", workspace=slug, body=monthly)
+        terms = {"plan": "pro", "quota": {"limit": 5, "window": "never"}}
+        customer = do("setCustomer", workspace=slug, id="ada", body=terms)
+        body = {"name": "a", "environment": "live", "scopes": []} | terms
+        key = do("createKey", workspace=slug, body=body)["key"]
+        for quota in (customer["limits"]["quota"], key["quota"]):
+            self.assertEqual((quota["limit"], quota.get("window")), (5, None))
+
     def test_a_customers_id_can_have_any_characters(self):
         slug, driver = self.workspace(), self.shared
         owners = ["a", "a:close", "a/statements", ".", "..", "%61", "a+b c", "?x=1#y", "Zoë\\😀"]

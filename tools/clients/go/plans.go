@@ -5,6 +5,10 @@ import (
 	"net/url"
 )
 
+// WindowNever is the Window of a quota that never refills. An empty Window is not sent, so beside a
+// plan it means the plan's window. In responses, a quota that never refills has an empty Window.
+const WindowNever = "never"
+
 func planPath(workspace, slug string) string {
 	return workspacePath(workspace) + "/plans/" + url.PathEscape(slug)
 }
