@@ -1,13 +1,16 @@
 """Issuers that all customers of a platform share. Their keys are pasted, so none is called."""
 
+import json
 import re
 
-from harness.program import BINARY, ROOT, environment_of, run_command
+from harness.program import BINARY, ROOT, environment_of, run_command, run_program
 from harness.terminal import NOT_AUTHORISED
 
 from identity.command_cases import IdentityCommandCase
 
 GITLAB = "https://gitlab.com"
+DEPOT_SUBJECT = "sub=spiffe://identity.depot.dev/org"
+UNKNOWN = "https://gitlab.company.example"
 # For each issuer: rules that admit other customers, and rules that don't.
 RULES = {
     GITLAB: (
@@ -32,15 +35,27 @@ RULES = {
     "accounts.google.com": ("sub=1*", "/google/compute_engine/project_id=acme"),
     "https://oidc.vercel.com": ("project=shop", "owner_id=team_1"),
     "https://oidc.modal.com": ("sub=modal:workspace_id:*", "sub=modal:workspace_id:ac-1:*"),
+    "https://identity.depot.dev": (
+        f"ref=refs/heads/main {DEPOT_SUBJECT}/* {DEPOT_SUBJECT}/a1* repository=acme*",
+        f"org_id=a1 {DEPOT_SUBJECT}/a1/* repository_id=1 repository=acme/shop workflow_ref=acme/*",
+    ),
+    "https://federation.namespaceapis.com": ("sub=tenant_*", "tenant_id=tenant_1 sub=tenant_1/*"),
+    "https://studio.datachain.ai/api": ("sub=credentials:acme*", "sub=credentials:acme/*"),
+    "https://studio.iterative.ai/api": ("sub=credentials:*", "sub=credentials:acme/ci"),
+    "https://tokens.cloud.shisho.dev": ("sub=job:*", "sub=job:acme:*"),
+    "https://proidc.upbound.io": ("sub=mcp:* sub=mcp:acme*", "sub=mcp:acme/*"),
     "https://oidc.vercel.com/acme": ("", "project=shop"),
-    "https://gitlab.company.example": ("", "ref=main"),
+    UNKNOWN: ("", "ref=main"),
 }
 
 
 class SharedIssuers(IdentityCommandCase):
     def setUp(self):
         super().setUp()
-        self.configure([{"issuer": issuer, "jwks": self.provider.jwks()} for issuer in RULES])
+        self.trust_issuers(GITLAB, UNKNOWN)
+
+    def trust_issuers(self, *issuers):
+        self.configure([{"issuer": issuer, "jwks": self.provider.jwks()} for issuer in issuers])
 
     def create(self, issuer, *rules):
         trust = self.provider.trust(**dict(rule.split("=") for rule in rules)) | {"issuer": issuer}
@@ -48,6 +63,7 @@ class SharedIssuers(IdentityCommandCase):
 
     def test_a_trust_must_name_the_tenant(self):
         for issuer, (wide, narrow) in RULES.items():
+            self.trust_issuers(issuer)
             for rule in wide.split():
                 with self.subTest(issuer=issuer, rule=rule):
                     self.assertIn("Anybody", str(self.problem(self.create(issuer, rule), 400)))
@@ -55,6 +71,30 @@ class SharedIssuers(IdentityCommandCase):
                 with self.subTest(issuer=issuer, rule=rule):
                     self.expect(self.create(issuer, rule), 201)
         self.assertEqual(self.faults(), "")
+
+    def test_an_unknown_issuer_without_a_subject_gets_a_warning(self):
+        variables = self.variables | {"KEYLEDGER_TOKEN": self.server.root_token}
+
+        def admin(*arguments):
+            result = run_program(*arguments, environment=variables)
+            self.assertEqual(result.returncode, 0, result)
+            self.assertNotIn("warning", result.stdout)
+            return result
+
+        create = ("workloads", "create", "--name", "ci", "--role", "support", "--quiet", "--issuer")
+        self.assertEqual(admin(*create, GITLAB, "--claim", "project_id=20").stderr, "")
+        made = admin(*create, UNKNOWN, "--claim", "ref=main")
+        self.assertRegex(made.stderr, f"warning: .*{UNKNOWN}.* sub ")
+        workload = made.stdout.strip()
+        token = self.provider.workload_token(iss=UNKNOWN, aud=self.url, ref="main")
+        self.expect(self.provider.exchange(self.anonymous, workload, token))
+        doctor = run_program("doctor", environment=variables)
+        self.assertRegex(doctor.stdout, f"(?is)warn.*workloads.*{workload}")
+        for subject, is_wide in (("repo:*", True), ("repo:acme/*", False), ("job", False)):
+            trust = json.dumps({"claims": {"sub": subject}})
+            changed = admin("keys", "update", workload, "--trust", trust)
+            self.assertEqual("warning" in changed.stderr, is_wide)
+            self.assertEqual(workload in admin("identity", "test").stderr, is_wide)
 
     def test_an_edit_cannot_remove_the_tenant(self):
         workload = self.expect(self.create(GITLAB, "project_id=20", "ref=main"), 201)["id"]
