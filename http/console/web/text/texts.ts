@@ -1612,8 +1612,10 @@ export const text = {
   workloadAudience: t('Audience', 'Audiencia'),
   workloadClaims: t('Required claims', 'Atributos exigidos'),
   workloadClaimsHelp: t(
-    'GitHub Actions: repository_id and ref. Kubernetes: sub. A value may end in *.',
-    'GitHub Actions: repository_id y ref. Kubernetes: sub. Un valor puede terminar en *.',
+    'GitHub Actions: repository_id and ref. Kubernetes: sub. A value may end in *. ' +
+      'If other organizations use the same issuer, require a sub that only your jobs have.',
+    'GitHub Actions: repository_id y ref. Kubernetes: sub. Un valor puede terminar en *. ' +
+      'Si otras organizaciones usan el mismo emisor, exija un sub que solo tengan sus tareas.',
   ),
   workloadUse: t('Set this variable in the job', 'Variable que hay que definir en la tarea'),
 
