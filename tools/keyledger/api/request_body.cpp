@@ -64,6 +64,10 @@ std::vector<std::string> listed(std::string_view text) {
     return items;
 }
 
+std::optional<std::string> reason_given(const CommandLine& line) {
+    return line.value("reason") == "" ? std::nullopt : line.value("reason");
+}
+
 RequestBody::RequestBody(const CommandLine& line) : line_(line), value_(json_object()) {}
 
 void RequestBody::refuse(const std::string& place, const std::string& what) {

@@ -17,6 +17,9 @@ namespace keyledger { inline namespace tools {
 // "a, b" -> a, b. Nothing of an empty text.
 std::vector<std::string> listed(std::string_view text);
 
+// The value of --reason. An empty one means no reason, since the server refuses an empty text.
+std::optional<std::string> reason_given(const CommandLine& line);
+
 // `line` outlives it.
 class RequestBody {
 public:

@@ -47,8 +47,8 @@ struct LostUnitsBiller {
             add_member(body, is_credit ? "units" : "cost",
                        json_number(sign + std::to_string(units)));
             add_member(body, "reason",
-                       json_text(api.line().value("reason").value_or(
-                           "recorded only in another copy of this ledger")));
+                       json_text(reason_given(api.line())
+                                     .value_or("recorded only in another copy of this ledger")));
             HttpCall call =
                 api.call("POST", "/v1/keys/" + url_encoded(id) + ":" + action, to_json(body));
             call.headers.push_back({"X-Request-Id", billing_request_id});

@@ -135,8 +135,8 @@ private:
     int send(const std::string& method, const std::string& target, JsonValue body = json_object()) {
         const std::string done = target.ends_with(":revoke") ? "revoked" : "restricted";
         add_member(body, "reason",
-                   json_text(api_.line().value("reason").value_or(
-                       "already " + done + " in another copy of this ledger")));
+                   json_text(reason_given(api_.line())
+                                 .value_or("already " + done + " in another copy of this ledger")));
         HttpCall call = api_.call(method, target, to_json(body));
         if (method == "PATCH" || method == "PUT") call.headers.push_back({"If-Match", etag_});
         const HttpAnswer answer = api_.ask(call);

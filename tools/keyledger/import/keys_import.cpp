@@ -43,7 +43,7 @@ Timestamp time_of_export(const std::string& file, Timestamp now) {
 // Leaves out --encoding, which --curl ignores.
 Called<ImportOptions> read_import_flags(const CommandLine& line) {
     ImportOptions options{.workspace = *line.value("workspace"),
-                          .reason = line.value("reason"),
+                          .reason = reason_given(line),
                           .force = line.has("force"),
                           .skips_existing = line.has("skip-existing"),
                           .waits = !line.has("no-wait"),
