@@ -108,8 +108,8 @@ class AllClocksJump(unittest.TestCase):
                 node.clock.move(seconds)
             for node in cluster.nodes:
                 eventually(lambda n=node, text=logged: text in n.log_tail(0), 30, logged)
-            body = {"name": logged, "scopes": ["keys:read"]}
-            made = cluster.nodes[0].patient_root.post("/v1/workspaces/system/keys", body)
+            body = {"name": logged, "environment": "admin", "scopes": ["keys:read"]}
+            made = cluster.nodes[0].patient_root().post("/v1/workspaces/system/keys", body)
             self.assertEqual(made.status, 201)
             self.assertLess(seconds_of(made.json["key"]["createdAt"]), time.time() + HOUR)
 
