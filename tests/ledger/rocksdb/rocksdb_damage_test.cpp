@@ -1,12 +1,15 @@
 // Damaged files: a log says so, or shows less. It never shows what was not written.
 
+#include "ledger/log/read_watch.hpp"
 #include "ledger/rocksdb/rocksdb_check.hpp"
+#include "ledger/rocksdb/rocksdb_options.hpp"
 #include "tests/support/database_edit.hpp"
 #include "tests/support/rocksdb_directory.hpp"
 #include "tests/support/stored_events.hpp"
 
 #include <catch2/catch.hpp>
 #include <rocksdb/db.h>
+#include <rocksdb/sst_file_writer.h>
 
 #include <optional>
 
@@ -211,6 +214,49 @@ TEST_CASE("a flipped byte in a file of the database is reported, or makes no dif
             if (at == 5) CHECK_FALSE(faults.empty());
             for (const std::string& fault : faults) CHECK(fault.find(path) != std::string::npos);
         }
+    }
+}
+
+TEST_CASE("a scan that can't enter a file fails, even if newer rows lie beyond it") {
+    const Family family = GENERATE(Family::streams, Family::index, Family::snapshots);
+    const bool is_forward = GENERATE(true, false);
+    const bool follows_erased_rows = GENERATE(false, true) && has_erased_ranges(family);
+    const TemporaryDirectory directory;
+    const std::string path = directory.file("log");
+    open_log(path, Mode::create);
+    std::string middle;
+    edit_database(path, name_of(family), [&](rocksdb::DB& database, auto& column) {
+        // Files that overlap nothing all go to the last level.
+        for (const std::string file : {"2", "4", "6"}) {
+            rocksdb::SstFileWriter writer({}, {});
+            REQUIRE(writer.Open(directory.file(file)).ok());
+            for (const char* row : {"a", "b"})
+                REQUIRE(writer.Put(file + row, std::string(file == "4" ? 1 : 300'000, 'x')).ok());
+            REQUIRE(writer.Finish().ok());
+            REQUIRE(database.IngestExternalFile(&column, {directory.file(file)}, {}).ok());
+            if (file == "4") middle = files_in(path, ".sst").back();
+        }
+    });
+    const auto log = open_log(path);
+    REQUIRE_FALSE(log->put({{family, "1", ""}, {family, "7", ""}}));
+    if (follows_erased_rows) {
+        REQUIRE_FALSE(log->erase(family, "2", "2b"));
+        REQUIRE_FALSE(log->erase(family, "6b", "7"));
+    }
+    for (const bool is_damaged : {true, false}) {
+        flip_byte(middle, 5);
+        std::string seen;
+        const auto visit = [&](std::string_view key, std::string_view) {
+            seen += key.front();
+            return true;
+        };
+        const ReadWatch reads;
+        is_forward ? log->rows(family, "", "9", visit) : log->rows_backward(family, "", "9", visit);
+        std::string all = follows_erased_rows ? "124467" : "12244667";
+        if (!is_forward) std::ranges::reverse(all);
+        CHECK(reads.has_failed() == is_damaged);
+        CHECK(all.starts_with(seen));
+        CHECK((seen == all) == !is_damaged);
     }
 }
 

@@ -1,0 +1,65 @@
+"""A block that goes bad under a running server fails a request, and never shortens its result."""
+
+import contextlib
+import pathlib
+from collections.abc import Iterator
+
+from harness.cases import LedgerCase
+
+OWNER = "ada@example.com"
+
+
+@contextlib.contextmanager
+def first_block_damaged(*files: pathlib.Path) -> Iterator[None]:
+    def flip() -> None:
+        for stream in streams:
+            stream.seek(5)
+            byte = stream.read(1)[0]
+            stream.seek(5)
+            stream.write(bytes([byte ^ 1]))
+
+    with contextlib.ExitStack() as stack:
+        streams = [stack.enter_context(file.open("r+b", buffering=0)) for file in files]
+        flip()
+        stack.callback(flip)
+        yield
+
+
+class DamagedTables(LedgerCase):
+    def files_of(self, family: str) -> list[pathlib.Path]:
+        """The oldest first. A file names its family in the property `column.family.name`."""
+        files = sorted((self.server.data / "ledger").glob("*.sst"))
+        return [file for file in files if b"name" + family.encode() in file.read_bytes()]
+
+
+class UnreadableValues(DamagedTables):
+    def test_an_erasure_finds_every_value_or_fails(self) -> None:
+        home = self.workspace()
+        key = self.key(home, owner=OWNER)
+        for _ in range(4):
+            for _ in range(5):
+                self.key(home, name=f"for {OWNER}")
+            self.assertEqual(self.root.post("/v1/backups", {}).status, 200)  # which writes a file
+        with first_block_damaged(self.files_of("personal")[-2]):
+            answer = self.root.post("/v1/erasures", {"owner": OWNER, "keys": "revoke"})
+        if answer.status == 202:  # a background thread had already put the block into the cache
+            self.assertEqual(answer.json["values"], 20)
+        else:
+            self.problem(answer, 500)
+            self.assertEqual(self.code(key.token), "valid")
+
+
+class UnreadableUsage(DamagedTables):
+    def test_usage_refunds_and_recounts_fail_but_checks_and_revocations_work(self) -> None:
+        key = self.key(self.workspace(), quota={"limit": 100, "window": "month"})
+        path = f"/v1/keys/{key.id}"
+        self.act(key.id, "charge", {"cost": 7})
+        self.restart()
+        with first_block_damaged(*self.files_of("usage"), *self.files_of("history")):
+            self.problem(self.root.get(f"{path}/usage"), 503, "unavailable")
+            self.problem(self.root.post(f"{path}:refund", {"cost": 7}), 503)
+            recount = {"quota": {"limit": 100, "window": "day"}}
+            self.problem(self.root.request("PATCH", path, recount), 503, "unavailable")
+            self.assertEqual(self.code(key.token, cost=0), "valid")
+            self.act(key.id, "revoke")
+        self.assertEqual(self.expect(self.root.get(f"{path}/usage"))["cost"], 7)
