@@ -14,7 +14,7 @@ class Safeguards(unittest.TestCase):
         return tuple(subject for subject in SUBJECTS if f"warn  {subject} " in done.stdout)
 
     def test_a_temporary_ledger_is_named_as_such(self) -> None:
-        server = DevServer()
+        server = DevServer("hostreach")
         self.addCleanup(server.close)
         server.start()
         said = run_program("doctor", "--url", f"http://{server.host}:{server.port}").stdout

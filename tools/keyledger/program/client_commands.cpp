@@ -267,7 +267,9 @@ constexpr CommandRow rows[] = {
          "cluster and its edges (scope cluster:read), the webhooks (events:read), and the time\n"
          "zones of the newest keys' quotas (workspaces:read and keys:read). With a light edge's\n"
          "settings, it tries each upstream URL. It changes nothing: its one temporary file is\n"
-         "deleted. Each line starts with ok, warn or fail; exit code 1 if any line says fail.\n",
+         "deleted. Each line starts with ok, warn or fail; exit code 1 if any line says fail.\n"
+         "It warns if backups or checkpoint_copy are missing, or if the signing key is in the\n"
+         "data directory.\n",
      .example = "keyledger doctor --data /var/lib/keyledger\n"
                 "keyledger doctor --config /etc/keyledger.toml --url https://keys.example.com\n",
      .settings = SettingsUse::doctor,

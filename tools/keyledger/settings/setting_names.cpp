@@ -12,9 +12,9 @@ namespace {
 
 // What `doctor` can say something about.
 constexpr auto looked_at = std::to_array<std::string_view>(
-    {"config", "data", "signing_key", "tls_cert", "tls_key", "tls_client_ca", "peer_cert",
-     "peer_key", "peer_ca", "limits.connections_max", "upstream", "upstream_token_file",
-     "upstream_key", "upstream_ca", "identity.client_secret_file"});
+    {"config", "data", "signing_key", "checkpoint_copy", "tls_cert", "tls_key", "tls_client_ca",
+     "peer_cert", "peer_key", "peer_ca", "limits.connections_max", "upstream",
+     "upstream_token_file", "upstream_key", "upstream_ca", "identity.client_secret_file"});
 
 }  // namespace
 
