@@ -167,6 +167,8 @@ std::variant<KeyProof, std::string> parse_key_proof(std::string_view json) {
     FaultList faults;
     const auto document =
         is_utf8(json) ? parse_json(json, faults) : parse_json(in_utf8(std::string(json)), faults);
+    if (!faults.empty() && faults.all().back().problem == FieldProblem::too_many_values)
+        return "has more than " + std::to_string(json_values_max) + " values in one page";
     if (!document || document->kind != JsonKind::object) return "is not valid JSON";
     if (!faults.empty()) return "has two members of the same name";
     KeyProof proof;

@@ -9,6 +9,7 @@ from harness.program import BINARY, run_program, tool
 
 ERROR, INTEGRITY = 1, 6
 MEBIBYTE = 1 << 20
+REVOKE = ("keys", "revoke", "--workspace", "acme", "--yes", "--ids-file")
 
 
 class LargeInputs(LedgerCase):
@@ -23,7 +24,7 @@ class LargeInputs(LedgerCase):
             file.truncate(max(size, len(text)))
         return path
 
-    def refusal(self, *arguments: object, status: int = ERROR, mebibytes: int = 700) -> str:
+    def run_capped(self, *arguments: object, status: int = ERROR, mebibytes: int = 700) -> str:
         # A sanitizer reserves terabytes of address space.
         cap = "unlimited" if SANITIZED else mebibytes * MEBIBYTE
         environment = {
@@ -43,27 +44,36 @@ class LargeInputs(LedgerCase):
             ("/dev/zero", "268435456 bytes"),
             (self.file("a\n" * 10_000_001), "10000000 lines"),
         ):
-            self.assertIn(limit, self.refusal("keys", "revoke", "--yes", "--ids-file", path))
+            self.assertIn(limit, self.run_capped(*REVOKE, path))
+
+    def test_a_restore_refuses_a_huge_list_of_erasures(self) -> None:
+        backup = self.new_path()
+        self.run_capped("backups", "create", "--to", backup, status=0)
+        restore = ("restore", "--from", backup, "--log-key", self.server.data / "log.key")
+        for path in (self.file(size=3000 * MEBIBYTE), "/dev/zero"):
+            said = self.run_capped(*restore, "--data", self.new_path(), "--erasures", path)
+            self.assertIn("268435456 bytes", said)
 
     def test_a_line_of_an_export_has_a_limit(self) -> None:
         for path, limit in (
             (self.file('{"seq":', size=3000 * MEBIBYTE), "67108864 bytes"),
             (self.file("[" + "0," * 2_000_001 + "0]"), "2000000 values"),
         ):
-            self.assertIn(limit, self.refusal("keys", "compare", "--with", path))
+            self.assertIn(limit, self.run_capped("keys", "compare", "--with", path))
 
-    def test_the_report_of_a_review_has_limits(self) -> None:
+    def test_proofs_and_reviews_have_limits(self) -> None:
         verify = ("audit", "verify", "--key", self.root.get("/v1/ledger/key").body.decode().strip())
         for path, limit in (
             (self.file('{"report":[' + "0," * 5_000_000 + "0]}"), "5000000 values"),
+            (self.file('{"items":[' + "0," * 500_000 + "0]}"), "500000 values in one page"),
             (self.file('{"report":{}}' + "{}" * 20_000), "20000 rows"),
             (self.file('{"report":{},"items":[' + "{}," * 20_000 + "{}]}"), "20000 rows"),
             (self.file('{"report":{}}', size=3000 * MEBIBYTE), "2147483648 bytes"),
         ):
-            self.assertIn(limit, self.refusal(*verify, "--file", path, status=INTEGRITY))
+            self.assertIn(limit, self.run_capped(*verify, "--file", path, status=INTEGRITY))
 
     @unittest.skipIf(SANITIZED, "a sanitizer can't run with a limit on its address space")
     def test_lack_of_memory_is_explained(self) -> None:
         path = self.file(size=250 * MEBIBYTE)
-        said = self.refusal("keys", "revoke", "--yes", "--ids-file", path, mebibytes=400)
+        said = self.run_capped(*REVOKE, path, mebibytes=400)
         self.assertIn("out of memory; allow the process more", said)

@@ -19,6 +19,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
+#include <filesystem>
 #include <map>
 #include <memory>
 #include <set>
@@ -192,6 +193,13 @@ Result<void, Failure> erase_in(RocksdbLog& log, std::uint64_t events, const std:
 }
 
 }  // namespace
+
+Result<void, Failure> check_erasure_file(const std::string& file) {
+    std::error_code error;
+    if (std::filesystem::file_size(file, error) <= erasure_list_bytes_max || error) return {};
+    return Failure{file + " can't be read: longer than " + std::to_string(erasure_list_bytes_max) +
+                   " bytes"};
+}
 
 Result<void, Failure> erase_again(const std::string& directory, std::uint64_t events,
                                   const std::string& file, std::vector<std::string> lists,

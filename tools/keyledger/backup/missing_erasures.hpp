@@ -11,6 +11,9 @@
 
 namespace keyledger { inline namespace tools {
 
+// Refuses a file that is too long for a list, before a restore does its work. Reads nothing.
+Result<void, Failure> check_erasure_file(const std::string& file);
+
 // Erases in the ledger of `directory`, which has `events` events, what later events of its original
 // had erased, as `file` and `lists` say (past_erasures.hpp), and those that `original` has. Each
 // may be missing: an empty name, a null. Copies stay in the ledger's files until its

@@ -352,6 +352,8 @@ ExitCode run_restore(const CommandLine& line) {
                        "time such as -24h",
                        ExitCode::usage);
     }
+    if (const auto checked = check_erasure_file(line.value("erasures").value_or("")); !checked)
+        return say(line, checked.error());
     BackupFetcher fetcher(line);
     const auto fetched = TRY(fetcher.fetch(until));
     const auto read = KeptBackup::read(fetched.directory);

@@ -2,7 +2,11 @@
 
 #include "tools/keyledger/terminal/exit_codes.hpp"
 
+#include <malloc.h>
+#include <sys/resource.h>
+
 #include <atomic>
+#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
 #include <new>
@@ -25,7 +29,17 @@ struct OutOfMemory final : std::bad_alloc {
 std::atomic<bool> was_allocation_refused = false;
 std::terminate_handler usual_termination = nullptr;
 
+// glibc reserves 64 MiB of address space for each thread's heap, which alone fills a small limit.
+void share_heaps_under_small_limit() {
+    constexpr rlim_t small_bytes = rlim_t{2} * 1024 * 1024 * 1024;
+    rlimit limit{};
+    if (::getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur <= small_bytes)
+        ::mallopt(M_ARENA_MAX, 2);
+}
+
 bool report_fatal_lack_of_memory() {
+    // A thread that got no stack leaves only this trace.
+    const bool was_refused = errno == ENOMEM || was_allocation_refused;
     try {
         if (const auto thrown = std::current_exception()) std::rethrow_exception(thrown);
     } catch (const std::exception& error) {
@@ -34,13 +48,13 @@ bool report_fatal_lack_of_memory() {
         return false;
     }
     // A destructor can end the program while the exception is still on its way to a handler.
-    return std::uncaught_exceptions() > 0 && was_allocation_refused &&
-           report_lack_of_memory(OutOfMemory());
+    return std::uncaught_exceptions() > 0 && was_refused && report_lack_of_memory(OutOfMemory());
 }
 
 }  // namespace
 
 void explain_lack_of_memory() {
+    share_heaps_under_small_limit();
     std::set_new_handler([] {
         was_allocation_refused = true;
         throw OutOfMemory();
