@@ -1,4 +1,4 @@
-export function kindOf(value) {
+function kindOf(value) {
     return Object.prototype.toString.call(value).slice(8, -1);
 }
 export function checkCallbacks(callbacks) {
@@ -12,12 +12,23 @@ export function refuseGenerator(name, value) {
     if (kindOf(value).includes("Generator"))
         throw new TypeError(`${name} must not be a generator`);
 }
+const FIELDS = {
+    workspace: true, environment: true, scopes: true, resource: true, ip: true, origin: true,
+    answer: true, cost: true, durable: true,
+};
 export function refuseFunctions(options) {
     for (const [name, value] of Object.entries(options)) {
-        if (typeof value === "function" || typeof value === "symbol") {
+        if (Object.hasOwn(FIELDS, name) && ["function", "symbol"].includes(typeof value)) {
             throw new TypeError(`${name} must not be a ${typeof value}`);
         }
     }
+}
+export function optionsIn(result) {
+    if (Object(result) === result && !["Object", "Module", "Array"].includes(kindOf(result))) {
+        throw new TypeError("check must return an object of options");
+    }
+    const entries = Object.entries(result ?? {}).filter(([, value]) => value !== undefined);
+    return Object.fromEntries(entries);
 }
 const BUG = /is not (a function|a constructor|an object|iterable)|^Cannot \w+ propert|^Illegal inv/;
 export function isBug(error) {

@@ -1,4 +1,4 @@
-import { checkCallbacks, kindOf, refuseFunctions, refuseGenerator } from "./callbacks.js";
+import { checkCallbacks, optionsIn, refuseFunctions, refuseGenerator } from "./callbacks.js";
 import { KeyledgerError, UnavailableError } from "./errors.js";
 import { addressOf, bounded, isPreflight, originOf, tokenOf } from "./incoming.js";
 const WITHOUT_KEY = { allowed: true, key: null, headers: {} };
@@ -26,6 +26,10 @@ export function decider(client, options) {
     const { check, token: findToken, proxies = 0, preflight = "answer", onUnavailable, onError, ...fixed } = options;
     checkCallbacks({ check, token: findToken, onError });
     refuseFunctions(fixed);
+    for (const [name, value] of Object.entries(fixed)) {
+        if (typeof value === "function")
+            console.warn(`keyledger: the guard never calls ${name}`);
+    }
     if (!fixed.workspace)
         throw new TypeError("workspace is required");
     if (!Number.isInteger(proxies) || proxies < 0)
@@ -33,15 +37,23 @@ export function decider(client, options) {
     if (preflight !== "answer" && preflight !== "pass") {
         throw new TypeError('preflight must be "answer" or "pass"');
     }
+    async function resultOf(callback, token = "") {
+        try {
+            return await callback();
+        }
+        catch (error) {
+            if (!(error instanceof UnavailableError) || onUnavailable !== "allow")
+                throw error;
+            await client.verify(token, { workspace: fixed.workspace, cost: 0 });
+            throw new KeyledgerError(0, { detail: "a callback failed, although checks work" }, error);
+        }
+    }
     async function verify(request, incoming) {
-        const token = bounded(findToken ? (await findToken(request)) ?? "" : tokenOf(incoming));
+        const found = findToken ? await resultOf(() => findToken(request)) : tokenOf(incoming);
+        const token = bounded(found ?? "");
         if (!token && isPreflight(incoming))
             return preflight === "pass" ? WITHOUT_KEY : PREFLIGHT;
-        const own = (await check?.(request)) || {};
-        if (kindOf(own) !== "Object")
-            throw new TypeError("check must return an object of options");
-        const dynamic = Object.entries(own).filter(([, value]) => value !== undefined);
-        const asked = { ...fixed, ...Object.fromEntries(dynamic) };
+        const asked = { ...fixed, ...optionsIn(await resultOf(() => check?.(request), token)) };
         const verdict = await client.verify(token, {
             ip: addressOf(incoming, proxies),
             origin: originOf(incoming),

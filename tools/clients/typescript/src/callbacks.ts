@@ -1,7 +1,8 @@
 // Refuses callbacks and results that would otherwise be ignored without an error.
+import type { VerifyRequest } from "./schema.js";
 
 /** The built-in kind of a value, such as `Object`, `Map` or `AsyncGenerator`. */
-export function kindOf(value: unknown): string {
+function kindOf(value: unknown): string {
   return Object.prototype.toString.call(value).slice(8, -1);
 }
 
@@ -17,13 +18,31 @@ export function refuseGenerator(name: string, value: unknown): void {
   if (kindOf(value).includes("Generator")) throw new TypeError(`${name} must not be a generator`);
 }
 
-// JSON leaves out functions, so `scopes: () => [...]` would require no scope.
+// The type makes the compiler notice a field that the API gains.
+const FIELDS: Record<Exclude<keyof VerifyRequest, "token">, true> = {
+  workspace: true, environment: true, scopes: true, resource: true, ip: true, origin: true,
+  answer: true, cost: true, durable: true,
+};
+
+// JSON leaves out functions, so `scopes: () => [...]` would require no scope. Under other names
+// they may be the application's own, as in a configuration object that it spreads.
 export function refuseFunctions(options: object): void {
   for (const [name, value] of Object.entries(options)) {
-    if (typeof value === "function" || typeof value === "symbol") {
+    if (Object.hasOwn(FIELDS, name) && ["function", "symbol"].includes(typeof value)) {
       throw new TypeError(`${name} must not be a ${typeof value}`);
     }
   }
+}
+
+/** The options in a result of `check`. `isFree || { cost: 5 }` may give a plain value for none. */
+export function optionsIn(result: unknown): object {
+  // A Map, a Response or a generator would look empty.
+  if (Object(result) === result && !["Object", "Module", "Array"].includes(kindOf(result))) {
+    throw new TypeError("check must return an object of options");
+  }
+  // An undefined value must not remove a fixed requirement.
+  const entries = Object.entries(result ?? {}).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(entries);
 }
 
 // Network failures are TypeErrors too, so only the message tells them from a bug.

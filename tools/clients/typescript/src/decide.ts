@@ -1,5 +1,5 @@
 // The part of the middleware that all frameworks share.
-import { checkCallbacks, kindOf, refuseFunctions, refuseGenerator } from "./callbacks.js";
+import { checkCallbacks, optionsIn, refuseFunctions, refuseGenerator } from "./callbacks.js";
 import type { Keyledger, VerifyOptions } from "./client.js";
 import { KeyledgerError, UnavailableError } from "./errors.js";
 import type { Incoming } from "./incoming.js";
@@ -71,21 +71,31 @@ export function decider<R>(client: Keyledger, options: GuardOptions<R>) {
   } = options;
   checkCallbacks({ check, token: findToken, onError });
   refuseFunctions(fixed);
+  for (const [name, value] of Object.entries(fixed)) {
+    if (typeof value === "function") console.warn(`keyledger: the guard never calls ${name}`);
+  }
   if (!fixed.workspace) throw new TypeError("workspace is required");
   if (!Number.isInteger(proxies) || proxies < 0) throw new TypeError("proxies must be a count");
   if (preflight !== "answer" && preflight !== "pass") {
     throw new TypeError('preflight must be "answer" or "pass"');
   }
 
+  // A callback's own call may time out while checks work, so only a failed check may fail open.
+  async function resultOf<T>(callback: () => T, token = ""): Promise<Awaited<T>> {
+    try {
+      return await callback();
+    } catch (error) {
+      if (!(error instanceof UnavailableError) || onUnavailable !== "allow") throw error;
+      await client.verify(token, { workspace: fixed.workspace, cost: 0 });
+      throw new KeyledgerError(0, { detail: "a callback failed, although checks work" }, error);
+    }
+  }
+
   async function verify(request: R, incoming: Incoming): Promise<Decision> {
-    const token = bounded(findToken ? (await findToken(request)) ?? "" : tokenOf(incoming));
+    const found = findToken ? await resultOf(() => findToken(request)) : tokenOf(incoming);
+    const token = bounded(found ?? "");
     if (!token && isPreflight(incoming)) return preflight === "pass" ? WITHOUT_KEY : PREFLIGHT;
-    // `condition && { ... }` may give any falsy value. A Map or a Response would look empty.
-    const own = (await check?.(request)) || {};
-    if (kindOf(own) !== "Object") throw new TypeError("check must return an object of options");
-    // An undefined value must not remove a fixed requirement.
-    const dynamic = Object.entries(own).filter(([, value]) => value !== undefined);
-    const asked = { ...fixed, ...Object.fromEntries(dynamic) };
+    const asked = { ...fixed, ...optionsIn(await resultOf(() => check?.(request), token)) };
     const verdict = await client.verify(token, {
       ip: addressOf(incoming, proxies),
       origin: originOf(incoming),

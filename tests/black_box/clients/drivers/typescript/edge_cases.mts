@@ -236,7 +236,7 @@ test("a callback that would never run is refused at set-up", async () => {
       assert.throws(() => scripted([], { [name]: wrong }), TypeError);
     }
   }
-  for (const name of ["workspace", "environment", "scopes", "perRequest"]) {
+  for (const name of ["workspace", "environment", "scopes", "cost"]) {
     refused(name, () => "a");
     await assert.rejects(client.verify("t", { [name]: () => "a" }), TypeError);
   }
@@ -247,14 +247,37 @@ test("a result of check is used or refused, but never dropped", async () => {
   const status = async (result: unknown) =>
     (await visit(client, { onUnavailable: "allow", check: () => result as never })).status;
   for (const result of [
-    (function* () {})(), new Map([["cost", 5]]), new Response(), new Error(), () => ({}), true, 5,
+    (function* () {})(), new Map([["cost", 5]]), new Response(), new Error(), () => ({}),
     { scopes: () => ["a"] },
   ]) {
     assert.equal(await status(result), 500, String(result));
   }
-  for (const result of [undefined, null, false, Object.create(null), new (class {})()]) {
+  for (const result of [
+    undefined, null, false, true, 1, [], Object.create(null), new (class {})(), { log() {} },
+  ]) {
     assert.equal(await status(result), 303);
   }
+});
+
+test("a function that is no option only gets a warning", async (context) => {
+  const warn = context.mock.method(console, "warn", () => {});
+  const { client } = scripted([valid]);
+  const shared = { scopes: ["a"], log() {} };
+  assert.equal((await visit(client, shared)).status, 303);
+  assert.ok((await client.verify("t", shared)).valid);
+  assert.match(warn.mock.calls[0].arguments[0], /never calls log/);
+});
+
+test("an outage inside a callback fails open only if checks fail too", async () => {
+  const down = scripted([busy(0)], { retries: 0 }).client;
+  const { client, sent } = scripted([valid]);
+  for (const name of ["check", "token"]) {
+    const own = { [name]: () => down.verify("t") };
+    assert.equal((await visit(client, own)).status, 503);
+    assert.equal((await visit(client, { ...own, onUnavailable: "allow" })).status, 500);
+    assert.equal((await visit(down, { ...own, onUnavailable: "allow" })).status, 303);
+  }
+  assert.deepEqual(sent.map(({ body }) => body.cost), [0, 0]);
 });
 
 test("a bug in the application's fetch doesn't fail open", async () => {
