@@ -77,6 +77,7 @@ def violations(model, step):
             yield NO_LONGER, "an unclaimed invitation outlasts its inviter"
     yield from ((NO_MORE, how) for how in identity_invariants.identity_change(model, step))
     yield from ((NO_MORE, how) for how in identity_invariants.reviewing(step))
+    yield from ((NOT_STRONGER, how) for how in identity_invariants.blocks(model, step))
     yield from ((NAMED, how) for how in identity_invariants.attribution(step))
     if step.is_sign_on:
         yield from ((NO_MORE, how) for how in identity_invariants.sign_on(model, step))

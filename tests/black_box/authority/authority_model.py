@@ -116,6 +116,8 @@ class Step:
 class Model:
     def __init__(self):
         self.inviters = {}  # by invitation
+        self.suspenders = collections.defaultdict(set)  # their scopes, by person or invitation
+        self.erased_blocks = {}  # the subject of each person who was erased while blocked
         self.keys, self.workspaces = {}, {}
         self.plans = {}  # by workspace and slug
         self.last_plans = {}  # the same, but a deleted plan stays as it was

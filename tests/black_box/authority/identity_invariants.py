@@ -1,6 +1,6 @@
 """The invariants of people, workloads and reviews. Each function yields how a step breaks one."""
 
-from authority.authority_rules import Power, covers, duration_seconds, moment_of
+from authority.authority_rules import Power, covers, duration_seconds, has_ended, moment_of
 
 LEEWAY_SECONDS = 60  # on the times in a provider's token
 
@@ -69,6 +69,43 @@ def person_admitted(model, step, person, claims):
     namesakes = [key for key in model.keys.values() if is_person_of(key, claims)]
     if not before and any(key["revokedAt"] or key["suspendedAt"] for key in namesakes):
         yield "a blocked person comes back as a new one"
+    if not before and claims["sub"] in model.erased_blocks.values():
+        yield "a blocked person comes back after an erasure"
+
+
+def blocks(model, step):
+    """Ending a suspension takes the scopes of everybody who imposed it."""
+    if step.operation.id == "eraseOwner":
+        note_erased_blocks(model, step)
+        return
+    for event in step.events:
+        key = model.keys.get(event["stream"], {})
+        if key.get("origin") != "person":
+            continue
+        if event["type"] == "KeySuspended":
+            model.suspenders[key["id"]].update(step.power.scopes)
+        withdraws = event["type"] == "KeyRevoked" and key["metadata"] == {"invited": True}
+        ends = withdraws or event["type"] == "KeyResumed"
+        if ends and not covers(step.power.scopes, model.suspenders.pop(key["id"], ())):
+            yield f"the {step.caller.kind} lifts a stronger caller's block"
+
+
+def note_erased_blocks(model, step):
+    readmitted = set()
+    for before, after in step.changes:
+        if not before or before.get("origin") != "person" or after["metadata"]:
+            continue
+        subject = (before["metadata"] or {}).get("subject")
+        if subject and (before["revokedAt"] or before["suspendedAt"]):
+            model.erased_blocks[before["id"]] = subject
+        elif not has_ended(before, step.now):
+            readmitted.add(subject)
+    lifted = step.answer.json.get("unblocks", ()) if step.succeeded else ()
+    model.erased_blocks = {
+        person: subject
+        for person, subject in model.erased_blocks.items()
+        if person not in lifted and subject not in readmitted
+    }
 
 
 def workload_admitted(model, step, workload, claims):

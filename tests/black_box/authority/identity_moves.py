@@ -105,7 +105,11 @@ class IdentityMoves:
         if not known or self.choice.random() < 0.3:
             guest = self.provider.person(f"guest{len(walk.steps)}")
             body = {"email": guest["email"], "role": pick(list(self.model.roles))}
-            yield from self.send(caller, "invitePerson", body)
+            invited = yield from self.send(caller, "invitePerson", body)
+            if invited.succeeded and self.choice.random() < 0.3:
+                invitation = invited.answer.json["id"]
+                yield from self.send(walk.root, "suspendKey", {}, id=invitation)
+                yield from self.send(walk.choose_caller(), "revokeKey", {}, id=invitation)
             yield from self.sign_in(**guest | {"email_verified": pick((True, True, False))})
             return
         key, dice = self.model.keys[pick(known[-8:])], self.choice.random()
