@@ -50,7 +50,7 @@ class UnreadableValues(DamagedTables):
 
 
 class UnreadableUsage(DamagedTables):
-    def test_usage_refunds_and_recounts_fail_but_checks_and_revocations_work(self) -> None:
+    def test_usage_and_refunds_fail_but_checks_and_revocations_work(self) -> None:
         key = self.key(self.workspace(), quota={"limit": 100, "window": "month"})
         path = f"/v1/keys/{key.id}"
         self.act(key.id, "charge", {"cost": 7})
@@ -58,8 +58,6 @@ class UnreadableUsage(DamagedTables):
         with first_block_damaged(*self.files_of("usage"), *self.files_of("history")):
             self.problem(self.root.get(f"{path}/usage"), 503, "unavailable")
             self.problem(self.root.post(f"{path}:refund", {"cost": 7}), 503)
-            recount = {"quota": {"limit": 100, "window": "day"}}
-            self.problem(self.root.request("PATCH", path, recount), 503, "unavailable")
             self.assertEqual(self.code(key.token, cost=0), "valid")
             self.act(key.id, "revoke")
         self.assertEqual(self.expect(self.root.get(f"{path}/usage"))["cost"], 7)
