@@ -241,6 +241,7 @@ export type Erasure = {
   values?: number;
   movesToFormat?: number;
   unblocks?: KeyId[];
+  keptBlocks?: KeyId[];
   remainingCount?: number;
   remaining?: RemainingValue[];
   workingKeys: number | null;
@@ -868,6 +869,7 @@ export type Session = {
   id: KeyId;
   person: string;
   identity?: Identity | null;
+  ledgerFormat?: number;
   token?: string;
   key: {
     id: KeyId;
