@@ -230,6 +230,10 @@ class Refusals(PortalCase):
                 expect(page.get_by_role("alert")).to_contain_text(re.compile(sentence))
                 self.assert_accessible(page)
         page = self.open(locale="en")
+        page.get_by_role("button", name="Renew Unpaid").click()
+        page.get_by_role("button", name="Renew key").click()
+        expect(page.get_by_text("its access is not active. Contact Hostreach")).to_be_visible()
+        page = self.open(locale="en")
         # The server answers so for a key that has expired since the page listed it.
         refusal = {"status": 403, "json": {"rule": "owner_suspended"}}
         page.route("**/*:rotate", lambda route: route.fulfill(**refusal))

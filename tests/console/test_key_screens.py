@@ -115,6 +115,14 @@ class Keys(BrowserCase):
         self.assertFalse(self.verify(new)["valid"])
         self.assertTrue(self.verify(newest)["valid"])
 
+    def test_a_rotation_says_that_the_new_token_is_denied(self):
+        key, _ = self.key(name="Paused")
+        self.root.post(f"/v1/keys/{key['id']}:suspend", {})
+        page = self.signed_in(f"#/keys/{key['id']}")
+        page.get_by_role("button", name="Rotate…").click()
+        page.get_by_role("button", name="Rotate key").click()
+        expect(page.get_by_text("the token is denied until you resume it")).to_be_visible()
+
     def test_a_refusal_is_explained(self):
         key, token = self.key(name="Narrow", reason="ticket 81")
         self.anonymous.post("/v1/verify", {"token": token, "scopes": ["leads:write"]})
