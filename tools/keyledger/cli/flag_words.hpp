@@ -1,7 +1,6 @@
 #pragma once
 // Decides which word is the value of which flag. Left to itself, CLI11 takes the word after `--x`
-// or
-// `--x=` even if it is a flag, so an unset shell variable could swallow `--dry-run`.
+// or `--x=` even if it is a flag, so an unset shell variable could swallow `--dry-run`.
 
 #include "ledger/base/result.hpp"
 #include "tools/keyledger/cli/command_line.hpp"
