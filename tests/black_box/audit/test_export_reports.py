@@ -191,6 +191,19 @@ class Folders(ExportCase):
         cover_up(folder)
         self.assertIn("requests.json: not in the folder", self.check(folder, self.export))
 
+    def test_requests_may_have_the_remark_of_an_older_program_but_no_other(self):
+        folder = self.copy(self.folder)
+        path = folder / "requests.json"
+        document = json.loads(path.read_text())
+        head = document["report"]
+        self.assertNotIn("remark", head)
+        remark = "requests before {} are unknown: a ledger records requests only from format 5 on"
+        for time, status in ((head["recordedSince"], 0), (head["asOf"]["time"], INTEGRITY)):
+            head["remark"] = remark.format(time)
+            path.write_text(json.dumps(document))
+            cover_up(folder)
+            self.check(folder, self.export, status=status)
+
     def test_all_leaves_out_access_for_an_empty_period(self):
         done = self.cli("audit", "report", "all", "--since", "2099-01-01", "--to", self.new_path())
         self.assertIn("the report access is left out", done.stderr)

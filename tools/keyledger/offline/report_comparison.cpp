@@ -223,6 +223,11 @@ void ReportComparison::compare_head() {
     for (const char* name : {"server", "askedBy", "askedAt", "program"})
         if (right.contains(name)) right[name] = cell_at(folder_.head, name);
     if (folder_.is_of_other_version) right["title"] = saved["title"];
+    // Version 0.4.0 says this even if the ledger took format 5 before its first request.
+    const std::string caution = "requests before " + cell_at(right, "recordedSince") +
+                                " are unknown: a ledger records requests only from format 5 on";
+    if (report_ == Report::requests && cell_at(saved, "remark") == caution)
+        right.try_emplace("remark", caution);
     std::string found = differences(saved, right);
     if (found.find("filters.") != found.npos) found += "; if you asked for a filter, add its flag";
     if (!found.empty()) folder_.findings.differs(file_, "changed head: " + found);
