@@ -120,14 +120,13 @@ class Warnings(RefundCase):
         self.assertIn("default plan", self.create("--owner=").stderr)
         self.assertEqual(self.create("--owner=ada").stderr, "")
 
-    def test_other_empty_values_that_drop_a_limit_or_a_grace_get_a_warning(self) -> None:
+    def test_other_empty_values_that_drop_a_limit_get_a_warning(self) -> None:
         flags = ("--quota", "--rate-limit", "--expires-at", "--allowed-ips")
         created = self.create("--owner=ada", *(f"{flag}=" for flag in flags))
         for flag in flags:
             self.assertIn(f"{flag} is empty", created.stderr)
         key = json.loads(created.stdout)["key"]["id"]
         for words, effect in (
-            (("keys", "rotate", key, "--grace="), "ends at once"),
             (("keys", "update", key, "--owner="), "default plan"),
             (("customers", "set", "bob", *self.home, "--plan="), "default plan"),
         ):

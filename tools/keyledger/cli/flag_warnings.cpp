@@ -26,7 +26,6 @@ constexpr EmptyFlagEffect empty_flag_effects[] = {
     {"keys create", "expires-at", "it sets no expiry"},
     {"keys create", "allowed-ips", "the key works from any address"},
     {"keys update", "owner", "the key has no owner, and gets no customer's plan or default plan"},
-    {"keys rotate", "grace", "the old token ends at once"},
     {"customers set", "plan", "the customer has no plan, not even the default plan"},
     {"people invite", "expires-at", "it sets no expiry"},
     {"workloads create", "expires-at", "it sets no expiry"},
