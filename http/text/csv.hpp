@@ -10,7 +10,7 @@
 namespace keyledger { inline namespace http {
 
 // Puts an apostrophe before what a spreadsheet would take for a formula ("=1+1", "@SUM", "-2+3",
-// also behind blanks and in full width): at the start, and after a semicolon, bar, tab or line break.
+// also behind blanks and in full width): at the start, and after a semicolon, bar, tab or newline.
 std::string harmless_cell(std::string_view text);
 
 // Removes the apostrophes that harmless_cell and csv_record put inside a cell.
