@@ -4,6 +4,7 @@ import { useReading } from './reading';
 import type { Session } from './schema';
 import { session } from './session';
 
+export const portalFormat = 3;
 export const checkScopeFormat = 5;
 
 // The session is read again because the format may have moved since the sign-in. An older node

@@ -40,7 +40,7 @@ export function OwnKey({ slug, name, isFirst, onMade }: Properties): ReactElemen
       <p className={onlyChecks ? 'muted' : 'banner warn'}>
         {onlyChecks ? text.connectOwnChecks : text.connectOwnOldFormat}
       </p>
-      <button type="button" disabled={busy} onClick={() => void create()}>
+      <button type="button" className="beneath" disabled={busy} onClick={() => void create()}>
         {isFirst ? text.connectCreateOwn : text.connectCreateAnother}
       </button>
       <Trouble problem={problem} change again={() => void create()} />

@@ -2,7 +2,7 @@
 
 import { useState, type FormEvent, type ReactElement } from 'react';
 import { customersFormat } from '../customers/record';
-import { useHasFormat } from '../ledger_format';
+import { portalFormat, useHasFormat } from '../ledger_format';
 import { expecting, TextField, Tick } from '../parts/fields';
 import { FormatNote } from '../parts/format_note';
 import { SelectField } from '../parts/select';
@@ -46,12 +46,14 @@ export function NewWorkspace(): ReactElement {
       return follows ? { ...next, slug: slugOf(next.name) } : next;
     });
   const resourceScopes = form.limitsScopes ? profile?.resourceScopes : undefined;
+  // A profile only relabels the portal, which isn't worth a newer format.
+  const portal = useHasFormat(portalFormat) ? profile?.portal : undefined;
   const create = async (): Promise<void> => {
     const environments = ['live', 'test'].map((name) => ({ name, tag: name }));
     // Older nodes refuse the member, so it is sent only if needed.
     const requireCustomer = form.requireCustomer || undefined;
     const names = { name: form.name.trim(), slug: form.slug, prefix: form.prefix };
-    const body = { environments, ...profile, ...names, requireCustomer, resourceScopes };
+    const body = { environments, ...profile, ...names, requireCustomer, resourceScopes, portal };
     if (!(await write('workspaces', { method: 'POST', body }))) return;
     await readWorkspaces();
     announce(text.workspacesCreated(form.name));
