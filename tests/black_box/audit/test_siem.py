@@ -398,7 +398,8 @@ class Delivery(SiemCase):
             forwarder.stop()
         self.restart()  # writes all pending checks and reads
         caused = self.events(f"actor={reader.id}")
-        self.assertEqual(sum(event["data"]["count"] for event in caused), 2)
+        types = [event["type"] for event in caused for _ in range(event["data"]["count"])]
+        self.assertCountEqual(types, ["HistoryRead", "RequestAnswered"] * 2)
         self.assertEqual(self.usage(reader.id), {"valid": 2})
 
 

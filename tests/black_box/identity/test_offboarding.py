@@ -283,6 +283,8 @@ class ExpiredInvitations(MovedClockCase, LeaverCase):
 
 
 class RootKey(LeaverCase):
+    format = 2  # offboarding must not move it
+
     def setUp(self):
         """Without an identity document, the ledger stays in its first format."""
 
