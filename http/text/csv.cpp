@@ -63,10 +63,18 @@ bool begins_formula(std::string_view text, bool follows_break) {
     return false;
 }
 
+// Identity providers make IDs such as `sms|+34600111222`. Programs join on them, and so plain an
+// ending can't call anything.
+bool is_end_of_user_id(std::string_view text) {
+    static constexpr CharacterSet plain = letters_digits_and("_-");
+    return (text.starts_with("|+") || text.starts_with("|-")) && are_all_in(plain, text.substr(2));
+}
+
 void append_guarded(std::string& out, std::string_view text, const auto& is_break) {
     std::size_t copied = 0;
     for (std::size_t at = 1; at < text.size(); ++at) {
         if (!is_break(text[at - 1]) || !begins_formula(text.substr(at), true)) continue;
+        if (is_end_of_user_id(text.substr(at - 1))) continue;
         out.append(text.substr(copied, at - copied)) += '\'';
         copied = at;
     }

@@ -49,6 +49,7 @@ export default run({
   },
   'a formula after a bar is text too': () => {
     isEqual(csvLine(['a|=1', 'a|b']), "a|'=1,a|b\r\n");
+    isEqual(csvLine(['sms|+346', 'a|+f(1)']), "sms|+346,a|'+f(1)\r\n");
   },
   'other values stay as they are': () => {
     const line = csvLine([-5, 0, false, null, 'a-b@c', 'Ñu, "S.A."']);

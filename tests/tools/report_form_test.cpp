@@ -63,6 +63,7 @@ TEST_CASE("a formula inside a cell is text with any separator, and can be read b
         }
     }
     CHECK(harmless_cell("\r=1") == "'\r'=1");
+    CHECK(harmless_cell("sms|+34600111222") == "sms|+34600111222");
     CHECK(csv_record({"x,=1"}) == "\"x,=1\"\r\n");
     CHECK(csv_record({"x,=1"}, '\t') == "\"x,'=1\"\r\n");
     CHECK(without_inner_guards("a;'b' c'=1") == "a;'b' c'=1");

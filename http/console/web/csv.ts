@@ -10,7 +10,8 @@ const byteOrderMark = '\ufeff';
 
 // Where the list separator is a semicolon, bar or tab, a spreadsheet starts a new cell there, and
 // after a line break, whatever the quotes say. Some also skip blanks and take full-width signs.
-const formula = /(?<=^|[;|\t\r\n])(?=[\s\p{Cc}\p{Cf}"]*[=+\-@＝＋－＠])/gu;
+// A user ID such as `sms|+34600111222` can't call anything, and stays as it is.
+const formula = /(?<=^|[;\t\r\n]|\|(?![+-][\w-]*$))(?=[\s\p{Cc}\p{Cf}"]*[=+\-@＝＋－＠])/gu;
 
 function cellOf(value: CsvValue): string {
   if (typeof value !== 'string') return String(value ?? '');
