@@ -15,8 +15,9 @@ namespace {
 Finding judge_newest_backup(Timestamp made, Duration interval, Timestamp now) {
     if (made == Timestamp{}) {
         return {Health::warn, "last backup", "no backup is recorded",
-                "run `keyledger backups create --to DIR` regularly, or set up backups to a bucket "
-                "(deb: the service keyledger-backup; Helm chart: the values under `backup`)"};
+                "run `keyledger backups create --to DIR` regularly, each time with a new DIR, or "
+                "set up backups to a bucket (deb: the service keyledger-backup; Helm chart: the "
+                "values under `backup`)"};
     }
     // The same periods as in the alert of docs/keyledger.rules.yml.
     const Duration allowed =
@@ -42,8 +43,9 @@ Finding judge_signing_key_place(bool is_inside) {
     if (!is_inside) return {Health::ok, "signing key", "is not in the data directory", {}};
     return {Health::warn, "signing key",
             "is in the data directory, so anyone with a copy of that can sign a forged history",
-            "move log.key elsewhere, name it in signing_key (deb: just move it to /etc/keyledger), "
-            "and restart; the Helm chart keeps it there, so restrict its volumes and snapshots"};
+            "move log.key elsewhere, name it in signing_key for the server and for doctor (deb: "
+            "just move it to /etc/keyledger), and restart; the Helm chart keeps it there, so "
+            "restrict its volumes and snapshots"};
 }
 
 }  // namespace
