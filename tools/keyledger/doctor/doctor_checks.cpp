@@ -189,8 +189,8 @@ Finding judge_clock(std::string subject, milliseconds difference) {
     finding.what =
         "this clock is " + length_text(size) + (difference.count() > 0 ? " behind" : " ahead");
     finding.advice =
-        "synchronize the clocks with NTP; while the server's clock is behind the ledger, limits "
-        "and expiry dates pause";
+        "synchronize the clocks with NTP; a server's clock that is ahead expires keys early, and "
+        "while it is behind the ledger, limits and expiry dates pause";
     return finding;
 }
 

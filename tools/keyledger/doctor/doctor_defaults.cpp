@@ -12,7 +12,8 @@ std::vector<Finding> judge_default_settings(const LoadedSettings& loaded) {
     std::vector<Finding> findings;
     const auto warn_if_unset = [&](const std::string& name, const char* risk, const char* advice) {
         if (loaded.places.contains(name)) return;
-        findings.push_back({Health::warn, "defaults", name + " is not set, so " + risk, advice});
+        findings.push_back({Health::warn, "defaults", name + " is not set, so " + risk,
+                            std::string(advice) + "; then restart the server"});
     };
     warn_if_unset("usage.detail", "checks are recorded without the client's address",
                   "set it to each to investigate leaks, or to folded to save disk space");

@@ -154,12 +154,12 @@ std::vector<Finding> describe_outages(const std::vector<JsonValue>& workspaces) 
     std::vector<Finding> findings;
     findings.reserve(slugs.size());
     for (const auto& [choice, names] : slugs) {
-        findings.push_back({Health::ok, "outages",
-                            "a cut-off node " + choice + " in " + some_edge_names(names),
-                            choice.starts_with("answers for")
-                                ? ""
-                                : "with `workspaces update --on-stale serve --stale-for 15m` it "
-                                  "answers, and may miss revocations, for that long"});
+        findings.push_back(
+            {Health::ok, "outages", "a cut-off node " + choice + " in " + some_edge_names(names),
+             choice.starts_with("answers for")
+                 ? ""
+                 : "with `workspaces update SLUG --on-stale serve --stale-for 15m` it "
+                   "answers, and may miss revocations, for that long"});
     }
     return findings;
 }

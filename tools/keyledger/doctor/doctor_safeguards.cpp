@@ -16,7 +16,8 @@ Finding judge_newest_backup(Timestamp made, Duration interval, Timestamp now) {
     if (made == Timestamp{}) {
         return {Health::warn, "last backup", "no backup is recorded",
                 "run `keyledger backups create --to DIR` regularly, each time with a new DIR, or "
-                "set up backups to a bucket (deb: the service keyledger-backup; Helm chart: the "
+                "set up backups to a bucket (deb: /etc/keyledger/backup.env and the service "
+                "keyledger-backup; Helm chart: the "
                 "values under `backup`)"};
     }
     // The same periods as in the alert of docs/keyledger.rules.yml.
@@ -29,23 +30,25 @@ Finding judge_newest_backup(Timestamp made, Duration interval, Timestamp now) {
 }
 
 Finding judge_checkpoint_copy(bool is_copied, bool is_from_server) {
-    if (is_copied) return {Health::ok, "rollback", "checkpoints are copied elsewhere", {}};
-    return {
-        Health::warn, "rollback",
-        std::string(is_from_server ? "the server has" : "the settings given to doctor have") +
-            " no working checkpoint_copy outside the data directory, so a start can't detect "
-            "that an older copy has replaced it",
-        "set it to a file on another disk that the server may write (systemd: ReadWritePaths), "
-        "and restart; with one disk, as in the Helm chart, run `keyledger audit watch` elsewhere"};
+    if (is_copied)
+        return {Health::ok, "rollback", "checkpoints are copied out of the data directory", {}};
+    return {Health::warn, "rollback",
+            std::string(is_from_server ? "the server has" : "the settings given to doctor have") +
+                " no working checkpoint_copy outside the data directory, so a start can't detect "
+                "that an older copy has replaced it",
+            "set it to a file on another disk that the server may write (systemd: ReadWritePaths), "
+            "and restart; with one disk, as in the Helm chart, this warning stays, so run "
+            "`keyledger audit watch --state FILE` elsewhere"};
 }
 
 Finding judge_signing_key_place(bool is_inside) {
     if (!is_inside) return {Health::ok, "signing key", "is not in the data directory", {}};
-    return {Health::warn, "signing key",
-            "is in the data directory, so anyone with a copy of that can sign a forged history",
-            "move log.key elsewhere, name it in signing_key for the server and for doctor (deb: "
-            "just move it to /etc/keyledger), and restart; the Helm chart keeps it there, so "
-            "restrict its volumes and snapshots"};
+    return {
+        Health::warn, "signing key",
+        "is in the data directory, so anyone with a copy of that can sign a forged history",
+        "move log.key elsewhere, name it in signing_key for the server and for doctor (deb: "
+        "move it to /etc/keyledger, owned by root), and restart; the Helm chart keeps it there, so "
+        "this warning stays: restrict its volumes and snapshots"};
 }
 
 }  // namespace
