@@ -87,6 +87,8 @@ class EveryRoute(LedgerCase):
 
 
 class OlderFormats(LedgerCase):
+    format = 4
+
     def test_a_refusal_is_no_valid_use_but_counts_for_the_rate_limit(self):
         support = self.admin(["keys:write"], rateLimit={"limit": 2, "window": "1d"})
         client = self.server.client(support.token)

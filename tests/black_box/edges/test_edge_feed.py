@@ -145,7 +145,8 @@ class Scope(FeedCase):
             self.problem(client.get(f"/v1/edge/feed?{query}"), 400)
         for after in (0, 1, 10**12):
             (opening,) = frames_of(Reader(client.get(f"/v1/edge/feed?after={after}").body))
-            self.assertEqual((opening.kind, opening.body[-33:]), (OPENING, bytes(33)))
+            # The last byte is the ledger's format.
+            self.assertEqual((opening.kind, opening.body[-34:]), (OPENING, bytes(33) + b"\5"))
 
 
 class ChangedUpstream(FeedCase):
