@@ -11,7 +11,14 @@ from harness.terminal import SUCCESS, USAGE, TerminalCase
 DIFFERS = 8
 COMPLETED_FLAG = re.compile(r"__keyledger_runs ([a-z -]+)'.*? -l ([a-z-]+)( -[xr])?")
 # The server records these for reads too, or on its own.
-NO_CHANGES = {"KeysUsed", "RequestAnswered", "HistoryRead", "StreamHeadsSealed", "TablesDigest"}
+NO_CHANGES = {
+    "KeysUsed",
+    "RequestAnswered",
+    "HistoryRead",
+    "StreamHeadsSealed",
+    "TablesDigest",
+    "ErasureFinished",
+}
 
 
 def flags_by_command() -> dict[str, dict[str, bool]]:
@@ -23,8 +30,6 @@ def flags_by_command() -> dict[str, dict[str, bool]]:
 
 
 class DryRuns(TerminalCase):
-    format = 5
-
     def changes(self) -> list[tuple[int, str]]:
         events = self.many("events", "list")
         return [(e["seq"], e["type"]) for e in events if e["type"] not in NO_CHANGES]
