@@ -324,8 +324,9 @@ private:
                 exit_code);
         }
         if (kept_ > 0) {
-            api_.fail("kept an administrator key that no other can replace; use --force to revoke it",
-                      exit_code);
+            api_.fail(
+                "kept an administrator key that no other can replace; use --force to revoke it",
+                exit_code);
         }
         if (is_empty) api_.fail("none of the tokens belongs to a key", exit_code);
         if (question_.revokes) {

@@ -118,8 +118,9 @@ std::string dev_help(const DevLedger& ledger, const std::string& address, bool i
            trial.environment + R"(", "scopes": [")" + trial.scope + R"("]}'
 
   curl -s $KEYLEDGER_URL/v1/verify -H 'Content-Type: application/json' \
-    -d '{"token": "THE TOKEN", "workspace": ")" + trial.workspace + R"(", "environment": ")" + trial.environment + R"(", "scopes": [")" +
-           trial.scope + R"("]}')" + credential("Authorization: Bearer") + R"(
+    -d '{"token": "THE TOKEN", "workspace": ")" + trial.workspace + R"(", "environment": ")" +
+           trial.environment + R"(", "scopes": [")" + trial.scope + R"("]}')" +
+           credential("Authorization: Bearer") + R"(
 
 Check it as a gateway does; the second call shows what clients without a valid key get:
 
