@@ -179,6 +179,7 @@ constexpr auto all_import_phrases = std::to_array<ImportPhrase>({
      "puede estar en el futuro: use --column notBefore={}"},
     {"sets no expiry where it has 0, -1 or infinity",
      "no fija caducidad donde contiene 0, -1 o infinity"},
+    {"sets no expiry where it has 0001-01-01", "no fija caducidad donde contiene 0001-01-01"},
     {"each ttl counts from {} (--exported-at)",
      "cada ttl se cuenta desde {}, la fecha de la exportación"},
     // Columns
