@@ -128,7 +128,10 @@ class Feed(LedgerCase):
         self.assertEqual(event["stream"], key.id)
         quiet = self.root.get("/v1/workspaces").seq
         wait_past(time.time() + 1)  # ten flush intervals in which nobody does anything
-        grown = self.root.get("/v1/workspaces").seq - quiet
+        since = self.expect(self.root.get(f"/v1/events?from={quiet + 1}"))["items"]
+        routes = [event["data"]["route"] for event in since if event["type"] == "RequestAnswered"]
+        self.assertLessEqual(sum("/v1/events" in route for route in routes), 1)
+        grown = len(since) - len(routes)
         # What was read and used before, and the keys' heads, may still come: not one an interval.
         self.assertLessEqual(grown, 4, "reading the feed fills the feed")
 

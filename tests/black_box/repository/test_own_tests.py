@@ -18,6 +18,12 @@ class Differences(unittest.TestCase):
     def test_a_listed_failure_passes(self):
         self.assertEqual(SCRIPT["compare"](2 * FAILED + "2 passed, 1 failed\n", LISTED), (3, []))
 
+    def test_only_an_occasional_difference_may_pass(self):
+        text = "test_keys.py::test_a Sometimes: a race.\ntest_keys.py::test_b It has changed.\n"
+        listed, occasional = SCRIPT["read_differences"](text), SCRIPT["read_occasional"](text)
+        _, problems = SCRIPT["compare"]("3 passed, 0 failed\n", listed, occasional)
+        self.assertEqual(problems, ["test_keys.py::test_b is listed, but didn't fail"])
+
     def test_anything_else_fails(self):
         for output, listed, cause in (
             (FAILED + "2 passed, 1 failed\n", set(), "test_a fails"),
