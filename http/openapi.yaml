@@ -13556,9 +13556,9 @@ components:
       properties:
         rulesAsOf:
           description: |
-            That of the review. It is needed to sign for rules that were widened after the opening. Without it, the
-            answer is then `rules_widened`; on a ledger that took format 5 by default, the signature succeeds and
-            covers no rules, as in older formats.
+            That of the review. It is needed to sign for rules that were widened after the opening. If it is missing
+            or outdated, the answer is then `rules_widened`; on a ledger that took format 5 by default, the signature
+            succeeds and covers no rules, as in older formats.
           type: [integer, 'null']
           format: int64
           minimum: 0

@@ -91,8 +91,8 @@ bool find_signed_rules(StoredReview& review, std::uint64_t seen_at, CloseReview&
     return true;
 }
 
-// Below format 5, a signature covers no rules, so widened ones don't prevent it. A program that
-// asked for neither that format nor `rulesAsOf` still gets such a signature.
+// Below format 5, a signature covers no rules, so widened ones don't prevent it. Where nobody asked
+// for that format, a signer who hasn't seen the widened rules still gets such a signature.
 void leave_out_unseen_rules(const AdminDoor& door, CloseReview& command) {
     if (!command.are_rules_widened || !took_format_by_default(door)) return;
     command.rules.clear();
@@ -232,7 +232,7 @@ asio::awaitable<Handled> sign_review(AdminDoor& door, Exchange& exchange, const 
         const auto prepare = [&] {
             if (review->count_more(checked_at)) return true;
             is_read = find_signed_rules(*review, body->rules_as_of, command);
-            if (body->rules_as_of == 0) leave_out_unseen_rules(door, command);
+            leave_out_unseen_rules(door, command);
             return false;
         };
         co_await door.history_thread().run(prepare);

@@ -150,18 +150,18 @@ class InFormat4(ChangeSteps, TerminalCase):
 
 
 class InTheDefaultFormat(ChangeSteps, TerminalCase):
-    def test_widened_rules_prevent_no_plain_signature_which_then_leaves_them_out(self):
+    def test_unseen_rules_prevent_no_signature_which_then_leaves_them_out(self):
         self.person("kim", "keepers")
-        review = self.open("system")
-        seen = self.review(review)["rulesAsOf"]
+        plain, outdated = self.open("system"), self.open("system")
+        seen = self.review(outdated)["rulesAsOf"]
         self.set_roles(RAISED)
         _, ren = self.person("ren", "reviewers")
-        self.expect(self.decide(review, dict.fromkeys(self.items(review), "keep"), ren))
-        sign = ("reviews", "sign", review, "--yes")
-        self.cli(*sign, "--rules-as-of", seen, token=self.ada_token, status=5)
-        self.assertIn("cover the sign-on rules", self.cli(*sign, token=self.ada_token).stderr)
-        self.assertNotIn("rules", self.review(review))
-        self.verifies(self.report(review), "kept")
+        for review, flags in ((plain, ()), (outdated, ("--rules-as-of", seen))):
+            self.expect(self.decide(review, dict.fromkeys(self.items(review), "keep"), ren))
+            signed = self.cli("reviews", "sign", review, "--yes", *flags, token=self.ada_token)
+            self.assertIn("cover the sign-on rules", signed.stderr)
+            self.assertNotIn("rules", self.review(review))
+            self.verifies(self.report(review), "kept")
         self.exported()
 
 
