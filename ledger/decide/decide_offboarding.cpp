@@ -4,6 +4,7 @@
 #include "ledger/decide/decide_edges.hpp"
 #include "ledger/decide/decide_keys.hpp"
 #include "ledger/decide/decide_webhooks.hpp"
+#include "ledger/policy/admission.hpp"
 #include "ledger/policy/lineage.hpp"
 #include "ledger/rules/sign_in.hpp"
 #include "ledger/values/scope.hpp"
@@ -41,12 +42,15 @@ std::vector<KeyId> late_descendants(const LedgerView& state, const Offboard& com
 }
 
 Result<Decision> ending_of(const Circumstances& given, const KeyId& id, KeyEnding ending) {
-    if (given.state.key(id)->revoked_at) return Decision{};
+    const KeyState& key = *given.state.key(id);
+    if (key.revoked_at) return Decision{};
     if (given.authority && given.authority->admin_key() == id)
         return Rejection{Refusal::ends_caller, "", {to_text(id)}};
-    TRY(require_reach(given, *given.state.key(id)));
+    TRY(require_reach(given, key));
     if (ending == KeyEnding::retire) return decision_on(given, RetireSecrets{id});
-    if (ending == KeyEnding::suspend) return decision_on(given, SuspendKey{id});
+    // Revoking a suspended invitation would lift its block.
+    const bool is_block = is_unclaimed_invitation(key) && key.suspended_at;
+    if (ending == KeyEnding::suspend || is_block) return decision_on(given, SuspendKey{id});
     return decision_on(given, RevokeKey{id});
 }
 

@@ -49,7 +49,6 @@ class Invitations(MovedClockCase, BlockCase):
         item = {"keyId": key, "revision": 2, "decision": "revoke"}
         for path, body in (
             (f"/v1/keys/{key}:revoke", {"force": True}),
-            (f"/v1/keys/{key}:offboard", {"customerKeys": "keep"}),
             (f"{ADMIN_KEYS}:revoke", {"ids": [key]}),
             (f"{ADMIN_KEYS}:revoke", {"owner": self.email}),
             (f"/v1/reviews/{review}:decide", {"items": [item]}),
@@ -60,6 +59,52 @@ class Invitations(MovedClockCase, BlockCase):
         self.assert_blocked()
         self.act(key, "revoke")
         self.expect(self.try_sign_in(), 201)
+
+    def test_an_offboarding_keeps_a_suspension_and_adds_to_it(self) -> None:
+        support, key = self.support(), self.expect(self.invite(), 201)["id"]
+        self.expect(support.post(f"/v1/keys/{key}:suspend", {}))
+        for caller in (self.root, support):
+            self.expect(caller.post(f"/v1/keys/{key}:offboard", {"customerKeys": "keep"}))
+            self.assertEqual(self.document(key)["status"], "suspended")
+            self.assert_blocked()
+        self.refused(support.post(f"/v1/keys/{key}:resume", {}), 403, "blocked_by_stronger")
+
+    def test_offboarding_the_invitation_or_its_inviter_releases_no_stronger_role(self) -> None:
+        inviter, other = self.admin(["*"]), f"a{self.email}"
+        own = self.expect(self.invite(), 201)["id"]
+        theirs = self.expect(self.invite(self.server.client(inviter.token), email=other), 201)["id"]
+        for key in (own, inviter.id):
+            self.act(key, "offboard", {"customerKeys": "keep"})
+        self.assertEqual({self.document(key)["status"] for key in (own, theirs)}, {"revoked"})
+        self.assert_blocked(sub="second", email=other)
+        self.assert_blocked()
+        self.assertIn("keptBlocks", self.erase())
+        self.assert_only_root_readmits()
+
+    def test_a_revocation_releases_only_the_roles_that_the_caller_has(self) -> None:
+        key = self.expect(self.invite(), 201)["id"]
+        self.expect(self.support().post(f"/v1/keys/{key}:revoke", {}))
+        self.assert_blocked()
+        eraser = self.support("cluster:write")
+        (record,) = self.erase(eraser)["keptBlocks"]
+        self.refused(eraser.post("/v1/erasures", {"owner": record}), 403, "blocked_by_stronger")
+        self.assert_only_root_readmits()
+        self.expect(self.try_sign_in(sub="second", groups=["support"]), 201)
+
+    def test_a_withdrawal_that_withholds_no_role_leaves_no_hash(self) -> None:
+        for caller in (self.root, self.support()):
+            key = self.expect(self.invite(caller), 201)["id"]
+            self.expect(caller.post(f"/v1/keys/{key}:revoke", {}))
+        self.assertNotIn("keptBlocks", self.erase())
+        self.assertEqual(self.expect(self.try_sign_in(), 201)["scopes"], ["*"])
+
+    def test_a_suspended_invitation_adds_root_to_supports_revocation(self) -> None:
+        support, (_, person) = self.support(), self.sign_in(groups=["support"])
+        self.expect(support.post(f"/v1/keys/{person}:revoke", {}))
+        key = self.suspended_invitation()
+        self.refused(self.invite(support), 409, "person_exists")
+        self.refused(support.post(f"/v1/keys/{key}:revoke", {}), 403, "blocked_by_stronger")
+        self.assert_blocked(groups=["support"])
 
     def test_support_revokes_what_it_suspended_itself(self) -> None:
         support, key = self.support(), self.expect(self.invite(), 201)["id"]
