@@ -18,6 +18,21 @@ std::string_view take_line(std::string_view& text) {
     return line;
 }
 
+// An erasure also closes customers, and adds block records, which are revoked as they are created.
+std::size_t count_revoked_keys(const History& history, std::uint64_t from, std::uint64_t until) {
+    std::size_t count = 0;
+    std::set<KeyId> created;
+    for (std::uint64_t seq = from; seq < until; ++seq) {
+        const std::optional<PastEvent> read = history.event(seq);
+        if (!read) continue;
+        const auto& body = read->event.body;
+        if (const auto* record = std::get_if<KeyCreated>(&body)) created.insert(record->key);
+        const auto* revoked = std::get_if<KeyRevoked>(&body);
+        if (revoked && !created.contains(revoked->key)) ++count;
+    }
+    return count;
+}
+
 }  // namespace
 
 std::optional<PastErasure> erasure_at(const History& history, std::uint64_t seq) {
@@ -38,14 +53,7 @@ std::optional<PastErasure> erasure_at(const History& history, std::uint64_t seq)
         erasure->times.insert(erasure->times.end(), erased->keys.begin(), erased->keys.end());
         erasure->values.insert(erasure->values.end(), erased->values.begin(), erased->values.end());
     }
-    if (!erasure) return {};
-    // Block records come before the revocations, with two events each.
-    std::uint64_t next = erasure->last + 1;
-    for (; next + 1 < end; next += 2) {
-        const std::optional<PastEvent> read = history.event(next);
-        if (!read || !std::holds_alternative<KeyCreated>(read->event.body)) break;
-    }
-    erasure->revoked = end - next;
+    if (erasure) erasure->revoked = count_revoked_keys(history, erasure->last + 1, end);
     return erasure;
 }
 

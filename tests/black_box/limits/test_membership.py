@@ -184,6 +184,16 @@ class Membership(MembershipCase):
         self.rebuild()
         self.assertEqual(self.account_of(self.owned("zed@example.com")), again.id)
 
+    def test_an_erasure_does_not_count_a_closed_customer_as_a_revoked_key(self):
+        for owner, keys in (("una@example.com", 2), ("vic@example.com", 0)):
+            customer = self.sign_up(owner, plan="pro")
+            for _ in range(keys):
+                self.owned(owner)
+            erased = self.one("erase", "--owner", owner, "--revoke")
+            self.assertIn("closedAt", self.document(customer.id))
+            self.assertEqual((erased["accounts"], erased["revoked"]), (1, keys))
+            self.assertEqual(self.root.get(f"/v1/erasures/{erased['seq']}").json["revoked"], keys)
+
     def test_apply_creates_a_workspace_with_its_default_plan(self):
         file = self.server.directory / "shop.json"
         shop = {"slug": "shop", "name": "Shop", "prefix": "sh", "requireCustomer": True}
