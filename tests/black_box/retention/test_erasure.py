@@ -202,6 +202,8 @@ class FromTheTerminal(TerminalCase):
         erased = self.one("erase", "--owner", "ida", "--revoke", "--reason", "request 7")
         self.assertEqual(erased["revoked"], 1)
         self.cli("erase", "--owner", "ida", status=NOT_FOUND)
+        # Scripts use a dry run to confirm that nothing is left.
+        self.assertEqual(self.one("erase", "--owner", "ida", "--dry-run")["keys"], 0)
         finished(self.root, erased["seq"])
         shown = self.cli("erasures", "list", "-o", "table").stdout
         self.assertRegex(shown, rf"\n{erased['seq']} .* yes")
