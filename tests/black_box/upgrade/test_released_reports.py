@@ -1,0 +1,50 @@
+"""An auditor who keeps 0.4.0 can still verify every report of a new ledger."""
+
+from audit.auditor import INTEGRITY
+from audit.test_export_reports import ExportCase, cover_up, edit
+from harness.program import run_program
+
+from upgrade.released import ALL_RELEASES
+
+RELEASE = next(release for release in ALL_RELEASES if release.commit == "6b93a22")
+
+
+class OldAuditor(ExportCase):
+    def setUp(self):
+        self.act(self.key(self.workspace(), scopes=["a:read"]).id, "revoke")
+
+    def old_audit(self, *arguments, status=0):
+        environment = self.environment()
+        result = run_program("audit", *arguments, binary=RELEASE.binary, environment=environment)
+        self.assertEqual(result.returncode, status, result.stdout + result.stderr)
+        return result.stdout
+
+    def save_as_next_release(self, name):
+        """A build from a clone without tags has the version of the last release."""
+        folder = self.save(name)
+        for path in folder.glob("*.json"):
+            edit(path, lambda saved: saved["report"].update(program="keyledger 99.0.0"))
+        cover_up(folder)
+        return folder
+
+    def test_it_verifies_access_and_requests_in_folders_of_their_own(self):
+        folders = [self.save_as_next_release(name) for name in ("access", "requests")]
+        source = self.source()
+        for folder in folders:
+            self.old_audit("verify-reports", folder, *source)
+
+    def test_both_programs_verify_its_own_folder_of_all_reports(self):
+        folder = self.new_path()
+        self.old_audit("report", "all", "--to", folder)
+        source = self.source()
+        self.old_audit("verify-reports", folder, *source)
+        self.check(folder, source)
+
+    def test_in_a_new_folder_it_objects_only_to_the_two_added_files(self):
+        folder = self.save_as_next_release("all")
+        said = self.old_audit("verify-reports", folder, *self.source(), status=INTEGRITY)
+        for name in "access", "requests":
+            self.assertIn(f"{name}.json: added file", said)
+            (folder / f"{name}.json").unlink()
+        cover_up(folder)
+        self.old_audit("verify-reports", folder, *self.source())
