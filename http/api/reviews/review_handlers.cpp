@@ -96,6 +96,7 @@ bool find_signed_rules(StoredReview& review, std::uint64_t seen_at, CloseReview&
 void leave_out_unseen_rules(const AdminDoor& door, CloseReview& command) {
     if (!command.are_rules_widened || !took_format_by_default(door)) return;
     command.rules.clear();
+    command.rule_edits.clear();
     command.are_rules_widened = false;
 }
 

@@ -22,9 +22,9 @@ class ChangeSteps(ReviewSteps):
     def keep(self, review, key, client=None):
         return self.decide(review, {key: "keep"}, client, self.document(key)["revision"])
 
-    def set_roles(self, roles):
+    def set_roles(self, roles, author=None):
         url = f"http://{self.server.host}:{self.server.port}"
-        self.expect(self.root.put("/v1/identity", self.provider.document(url, roles)))
+        self.expect((author or self.root).put("/v1/identity", self.provider.document(url, roles)))
         self.ada_token = self.session("ada", "admins")
 
     def person(self, name, group):
@@ -154,7 +154,7 @@ class InTheDefaultFormat(ChangeSteps, TerminalCase):
         self.person("kim", "keepers")
         plain, outdated = self.open("system"), self.open("system")
         seen = self.review(outdated)["rulesAsOf"]
-        self.set_roles(RAISED)
+        self.set_roles(RAISED, author=self.ada)  # She signs, but not for this rule.
         _, ren = self.person("ren", "reviewers")
         for review, flags in ((plain, ()), (outdated, ("--rules-as-of", seen))):
             self.expect(self.decide(review, dict.fromkeys(self.items(review), "keep"), ren))
