@@ -86,6 +86,8 @@ class Newer(EventsCase):
         # The seal may be newer than the export. The proof shows nothing of the events between.
         seal = base64.b64decode(proof["seal"]["entry"])
         self.entries = self.entries + [seal] * (proof["seal"]["seq"] + 1 - len(self.entries))
+        # A seal that another event overtook comes with that event, which this tree may not have.
+        proof["seal"].pop("datedBy", None)
         value = {"name": "later", "value": "x", "salt": encoded(bytes(32))}
         proof["items"][-1] |= {"entry": encoded(self.forms["field"]), "disclosed": [value]}
         for status, signed in ((ERROR, self.forms["field"]), (INTEGRITY, self.entries[self.seq])):
