@@ -46,7 +46,8 @@ bool changes_payer(const Command& command) {
 // stop checks, the server's own records, or an administrator who signs in to disable a token.
 bool needs_complete_reads(const Submission& submission) {
     const auto needs = [&]<class Kind>(const Kind&) {
-        if (OneOf<Kind, StartNextPlans, RecountPlanUsers, PostStatements>) return true;
+        if (OneOf<Kind, StartNextPlans, RecountPlanUsers, PostStatements, RemoveDetails>)
+            return true;
         return submission.authority.has_value() &&
                !OneOf<Kind, UseKey, OpenSession, RevokeKey, RevokeKeys, RevokeDigests, SuspendKey,
                       RotateKey, RetireSecrets>;

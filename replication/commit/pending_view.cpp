@@ -1,5 +1,6 @@
 #include "replication/commit/pending_view.hpp"
 
+#include "ledger/base/bytes.hpp"
 #include "ledger/base/thread_pace.hpp"
 #include "ledger/base/unicode.hpp"
 #include "ledger/policy/key_change.hpp"
@@ -14,6 +15,7 @@
 #include "projections/history/spent_credits.hpp"
 #include "projections/history/stored_keys.hpp"
 #include "projections/history/unrefunded_units.hpp"
+#include "projections/indexes/index_rows.hpp"
 #include "projections/indexes/statement_rows.hpp"
 #include "projections/tables/index_feed.hpp"
 #include "projections/tables/key_search.hpp"
@@ -435,6 +437,24 @@ std::uint64_t PendingView::seq_at(Timestamp time) const {
     return history.seq_at(time, tables_.applied()).value_or(0);
 }
 
+namespace {
+
+// The newest first. A flush of checks can't wait for a repair, so this looks up one revision after
+// the other: a scan would begin in the oldest file, and find nothing if that one is damaged.
+std::vector<KeyChanged> changes_after(const History& history, const KeyState& key, Timestamp time) {
+    std::vector<KeyChanged> changes;
+    for (std::uint64_t revision = key.revision; revision > 1; --revision) {
+        const auto seq = history.log().row(Family::streams, stream_row_key(key.id, revision));
+        std::optional<PastEvent> past = seq ? history.event(load_u64(*seq)) : std::nullopt;
+        if (!past || past->event.envelope.time <= time) break;
+        if (auto* changed = std::get_if<KeyChanged>(&past->event.body))
+            changes.push_back(std::move(*changed));
+    }
+    return changes;
+}
+
+}  // namespace
+
 // Whether the move is part of an adoption that came with an opening bill.
 bool PendingView::bills_earlier_use(const KeyChanged& move) const {
     if (move.has(Setting::owner) || !move.after.account) return false;
@@ -457,13 +477,7 @@ std::optional<KeyId> PendingView::account_at(const KeyId& id, Timestamp time) co
     };
     undo(difference(entry->state().settings, key(id)->settings));
     const History history(log_, tables_.use_tail());
-    const std::vector<std::uint64_t> seqs =
-        history.key_events(id, 0, std::numeric_limits<std::size_t>::max(), KeyEvents::life_cycle);
-    for (auto seq = seqs.rbegin(); seq != seqs.rend(); ++seq) {
-        const std::optional<PastEvent> past = history.event(*seq);
-        if (!past || past->event.envelope.time <= time) break;
-        if (const auto* changed = std::get_if<KeyChanged>(&past->event.body)) undo(*changed);
-    }
+    for (const KeyChanged& changed : changes_after(history, entry->state(), time)) undo(changed);
     // The opening bill lacks the checks that weren't recorded yet.
     return adopter ? adopter : account;
 }
@@ -475,15 +489,9 @@ std::optional<QuotaLimit> PendingView::quota_at(const KeyId& id, Timestamp time)
     if (!entry || is_next_plan_due(committed, time)) return key(id)->quota();
     std::optional<QuotaLimit> quota = committed.quota();
     const History history(log_, tables_.use_tail());
-    const auto seqs = history.key_events(id, 0, SIZE_MAX, KeyEvents::life_cycle);
-    for (auto seq = seqs.rbegin(); seq != seqs.rend(); ++seq) {
-        const std::optional<PastEvent> past = history.event(*seq);
-        if (!past || past->event.envelope.time <= time) break;
-        const auto* changed = std::get_if<KeyChanged>(&past->event.body);
-        if (changed && changed->changes_quota() &&
-            changed->effective_at.value_or(Timestamp::max()) > time)
-            quota = changed->quota_before();
-    }
+    for (const KeyChanged& changed : changes_after(history, committed, time))
+        if (changed.changes_quota() && changed.effective_at.value_or(Timestamp::max()) > time)
+            quota = changed.quota_before();
     return quota;
 }
 

@@ -2,7 +2,9 @@
 
 #include "projections/statements/customer_book.hpp"
 
+#include "projections/statements/open_books.hpp"
 #include "tests/support/given.hpp"
+#include "tests/support/unreadable_log.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -64,6 +66,29 @@ TEST_CASE("retention waits until the open statements are saved") {
     ledger.when(RemoveDetails{removed}).then_nothing();
     view.marks.needed_from = 256;
     ledger.when(RemoveDetails{removed}).then(removed);
+}
+
+TEST_CASE("no statement is shown or posted while some customers can't be read") {
+    RandomHistory live(1);
+    UnreadableLog log(live.log, Family::access);
+    OpenBooks books(log, live.tables);
+    const auto read_all = [&] {
+        OpenBooks::Reading reading = books.read_on();
+        while (reading == OpenBooks::Reading::unfinished) reading = books.read_on();
+        return reading;
+    };
+    const Timestamp later = dawn + std::chrono::days(40);
+    live.commit({asked(SetCustomer{.workspace = "w0", .owner = "ada"})});
+    const bool has_begun = GENERATE(false, true);
+    if (has_begun) {
+        REQUIRE(read_all() == OpenBooks::Reading::complete);
+        REQUIRE(books.due_posting(later, {}).has_value());
+    }
+    live.commit({asked(SetCustomer{.workspace = "w0", .owner = "bo"})});
+    log.damage();
+    CHECK(read_all() == OpenBooks::Reading::damaged);
+    CHECK_FALSE(books.due_posting(later, {}).has_value());
+    CHECK(books.view("w0", [](const OpenBooks::View&) {}) == OpenBooks::Reading::damaged);
 }
 
 }  // namespace keyledger

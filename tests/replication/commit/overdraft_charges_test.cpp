@@ -3,6 +3,7 @@
 #include "replication/commit/pending_view.hpp"
 #include "tests/support/limit_commands.hpp"
 #include "tests/support/random_history.hpp"
+#include "tests/support/unreadable_log.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -152,6 +153,22 @@ TEST_CASE("the excess is what all windows used beyond their limits, less the cre
     };
     CHECK(excess_of(1) == beyond - std::min(beyond, credits));
     CHECK(excess_of(2) + excess_of(3) == excess_of(1));
+}
+
+TEST_CASE("checks from before a change keep their account and quota if older rows are damaged") {
+    Shop shop(1, 2);
+    RandomHistory& history = shop.history;
+    const QuotaLimit before{.limit = 10, .window = {}}, after{.limit = 20, .window = {}};
+    history.commit({asked(account_with(1, before)), asked(account_with(2, before)),
+                    asked(key_with(3, std::nullopt, key_id(1)))});
+    UnreadableLog log(history.log, Family::streams);
+    log.damage();
+    const Timestamp checked = history.clock.now() + 1s;
+    history.clock.advance(2s);
+    history.commit({asked(set_account(3, key_id(2))), asked(set_quota(1, after))});
+    const PendingView view(log, history.tables);
+    CHECK((view.account_at(key_id(3), checked) == key_id(1)));
+    CHECK((view.quota_at(key_id(1), checked) == before));
 }
 
 }  // namespace keyledger::overdraft_charges_test

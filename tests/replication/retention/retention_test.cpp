@@ -6,14 +6,20 @@
 #include "projections/replay/derived_check.hpp"
 #include "projections/replay/replay.hpp"
 #include "projections/replay/snapshot.hpp"
+#include "projections/usage/usage_index.hpp"
 #include "replication/retention/details_remover.hpp"
+#include "replication/retention/retention_keeper.hpp"
 #include "replication/retention/retention_plan.hpp"
 #include "replication/retention/summary_parts.hpp"
 #include "tests/support/forwarding_log.hpp"
 #include "tests/support/given.hpp"
 #include "tests/support/random_history.hpp"
+#include "tests/support/running_sequencer.hpp"
+#include "tests/support/unreadable_log.hpp"
 
 #include <catch2/catch.hpp>
+
+#include <future>
 
 namespace keyledger {
 namespace {
@@ -354,6 +360,49 @@ TEST_CASE("a node that has counted otherwise than a summary says deletes nothing
     Tables restarted;
     restarted.load_base(tables.base());
     CHECK(restarted.summary_mismatches() == 1);
+}
+
+TEST_CASE("no summary is written from usage that can't be read") {
+    KeptHistory ledger(1);
+    RandomHistory& live = ledger.live;
+    live.commit({asked(new_key(1, "w0")), asked(use_of(digest_of(1), 7))});
+    REQUIRE_FALSE(write_use_rows(live.log, live.tables.use_tail()));
+    ledger.set_rule(days(30));
+    live.clock.advance(days(1));
+    UnreadableLog log(live.log, Family::usage);
+    RunningSequencer node(log, live.clock);
+    REQUIRE(node.run_until([&] { return node.started; }));
+    const bool is_damaged = GENERATE(false, true);
+    if (is_damaged) log.damage();
+
+    UsageIndex usage(log, node.tables);
+    RetentionKeeper keeper(
+        log, node.tables, usage, *node.sequencer, live.clock, [] { return true; }, {}, {},
+        [](const LogFault& fault) { throw EndOfProcess(fault.what); });
+    keeper.start();
+    const auto has_summary = [&] { return node.tables.retention()->newest_summary.has_value(); };
+    CHECK(node.run_until([&] { return log.has_failed() || has_summary(); }));
+    // The keeper's last step may wait for the sequencer, which runs on this thread.
+    const auto stopped = std::async(std::launch::async, [&] { keeper.stop(); });
+    REQUIRE(node.run_until([&] { return stopped.wait_for(0s) == std::future_status::ready; }));
+    CHECK(has_summary() == !is_damaged);
+}
+
+TEST_CASE("details stay if it can't be read which of them the open statements need") {
+    KeptHistory ledger(1);
+    RandomHistory& live = ledger.live;
+    ledger.set_rule(days(1));
+    live.commit({asked(SetCustomer{.workspace = "w0", .owner = "ada"})});
+    live.clock.advance(days(3));
+    UnreadableLog log(live.log, Family::access);
+    log.damage();
+    SeededRandom random(1);
+    BatchBuilder builder(log, live.tables, live.clock, random);
+    builder.clear();
+    const DetailsRemoved all{
+        .details = Details::uses, .until = log.next_seq(), .before = dawn + days(1)};
+    CHECK_FALSE(builder.add(asked(RemoveDetails{.removed = all})).has_value());
+    CHECK(builder.events().empty());
 }
 
 }  // namespace keyledger

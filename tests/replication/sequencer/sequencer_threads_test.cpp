@@ -2,23 +2,30 @@
 
 #include "ledger/base/sha256.hpp"
 #include "ledger/log/memory_log.hpp"
+#include "projections/indexes/notice_rows.hpp"
 #include "projections/integrity/seal_check.hpp"
 #include "projections/replay/replay.hpp"
+#include "replication/notices/notice_raiser.hpp"
 #include "replication/raft/raft_commit_log.hpp"
 #include "replication/sequencer/head_sealer.hpp"
 #include "replication/sequencer/sequencer.hpp"
 #include "tests/support/given.hpp"
+#include "tests/support/net/test_cluster.hpp"
 #include "tests/support/random_history.hpp"
 #include "tests/support/running_sequencer.hpp"
+#include "tests/support/unreadable_log.hpp"
+#include "tests/support/webhook_history.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <catch2/catch.hpp>
+#include <spdlog/logger.h>
 #include <spdlog/sinks/null_sink.h>
 #include <spdlog/spdlog.h>
 
 #include <atomic>
 #include <deque>
+#include <future>
 #include <set>
 #include <thread>
 
@@ -271,6 +278,35 @@ TEST_CASE("whoever asks while the ledger stops has an answer, and the stop is th
         REQUIRE(ledger.tables.keys_count() == created + 1);
         REQUIRE(std::holds_alternative<LedgerStopped>(events_of(log).back().body));
     }
+}
+
+TEST_CASE("no notice is raised if it can't be read whether it was raised before") {
+    WebhookHistory ledger;
+    ledger.add(new_webhook(1));
+    CreateKey expiring = new_key(1);
+    expiring.settings.expires_at = dawn + std::chrono::days(3);
+    ledger.add(expiring);
+    UnreadableLog log(ledger.log, Family::meta);
+    RunningSequencer node(log, ledger.clock);
+    REQUIRE(node.run_until([&] { return node.started; }));
+    const bool is_damaged = GENERATE(false, true);
+    if (is_damaged) log.damage();
+
+    const History history(log, node.tables.use_tail());
+    const TestCluster cluster;
+    spdlog::logger silent("test");
+    auto raiser = std::make_unique<NoticeRaiser>(
+        node.tables, history, *node.sequencer, ledger.clock, cluster, silent,
+        [](const LogFault& fault) { throw EndOfProcess(fault.what); });
+    const auto is_raised = [&] {
+        return announced(ledger.log, key_id(1), NoticeType::expiring, 0).has_value();
+    };
+    CHECK(node.run_until([&] { return log.has_failed() || is_raised(); }));
+    // The raiser's last step may wait for the sequencer, which runs on this thread.
+    const auto stopped = std::async(std::launch::async, [&] { raiser.reset(); });
+    REQUIRE(node.run_until(
+        [&] { return stopped.wait_for(Duration::zero()) == std::future_status::ready; }));
+    CHECK(is_raised() == !is_damaged);
 }
 
 }  // namespace keyledger
