@@ -275,6 +275,15 @@ void Deliveries::give_up(std::uint64_t seq) {
     forget(found);
 }
 
+void Deliveries::put_off(std::uint64_t seq, Time now) {
+    Message& message = messages_.at(seq);
+    assert(message.is_under_way && message.place != MessagePlace::first_attempt);
+    --retries_under_way_;
+    message.is_under_way = false;
+    // The receiver hasn't refused it, so this time doesn't count against it.
+    message.failing_since = now;
+}
+
 void Deliveries::forget(Messages::iterator message) {
     const NoticeLane lane = message->second.lane;
     if (message->second.place == MessagePlace::aside) --lanes_[lane].aside;

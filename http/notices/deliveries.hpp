@@ -79,6 +79,8 @@ public:
     void end_ping(const Attempt& attempt, Time now);
     // A retry whose event no longer exists.
     void give_up(std::uint64_t seq);
+    // A retry whose message can't be read now. It waits for the next round.
+    void put_off(std::uint64_t seq, Time now);
     // The endpoint may work again: a pause ends, it is no longer gone, and a round begins now.
     void retry_now(Time now);
     void set_gone(Time now);

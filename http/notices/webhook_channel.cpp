@@ -3,6 +3,7 @@
 #include "http/notices/signature.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/random.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "projections/export/value_json.hpp"
 #include "projections/indexes/notice_rows.hpp"
 #include "replication/async/ledger_coroutines.hpp"
@@ -61,6 +62,7 @@ WebhookChannel::WebhookChannel(const ChannelParts& parts, const Webhook& webhook
     : parts_(parts), webhook_(webhook), deliveries_(deliveries_in_ledger(parts.history, webhook)) {}
 
 void WebhookChannel::retry_now() {
+    reread_at_ = {};
     deliveries_.retry_now(steady_clock::now());
 }
 
@@ -92,10 +94,16 @@ bool WebhookChannel::follow_settings() {
 }
 
 bool WebhookChannel::read_ahead(NoticeLane lane) {
-    if (waiting_[lane]) return false;
+    if (waiting_[lane] || steady_clock::now() < reread_at_[lane]) return false;
     const std::uint64_t applied = parts_.tables.applied();
+    const ReadWatch reads;
     NoticeFeed::Step step = parts_.feed.next(webhook_, lane, deliveries_.read(lane));
     if (step.fault) parts_.on_fault(*step.fault);
+    // The feed may have skipped a notice, or described its key from part of the history.
+    if (reads.has_failed()) {
+        reread_at_[lane] = steady_clock::now() + webhook_reread_after;
+        return false;
+    }
     // Its settings have changed while the log was read: the next turn judges by the new ones.
     const auto all = parts_.tables.webhooks();
     const auto newest = all->find(webhook_.id);
@@ -127,7 +135,13 @@ void WebhookChannel::begin_retries(const WebhookCredentials& credentials) {
     while (const auto retry = deliveries_.take_retry(steady_clock::now())) {
         if (retry->is_ping) {
             send(ping_for(webhook_, credentials, parts_.clock.now()), {});
-        } else if (auto notice = notice_at(retry->seq, parts_.tables, parts_.history)) {
+            continue;
+        }
+        const ReadWatch reads;
+        std::optional<Notice> notice = notice_at(retry->seq, parts_.tables, parts_.history);
+        if (reads.has_failed()) {
+            deliveries_.put_off(retry->seq, steady_clock::now());
+        } else if (notice) {
             send({webhook_.url, credentials, std::move(notice->id), std::move(notice->body)},
                  retry->seq);
         } else {

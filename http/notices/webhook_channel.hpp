@@ -17,6 +17,9 @@
 
 namespace keyledger { inline namespace http {
 
+// How long a webhook waits before it reads a damaged block again. Each try logs an error.
+inline constexpr Duration webhook_reread_after{10'000};
+
 // What all channels of a node use. All of it outlives them.
 struct ChannelParts {
     boost::asio::io_context& context;
@@ -72,6 +75,7 @@ private:
     Webhook webhook_;
     Deliveries deliveries_;
     PerLane<std::optional<Notice>> waiting_;
+    PerLane<Deliveries::Time> reread_at_{};  // after a read has failed
     WebhookStatus status_;  // what `deliveries_` doesn't know
     bool is_draining_ = false, is_closed_ = false;
     bool is_failing_ = false;  // and the log has said so

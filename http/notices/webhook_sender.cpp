@@ -2,6 +2,7 @@
 
 #include "http/notices/signature.hpp"
 #include "ledger/base/thread_pace.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "replication/async/ledger_coroutines.hpp"
 #include "replication/async/run_on.hpp"
 
@@ -123,9 +124,18 @@ void WebhookSender::follow_webhooks() {
         return !stays;
     });
     if (!may_open) return;
-    for (const auto& [id, webhook] : *webhooks)
-        if (!channels_.contains(id))
-            channels_[id] = std::make_shared<WebhookChannel>(*parts_, webhook);
+    const auto now = std::chrono::steady_clock::now();
+    std::erase_if(reopen_at_, [now](const auto& one) { return one.second <= now; });
+    for (const auto& [id, webhook] : *webhooks) {
+        if (channels_.contains(id) || reopen_at_.contains(id)) continue;
+        const ReadWatch reads;
+        auto channel = std::make_shared<WebhookChannel>(*parts_, webhook);
+        // Its next statement would drop the messages that were set aside, or rewind the cursor.
+        if (reads.has_failed())
+            reopen_at_[id] = now + webhook_reread_after;
+        else
+            channels_[id] = std::move(channel);
+    }
 }
 
 asio::awaitable<void> WebhookSender::wind_down() {

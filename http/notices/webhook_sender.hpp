@@ -80,6 +80,7 @@ private:
     std::unique_ptr<NoticeFeed> feed_;
     std::unique_ptr<ChannelParts> parts_;
     std::map<WebhookId, std::shared_ptr<WebhookChannel>> channels_;
+    std::map<WebhookId, Deliveries::Time> reopen_at_;  // of those whose progress can't be read
     // Shared with the sequencer's answers, which may come after the sender is gone.
     const std::shared_ptr<std::atomic<std::size_t>> statements_under_way_ =
         std::make_shared<std::atomic<std::size_t>>(0);

@@ -354,4 +354,16 @@ TEST_CASE("every message arrives, whenever leaders change and whichever statemen
     CHECK(webhook.is_done());
 }
 
+TEST_CASE("a retry that is put off stays aside, and comes again in the next round") {
+    const Deliveries::Time start{};
+    Deliveries deliveries(9, {{7, {}}}, start, no_jitter);
+    for (const Deliveries::Time now : {start, start + 100h}) {
+        REQUIRE(deliveries.take_retry(now).value().seq == 7);
+        deliveries.put_off(7, now);
+        CHECK_FALSE(deliveries.take_retry(now).has_value());
+        CHECK(deliveries.under_way() == 0);
+        CHECK(deliveries.aside() == MessageSeqs{7});
+    }
+}
+
 }}  // namespace keyledger
