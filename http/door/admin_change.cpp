@@ -1,6 +1,7 @@
 #include "http/door/admin_change.hpp"
 
 #include "http/requests/if_match.hpp"
+#include "ledger/log/read_watch.hpp"
 
 #include <chrono>
 
@@ -9,6 +10,16 @@ namespace keyledger { inline namespace http {
 namespace {
 
 constexpr std::chrono::seconds merging_max{5};
+
+// A repeat is answered from the history. A first answer comes from memory, and may hold a token
+// that is shown only once, so it is kept unless it is a refusal.
+Handled answer_committed(const ChangeAnswer& answer, const Receipt& receipt) {
+    const ReadWatch reads;
+    Handled handled = answer.now(receipt);
+    if (const auto fault = reads.fault(); fault && (receipt.replayed || !handled))
+        throw UnreadableLedger(fault->what);
+    return handled;
+}
 
 }  // namespace
 
@@ -37,7 +48,7 @@ boost::asio::awaitable<Handled> submit_change(AdminDoor& door, Exchange& exchang
         const auto receipt = co_await std::move(submitting);
         if (receipt) {
             if (change->answer.later) co_return co_await change->answer.later(*receipt);
-            if (change->answer.now) co_return change->answer.now(*receipt);
+            if (change->answer.now) co_return answer_committed(change->answer, *receipt);
             exchange.response.status = 204;
             co_return Responded{};
         }

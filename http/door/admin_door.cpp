@@ -290,7 +290,7 @@ asio::awaitable<void> AdminDoor::wait_until_everywhere(Exchange& exchange,
         const std::string_view slug = concerns_all ? std::string_view() : workspace;
         const auto look = [&] { bounded = stale_horizon(tables_, history_, slug, missed, now()); };
         if (concerns_all && tables_.workspaces().size() > workspaces_read_inline_max)
-            co_await history_thread().once(look);
+            co_await revocation_thread().once(look);
         else
             look();
     }

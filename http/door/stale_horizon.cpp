@@ -1,5 +1,7 @@
 #include "http/door/stale_horizon.hpp"
 
+#include "ledger/log/read_watch.hpp"
+
 #include <algorithm>
 #include <functional>
 #include <vector>
@@ -40,8 +42,12 @@ void add_stale_terms(std::vector<StaleTerm>& terms, const Tables& tables, const 
     };
     const ReadGuard reading = tables.read();
     const WorkspaceState& current = *workspace.state.load();
+    const ReadWatch reads;
     if (current.revision > 1) history.workspace_at(workspace.slug, current.seq - 1, take);
     take(current);
+    // A setting that can't be read may have been the longest.
+    if (reads.has_failed())
+        terms.push_back({workspace.slug, stale_for_max, {}, current.changed_at, current.seq});
 }
 
 bool may_hold_workspace(const Edges& edges, const EdgeRun& run, std::string_view slug) {

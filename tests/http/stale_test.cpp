@@ -1,6 +1,9 @@
 // What a node does that may lack what others were told already.
 
+#include "http/door/stale_horizon.hpp"
+#include "tests/support/given.hpp"
 #include "tests/support/net/test_node.hpp"
+#include "tests/support/unreadable_log.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -150,6 +153,24 @@ TEST_CASE("a read that wants the latest waits until the node has caught up") {
     CHECK(stale.status == 503);
     CHECK(says(stale, R"("code":"stale")"));
     CHECK(node.ask("GET /v1/workspaces", {}, "X-Ledger-At-Least: Latest\r\n").status == 400);
+}
+
+TEST_CASE("an earlier staleFor that can't be read counts as the longest") {
+    RandomHistory live(1);
+    WorkspaceDocument lenient = document("acme");
+    lenient.on_stale = OnStale::serve;
+    lenient.stale_for = std::chrono::hours(1);
+    live.commit({asked(CreateWorkspace{lenient})});
+    live.commit({asked(ChangeWorkspace{document("acme"), 1})});
+    UnreadableLog log(live.log, Family::access);
+    const History history(log, live.tables.use_tail());
+    const auto left = [&] {
+        const Timestamp now = live.clock.now();
+        return stale_horizon(live.tables, history, "acme", {}, now).value().everywhere - now;
+    };
+    CHECK(left() < std::chrono::hours(2));
+    log.damage();
+    CHECK(left() >= stale_for_max);
 }
 
 }  // namespace

@@ -84,10 +84,9 @@ asio::awaitable<Handled> import_keys(AdminDoor& door, Exchange& exchange, const 
     if ((*body)->is_dry_run)
         co_return answer_json(exchange, 200, document_of(receipt->preview, workspace->document));
     std::string answer;
-    const auto write = [&] {
-        if (receipt->replayed) made = keys_created(door.history(), *receipt);
-        answer = document_of(made, workspace->document);
-    };
+    const auto recall = [&] { made = keys_created(door.history(), *receipt); };
+    if (receipt->replayed) co_await door.history_thread().once(recall);
+    const auto write = [&] { answer = document_of(made, workspace->document); };
     co_await door.work_on_body(exchange, write);
     co_return answer_json(exchange, 201, std::move(answer));
 }

@@ -242,7 +242,7 @@ asio::awaitable<Handled> revoke_tokens(AdminDoor& door, Exchange& exchange, cons
         shown += slice.size();
         return shown < results.size();
     };
-    co_await door.history_thread().run(show_more);
+    co_await door.revocation_thread().run(show_more);
     if (lacks_tokens) list.members().field("needsTokens", true);
     co_return answer_json(exchange, 200, list.finish());
 }

@@ -9,6 +9,7 @@
 #include "http/requests/query.hpp"
 #include "http/verify/key_document.hpp"
 #include "ledger/base/json_writer.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "ledger/rules/key_scopes.hpp"
 #include "ledger/values/secret.hpp"
 #include "projections/history/secret_use_search.hpp"
@@ -211,7 +212,9 @@ asio::awaitable<Handled> create_key(AdminDoor& door, Exchange& exchange, const C
             rejection->pointer = names.to_theirs(std::move(rejection->pointer));
         co_return problem;
     }
+    const ReadWatch reads;
     key = door.past().created_key(key, *receipt);
+    if (reads.has_failed()) co_return ApiError::internal;
     // A portal session with other bounds may have sent the first request.
     if (receipt->replayed) {
         const Result<void> visible = door.may_see(caller, key);
@@ -269,8 +272,12 @@ asio::awaitable<Handled> show_key(AdminDoor& door, Exchange& exchange, const Cal
         past->use.last_used_at = std::max(past->use.last_used_at, time);
     HealthReader health(door.tables(), door.tables().workspace(past->state.workspace), then->at);
     if (wants_health) co_await prepare_health(door, health, past->state.is_account());
-    co_return answer_key(door, exchange, 200, *past, secrets->times(), then->at,
-                         wants_health ? &health : nullptr);
+    // A customer's billing period is read from its history.
+    const ReadWatch reads;
+    const Responded answered = answer_key(door, exchange, 200, *past, secrets->times(), then->at,
+                                          wants_health ? &health : nullptr);
+    if (const auto fault = reads.fault()) throw UnreadableLedger(fault->what);
+    co_return answered;
 }
 
 ChangeOrProblem change_key(AdminDoor& door, Exchange& exchange, const Caller& caller, KeyId key) {

@@ -6,6 +6,7 @@
 #include "http/verify/session_cookie.hpp"
 #include "http/wire/message.hpp"
 #include "ledger/base/json_writer.hpp"
+#include "ledger/log/read_watch.hpp"
 #include "ledger/rules/key_scopes.hpp"
 #include "ledger/values/scope.hpp"
 #include "ledger/values/web_origin.hpp"
@@ -272,8 +273,12 @@ boost::asio::awaitable<Handled> PortalHandlers::show(Exchange& exchange,
     PortalMeters meters(door_, caller.authority, *workspace);
     const auto read_more = [&] { return meters.read_more(); };
     co_await door_.history_thread().run(read_more);
+    // The billing period is read from the customer's history.
+    const ReadWatch reads;
+    std::string body = document_of(*caller.portal, workspace->document, meters);
+    if (const auto fault = reads.fault()) throw UnreadableLedger(fault->what);
     append_header(exchange.response.headers, "Cache-Control", "no-store");
-    co_return answer_json(exchange, 200, document_of(*caller.portal, workspace->document, meters));
+    co_return answer_json(exchange, 200, std::move(body));
 }
 
 }}  // namespace keyledger::http

@@ -5,6 +5,8 @@ import pathlib
 from collections.abc import Iterator
 
 from harness.cases import LedgerCase
+from harness.program import eventually
+from notices.webhook_case import WebhookCase
 
 OWNER = "ada@example.com"
 
@@ -61,3 +63,46 @@ class UnreadableUsage(DamagedTables):
             self.assertEqual(self.code(key.token, cost=0), "valid")
             self.act(key.id, "revoke")
         self.assertEqual(self.expect(self.root.get(f"{path}/usage"))["cost"], 7)
+
+    def test_a_revocation_by_token_is_confirmed(self) -> None:
+        key = self.key(self.workspace(), quota={"limit": 100, "window": "month"})
+        self.act(key.id, "charge", {"cost": 7})
+        self.restart()
+        with first_block_damaged(*self.files_of("usage")):
+            answer = self.expect(self.root.post("/v1/tokens:revoke", {"tokens": [key.token]}))
+        self.assertEqual(answer["items"][0]["result"], "revoked")
+
+
+class UnreadablePeriod(DamagedTables):
+    def test_a_billing_period_is_not_guessed(self) -> None:
+        path = f"/v1/workspaces/{self.workspace()}/customers/ada"
+        self.expect(self.root.put(path, {"quota": {"limit": 9, "window": "month"}}), 201)
+        self.expect(self.root.patch(path, {"quota": {"limit": 9, "window": "day"}}))
+        self.restart()
+        with first_block_damaged(*self.files_of("streams")):
+            answer = self.root.get(path)
+        if answer.status == 200:  # a background thread had already put the block into the cache
+            self.assertEqual(answer.json["period"], self.expect(self.root.get(path))["period"])
+        else:
+            self.problem(answer, 503, "unavailable")
+
+
+class UnreadableNotices(DamagedTables, WebhookCase):
+    def test_a_webhook_waits_for_a_notice_that_it_cannot_read(self) -> None:
+        key = self.key(self.home)
+        self.act(key.id, "suspend")  # so the notice of its creation needs the key's history
+        self.restart()
+        logged = self.server.log_size()
+        with first_block_damaged(*self.files_of("streams")):
+            made = self.root.post(
+                "/v1/webhooks", {"url": self.receiver.url, "workspace": self.home, "after": 0}
+            )
+            webhook = self.expect(made, 201)
+            eventually(
+                lambda: "read_failed" in self.server.log_tail(logged)
+                or len(self.receiver.accepted()) == 2
+            )
+            self.assertEqual(self.code(key.token), "suspended")
+        self.ping(webhook)  # which ends the pause
+        types = [message.type for message in self.receiver.wait_for(2, seconds=20)]
+        self.assertEqual(types, ["api_key.created", "api_key.suspended"])
