@@ -98,8 +98,10 @@ class Verdicts(ReportCase):
         now = self.kept("new", self.proof(self.key_, covers))
         for said in self.both(now, "--checkpoint", checkpoint, "--max-age", "1h"):
             self.assertIn("KeyRevoked at 20", said)
+        # If another event overtook the seal, the proof is refused sooner, for its earlier date.
+        recent = ("--key", self.vkey, "--max-age", "1s", old)
         eventually(
-            lambda: run_script("--key", self.vkey, "--max-age", "1s", old).returncode == INTEGRITY,
+            lambda: "older than --max-age" in run_script(*recent).stderr,
             10,
             "the proof is older than a second",
         )
