@@ -253,7 +253,9 @@ class Walk:
 
         def steps_of_newest():
             events[:] = self.read(f"/v1/events?from={self.model.seq + 1}&limit=1000")["items"]
-            return sum(event["data"].get("keyId") == newest for event in events)
+            # The record of a request that read the key names it too.
+            steps = [one for one in events if one["type"] in ("NoticeRaised", "KeySuspended")]
+            return sum(step["data"].get("keyId") == newest for step in steps)
 
         for count in (1, 2, 3):
             self.epoch += DAY
