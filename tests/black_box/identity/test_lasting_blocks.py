@@ -76,7 +76,7 @@ class Invitations(MovedClockCase, BlockCase):
         for key in (own, inviter.id):
             self.act(key, "offboard", {"customerKeys": "keep"})
         self.assertEqual({self.document(key)["status"] for key in (own, theirs)}, {"revoked"})
-        self.assert_blocked(sub="second", email=other)
+        self.assert_blocked(sub=other, email=other)
         self.assert_blocked()
         self.assertIn("keptBlocks", self.erase())
         self.assert_only_root_readmits()

@@ -94,10 +94,8 @@ class UnreadableNotices(DamagedTables, WebhookCase):
         self.restart()
         logged = self.server.log_size()
         with first_block_damaged(*self.files_of("streams")):
-            made = self.root.post(
-                "/v1/webhooks", {"url": self.receiver.url, "workspace": self.home, "after": 0}
-            )
-            webhook = self.expect(made, 201)
+            webhook = self.webhook()
+            self.expect(self.root.patch(f"/v1/webhooks/{webhook['id']}", {"after": 0}))
             eventually(
                 lambda: "read_failed" in self.server.log_tail(logged)
                 or len(self.receiver.accepted()) == 2
