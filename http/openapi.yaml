@@ -2752,8 +2752,7 @@ paths:
         added nodes, widened or resumed administrators, and people who came in by their sign-on rules are only listed
         for review.
 
-        A suspended invitation stays suspended, because revoking it would lift its block. An invitation that an
-        offboarding revokes gives way to no stronger role from `roles`.
+        A suspended invitation stays suspended, because revoking it would lift its block.
       parameters:
         - name: preview
           in: query
@@ -4725,7 +4724,7 @@ paths:
 
         An invitation has only its inviter's authority. It replaces a role from `roles` only if the inviter had that
         role's scopes, or every role's if the provider left out the groups. An unclaimed one is revoked when its
-        inviter is suspended or revoked. A revocation releases the replaced role only if the caller has its scopes.
+        inviter is suspended or revoked.
 
         To resume or invite a blocked person, you need all scopes of whoever suspended or revoked them. If your access
         came from that person, you can resume, invite or erase them only if you blocked them yourself. Revoking a
@@ -11078,7 +11077,6 @@ components:
           description: |
             The request's `X-Request-Id`. It follows `portal:` if a customer sent the request in the portal; `reason`
             then begins with their `person` or `owner`, and `actor` is the key that opened their session.
-            It follows `offboard:` if an offboarding revoked an invitation that gave less than a sign-on rule.
           type: [string, 'null']
         reason:
           type: [string, 'null']

@@ -123,8 +123,6 @@ Result<Decision> decide_command(const Circumstances& given) {
 // These events only keep people out, so they need no authority of their own.
 void add_admission_events(const Circumstances& given, std::vector<Draft>& events) {
     end_invitations(given, events);
-    if (std::holds_alternative<Offboard>(given.submission.command))
-        mark_offboarded_invitations(given, events);
     if (const auto* erase = std::get_if<EraseValues>(&given.submission.command))
         keep_erased_blocks(given, *erase, events);
 }

@@ -18,21 +18,12 @@ struct Author {
     std::uint64_t seq = 0;
 };
 
-// The author with today's scopes, which are the right ones unless has_changed_since().
-Author present_author_of(const KeyRecords& records, const std::optional<Envelope>& envelope) {
-    if (!envelope) return {};
-    Author author{.key = records.key(principal_of(records, envelope->actor)), .seq = envelope->seq};
-    if (author.key) author.scopes = author.key->scopes;
-    return author;
-}
-
-bool has_changed_since(const Author& author) {
-    return author.key && author.key->seq >= author.seq;
-}
-
 Author author_of(const LedgerView& state, const std::optional<Envelope>& envelope) {
-    Author author = present_author_of(state, envelope);
-    if (!has_changed_since(author)) return author;
+    if (!envelope) return {};
+    Author author{.key = state.key(principal_of(state, envelope->actor)), .seq = envelope->seq};
+    if (!author.key) return author;
+    author.scopes = author.key->scopes;
+    if (author.key->seq < author.seq) return author;
     for (const Event& event : state.life_cycle(author.key->id).value_or(std::vector<Event>())) {
         const auto* scoped = std::get_if<KeyScoped>(&event.body);
         if (!scoped || event.envelope.seq < author.seq) continue;
@@ -100,20 +91,14 @@ bool readmits(const LedgerView& state, const KeyState& invitation, const KeyStat
             !descends_from(state, invitation, person.id, Invitations::followed));
 }
 
-// An offboarding never gives more access, and an unreadable revocation may have been one.
-bool releases_no_role(const std::optional<Envelope>& revocation) {
-    return !revocation || revocation->request_id.starts_with(offboard_request_prefix);
-}
-
-// An invitation that has ended must not give way to a stronger role. Anybody may revoke it, but
-// that releases the role only if they have the role's scopes.
+// An expired invitation must not give way to a stronger role. Anybody may tidy it away, but that
+// ends the block only if they have the role's scopes.
 bool withholds_role(const Circumstances& given, const KeyState& invitation, const RoleRule* role) {
-    if (!role || !has_ended(invitation, given.now) || !gives_more(role, invitation)) return false;
+    if (!role || !has_lapsed(invitation, given.now) || !gives_more(role, invitation)) return false;
     if (!invitation.revoked_at) return true;
     const std::optional<Envelope> revocation = given.state.envelope(invitation.seq);
     return !first_lacking(inviter_of(given.state, invitation).scopes, role->scopes) &&
-           (releases_no_role(revocation) ||
-            first_lacking(author_of(given.state, revocation).scopes, role->scopes));
+           (!revocation || first_lacking(author_of(given.state, revocation).scopes, role->scopes));
 }
 
 // Returns the invitations that can decide the sign-in, newest first. A suspension outlasts expiry
@@ -158,16 +143,6 @@ bool gives_more(const RoleRule* role, const KeyState& invited) {
                     (bound && bound != workspace_binding(role->workspace)));
 }
 
-bool may_withhold_role(const KeyRecords& records, const KeyState& revoked, const RoleRule& role) {
-    if (!gives_more(&role, revoked)) return false;
-    const Author inviter = present_author_of(records, records.envelope(revoked.created_seq));
-    if (!has_changed_since(inviter) && first_lacking(inviter.scopes, role.scopes)) return false;
-    const std::optional<Envelope> revocation = records.envelope(revoked.seq);
-    const Author revoker = present_author_of(records, revocation);
-    return releases_no_role(revocation) || has_changed_since(revoker) ||
-           first_lacking(revoker.scopes, role.scopes);
-}
-
 bool strengthens_block(const Circumstances& given, const KeyState& suspended) {
     if (!given.authority || suspended.origin != Origin::person) return false;
     const Author blocker = blocker_of(given.state, suspended);
@@ -210,8 +185,7 @@ Result<void> require_right_to_erase(const Circumstances& given, const KeyState& 
     if (!given.authority) return {};
     if (!is_block_record(person)) return require_independent_caller(given, person);
     const KeyState blocked = blocked_by_record(given.state, person);
-    if (has_lapsed(blocked, given.now) ||
-        (is_unclaimed_invitation(blocked) && blocked.revoked_at)) {
+    if (has_lapsed(blocked, given.now)) {
         const Author inviter = inviter_of(given.state, blocked);
         if (const std::string* scope = first_lacking(given.authority->scopes, inviter.scopes))
             return Rejection{Refusal::blocked_by_stronger, "", {*scope}};
@@ -297,19 +271,6 @@ void end_invitations(const Circumstances& given, std::vector<Draft>& events) {
         if (!created || !ended.contains(principal_of(given.state, created->actor))) continue;
         events.push_back(on_key_stream(invitation, KeyRevoked{id}));
         events.back().reason = "its inviter was suspended or revoked";
-    }
-}
-
-void mark_offboarded_invitations(const Circumstances& given, std::vector<Draft>& events) {
-    const std::optional<SsoSettings>& sso = given.state.identity().document.sso;
-    if (!sso) return;
-    for (Draft& event : events) {
-        if (event.workspace != system_slug || !std::holds_alternative<KeyRevoked>(event.body))
-            continue;
-        const KeyState& key = *given.state.key(event.stream.key);
-        const auto is_stronger = [&](const RoleRule& role) { return gives_more(&role, key); };
-        if (is_unclaimed_invitation(key) && std::ranges::any_of(sso->roles, is_stronger))
-            event.request_prefix = offboard_request_prefix;
     }
 }
 

@@ -6,9 +6,6 @@
 
 namespace keyledger { inline namespace ledger {
 
-// Begins the request ID of an offboarding's revocation of an invitation. Ledgers store it.
-inline constexpr std::string_view offboard_request_prefix = "offboard:";
-
 inline bool is_unclaimed_invitation(const KeyState& key) {
     return key.origin == Origin::person && key.settings.metadata == invitation_metadata;
 }
@@ -17,9 +14,6 @@ inline bool is_unclaimed_invitation(const KeyState& key) {
 bool has_lapsed(const KeyState& key, Timestamp now);
 // Whether the role, which may be null, allows anything that the invitation didn't.
 bool gives_more(const RoleRule* role, const KeyState& invited);
-// Whether the revoked invitation may still keep somebody from that role. If its inviter or revoker
-// has changed since, this errs towards true, and only a sign-in can tell.
-bool may_withhold_role(const KeyRecords& records, const KeyState& revoked, const RoleRule& role);
 
 // Whether the caller's suspension of a person would be harder to lift than the one in force.
 bool strengthens_block(const Circumstances& given, const KeyState& suspended);
@@ -48,8 +42,5 @@ bool depends_on_unknown_claims(const Circumstances& given, const SsoSettings& ss
 
 // Revokes the unclaimed invitations of each administrator whom `events` suspend or revoke.
 void end_invitations(const Circumstances& given, std::vector<Draft>& events);
-
-// Marks the revocations in an offboarding that would otherwise release a stronger role.
-void mark_offboarded_invitations(const Circumstances& given, std::vector<Draft>& events);
 
 }}  // namespace keyledger::ledger

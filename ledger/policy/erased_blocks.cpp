@@ -56,16 +56,13 @@ bool is_active_person(const KeyState& person, Timestamp now) {
     return !is_unclaimed_invitation(person) && status_of(person, now) == KeyStatus::active;
 }
 
-bool may_keep_out(const KeyRecords& records, const KeyState& person, Timestamp now) {
+bool may_keep_out(const KeyState& person, const IdentityDocument& identity, Timestamp now) {
     if (is_block_record(person)) return false;
     if (person.revoked_at ? !is_unclaimed_invitation(person) : person.is_suspended_deliberately())
         return true;
-    const auto withholds = [&](const RoleRule& role) {
-        if (has_lapsed(person, now)) return gives_more(&role, person);
-        return person.revoked_at && may_withhold_role(records, person, role);
-    };
-    const std::optional<SsoSettings>& sso = records.identity().document.sso;
-    return sso && std::ranges::any_of(sso->roles, withholds);
+    return has_lapsed(person, now) && identity.sso &&
+           std::ranges::any_of(identity.sso->roles,
+                               [&](const RoleRule& role) { return gives_more(&role, person); });
 }
 
 bool has_come_back_as(const KeyState& blocked, const KeyState& active) {
@@ -125,14 +122,14 @@ bool loses_subject(const OwnedKey& erased) {
     });
 }
 
-std::set<KeyId> blocks_to_keep(const KeyRecords& records, std::span<const KeyState> people,
+std::set<KeyId> blocks_to_keep(std::span<const KeyState> people, const IdentityDocument& identity,
                                Timestamp now) {
     std::set<KeyId> kept;
     for (const KeyState& person : people) {
         const auto replaces = [&](const KeyState& other) {
             return is_active_person(other, now) && has_come_back_as(person, other);
         };
-        if (may_keep_out(records, person, now) && std::ranges::none_of(people, replaces))
+        if (may_keep_out(person, identity, now) && std::ranges::none_of(people, replaces))
             kept.insert(person.id);
     }
     return kept;
@@ -160,7 +157,7 @@ void keep_erased_blocks(const Circumstances& given, const EraseValues& command,
         }
     }
     std::vector<Draft> records;
-    for (const KeyId& id : blocks_to_keep(state, people, given.now))
+    for (const KeyId& id : blocks_to_keep(people, state.identity().document, given.now))
         add_block_record(given, *state.key(id), records);
     const auto place = std::ranges::find_if_not(events, [](const Draft& event) {
         return std::holds_alternative<ValuesErased>(event.body);

@@ -17,8 +17,8 @@ KeyId block_partner(KeyId id);
 // Whether the erasure deletes the metadata by which a sign-in recognizes a person.
 bool loses_subject(const OwnedKey& erased);
 
-// Which of the people that one erasure covers need a block record. Reads events.
-std::set<KeyId> blocks_to_keep(const KeyRecords& records, std::span<const KeyState> people,
+// Which of the people that one erasure covers need a block record.
+std::set<KeyId> blocks_to_keep(std::span<const KeyState> people, const IdentityDocument& identity,
                                Timestamp now);
 
 // Adds the block records to the events of an erasure, right after the last ValuesErased. Also

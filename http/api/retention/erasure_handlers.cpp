@@ -13,7 +13,6 @@
 #include "projections/export/value_json.hpp"
 #include "projections/history/erasure_search.hpp"
 #include "projections/history/past_erasures.hpp"
-#include "projections/history/stored_keys.hpp"
 #include "projections/tables/key_search.hpp"
 #include "replication/cluster/cluster.hpp"
 #include "replication/retention/values_eraser.hpp"
@@ -127,19 +126,18 @@ DeletionProgress deletion_progress(const AdminDoor& door) {
     return {ValuesEraser::erased_until(log), undeleted};
 }
 
-// Reads events, so it belongs on the history thread.
-void note_blocks(const AdminDoor& door, ErasureFindings& found, Timestamp now) {
+void note_blocks(const AdminDoor& door, ErasureFindings& found) {
+    const auto identity = door.tables().identity();
+    const ReadGuard reading = door.tables().read();
     std::vector<KeyState> people;
     for (const auto& [id, owned] : found.keys) {
-        const ReadGuard reading = door.tables().read();
         const KeyEntry& entry = *door.tables().find_key(id);
         if (!entry.record().is_identity() || !loses_subject(owned)) continue;
         KeyState key = entry.state();
         if (is_block_record(key)) found.unblocked.push_back(to_text(block_partner(id)));
         if (key.origin == Origin::person) people.push_back(std::move(key));
     }
-    const StoredKeys records(door.tables(), &door.history());
-    for (const KeyId& id : blocks_to_keep(records, people, now))
+    for (const KeyId& id : blocks_to_keep(people, identity->document, door.now()))
         found.blocks.push_back(to_text(block_partner(id)));
 }
 
@@ -152,8 +150,7 @@ asio::awaitable<OrProblem<ErasureFindings>> search_for(const AdminDoor& door,
     if (search.findings().is_unreadable) co_return ApiError::internal;
     if (subject.account && !search.findings().has_account)
         co_return Rejection{Refusal::unknown_account, "/account"};
-    const auto note = [&, now = door.now()] { note_blocks(door, search.findings(), now); };
-    co_await door.history_thread().once(note);
+    note_blocks(door, search.findings());
     co_return std::move(search.findings());
 }
 

@@ -69,32 +69,9 @@ class Invitations(MovedClockCase, BlockCase):
             self.assert_blocked()
         self.refused(support.post(f"/v1/keys/{key}:resume", {}), 403, "blocked_by_stronger")
 
-    def test_offboarding_the_invitation_or_its_inviter_releases_no_stronger_role(self) -> None:
-        inviter, other = self.admin(["*"]), f"a{self.email}"
-        own = self.expect(self.invite(), 201)["id"]
-        theirs = self.expect(self.invite(self.server.client(inviter.token), email=other), 201)["id"]
-        for key in (own, inviter.id):
-            self.act(key, "offboard", {"customerKeys": "keep"})
-        self.assertEqual({self.document(key)["status"] for key in (own, theirs)}, {"revoked"})
-        self.assert_blocked(sub=other, email=other)
-        self.assert_blocked()
-        self.assertIn("keptBlocks", self.erase())
-        self.assert_only_root_readmits()
-
-    def test_a_revocation_releases_only_the_roles_that_the_caller_has(self) -> None:
+    def test_withdrawing_an_open_invitation_leaves_neither_a_block_nor_a_hash(self) -> None:
         key = self.expect(self.invite(), 201)["id"]
         self.expect(self.support().post(f"/v1/keys/{key}:revoke", {}))
-        self.assert_blocked()
-        eraser = self.support("cluster:write")
-        (record,) = self.erase(eraser)["keptBlocks"]
-        self.refused(eraser.post("/v1/erasures", {"owner": record}), 403, "blocked_by_stronger")
-        self.assert_only_root_readmits()
-        self.expect(self.try_sign_in(sub="second", groups=["support"]), 201)
-
-    def test_a_withdrawal_that_withholds_no_role_leaves_no_hash(self) -> None:
-        for caller in (self.root, self.support()):
-            key = self.expect(self.invite(caller), 201)["id"]
-            self.expect(caller.post(f"/v1/keys/{key}:revoke", {}))
         self.assertNotIn("keptBlocks", self.erase())
         self.assertEqual(self.expect(self.try_sign_in(), 201)["scopes"], ["*"])
 

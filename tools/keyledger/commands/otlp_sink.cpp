@@ -6,7 +6,6 @@
 #include "ledger/base/clock.hpp"
 #include "ledger/base/json_writer.hpp"
 #include "ledger/base/random.hpp"
-#include "ledger/policy/admission.hpp"
 #include "ledger/rules/authority.hpp"
 #include "ledger/values/trace_context.hpp"
 #include "tools/keyledger/commands/webhook_headers.hpp"
@@ -160,8 +159,7 @@ std::optional<std::string> OtlpSink::encode(const JsonValue& document,
         .field("eventName", "keyledger." + text_at(event, "type"))
         .field("severityNumber", is_failure ? otlp_severity_warn : otlp_severity_info);
     std::string request = text_at(event, "requestId");
-    for (const std::string_view prefix :
-         {portal_request_prefix, leak_request_prefix, offboard_request_prefix})
+    for (const std::string_view prefix : {portal_request_prefix, leak_request_prefix})
         if (request.starts_with(prefix)) request.erase(0, prefix.size());
     // OTLP writes this in hexadecimal, although Protobuf's JSON has base64 for other bytes.
     if (is_trace_id(request)) writer.field("traceId", request);
