@@ -1,6 +1,7 @@
 #include "projections/history/past_erasures.hpp"
 
 #include "ledger/base/text.hpp"
+#include "ledger/rules/workspace.hpp"
 #include "ledger/stored/personal.hpp"
 #include "projections/indexes/index_rows.hpp"
 
@@ -18,17 +19,21 @@ std::string_view take_line(std::string_view& text) {
     return line;
 }
 
-// An erasure also closes customers, and adds block records, which are revoked as they are created.
+// The events from `from` on are block records with two events each, revocations, and then other
+// changes, such as the closing of customers. Thousands of customers' keys may be revoked, so this
+// reads inwards from both ends.
 std::size_t count_revoked_keys(const History& history, std::uint64_t from, std::uint64_t until) {
-    std::size_t count = 0;
-    std::set<KeyId> created;
-    for (std::uint64_t seq = from; seq < until; ++seq) {
-        const std::optional<PastEvent> read = history.event(seq);
-        if (!read) continue;
-        const auto& body = read->event.body;
-        if (const auto* record = std::get_if<KeyCreated>(&body)) created.insert(record->key);
-        const auto* revoked = std::get_if<KeyRevoked>(&body);
-        if (revoked && !created.contains(revoked->key)) ++count;
+    for (; from + 1 < until; from += 2) {
+        const std::optional<PastEvent> read = history.event(from);
+        if (!read || !std::holds_alternative<KeyCreated>(read->event.body)) break;
+    }
+    std::size_t count = until - from;
+    while (until > from) {
+        const std::optional<PastEvent> read = history.event(--until);
+        if (!read || !std::holds_alternative<KeyRevoked>(read->event.body))
+            --count;
+        else if (read->event.envelope.workspace != system_slug)
+            break;
     }
     return count;
 }
