@@ -71,6 +71,28 @@ class FiveHundredKeys(ReviewCase):
         self.assert_quiet()
 
 
+class UnseenRules(ReviewCase):
+    def test_a_signature_that_leaves_them_out_says_so(self):
+        people = [
+            self.server.client(self.provider.session(self.server.client(), login))
+            for login in ("ada", "bob")
+        ]
+        terms = {"name": "Administrators", "workspace": "system", "dueAt": "+7d"}
+        review = self.succeeds(self.root.post("/v1/reviews", terms))["id"]
+        for one in self.items(review):
+            item = {"keyId": one["keyId"], "revision": one["revision"], "decision": "keep"}
+            other = people[one["name"] == "Ada"]
+            self.succeeds(other.post(f"/v1/reviews/{review}:decide", {"items": [item]}))
+        page = self.signed_on(f"#/reviews/{review}")
+        button(page, "Sign off…").click()
+        expect(page.get_by_role("dialog")).to_contain_text("groups=reviewers")
+        group = {"name": "shop", "workspaces": ["hostreach"]}
+        self.succeeds(self.root.post("/v1/edge-groups", group))
+        button(page, "Sign off").click()
+        expect(page.get_by_text("Signed, but without the sign-on rules")).to_be_visible()
+        self.assertNotIn("rules", self.root.get(f"/v1/reviews/{review}").json)
+
+
 class Reviewing(ReviewCase):
     def open(self, workspace):
         body = {"name": "Second quarter", "workspace": workspace, "dueAt": "+7d"}

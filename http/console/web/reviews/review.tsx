@@ -8,6 +8,7 @@ import { Title } from '../parts/title';
 import { Trouble } from '../parts/trouble';
 import { address } from '../routes';
 import { isPerson, may, session } from '../session';
+import { announce } from '../store';
 import { text } from '../text';
 import { fill } from '../text/formats';
 import type { Review } from '../types';
@@ -81,7 +82,11 @@ function CloseDialog(of: { how: Closing; review: Review; onClose: () => void }):
   const send = async (): Promise<void> => {
     const rulesAsOf = how === 'sign' ? review.rulesAsOf : undefined;
     const body = { reason: form.reason.trim() || undefined, rulesAsOf };
-    if (await writing.write(`reviews/${review.id}:${how}`, { method: 'POST', body })) onClose();
+    const path = `reviews/${review.id}:${how}`;
+    const closed = await writing.write<Review>(path, { method: 'POST', body });
+    if (!closed) return;
+    if (how === 'sign' && review.rules && !closed.body.rules) announce(text.reviewSignedNoRules);
+    onClose();
   };
   const who = <strong>{session.value?.key.name}</strong>;
   return (
