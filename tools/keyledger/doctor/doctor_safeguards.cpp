@@ -36,9 +36,9 @@ Finding judge_checkpoint_copy(bool is_copied, bool is_from_server) {
             std::string(is_from_server ? "the server has" : "the settings given to doctor have") +
                 " no working checkpoint_copy outside the data directory, so a start can't detect "
                 "that an older copy has replaced it",
-            "set it to a file on another disk that the server may write (systemd: ReadWritePaths), "
-            "and restart; with one disk, as in the Helm chart, this warning stays, so run "
-            "`keyledger audit watch --state FILE` elsewhere"};
+            "restart with --checkpoint-copy FILE, on another disk that the server may write "
+            "(systemd: ReadWritePaths); the Helm chart can write only to its data directory, so "
+            "this warning stays there: run `keyledger audit watch --state FILE` elsewhere"};
 }
 
 Finding judge_signing_key_place(bool is_inside) {
@@ -46,9 +46,9 @@ Finding judge_signing_key_place(bool is_inside) {
     return {
         Health::warn, "signing key",
         "is in the data directory, so anyone with a copy of that can sign a forged history",
-        "move log.key elsewhere, name it in signing_key for the server and for doctor (deb: "
-        "move it to /etc/keyledger, owned by root), and restart; the Helm chart keeps it there, so "
-        "this warning stays: restrict its volumes and snapshots"};
+        "move log.key elsewhere, name it in signing_key (--signing-key FILE) for the server and "
+        "for doctor (deb: move it to /etc/keyledger, owned by root), and restart; the Helm chart "
+        "keeps it there, so this warning stays: restrict its volumes and snapshots"};
 }
 
 }  // namespace
