@@ -62,7 +62,7 @@ def parse_options() -> argparse.Namespace:
     )
     add("--seed", metavar="N", type=number, help="start random tests from this seed")
     add("--fuzz", metavar="SECONDS", type=number, help="run each fuzzer that long; implies --full")
-    add("--minutes", metavar="N", type=number, help="start no step later; a step left out fails")
+    add("--minutes", metavar="N", type=number, help="fail steps not started within N minutes")
     return parser.parse_args()
 
 
