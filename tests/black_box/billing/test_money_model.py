@@ -53,7 +53,8 @@ class HeldKey:
 
 
 class Years(ReportSteps, LimitCase):
-    config = '[usage]\nflush_interval = "10ms"\n'
+    # The reporter's edge is silent. Forgetting it would add a gap at a moment of real time.
+    config = '[usage]\nflush_interval = "10ms"\n[edges]\nforget_after = "7d"\n'
 
     def setUp(self):
         self.home = self.workspace(requireCustomer=True)
