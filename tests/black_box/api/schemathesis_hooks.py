@@ -43,7 +43,9 @@ def pin_url(body):
 
 
 def pin_limits(body):
-    """No schema can say which accounts and zones exist, or that a zone needs a calendar window."""
+    """No schema can say which accounts, plans and zones exist, or that a zone needs a calendar."""
+    if body.get("plan"):
+        body["plan"] = os.environ["KEYLEDGER_PLAN"]
     if body.get("account"):
         body["account"] = os.environ["KEYLEDGER_ACCOUNT"]
     quota = body.get("quota") or {}

@@ -115,7 +115,9 @@ class Schemathesis(LedgerCase):
         case.expect(
             cls.root.put("/v1/workspaces/acme/customers/cus_1", {"quota": {"limit": 9}}), 201
         )
+        plan = case.expect(cls.root.post("/v1/workspaces/acme/plans", {"slug": "pinned"}), 201)
         cls.variables = {
+            "KEYLEDGER_PLAN": plan["slug"],
             "KEYLEDGER_ACCOUNT": account["id"],
             "KEYLEDGER_RECEIVER": receiver.url,
             "KEYLEDGER_WEBHOOK": webhook(),
