@@ -147,7 +147,7 @@ def about_events(subjects: Json) -> list[Question]:
     filters = [
         ("type", 10, "type", "KeySuspended"),
         ("workspace", 11, "workspace", SMALL_WORKSPACE),
-        ("actor", 10, "actor->>'id'", subjects["actor"]),
+        ("actor", 20, "actor->>'id'", subjects["actor"]),  # ten keys, and their requests
     ]
     return [
         Question(f"events by {by}", count, f"/v1/events?{by}={to}", events(f"{column} = '{to}'"))
