@@ -76,7 +76,7 @@ private:
     Deliveries deliveries_;
     PerLane<std::optional<Notice>> waiting_;
     PerLane<Deliveries::Time> reread_at_{};  // after a read has failed
-    WebhookStatus status_;  // what `deliveries_` doesn't know
+    WebhookStatus status_;                   // what `deliveries_` doesn't know
     bool is_draining_ = false, is_closed_ = false;
     bool is_failing_ = false;  // and the log has said so
 
