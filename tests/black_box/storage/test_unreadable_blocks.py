@@ -97,8 +97,10 @@ class UnreadableNotices(DamagedTables, WebhookCase):
             webhook = self.webhook()
             self.expect(self.root.patch(f"/v1/webhooks/{webhook['id']}", {"after": 0}))
             eventually(
-                lambda: "read_failed" in self.server.log_tail(logged)
-                or len(self.receiver.accepted()) == 2
+                lambda: (
+                    "read_failed" in self.server.log_tail(logged)
+                    or len(self.receiver.accepted()) == 2
+                )
             )
             self.assertEqual(self.code(key.token), "suspended")
         self.ping(webhook)  # which ends the pause
