@@ -37,8 +37,8 @@ Finding judge_checkpoint_copy(bool is_copied, bool is_from_server) {
                 " no working checkpoint_copy outside the data directory, so a start can't detect "
                 "that an older copy has replaced it",
             "restart with --checkpoint-copy FILE, on another disk that the server may write "
-            "(systemd: ReadWritePaths); the Helm chart can write only to its data directory, so "
-            "this warning stays there: run `keyledger audit watch --state FILE` elsewhere"};
+            "(systemd: ReadWritePaths); with only one disk, as in the Helm chart, run "
+            "`keyledger audit watch --state FILE` on another machine instead"};
 }
 
 Finding judge_signing_key_place(bool is_inside) {
