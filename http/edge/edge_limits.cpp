@@ -114,7 +114,8 @@ void EdgeLimits::drop_abandoned() {
 
 asio::awaitable<void> EdgeLimits::run() {
     while (!is_stopping_) {
-        if (lease_.round_trip() > Duration(0)) shares_.note_edges(lease_.running_edges(), now());
+        if (lease_.round_trip() > Duration(0))
+            shares_.note_edges(lease_.running_edges(), lease_.lease_length(), now());
         if (std::chrono::steady_clock::now() >= work_.expiry()) {
             tend();
             work_.expires_after(limits_tend_interval);

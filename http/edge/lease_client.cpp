@@ -266,6 +266,7 @@ void LeaseClient::take(const EdgeLease::Asked& asked, const EdgeAnswer& answer) 
         return end_run("the ledger no longer lists this run of the edge");
     problem_.clear();
     running_edges_ = std::max<std::uint64_t>(answer.running_edges, 1);
+    lease_length_ = answer.length;
     renewed_after_ =
         LeaseSettings{.election_timeout = {}, .max_staleness = answer.length}.renewed_after();
     const bool slow = answer.verdict == LeaseVerdict::slow;

@@ -77,6 +77,8 @@ public:
     boost::asio::awaitable<bool> catch_up(Duration deadline);
     // Zero until the leader has answered.
     Duration round_trip() const;
+    // Zero until the leader has answered.
+    Duration lease_length() const { return lease_length_; }
     // The edge has no lease, and no leader has answered its last renewals.
     bool is_cut_off() const {
         return !is_current() && Steady::now() - answered_at_ > 3 * renewed_after_;
@@ -132,6 +134,7 @@ private:
     UpstreamCancel settings_call_;
     bool has_sent_settings_ = false;
     std::size_t tasks_ = 0;
+    Duration lease_length_{};
     Steady::duration renewed_after_ = LeaseSettings{}.renewed_after();
     Steady::time_point renewed_at_{}, unanswered_since_ = Steady::time_point::max();
     Steady::time_point answered_at_{};

@@ -11,7 +11,7 @@ constexpr Duration block_time = std::chrono::seconds(1);
 // Other edges may return places, so an empty pool is believed only for a while.
 constexpr Duration empty_pool_time = 3 * block_time;
 // Other edges learn of a new one with their next lease. Until then, it lives on a reserve.
-constexpr Duration newcomer_time = std::chrono::seconds(2);
+constexpr Duration newcomer_time_min = std::chrono::seconds(2);
 // Places that are drawn ahead for a slower key would mostly lie idle, and be missing elsewhere.
 constexpr std::uint32_t block_checks_min = 4;
 // Such a key gets this many spare places, but at most one in so many of its share.
@@ -185,9 +185,10 @@ std::uint32_t RateShares::remaining(const RateMeter& meter, Timestamp now) {
                                                 : meter.cell.remaining(meter.limit, now);
 }
 
-void RateShares::note_edges(std::uint64_t running, Timestamp now) {
+void RateShares::note_edges(std::uint64_t running, Duration lease_length, Timestamp now) {
     const auto count = static_cast<std::uint32_t>(std::min<std::uint64_t>(running, rate_limit_max));
-    if (edge_counts_.empty()) shares_from_ = count == 1 ? now : now + newcomer_time;
+    if (edge_counts_.empty())
+        shares_from_ = count == 1 ? now : now + std::max(lease_length, newcomer_time_min);
     // The previous number held until now.
     if (!edge_counts_.empty()) edge_counts_.back().second = now;
     while (!edge_counts_.empty() && edge_counts_.back().first <= count) edge_counts_.pop_back();

@@ -44,8 +44,9 @@ public:
     std::uint32_t remaining(const RateMeter& meter, Timestamp now);
 
     // --- the upstream thread ---
-    // Call this regularly. An edge that joins others has a small share in its first two seconds.
-    void note_edges(std::uint64_t running, Timestamp now);
+    // Call this regularly. An edge that joins others has a small share for one read lease, and at
+    // least two seconds. By then, each of them has heard of it with a new lease, or is stale.
+    void note_edges(std::uint64_t running, Duration lease_length, Timestamp now);
     // Whether the leader fails to answer draws in time.
     void set_cut_off(bool is_cut_off) { is_cut_off_ = is_cut_off; }
     bool is_cut_off() const { return is_cut_off_; }

@@ -18,6 +18,7 @@ using namespace std::chrono_literals;
 using Kind = RatePlace::Kind;
 
 const KeyId limited_key{};
+constexpr Duration default_lease = 2s;
 
 struct Edge {
     RateCell cell;
@@ -49,7 +50,7 @@ struct Fleet {
     Window& window() { return windows[window_index(now, limit.window)]; }
     void advance(Duration by) {
         now += by;
-        for (Edge& edge : edges) edge.shares.note_edges(edges.size(), now);
+        for (Edge& edge : edges) edge.shares.note_edges(edges.size(), default_lease, now);
         window().leaders.insert(term);
     }
     void report(Edge& edge) {
@@ -127,7 +128,7 @@ TEST_CASE("no fleet allows more than twice the limit, even while it grows") {
     const auto limit = GENERATE(1U, 5U, 29U, 30U, 100U, 10'000U);
     Fleet fleet({limit, 1s}, GENERATE(1U, 2U, 6U, 50U));
     for (std::uint64_t count = fleet.edges.size() + 1; count <= 100; ++count)
-        fleet.edges.emplace_back().shares.note_edges(count, fleet.now);
+        fleet.edges.emplace_back().shares.note_edges(count, default_lease, fleet.now);
     // The newest edge has the least to tell the pool.
     fleet.edges.reverse();
     for (Edge& edge : fleet.edges) fleet.drain(edge);
@@ -236,12 +237,41 @@ TEST_CASE("a share grows only in a later window than the one in which edges left
 TEST_CASE("edges that start during a burst keep the bound before the others know of them") {
     Fleet fleet({50, 1h}, 1);
     for (std::uint64_t count = 2; count <= 20; ++count)
-        fleet.edges.emplace_back().shares.note_edges(count, fleet.now);
+        fleet.edges.emplace_back().shares.note_edges(count, default_lease, fleet.now);
     for (int round = 0; round < 2; ++round) {
         for (Edge& edge : fleet.edges) fleet.drain(edge);
         CHECK(fleet.window().allowed >= 50);
         CHECK(fleet.window().allowed <= 100);
         fleet.advance(5s);
+    }
+}
+
+TEST_CASE("new edges keep the bound for as long as a lease can hide them from the others") {
+    const Duration lease = GENERATE(2s, 20s, 60s);
+    const auto limit = GENERATE(50U, 10'000U);
+    Fleet fleet({limit, 1h}, 1);
+    for (std::uint64_t count = 2; count <= 4; ++count)
+        fleet.edges.emplace_back().shares.note_edges(count, lease, fleet.now);
+    fleet.now += lease - 1ms;
+    // Each edge still has the number from its first lease.
+    std::uint64_t known = 0;
+    for (Edge& edge : fleet.edges) edge.shares.note_edges(++known, lease, fleet.now);
+    fleet.edges.reverse();
+    for (Edge& edge : fleet.edges) fleet.drain(edge);
+    CHECK(fleet.window().allowed >= limit);
+    CHECK(fleet.window().allowed <= 2 * limit);
+}
+
+TEST_CASE("a new edge gets its whole share after one lease") {
+    const Duration lease = GENERATE(2s, 20s);
+    Fleet fleet({300, 1h}, 1);
+    Edge& edge = fleet.edges.emplace_back();
+    edge.shares.note_edges(2, lease, fleet.now);
+    for (const auto& [passed, share] : {std::pair{lease - 1ms, 10U}, {1ms, 100U}}) {
+        fleet.now += passed;
+        edge.shares.note_edges(2, lease, fleet.now);
+        for (int i = 0; i < 300; ++i) fleet.check(edge);
+        CHECK(fleet.window().allowed == share);
     }
 }
 
