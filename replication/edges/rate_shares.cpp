@@ -275,8 +275,9 @@ void RateShares::settle(const RateDraw& asked, const std::optional<RateGrant>& g
     if (now < shares_from_ && grant->left == 0 && grant->pool != 0) {
         const std::uint32_t limit = block->limit.limit;
         const std::uint32_t edges = std::max(edges_for(block->limit), 1U);
-        const std::uint32_t taken =
-            std::min(settled_share(limit, edges), limit - std::min(block->held, limit));
+        // Grants can overtake each other, so the count leaves room for those still on their way.
+        const std::uint32_t room = std::min(block->held + block->coming, limit);
+        const std::uint32_t taken = std::min(settled_share(limit, edges), limit - room);
         block->cell->raise(std::uint64_t{block->window} << 32 | taken, block->limit, now);
     }
 }

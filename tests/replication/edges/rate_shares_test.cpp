@@ -275,6 +275,23 @@ TEST_CASE("a new edge gets its whole share after one lease") {
     }
 }
 
+TEST_CASE("a new edge allows the whole limit if its last grant overtakes an earlier one") {
+    Fleet fleet({20, 1h}, 1);
+    fleet.start_edge();
+    Edge& edge = fleet.edges.back();
+    REQUIRE(fleet.check(edge) == Kind::must_draw);
+    std::list<std::pair<RateDraw, RateGrant>> newest_first;
+    for (const std::uint32_t waiting : {5U, 20U}) {
+        const RateDraw asked = edge.shares.draw(limited_key, waiting, fleet.now).value();
+        newest_first.emplace_front(
+            asked, fleet.pools->draw(asked, fleet.limit, fleet.recorded, fleet.now));
+    }
+    REQUIRE(newest_first.front().second.left == 0);
+    for (const auto& [asked, grant] : newest_first) edge.shares.settle(asked, grant, fleet.now);
+    fleet.drain(edge);
+    CHECK(fleet.window().allowed == 20);
+}
+
 TEST_CASE("the leader hands out nothing for a window that is not current") {
     Fleet fleet({100, 1min}, 1);
     const auto current = static_cast<std::uint32_t>(window_index(fleet.now, 1min));
